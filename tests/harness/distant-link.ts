@@ -13,6 +13,7 @@ export interface DistantLink extends Disposable {
 export async function startDistantLink(port: number, roundTripMs: number): Promise<DistantLink> {
   const sockets = new Set<Socket>();
   let writeCount = 0;
+
   const forward = (from: Socket, to: Socket): void => {
     sockets.add(from);
     from.on('data', (chunk) => setTimeout(() => to.write(chunk), roundTripMs / 2));
@@ -22,6 +23,7 @@ export async function startDistantLink(port: number, roundTripMs: number): Promi
       setTimeout(() => to.end(), roundTripMs / 2);
     });
   };
+
   const server = createServer({ noDelay: true }, (client) => {
     const broker = connect({ host: '127.0.0.1', port, noDelay: true });
     client.on('data', () => writeCount++);
@@ -29,6 +31,7 @@ export async function startDistantLink(port: number, roundTripMs: number): Promi
     forward(broker, client);
   });
   await once(server.listen(port, '127.0.0.2'), 'listening');
+
   return {
     address: `127.0.0.2:${port}`,
     writeCount: () => writeCount,

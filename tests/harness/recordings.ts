@@ -44,12 +44,14 @@ export async function recordedFromJvm<Result>(
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, `{"fingerprint": "${fingerprint}", "result": ${live}}\n`);
   }
+
   const recording = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
   const renew = `Renew it with: ${howToRenew(t)}`;
   assert.ok(
     recording?.fingerprint === fingerprint,
     `The recording ${relative(root, file)} is missing or stale. ${renew}`,
   );
+
   if (live !== undefined)
     assert.deepEqual(recording.result, JSON.parse(live), `JVM Kafka differs from its recording. ${renew}`);
   return recording.result;

@@ -60,6 +60,7 @@ export async function builtOnce(
   if (existsSync(directory)) return directory;
   mkdirSync(CACHE, { recursive: true });
   await until(() => tryLock(lock), { what: `another process to build ${name}`, timeoutMs: BUILD_TIMEOUT_MS });
+
   try {
     if (existsSync(directory)) return directory;
     rmSync(home, { recursive: true, force: true });

@@ -129,6 +129,7 @@ export interface ThirdPartySoftware {
  */
 export async function requireThirdParty(t: SkippableTest, what: Software): Promise<ThirdPartySoftware | undefined> {
   const { cache, isInstalled } = await findInstallation(what);
+
   if (isInstalled) {
     return {
       kcat: 'kcat',
@@ -155,6 +156,7 @@ export async function requireThirdParty(t: SkippableTest, what: Software): Promi
       go: (program) => join(cache, 'go', program),
     };
   }
+
   const message = `${what} is not installed, or its installation is out of date. Run: npm run test:install -- ${what}`;
   if (process.env['CI'] === 'true') throw new Error(message);
   t.skip(message);

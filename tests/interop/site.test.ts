@@ -18,6 +18,7 @@ test('the site has search, the API reference, charts, and a dark and a light loo
   await using browser = await chromium.launch({ executablePath, timeout: 0 });
   const page = await browser.newPage({ colorScheme: 'light', viewport: { width: 1400, height: 1000 } });
   page.setDefaultTimeout(120_000);
+
   const problems: string[] = [];
   page.on('pageerror', (error) => problems.push(error.message));
   await page.route('**', async (route) => {

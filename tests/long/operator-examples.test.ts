@@ -90,6 +90,7 @@ async function applied(kubernetes: Kubernetes, file: string): Promise<string> {
   // Strimzi's own definition requires the field too.
   if (file.endsWith('kafka-connect-metrics') && stderr.includes('spec.groupId: Required value')) return stderr;
   assert.doesNotMatch(stderr, /error|invalid/i);
+
   let lines: string[] = [];
   await kubernetes.untilNo(async () => {
     const found = JSON.parse(await kubernetes.kubectl('get', pathOf(file), '--output=json'));
@@ -113,12 +114,14 @@ test("Strimzi's examples", {
   const cluster = await OperatedCluster.start(t);
   if (cluster === undefined) return;
   const { kubernetes } = cluster;
+
   const visit = async (group: string | Group): Promise<void> => {
     const { base, each = [] } = typeof group === 'string' ? { base: [group] } : group;
     for (const file of base) await t.test(file, async (t) => t.diagnostic(await applied(kubernetes, file)));
     for (const inner of each) await visit(inner);
     await kubernetes.kubectl('delete', '--ignore-not-found', ...base.map(pathOf));
   };
+
   for (const group of GROUPS) {
     await visit(group);
     // The next cluster has the same name, and would adopt the volumes.

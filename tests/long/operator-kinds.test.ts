@@ -86,12 +86,14 @@ async function services(cluster: OperatedCluster): Promise<void> {
     plugins: [{ name: 'file', artifacts: [{ type: 'maven', artifact: 'connect-file' }] }],
   };
   const group = groupOf('connect');
+
   const mirror = {
     source: { alias: 'a', ...withCertificate },
     sourceConnector: {},
     checkpointConnector: {},
     topicsPattern: 'orders',
   };
+
   await apply(
     cluster,
     resourceOf('KafkaGateway', 'shop', { replicas: 1, ...withCertificate }),
@@ -118,10 +120,12 @@ async function services(cluster: OperatedCluster): Promise<void> {
       mirrors: [mirror],
     }),
   );
+
   for (const kind of ['gateway', 'schemaregistry', 'connect', 'mirrormaker2'])
     await untilState(cluster, `kafka${kind}/shop`);
   await untilState(cluster, 'kafkaconnector/lines');
   assert.match(await http(cluster, 'shop-gateway-api', 8082, '/v1/topics/orders/records', 'tea'), /^HTTP\/1.1 20/);
+
   for (const pod of [0, 1]) {
     const host = `shop-schema-registry-${pod}.shop-schema-registry`;
     assert.match(
@@ -147,6 +151,7 @@ async function newPasswordAndFix(cluster: OperatedCluster): Promise<void> {
   await kubernetes.untilNo(async () =>
     (await cluster.read('pod/shop-connect-0', '.metadata.uid')) === uid ? 'no restart' : undefined,
   );
+
   for (const object of [
     'kafkaconnect/shop',
     'kafkaconnector/lines',
@@ -154,6 +159,7 @@ async function newPasswordAndFix(cluster: OperatedCluster): Promise<void> {
     'kafkaschemaregistry/shop',
   ])
     await untilState(cluster, object);
+
   await apply(
     cluster,
     resourceOf('KafkaGateway', 'shop', {
@@ -162,10 +168,12 @@ async function newPasswordAndFix(cluster: OperatedCluster): Promise<void> {
       config: { 'max.consumer.instances': 'many' },
     }),
   );
+
   await kubernetes.untilNo(async () => {
     const message = await cluster.read('kafkagateway/shop', '.status.conditions[0].message');
     return /has ended/.test(message) ? undefined : message;
   });
+
   await apply(cluster, resourceOf('KafkaGateway', 'shop', { replicas: 1, ...withCertificate }));
   await untilState(cluster, 'kafkagateway/shop');
   await kubernetes.kubectl(
@@ -187,6 +195,7 @@ async function rebalance(cluster: OperatedCluster): Promise<void> {
 test('the kinds beside a Kafka on Kubernetes', { timeout: 3_000_000 }, async (t) => {
   const cluster = await OperatedCluster.start(t, 1);
   if (cluster === undefined) return;
+
   const authorization = { type: 'simple', acls: ALL };
   await apply(
     cluster,
@@ -194,6 +203,7 @@ test('the kinds beside a Kafka on Kubernetes', { timeout: 3_000_000 }, async (t)
     resourceOf('KafkaUser', 'ann', { authentication: { type: 'scram-sha-512' }, authorization }),
     resourceOf('KafkaUser', 'bob', { authentication: { type: 'tls' }, authorization }),
   );
+
   const scram = { name: 'scram', port: 9094, type: 'internal', tls: true, authentication: { type: 'scram-sha-512' } };
   await cluster.applyKafka({
     ...KAFKA_SPEC,
@@ -206,6 +216,7 @@ test('the kinds beside a Kafka on Kubernetes', { timeout: 3_000_000 }, async (t)
   await t.test('a topic and users that came before their cluster are served, and a user exports the topic', () =>
     topicsAndUsers(cluster),
   );
+
   await t.test('the gateway, the registry, a connector and a mirror work with the credentials of those users', () =>
     services(cluster),
   );
@@ -214,6 +225,7 @@ test('the kinds beside a Kafka on Kubernetes', { timeout: 3_000_000 }, async (t)
     newPasswordAndFix(cluster),
   );
   await t.test('an approved proposal spreads a topic', () => rebalance(cluster));
+
   await t.test('no finalizer outlives the cluster', async () => {
     await cluster.kubernetes.kubectl('delete', 'kafka/shop');
     await cluster.kubernetes.kubectl(
@@ -231,6 +243,7 @@ test('the kinds beside a Kafka on Kubernetes', { timeout: 3_000_000 }, async (t)
 test('the Job of the benchmark writes its report, and leaves no cluster', { timeout: 3_000_000 }, async (t) => {
   const cluster = await OperatedCluster.start(t, 1);
   if (cluster === undefined) return;
+
   const { kubernetes } = cluster;
   const job = readFileSync(new URL('../../deploy/operator/benchmark.yaml', import.meta.url), 'utf8')
     .replace('YOUR-REPOSITORY:VERSION', kubernetes.image)
@@ -239,9 +252,11 @@ test('the Job of the benchmark writes its report, and leaves no cluster', { time
   await kubernetes.untilNo(async () =>
     (await cluster.read('job/benchmark', '.status.conditions')) ? undefined : 'the Job runs',
   );
+
   const log = await kubernetes.kubectl('logs', 'job/benchmark');
   t.diagnostic(log);
   assert.equal(await cluster.read('job/benchmark', '.status.succeeded'), '1', log);
+
   const { results } = JSON.parse(await cluster.read('configmap/bench-report', '.data.report\\.json'));
   assert.ok(results['Fetch batches of 64 KiB, MB/s'] > 0);
   assert.deepEqual(
@@ -251,6 +266,7 @@ test('the Job of the benchmark writes its report, and leaves no cluster', { time
     ],
     [0, 0],
   );
+
   await kubernetes.untilNo(
     async () => (await kubernetes.kubectl('get', 'kafkas,kafkanodepools,kafkatopics,pvc')) || undefined,
   );

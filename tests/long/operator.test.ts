@@ -126,6 +126,7 @@ async function changeControllers(cluster: OperatedCluster): Promise<void> {
 async function drain(cluster: OperatedCluster): Promise<void> {
   const { kubernetes } = cluster;
   const [first, second] = await cluster.pods('.spec.nodeName');
+
   const drainMachine = (name: string) =>
     kubernetes.kubectl(
       'drain',
@@ -134,9 +135,11 @@ async function drain(cluster: OperatedCluster): Promise<void> {
       '--delete-emptydir-data',
       '--timeout=10m',
     );
+
   await drainMachine(first!);
   // The volume is local, so the pod waits for its machine.
   assert.match(await cluster.evict('shop-nodes-1'), /disruption budget/);
+
   await kubernetes.kubectl('uncordon', first!);
   await drainMachine(second!);
   await kubernetes.kubectl('uncordon', second!);

@@ -57,6 +57,7 @@ test('the executable needs at most 1.2 times the start time and memory of Node w
   const directory = await scratchDirectory(t);
   await buildBundle(join(directory, 'bundle'));
   const cache = { NODE_COMPILE_CACHE: join(directory, 'cache') };
+
   // As in bin/skarab.
   const bundleEnv = {
     ...cache,
@@ -67,6 +68,7 @@ test('the executable needs at most 1.2 times the start time and memory of Node w
   const bundle = [process.execPath, ...NODE_FLAGS, join(directory, 'bundle', 'skarab.mjs')];
   const executable = [await builtExecutable()];
   for (const [program] of [bundle, executable]) evictFromPageCache(program!);
+
   const rounds: [Cost, Cost][] = [];
   while (rounds.length < ROUNDS) rounds.push([await costOf(executable, cache), await costOf(bundle, bundleEnv)]);
   for (const result of ['startMs', 'residentMiB'] as const) {

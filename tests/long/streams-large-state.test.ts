@@ -45,6 +45,7 @@ test('builds 5 GB of state in 300 MiB of memory, and reads it after kill -9 with
     bootstrapServers,
     stateDirectory,
   };
+
   const first = await startOurMember(program, FLAGS);
   t.after(() => first.close());
   await first.run('start', options, TIMEOUT_MS);

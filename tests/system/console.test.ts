@@ -16,6 +16,7 @@ test('the console shows the proposal of the rebalancer, starts its moves, shows 
   const kafka = (await cluster.client()) as Kafka;
   await using admin = kafka.admin();
   await admin.createTopics({ name: 'orders', assignment: Array.from({ length: 8 }, () => [1]) });
+
   await using rebalancer = await RebalancerServer.start({
     kafka,
     port: 0,
@@ -28,6 +29,7 @@ test('the console shows the proposal of the rebalancer, starts its moves, shows 
     const { before, after } = brokers.find(({ id }) => id === 2)!.replicas;
     assert.ok(replicaMoves > 0 && after > before);
   });
+
   // No new replica can catch up, so the moves stay in progress.
   cluster.faults.fail('AlterPartition', 'OPERATION_NOT_ATTEMPTED', Number.POSITIVE_INFINITY);
   await visitor.call('POST', 'rebalance');
@@ -52,6 +54,7 @@ test('the console says how much of a tiered topic is only in the object store, a
   });
   const configs = { 'remote.storage.enable': true, 'local.retention.ms': 1, 'segment.bytes': 1 << 20 };
   await broker.createTopic({ topic: 'archive', partitions: 1, configs });
+
   await using producer = (await broker.client()).producer();
   for (const key of ['old', 'new']) await producer.send({ topic: 'archive', key, value: 'x'.repeat(600_000) });
   await using server = await startConsole(broker.bootstrapServers);

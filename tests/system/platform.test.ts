@@ -35,6 +35,7 @@ test('dev --all --demo has a shop with a group that lags, and the console reache
       ['share 1', 'streams 1', 'consumer 1'],
     ),
   );
+
   await untilMatches('groups/revenue', /"active 0_0, 0_1, 0_2"/);
   await untilMatches('groups/revenue', /"lag":\d+,"lagMs":\d+/);
   await untilMatches('topics/revenue-by-product', /"estimatedRecords":[1-9]/);
@@ -55,11 +56,13 @@ test('dev --all --demo has a shop with a group that lags, and the console reache
     'key.converter': converter,
     'value.converter': converter,
   };
+
   await untilMatches(`connector-plugins/${plugin}`, /"name":"file"/);
   assert.match(
     await visitor.outcome('POST', 'connector-validation', { config: { ...config, 'tasks.max': 'many' } }),
     /"tasks\.max".*"errors":\["/,
   );
+
   await visitor.call('PUT', 'connectors/copy', { config });
   await untilMatches('health/connectors', /The connector copy has 1 failed task/);
   await untilMatches('connectors/copy', /"own\.password":"\[hidden\]"/);

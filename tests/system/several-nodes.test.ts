@@ -44,6 +44,7 @@ async function startHost(t: TestContext, args: readonly string[]) {
 /** Returns the command line and the address of each host. */
 async function planHosts(directory: string) {
   const controllerPorts = await freePorts(3);
+
   const plan = async (controllerPort: number, index: number) => {
     const id = index + 1;
     const [port, secondPort] = (await freePorts(2)).sort((a, b) => a - b) as [number, number];
@@ -60,6 +61,7 @@ async function planHosts(directory: string) {
     const options = `--nodes 2 --port-step ${secondPort - port} --cluster-id 5L6g3nShT-eMCtK--X86sw --log-format kafka`;
     return { args: ['broker', '--config', file, ...options.split(' ')], address: `127.0.0.1:${port}` };
   };
+
   return Promise.all(controllerPorts.map(plan));
 }
 
@@ -72,17 +74,21 @@ test('killing a whole host loses no acknowledged record, and the nodes of a host
     for (const { pid } of running) if (isRunning(pid)) process.kill(-pid, 'SIGKILL');
     await Promise.all([...running].map(({ ended }) => ended));
   });
+
   const directory = await scratchDirectory(t);
   // All hosts have the name of this machine, and so one rack.
   const plans = await planHosts(directory);
+
   const start = async (index: number) => {
     const host = await startHost(t, plans[index]!.args);
     running.add(host);
     return host;
   };
+
   const hosts = await Promise.all([start(0), start(1), start(2)]);
   const kafka = new Kafka({ bootstrapServers: plans.map(({ address }) => address).join(',') });
   const acknowledged: string[] = [];
+
   {
     await using admin = kafka.admin();
     await using producer = kafka.producer();
@@ -96,6 +102,7 @@ test('killing a whole host loses no acknowledged record, and the nodes of a host
     t.after(() => {
       isLoading = false;
     });
+
     const send = async (partition: number): Promise<void> => {
       for (let number = 0; isLoading; number++) {
         const key = `${partition}-${number}`;
@@ -104,6 +111,7 @@ test('killing a whole host loses no acknowledged record, and the nodes of a host
       }
     };
     const load = Promise.all(Array.from({ length: PARTITIONS }, (_, partition) => send(partition)));
+
     /** Waits until every partition has acknowledged more records. */
     const progress = async (): Promise<void> => {
       const from = acknowledged.length;
@@ -113,6 +121,7 @@ test('killing a whole host loses no acknowledged record, and the nodes of a host
         until(() => !isLoading || counts().filter(({ length }) => length > 10).length === PARTITIONS),
       ]);
     };
+
     await progress();
     const victim = (await admin.describeMetadataQuorum()).leaderId - 1;
     process.kill(-hosts[victim]!.pid, 'SIGKILL');
@@ -124,6 +133,7 @@ test('killing a whole host loses no acknowledged record, and the nodes of a host
     isLoading = false;
     await load;
   }
+
   const stored = (await committedOutput(kafka, 'numbers', text)).map(([key]) => key);
   assert.deepEqual(stored.sort(), acknowledged.sort());
 
@@ -137,6 +147,7 @@ test('killing a whole host loses no acknowledged record, and the nodes of a host
     const { code, stderr } = await runProgram(SKARAB, [...plans[0]!.args, '--nodes', '1'], {});
     assert.match(`${code} ${stderr}`, /^1 .*node 10001 has partitions/);
   });
+
   await t.test('the death of a node ends its host with exit code 1', async () => {
     process.kill(hosts[1].nodePids[1]!, 'SIGKILL');
     assert.equal(await hosts[1].ended, 1);

@@ -52,18 +52,21 @@ test('serves its clients and stops cleanly although connections have used up its
   const client = await connectTo(t, node.port!);
   await waitForTopics(client, { t: 1 });
   await produce(client, 1);
+
   const descriptors = (): number => readdirSync(`/proc/${node.pid}/fd`).length;
   const sockets: Socket[] = [];
   const open = (port: number): void => void sockets.push(connect(port, '127.0.0.1').on('error', () => {}));
   t.after(() => {
     for (const socket of sockets) socket.destroy();
   });
+
   // One after the other, because a burst would overflow the listener's backlog.
   for (let count = descriptors(); count < MAX_DESCRIPTORS; count = descriptors()) {
     open(node.controllerPort!);
     // The node may close another descriptor meanwhile, so a timeout only leads to the next connection.
     await until(() => descriptors() !== count, { timeoutMs: 200 }).catch(() => {});
   }
+
   // With one descriptor, a connection can be accepted but not moved. With a few more, a thread begins to start.
   for (let free = 0; free < 16; free++) {
     open(node.port!);
@@ -71,6 +74,7 @@ test('serves its clients and stops cleanly although connections have used up its
     sockets.shift()!.destroy();
     await produce(client, 1);
   }
+
   for (const socket of sockets) socket.destroy();
   await until(() => descriptors() <= MAX_DESCRIPTORS / 2);
   await produce(await connectTo(t, node.port!));

@@ -49,6 +49,7 @@ async function build(name: string, entry: string, directory: string): Promise<Bu
     // The newest syntax that the oldest supported Node.js understands.
     transform: { target: 'es2024' },
   });
+
   const output = await bundle.write({
     dir: directory,
     format: 'esm',
@@ -76,6 +77,7 @@ async function build(name: string, entry: string, directory: string): Promise<Bu
       ],
     },
   });
+
   return describeOutput(name, output);
 }
 

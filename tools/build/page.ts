@@ -33,6 +33,7 @@ export async function buildPage(): Promise<RolldownOutput> {
     onLog: (level, log, report) => report(log.code === 'UNRESOLVED_IMPORT' ? 'error' : level, log),
     transform: { target: 'es2024' },
   });
+
   const script = await bundle.generate({ format: 'esm', minify: true, comments: false });
   const assets = {
     'page.js': script.output[0].code,
@@ -41,12 +42,14 @@ export async function buildPage(): Promise<RolldownOutput> {
   };
   const files: Record<string, string> = {};
   let html = read(join(SOURCES, 'index.html'));
+
   for (const [name, text] of Object.entries(assets)) {
     // The file name contains a hash of the content, so browsers may cache the file forever.
     const path = `assets/${createHash('sha256').update(text).digest('hex').slice(0, 12)}-${name}`;
     html = html.replace(`"${name}"`, `"${path}"`);
     files[path] = text;
   }
+
   files['index.html'] = html;
   const packed = Object.entries(files).map(([path, text]) => [path, gzipSync(text, { level: 9 }).toString('base64')]);
   // Write to a temporary file first, because tests build concurrently, and none may read a half-written file.

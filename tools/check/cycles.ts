@@ -8,6 +8,7 @@ export function checkCycles(workspace: Workspace): Finding[] {
   const texts = new Map(typeScriptFiles(workspace).map(({ path, text }) => [path, text]));
   const findings: Finding[] = [];
   const visited = new Set<string>();
+
   /** `trail` has the files that lead to `path`, and then `path` itself. */
   const visit = (path: string, trail: readonly string[]): void => {
     if (visited.has(path)) return;
@@ -22,6 +23,7 @@ export function checkCycles(workspace: Workspace): Finding[] {
       }
     }
   };
+
   for (const path of texts.keys()) visit(path, [path]);
   return findings;
 }

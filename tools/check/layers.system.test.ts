@@ -16,6 +16,7 @@ test('the program checks a git working tree and exits with code 1 if there are e
     join(root, 'packages/shared/base/package.json'),
     '{"name":"@skarab/base","description":"x","license":"x","exports":"./a.ts"}',
   );
+
   const program = join(dirname(fileURLToPath(import.meta.url)), 'layers.ts');
   const check = () => spawnSync(process.execPath, [program, root], { encoding: 'utf8' });
   const bad = check();
@@ -24,6 +25,7 @@ test('the program checks a git working tree and exits with code 1 if there are e
     'error: packages/shared/base: has no README.md\nlayers: 2 files, 1 packages, 1 errors, 0 warnings\n',
   );
   assert.equal(bad.status, 1);
+
   writeFileSync(join(root, 'packages/shared/base/README.md'), '# base');
   const good = check();
   assert.equal(good.stdout, 'layers: 3 files, 1 packages, 0 errors, 0 warnings\n');

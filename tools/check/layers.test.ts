@@ -204,11 +204,13 @@ test('services name the clock and randomness of the system only as defaults of o
     'setInterval(() => Date.now());',
     "import 'node:timers/promises';",
   ];
+
   const text = `${lines.join('\n')}\n`;
   const workspace = tree({
     'packages/services/gateway/src/a.ts': text,
     'packages/services/gateway/src/a.test.ts': text.replace('sleep(systemClock, Math.random());', ''),
   });
+
   assert.deepEqual(
     findingLines(workspace).map((line) => /a\.ts:(\d: uses [^ ]*):/.exec(line)?.[1]),
     [

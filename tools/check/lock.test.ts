@@ -14,6 +14,7 @@ test('adds the missing optional packages of other platforms', () => {
     'node_modules/@x/cli-linux-x64': { version: '1.2.3' },
   };
   const missing = missingEntries({ packages });
+
   assert.deepEqual(missing, {
     'node_modules/@x/cli-linux-x64-musl': {
       version: '1.2.3',
@@ -31,5 +32,6 @@ test('adds the missing optional packages of other platforms', () => {
       os: ['win32'],
     },
   });
+
   assert.deepEqual(missingEntries({ packages: { ...packages, ...missing } }), {});
 });

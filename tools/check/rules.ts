@@ -59,6 +59,7 @@ export const checkRelativeImports: Rule = (workspace) =>
 /** Bare imports are declared in the package's manifest, and paths of our own packages are exported. */
 export const checkDeclaredImports: Rule = (workspace) => {
   const byName = new Map(workspace.packages.map((pkg) => [pkg.manifest.name, pkg]));
+
   return typeScriptFiles(workspace, true).flatMap((file) => {
     const pkg = workspace.packages.find(({ directory }) => directory === packageDirectoryOf(file.path));
     const allowed = new Set([
@@ -70,6 +71,7 @@ export const checkDeclaredImports: Rule = (workspace) => {
           ]
         : []),
     ]);
+
     const check = ({ specifier, line }: Import): Finding[] => {
       if (specifier.startsWith('.') || specifier.startsWith('node:') || specifier.startsWith('#')) return [];
       const name = packageNameOf(specifier);
@@ -84,6 +86,7 @@ export const checkDeclaredImports: Rule = (workspace) => {
         error(where, `${name} is not declared in ${pkg === undefined ? '' : `packages/${pkg.directory}/`}package.json`),
       ];
     };
+
     return importsOf(file.text).flatMap(check);
   });
 };

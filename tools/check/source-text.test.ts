@@ -30,6 +30,7 @@ test('lists imports of every form with their lines', () => {
     'const s = "from \'no\'";',
     "import.meta.resolve('f');",
   ].join('\n');
+
   assert.deepEqual(importsOf(source), [
     { specifier: './a.ts', line: 1 },
     { specifier: '@skarab/b', line: 4 },

@@ -17,19 +17,23 @@ export function blankLiterals(source: string, keepStrings = false): string {
   const out: string[] = [];
   const blank = (text: string): string => text.replace(/[^\n]/g, ' ');
   const literal = (text: string): string => (keepStrings ? text : text[0] + blank(text.slice(1, -1)) + text.at(-1));
+
   /** Depth of braces at which the `${` of each open template ends. */
   const templates: number[] = [];
   let depth = 0;
   let at = 0;
+
   const take = (end: number, shown: (text: string) => string): void => {
     out.push(shown(source.slice(at, end)));
     at = end;
   };
+
   const templatePart = (): void => {
     const end = templateEnd(source, at + 1);
     if (source.startsWith('${', end - 2) && source[end - 1] === '{') templates.push(depth++);
     take(end, literal);
   };
+
   while (at < source.length) {
     const char = source[at] as string;
     if (source.startsWith('//', at)) take(endOf(source, '\n', at, 0), blank);
@@ -47,6 +51,7 @@ export function blankLiterals(source: string, keepStrings = false): string {
       take(at + 1, (text) => text);
     }
   }
+
   return out.join('');
 }
 

@@ -54,12 +54,14 @@ export function readWorkspace(root: string): Workspace {
   const paths = [...new Set(listed.toString().split('\0'))]
     .filter((path) => path !== '' && existsSync(join(root, path)))
     .sort();
+
   const files = paths.flatMap((path) => {
     const stat = statSync(join(root, path));
     if (!stat.isFile() || stat.size > MAX_TEXT_BYTES) return [];
     const bytes = readFileSync(join(root, path));
     return bytes.subarray(0, 8000).includes(0) ? [] : [{ path, text: bytes.toString() }];
   });
+
   const manifestAt = (path: string): Manifest => JSON.parse(readFileSync(join(root, path), 'utf8')) as Manifest;
   const directories = new Set(paths.flatMap((path) => packageDirectoryOf(path) ?? []));
   const packages = [...directories].map((directory) => {

@@ -51,6 +51,7 @@ export function renderCodePaths(root: string, document: string): string {
  */
 export function stepsOf(file: string, source: string): Step[] {
   const lines = source.split('\n');
+
   return lines.flatMap((line, i) => {
     const mark = MARK.exec(line);
     if (mark === null) return [];

@@ -28,6 +28,7 @@ export function renderCoverage(registries: readonly HandlerRegistry[]): string {
     'Notes such as “v7 zstd” say what a version added. “Flexible” versions have compact fields and can be extended with tagged ones (KIP-482).',
     'ACLs are the operations that a client must be allowed; tests compare them with JVM Kafka.',
   ];
+
   for (const { listener, file } of registries) {
     const headers = readHeaders(file);
     const known = apis.filter((api) => api.listeners.includes(listener));
@@ -37,6 +38,7 @@ export function renderCoverage(registries: readonly HandlerRegistry[]): string {
     lines.push('| Key | API | Kafka 4.3.1 | Served | Notes |', '|---|---|---|---|---|');
     for (const api of known) lines.push(row(api, headers.get(api.key), describeAcls(api.key, listener)));
   }
+
   return lines.join('\n') + '\n';
 }
 

@@ -297,6 +297,7 @@ function variable(name: string, query: string): object {
 function panelOf({ title, about, unit = 'short', series, redFrom }: Panel, id: number, gridPos: object): object {
   const steps = [{ color: 'green', value: null }];
   const red = redFrom === undefined || !Number.isFinite(redFrom) ? [] : [{ color: 'red', value: redFrom }];
+
   return {
     id,
     type: redFrom === undefined ? 'timeseries' : 'stat',
@@ -321,6 +322,7 @@ function panelOf({ title, about, unit = 'short', series, redFrom }: Panel, id: n
 function layout(): object[] {
   const panels: object[] = [];
   let y = 0;
+
   for (const [title, row] of Object.entries(rows)) {
     panels.push({
       id: panels.length + 1,
@@ -331,14 +333,17 @@ function layout(): object[] {
       panels: [],
     });
     y++;
+
     const [w, h] = row[0]!.redFrom === undefined ? [8, 8] : [4, 4];
     const perLine = COLUMNS / w;
     for (const [i, panel] of row.entries())
       panels.push(
         panelOf(panel, panels.length + 1, { x: (i % perLine) * w, y: y + Math.floor(i / perLine) * h, w, h }),
       );
+
     y += Math.ceil(row.length / perLine) * h;
   }
+
   return panels;
 }
 
@@ -360,5 +365,6 @@ export function renderDashboard(): string {
     },
     panels: layout(),
   };
+
   return `${JSON.stringify(dashboard, null, 2)}\n`;
 }

@@ -18,6 +18,7 @@ export function renderKips(root: string): string {
   for (const [number, subject, status, note] of kipTable) {
     lines.push(`| ${number} | ${subject} | ${status} | ${note} | ${(places.get(number) ?? []).join(', ')} |`);
   }
+
   const unlisted = [...places.keys()]
     .filter((number) => !kipTable.some(([known]) => known === number))
     .sort((a, b) => a - b);
@@ -37,6 +38,7 @@ function mentions(root: string): Map<number, string[]> {
       found.set(Number(digits), files);
     }
   }
+
   for (const [number, files] of found)
     found.set(
       number,
@@ -45,5 +47,6 @@ function mentions(root: string): Map<number, string[]> {
         .slice(0, 3)
         .map((file) => file.replace(/^packages\//, '')),
     );
+
   return found;
 }

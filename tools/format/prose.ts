@@ -37,6 +37,7 @@ export function wrapProse(lines: readonly string[], width: number): string[] {
     wrapped.push(...(fits ? paragraph : fill(paragraph, width)));
     start = end;
   }
+
   return wrapped;
 }
 

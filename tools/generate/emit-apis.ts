@@ -81,6 +81,7 @@ export function emitDescriptor(api: Api): string {
       .join(', ')}]`,
   ];
   const name = apiName(request.name);
+
   return [
     `/** The ${name} API. */`,
     `export const ${lowerFirst(name)}Api: Api<${request.name}, ${response.name}> = {`,

@@ -13,6 +13,7 @@ export function emitDecoder(struct: Struct, message: Message): string {
   const body: string[] = [];
   const literal = struct.fields.map((field) => `    ${field.name}: ${readOrDefault(field, struct, flex)},`);
   const tagged = flex.kind !== 'never';
+
   if (tagged) {
     body.push(
       ...(literal.length === 0
@@ -23,6 +24,7 @@ export function emitDecoder(struct: Struct, message: Message): string {
   } else {
     body.push(...(literal.length === 0 ? ['  return {};'] : ['  return {', ...literal, '  };']));
   }
+
   const lines = [
     `${top ? `/** Reads a ${struct.typeName} in the given version. */\n` : ''}${top ? 'export ' : ''}function decode${struct.typeName}(reader: Reader, version: number): ${struct.typeName} {`,
   ];
@@ -31,6 +33,7 @@ export function emitDecoder(struct: Struct, message: Message): string {
     lines.push(`  if (version < ${low} || version > ${high}) throw unsupportedVersion('${struct.typeName}', version);`);
   if (needsFlexVariable(flex, body)) lines.push(`  const flexible = ${(flex as { expression: string }).expression};`);
   lines.push(...body, '}');
+
   const text = lines.join('\n');
   const parameters = [/\breader\b/, /\bversion\b/].map((word) => word.test(lines.slice(1).join('\n')));
   return text
@@ -46,6 +49,7 @@ export function emitArrayDecoders(struct: Struct, message: Message): string[] {
     ),
   );
   if (uses.length === 0) return [];
+
   const flex = flexArgument(flexOf(message, struct.versions), true);
   const name = struct.typeName;
   const length = `(${flex}, ${minimumSize({ kind: 'struct', struct }, message)})`;
@@ -56,6 +60,7 @@ export function emitArrayDecoders(struct: Struct, message: Message): string[] {
     '}',
   ];
   const code: string[] = [];
+
   if (uses.some((field) => field.nullable === null || readsNonNull(field))) {
     code.push(
       [
@@ -65,6 +70,7 @@ export function emitArrayDecoders(struct: Struct, message: Message): string[] {
       ].join('\n'),
     );
   }
+
   if (uses.some((field) => field.nullable !== null)) {
     code.push(
       [
@@ -75,6 +81,7 @@ export function emitArrayDecoders(struct: Struct, message: Message): string[] {
       ].join('\n'),
     );
   }
+
   return code;
 }
 
@@ -114,6 +121,7 @@ function readValue(field: Field, known: Versions, structFlex: Flex, inTag = fals
     const present = inTag ? 'reader.unsignedVarint() > 0' : 'reader.int8() >= 0';
     return wrap(`${present} ? ${read} : null`, read);
   }
+
   if (type.kind === 'array') {
     if (isPrimitiveArray(type)) {
       const reader = elementReader(type);
@@ -122,6 +130,7 @@ function readValue(field: Field, known: Versions, structFlex: Flex, inTag = fals
     const name = (type.element as { struct: Struct }).struct.typeName;
     return wrap(`decodeNullable${name}Array(reader, version)`, `decode${name}Array(reader, version)`);
   }
+
   switch (type.name) {
     case 'string':
       return wrap(`reader.nullableString(${flex})`, `reader.string(${flex})`);
@@ -142,6 +151,7 @@ function readTagged(struct: Struct, message: Message, flex: Flex): string[] {
   const known = struct.fields.filter((field) => field.tagged !== null);
   const indent = flex.kind === 'always' ? '  ' : '    ';
   const inner: string[] = [];
+
   if (known.length === 0) {
     inner.push(
       `const unknown = reader.unknownTaggedFields();`,
@@ -156,6 +166,7 @@ function readTagged(struct: Struct, message: Message, flex: Flex): string[] {
       '  switch (tag) {',
     );
     const flexibleRange = intersect(message.flexibleVersions, struct.versions)!;
+
     for (const field of known) {
       const test = condition(field.tagged, flexibleRange);
       const read = `message.${field.name} = ${readValue(field, field.tagged!, { kind: 'always' }, true)};`;
@@ -168,6 +179,7 @@ function readTagged(struct: Struct, message: Message, flex: Flex): string[] {
       } else inner.push(`      ${read}`);
       inner.push('      break;');
     }
+
     inner.push(
       '    default:',
       '      message.unknownTaggedFields = reader.unknownTaggedField(message.unknownTaggedFields, tag, end);',
@@ -176,6 +188,7 @@ function readTagged(struct: Struct, message: Message, flex: Flex): string[] {
       '}',
     );
   }
+
   const lines = inner.map((line) => `${indent}${line}`);
   return flex.kind === 'always' ? lines : ['  if (flexible) {', ...lines, '  }'];
 }

@@ -19,9 +19,11 @@ export function emitEncoder(struct: Struct, message: Message): string {
   const body: string[] = [];
   for (const field of struct.fields) body.push(...writeField(field, struct, message, flex));
   if (flex.kind !== 'never') body.push(...writeTagged(struct, message, flex));
+
   const head: string[] = [];
   if (top) head.push(`  if (version < ${low} || version > ${high}) throw unsupportedVersion('${name}', version);`);
   if (needsFlexVariable(flex, body)) head.push(`  const flexible = ${(flex as { expression: string }).expression};`);
+
   const parameter = (word: string): string =>
     [...head, ...body].some((line) => new RegExp(`\\b${word}\\b`).test(line)) ? word : `_${word}`;
   return [
@@ -41,6 +43,7 @@ export function emitArrayEncoder(struct: Struct, message: Message): string[] {
     ),
   );
   if (uses.length === 0) return [];
+
   const flex = flexArgument(flexOf(message, struct.versions), true);
   const name = struct.typeName;
   const code = [
@@ -51,6 +54,7 @@ export function emitArrayEncoder(struct: Struct, message: Message): string[] {
       '}',
     ].join('\n'),
   ];
+
   if (uses.some((field) => field.nullable !== null)) {
     code.push(
       [
@@ -61,6 +65,7 @@ export function emitArrayEncoder(struct: Struct, message: Message): string[] {
       ].join('\n'),
     );
   }
+
   return code;
 }
 
@@ -99,6 +104,7 @@ function writeValue(field: Field, known: Versions, message: Message, structFlex:
   const { type } = field;
   if (type.kind === 'primitive' && !['string', 'bytes', 'records'].includes(type.name))
     return [`writer.${type.name}(${value});`];
+
   const nullTest = condition(field.nullable, known);
   if (type.kind === 'struct') {
     const name = type.struct.typeName;
@@ -109,10 +115,12 @@ function writeValue(field: Field, known: Versions, message: Message, structFlex:
       `if (${value} !== null) encode${name}(writer, ${value}, version);`,
     ];
   }
+
   const mayBeNull = field.nullable !== null || (type.kind === 'primitive' && type.name === 'records');
   const required = mayBeNull ? `notNull(${value}, '${message.name} ${field.name}', version)` : value;
   let plain: string;
   let nullable: string;
+
   if (type.kind === 'array' && !isPrimitiveArray(type)) {
     const name = (type.element as { struct: Struct }).struct.typeName;
     plain = `encode${name}Array(writer, ${required}, version);`;
@@ -123,6 +131,7 @@ function writeValue(field: Field, known: Versions, message: Message, structFlex:
     plain = `writer.${method.charAt(0).toLowerCase()}${method.slice(1)}(${required}, ${flex});`;
     nullable = `writer.nullable${method}(${value}, ${flex});`;
   }
+
   if (nullTest.kind === 'always') return [nullable];
   if (nullTest.kind === 'never') return [plain];
   return [`if (${nullTest.expression}) ${nullable}`, `else ${plain}`];
@@ -131,6 +140,7 @@ function writeValue(field: Field, known: Versions, message: Message, structFlex:
 function writeTagged(struct: Struct, message: Message, flex: Flex): string[] {
   const known = struct.fields.filter((field) => field.tagged !== null).sort((a, b) => a.tag! - b.tag!);
   const inner: string[] = [];
+
   if (known.length === 0) inner.push('writer.unknownTaggedFieldsOnly(message.unknownTaggedFields);');
   else {
     const flexibleRange = intersect(message.flexibleVersions, struct.versions)!;
@@ -138,12 +148,14 @@ function writeTagged(struct: Struct, message: Message, flex: Flex): string[] {
       'const unknown = message.unknownTaggedFields;',
       'let count = unknown === undefined ? 0 : unknown.length;',
     );
+
     for (const field of known) {
       const test = condition(field.tagged, flexibleRange);
       const set = isSet(field, `message.${field.name}`);
       inner.push(`const has${upper(field.name)} = ${test.kind === 'test' ? `${test.expression} && ${set}` : set};`);
       inner.push(`if (has${upper(field.name)}) count++;`);
     }
+
     inner.push('writer.unsignedVarint(count);', 'let next = 0;');
     for (const field of known) {
       inner.push(
@@ -155,8 +167,10 @@ function writeTagged(struct: Struct, message: Message, flex: Flex): string[] {
         '}',
       );
     }
+
     inner.push('writer.unknownTaggedFields(unknown, next, NO_TAG);');
   }
+
   if (flex.kind === 'always') return inner.map((line) => `  ${line}`);
   return [
     '  if (flexible) {',

@@ -11,6 +11,7 @@ export function emitErrors(rows: readonly ErrorRow[]): string {
       .filter(accept)
       .map(({ code }) => code)
       .join(', ');
+
   return `${MARKER}
 
 /** The protocol's error codes, by Kafka's names. */

@@ -7,6 +7,7 @@ import { formatVersions } from './versions.ts';
 export function emitLayout(message: Message): string {
   const valid = message.validVersions;
   if (valid === null) throw new Error(`${message.name} has no versions`);
+
   const flexible =
     message.flexibleVersions === null
       ? 'never flexible'
@@ -19,6 +20,7 @@ export function emitLayout(message: Message): string {
   ];
   const rows: [string, string, string][] = [];
   const shown = new Set<Struct>();
+
   const walk = (struct: Struct, depth: number): void => {
     shown.add(struct);
     for (const field of struct.fields) {
@@ -27,6 +29,7 @@ export function emitLayout(message: Message): string {
       if (inner !== null && !shown.has(inner)) walk(inner, depth + 1);
     }
   };
+
   walk(message.structs[0]!, 0);
   const width = Math.max(0, ...rows.map(([name]) => name.length)) + 2;
   const typeWidth = Math.max(0, ...rows.map(([, type]) => type.length)) + 2;

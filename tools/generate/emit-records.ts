@@ -64,6 +64,7 @@ function emitTable(
   const imports = types.map(
     ({ messages, module }) => `import { ${messages.flatMap(codecNames).sort().join(', ')} } from '${module}';`,
   );
+
   return `${MARKER}
 import { asCodec, type ${rowType} } from '../../../wire/codec.ts';
 ${imports.join('\n')}

@@ -14,6 +14,7 @@ export function emitSize(struct: Struct, message: Message): string {
   const name = struct.typeName;
   let fixed = 0;
   const body: string[] = [];
+
   for (const field of struct.fields) {
     const test = condition(untaggedVersions(field), struct.versions);
     if (test.kind === 'never') continue;
@@ -22,12 +23,14 @@ export function emitSize(struct: Struct, message: Message): string {
     else if (/^\d+$/.test(size)) fixed += Number(size);
     else body.push(`  size += ${size};`);
   }
+
   if (flex.kind !== 'never') body.push(...sizeTagged(struct, message, flex));
   const constant = body.length === 0;
   const head: string[] = [];
   const { low, high } = struct.versions;
   if (top) head.push(`  if (version < ${low} || version > ${high}) throw unsupportedVersion('${name}', version);`);
   if (needsFlexVariable(flex, body)) head.push(`  const flexible = ${(flex as { expression: string }).expression};`);
+
   const parameter = (word: string): string =>
     [...head, ...body].some((line) => new RegExp(`\\b${word}\\b`).test(line)) ? word : `_${word}`;
   return [
@@ -73,6 +76,7 @@ function sizeOf(field: Field, structFlex: Flex): string {
     const size = `size${type.struct.typeName}(${value}, version)`;
     return field.nullable === null ? size : `(${value} === null ? 1 : 1 + ${size})`;
   }
+
   if (type.kind === 'array') {
     if (type.element.kind === 'struct') return `size${type.element.struct.typeName}Array(${value}, version)`;
     const { name } = type.element;
@@ -81,6 +85,7 @@ function sizeOf(field: Field, structFlex: Flex): string {
     if (name === 'string') return `stringArraySize(${value}, ${flex})`;
     throw new Error(`no size for arrays of ${name}`);
   }
+
   const fixed = FIXED_SIZE[type.name];
   if (fixed !== undefined) return `${fixed}`;
   return type.name === 'string' ? `stringSize(${value}, ${flex})` : `bytesSize(${value}, ${flex})`;
@@ -89,6 +94,7 @@ function sizeOf(field: Field, structFlex: Flex): string {
 function sizeTagged(struct: Struct, message: Message, flex: Flex): string[] {
   const known = struct.fields.filter((field) => field.tagged !== null).sort((a, b) => a.tag! - b.tag!);
   const inner: string[] = [];
+
   if (known.length === 0) inner.push('size += taggedSectionSize(0, message.unknownTaggedFields);');
   else {
     const flexibleRange = intersect(message.flexibleVersions, struct.versions)!;
@@ -103,8 +109,10 @@ function sizeTagged(struct: Struct, message: Message, flex: Flex): string[] {
         '}',
       );
     }
+
     inner.push('size += taggedSectionSize(count, message.unknownTaggedFields);');
   }
+
   if (flex.kind === 'always') return inner.map((line) => `  ${line}`);
   return ['  if (flexible) {', ...inner.map((line) => `    ${line}`), '  }'];
 }

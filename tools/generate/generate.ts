@@ -22,6 +22,7 @@ export async function generate(jvm: KafkaJvm): Promise<Map<string, string>> {
     const descriptors = apis.filter(({ request }) => messages.includes(request)).map(emitDescriptor);
     files.set(path, emitFile(messages, path.split('/').length - 1, descriptors));
   }
+
   files.set('errors.ts', emitErrors(errors));
   files.set('apis.ts', emitApis(apis));
   files.set('codecs.ts', emitApiCodecs(apis, planned));
@@ -31,9 +32,11 @@ export async function generate(jvm: KafkaJvm): Promise<Map<string, string>> {
   for (const directory of ['group', 'share', 'transaction']) {
     files.set(`records/${directory}/types.ts`, emitCoordinatorRecords(directory, inDirectory(directory)));
   }
+
   for (const directory of ['metadata', 'storage']) {
     files.set(`records/${directory}/types.ts`, emitTypedRecords(directory, inDirectory(directory)));
   }
+
   files.set('index.ts', emitIndex([...files.keys()]));
   // Not in the index, because only a tool needs it.
   files.set('record-fields.ts', emitRecordFields(planned.filter(({ path }) => path.startsWith('records/'))));

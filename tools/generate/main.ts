@@ -52,9 +52,11 @@ async function main(args: readonly string[]): Promise<number> {
     console.error(`unknown option ${unknown}; usage: node tools/generate/main.ts [--check]`);
     return 2;
   }
+
   const check = args.includes('--check');
   const messages = await generateMessages();
   if (messages === undefined && !check) return 1;
+
   const files = new Map([
     ...(messages ?? []),
     ...generateConfigs(),
@@ -64,10 +66,12 @@ async function main(args: readonly string[]): Promise<number> {
   const different = [...files].filter(([path, text]) => textAt(path) !== text).map(([path]) => path);
   const extra = messages === undefined ? [] : messageFiles().filter((path) => !files.has(path));
   if (check) return report(files.size, [...different, ...extra].sort());
+
   for (const path of different) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), files.get(path) ?? '');
   }
+
   for (const path of extra) rmSync(join(root, path));
   console.log(`${files.size} files: ${different.length} written, ${extra.length} removed`);
   return 0;

@@ -107,6 +107,7 @@ export function parseSchema(text: string, label: string): Message {
   const validVersions = parseVersions(raw.validVersions);
   const flexible = raw.flexibleVersions === undefined ? null : parseVersions(raw.flexibleVersions);
   const structs: Struct[] = [];
+
   if (validVersions !== null) {
     const byName = new Map<string, Struct>();
     const top: Struct = { kafkaName: raw.name, typeName: raw.name, versions: validVersions, fields: [] };
@@ -116,6 +117,7 @@ export function parseSchema(text: string, label: string): Message {
       const range = intersect(parseVersions(versions), validVersions);
       if (range !== null) byName.set(name, { kafkaName: name, typeName: name, versions: range, fields: [] });
     }
+
     const context = { label, structs, byName };
     top.fields = parseFields(raw.fields ?? [], validVersions, context);
     for (const { name, fields } of common) {
@@ -125,6 +127,7 @@ export function parseSchema(text: string, label: string): Message {
       struct.fields = parseFields(fields, struct.versions, context);
     }
   }
+
   return {
     name: raw.name,
     kind: raw.type,

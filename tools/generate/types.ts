@@ -54,9 +54,11 @@ function baseType(type: FieldType): string {
 export function defaultOf(field: Field): string {
   const text = field.defaultText;
   if (text === 'null') return 'null';
+
   const { type } = field;
   if (type.kind === 'array') return '[]';
   if (type.kind === 'struct') return `new${type.struct.typeName}()`;
+
   switch (type.name) {
     case 'bool':
       return text === 'true' ? 'true' : 'false';
@@ -102,6 +104,7 @@ export function structsComparedToDefault(message: Message): Set<Struct> {
       if (type.kind === 'struct' && defaultText !== 'null') add(type.struct);
     }
   };
+
   for (const struct of message.structs) {
     for (const field of struct.fields) {
       if (field.type.kind !== 'struct' || field.defaultText === 'null') continue;
@@ -112,6 +115,7 @@ export function structsComparedToDefault(message: Message): Set<Struct> {
       if (field.tagged !== null || (missing && !field.ignorable)) add(field.type.struct);
     }
   }
+
   return wanted;
 }
 

@@ -33,11 +33,13 @@ async function findFailure(
     timeout: FILE_TIMEOUT_MS,
     killSignal: 'SIGKILL',
   });
+
   const ended = new Promise<number | null>((done) => child.once('close', done));
   let errors = '';
   child.stderr.on('data', (piece) => {
     errors += piece;
   });
+
   for await (const line of createInterface(child.stdout)) {
     const name = /^\s*not ok \d+ - (.*)/.exec(line)?.[1];
     if (name === undefined) continue;
@@ -45,6 +47,7 @@ async function findFailure(
     child.kill('SIGKILL');
     return name;
   }
+
   const code = await ended;
   if (code !== 0) throw new Error(`${test} exited with ${code ?? 'a signal'}: ${errors}`);
   return null;

@@ -56,6 +56,7 @@ function compile(to: string): string {
     include: [join(root, 'packages/*/*/src/**/*.ts')],
     exclude: [join(root, '**/*.test.ts'), join(root, 'packages/programs/bench'), join(root, 'packages/programs/sim')],
   };
+
   writeFileSync(join(to, 'tsconfig.json'), JSON.stringify(project));
   const { stdout, stderr } = spawnSync(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', to]);
   return `${stdout}${stderr}`;

@@ -41,8 +41,10 @@ export function withKafkajsLayout(manifest: object, names: readonly string[], ta
     const library = relative(dirname(file), join(target, 'library.js')).replaceAll('\\', '/');
     writeFileSync(file, `'use strict';\nconst library = require('${library}');\n\nmodule.exports = ${exported};\n`);
   }
+
   mkdirSync(join(target, 'types'));
   writeFileSync(join(target, 'types/index.d.ts'), "export * from '../index';\n");
+
   // Without `exports`, Node.js detects the named exports from the last line, which never runs.
   const index = `'use strict';
 

@@ -41,10 +41,12 @@ async function writeCode(name: string, target: string): Promise<readonly string[
     ...(hasModules ? { external: externalImportsOf(name) } : { plugins: [lateRequires(externalImportsOf(name))] }),
     transform: { target: SYNTAX },
   });
+
   // Names of functions and classes are kept, so that stacks stay readable.
   const keepNames = { function: true, class: true };
   // Keep the white space: for an uncaught error, Node.js prints the source line, which would otherwise be hundreds of kilobytes long.
   const codegen = { removeWhitespace: false };
+
   const { output } = await bundle.generate({
     format: 'cjs',
     codeSplitting: false,
@@ -55,6 +57,7 @@ async function writeCode(name: string, target: string): Promise<readonly string[
   });
   const [{ code, exports }] = output;
   writeFileSync(join(target, 'bundle.js'), `${BUNDLE_MARK}\n${inAscii(replacesKafkajs ? withoutRequire(code) : code)}`);
+
   if (hasModules)
     await bundle.write({
       dir: join(target, 'module'),
@@ -63,6 +66,7 @@ async function writeCode(name: string, target: string): Promise<readonly string[
       chunkFileNames: '[name]-[hash].mjs',
       comments: { annotation: true, jsdoc: false, legal: false },
     });
+
   const loader = readFileSync(join(import.meta.dirname, 'load-bundle.cjs'), 'utf8');
   writeFileSync(
     join(target, 'index.js'),

@@ -24,6 +24,7 @@ test('the manifest of a library serves both kinds of modules, and keeps its peer
     exports: { '.': './src/index.ts' },
     peerDependencies,
   };
+
   assert.deepEqual(libraryManifest(manifest, { ...peerDependencies, re2js: '2.0.0' }, true), {
     ...common,
     name: '@skarab/x',

@@ -24,6 +24,7 @@ export function libraryManifest(
     import: { types: './index.d.mts', default: './index.mjs' },
     require: { types: './index.d.ts', default: './index.js' },
   };
+
   return {
     ...rest,
     main: './index.js',

@@ -17,6 +17,7 @@ test('a README is copied with the pages that it leads to, and other links become
     mkdirSync(dirname(join(root.path, path)), { recursive: true });
     writeFileSync(join(root.path, path), text);
   }
+
   const target = join(root.path, 'target');
   copyManual(root.path, 'packages/a/README.md', target);
   const copied = globSync('**/*.*', { cwd: target }).sort();

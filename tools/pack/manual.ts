@@ -14,12 +14,14 @@ export function copyManual(root: string, readme: string, target: string): void {
   const placeOf = (path: string): string => (path === readme ? 'README.md' : path);
   // The loop also visits the paths that are added while it runs.
   const paths = new Set([readme]);
+
   const relink = (page: string, text: string): string =>
     relinked(page, text, (path) => {
       if (path !== readme && !SHIPPED.test(path)) return undefined;
       paths.add(path);
       return relative(dirname(placeOf(page)), placeOf(path)) || '.';
     });
+
   for (const path of paths) {
     const [from, to] = [join(root, path), join(target, placeOf(path))];
     if (statSync(from).isDirectory()) {

@@ -6,12 +6,14 @@ export function renderPage(library: string, api: readonly Declaration[]): string
   const namesOf = (isExported: boolean): string[] =>
     [...new Set(api.filter((one) => one.isExported === isExported).map(({ name }) => name))].sort(byName);
   const [exported, parts] = [namesOf(true), namesOf(false)];
+
   // Headings that differ only in case get numbered anchors.
   const names = [...exported, ...parts];
   const link = (name: string): string => {
     const index = names.filter((other) => other.toLowerCase() === name.toLowerCase()).indexOf(name);
     return `[${name}](#${name.toLowerCase().replaceAll('$', '')}${index > 0 ? `-${index}` : ''})`;
   };
+
   const section = (name: string): string[] => {
     const declarations = api.filter((one) => one.name === name);
     const code = declarations.flatMap((one) => [one, ...one.members]).map(({ signature }) => signature);
@@ -20,6 +22,7 @@ export function renderPage(library: string, api: readonly Declaration[]): string
     const seeAlso = links.length === 0 ? [] : [`See also ${links.join(', ')}.`];
     return [`### ${name}`, ...declarations.flatMap((one) => renderDeclaration(api, one)), ...seeAlso];
   };
+
   const blocks = [
     `# API of ${library}`,
     '`npm run docs` generates this page from the declarations in the published package.',

@@ -29,12 +29,14 @@ type MemberNode = ESTree.ClassElement | ESTree.TSSignature;
 export function publicApiOf(text: string): Declaration[] {
   const { program, comments, module, errors } = parseSync('index.d.ts', text);
   if (errors.length > 0) throw new SyntaxError(`cannot parse the declarations: ${errors[0]!.message}`);
+
   const exportedAs = new Map(
     module.staticExports.flatMap(({ entries }) =>
       entries.map((entry) => [entry.localName.name, entry.exportName.name]),
     ),
   );
   const source = ({ start, end }: Pick<Node, 'start' | 'end'>): string => text.slice(start, end);
+
   const docstringOf = ({ start }: Node): string => {
     const comment = comments.findLast(({ end }) => end <= start);
     if (!comment?.value.startsWith('*') || text.slice(comment.end, start).trim() !== '') return '';
@@ -42,6 +44,7 @@ export function publicApiOf(text: string): Declaration[] {
     if (text.slice(text.lastIndexOf('\n', comment.start), comment.start).trim() !== '') return '';
     return comment.value.replaceAll(/^ *\* ?/gm, '').trim();
   };
+
   const memberOf = (node: MemberNode): Member => ({
     name: 'key' in node ? source(node.key) : source(node),
     kind: kindOf(node),
@@ -50,18 +53,22 @@ export function publicApiOf(text: string): Declaration[] {
   });
   const exportedNames = new Set(exportedAs.values());
   const nameOf = (local: string): string => exportedAs.get(local) ?? (exportedNames.has(local) ? `${local}$` : local);
+
   const all = program.body.flatMap((statement): Declaration[] => {
     const node = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
     const id = node?.type === 'VariableDeclaration' ? node.declarations[0]!.id : node && 'id' in node && node.id;
     if (!node || !id || id.type !== 'Identifier') return [];
+
     const body = bodyOf(node);
     const signature = inOneLine(source({ start: node.start, end: body?.start ?? node.end })).replace(/^declare /, '');
     const members = body === undefined ? [] : 'members' in body ? body.members : body.body;
+
     // Skip the parameter and return types of functions, which are not members, and `keyof`, which takes only the names of members.
     const parts =
       node.type === 'TSDeclareFunction'
         ? []
         : (signature.replaceAll(/keyof (?:typeof )?[\w$]+/g, '').match(/[\w$]+/g) ?? []);
+
     return [
       {
         name: nameOf(id.name),
@@ -73,6 +80,7 @@ export function publicApiOf(text: string): Declaration[] {
       },
     ];
   });
+
   // The loop also visits the declarations that are added while it runs.
   const visible = new Set(all.filter(({ isExported }) => isExported));
   for (const { bases } of visible) for (const other of all) if (bases.includes(other.name)) visible.add(other);

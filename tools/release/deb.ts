@@ -84,6 +84,7 @@ export async function buildDeb(
   // For dpkg, a tilde makes 1.0.0~rc.1 older than 1.0.0.
   const version = options.version.replace('-', '~');
   const data = completed([...(await filesOf(target, executable, version)), ...replacements]);
+
   const path = join(directory, `skarab_${version}_${ARCHITECTURES[target.arch]}.deb`);
   using scratch = mkdtempDisposableSync(join(dirname(path), 'deb-'));
   writeFileSync(path, '!<arch>\n');
@@ -93,5 +94,6 @@ export async function buildDeb(
     await writeTar(member, [{ path: '.', mode: 0o755, directory: true }, ...under('.', entries)], gzipLevel);
     appendMember(path, basename(member), readFileSync(member));
   }
+
   return path;
 }

@@ -38,6 +38,7 @@ export async function buildExecutable(target: Target, directory: string): Promis
   for (const [name, content] of files) writeFileSync(join(stage.path, name), content);
   const addonPackage = packageDirectory(target.addonPackage);
   copyFileSync(join(addonPackage, globSync('*.node', { cwd: addonPackage })[0]!), join(stage.path, 'crc32.node'));
+
   // The paths of the embedded files are relative, because the executable records them.
   const configuration = {
     main: 'loader.mjs',
@@ -49,6 +50,7 @@ export async function buildExecutable(target: Target, directory: string): Promis
     assets: Object.fromEntries([...files.keys(), 'crc32.node'].map((name) => [name, name])),
   };
   writeFileSync(join(stage.path, 'sea.json'), JSON.stringify(configuration));
+
   // Only a Node of the same version writes the embedded files in a form that the target can read.
   execFileSync(nodeBinary(targetNamed()), ['--build-sea', 'sea.json'], { cwd: stage.path, stdio: 'pipe' });
   const path = join(directory, executableName(target));

@@ -69,6 +69,7 @@ export function signedAdHoc(unsigned: Buffer, identifier: string): Buffer {
   file.writeUInt32BE(codeSize, directory + 32);
   // The size of a checksum, its type SHA-256, no platform, and the size of a page.
   file.set([HASH_BYTES, 2, 0, PAGE_SHIFT], directory + 36);
+
   // The position and size of the executable segment, and the flag of a main program.
   file.writeBigUInt64BE(file.readBigUInt64LE(text + 40), directory + 64);
   file.writeBigUInt64BE(file.readBigUInt64LE(text + 48), directory + 72);
@@ -78,5 +79,6 @@ export function signedAdHoc(unsigned: Buffer, identifier: string): Buffer {
     const bytes = file.subarray(page * PAGE_BYTES, Math.min((page + 1) * PAGE_BYTES, codeSize));
     file.set(hash('sha256', bytes, 'buffer'), directory + hashesAt + page * HASH_BYTES);
   }
+
   return file;
 }

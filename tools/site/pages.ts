@@ -22,6 +22,7 @@ export function readPages(root: string): Map<string, string> {
   // The loop also visits the paths that are added while it runs.
   const paths = new Set(['README.md', ...manuals.sort()]);
   const pages = new Map<string, string>();
+
   for (const page of paths) {
     const addressOf = (target: string): string | undefined => {
       if (!existsSync(join(root, target))) throw new Error(`${page} has a link to ${target}, which does not exist`);
@@ -35,6 +36,7 @@ export function readPages(root: string): Map<string, string> {
     const text = page.endsWith('.md') ? relinked(page, source, addressOf) : asCode(page, source);
     pages.set(placeOf(page), /benchmarks\.md$|^docs\/deploy\//.test(page) ? withCharts(text) : text);
   }
+
   return pages;
 }
 

@@ -72,6 +72,7 @@ async function runProcess({ files, seed }: Job, logs: string, options: JobOption
   ];
   const env = { ...process.env, SKARAB_TEST_LOGS: logs, ...(seed !== undefined && { SEED: String(seed) }) };
   const output = options.isVerbose ? 'inherit' : openSync(join(logs, 'output.log'), 'w');
+
   // In a process group of its own, the job can be killed together with the servers that it has started.
   const hasGroup = process.platform !== 'win32';
   const child = spawn(process.execPath, args, {

@@ -151,6 +151,7 @@ async function run(files: readonly string[]): Promise<JobResult[]> {
     options.timed && '--timed',
     process.env['SEED'] && !isExploring && `--seed ${process.env['SEED']}`,
   ];
+
   const report = new Report({
     root,
     jobs,
@@ -178,6 +179,7 @@ async function run(files: readonly string[]): Promise<JobResult[]> {
   // Tests often wait, so spare processes keep the cores busy. Those of the slower tiers start several servers each.
   const spare = files.every((file) => tierOf(file) === 'quick') ? 3 : 1;
   const concurrency = isVerbose || options.timed ? 1 : Number(options.jobs ?? availableParallelism() + spare);
+
   if (jobs === undefined) {
     const endMs = performance.now() + Number(options.minutes) * 60_000;
     await runAll(

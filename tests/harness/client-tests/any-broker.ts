@@ -47,6 +47,7 @@ export function newBrokerConfig(): { config: Record<string, string>; ca: string 
   const { cert, key } = ca.issue('broker', ['127.0.0.1']);
   const scram = 'org.apache.kafka.common.security.scram.ScramLoginModule required;';
   const plain = ['PLAINTEXT', 'CONTROLLER', 'UNREACHABLE', 'NAMED'].map((name) => `${name}:PLAINTEXT`);
+
   const config = {
     ...FAST_GROUPS,
     'group.share.min.heartbeat.interval.ms': '100',
@@ -69,5 +70,6 @@ export function newBrokerConfig(): { config: Record<string, string>; ca: string 
     'ssl.keystore.certificate.chain': cert.replaceAll('\n', ' '),
     'ssl.keystore.key': key.replaceAll('\n', ' '),
   };
+
   return { config, ca: ca.cert };
 }

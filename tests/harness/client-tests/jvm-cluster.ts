@@ -39,6 +39,7 @@ export async function startJvmCluster(
       'broker.session.timeout.ms': '3000',
     },
   });
+
   onEnd(() => processes.end());
   await using admin = new Kafka({ bootstrapServers: processes.bootstrapServers }).admin();
   await Promise.all([admin.listGroupOffsets('first'), ...processes.brokers.map(untilProducerIds)]);

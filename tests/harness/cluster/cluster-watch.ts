@@ -120,6 +120,7 @@ export class ClusterWatch {
     const ports = [...this.#ports.values()];
     let failure: unknown;
     const first = this.#turn++;
+
     for (let i = 0; i < ports.length; i++) {
       let client: RawClient | undefined;
       try {
@@ -131,6 +132,7 @@ export class ClusterWatch {
         client?.close();
       }
     }
+
     throw failure;
   }
 }

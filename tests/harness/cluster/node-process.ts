@@ -107,6 +107,7 @@ export class NodeProcess {
     if (this.#child !== undefined) throw new Error(`node ${this.id} is already running`);
     const { secondPort } = this.#identity;
     const startedText = secondPort === undefined ? STARTED : HOST_STARTED;
+
     const child = spawn(this.#distribution.bin('kafka-server-start'), [this.propertiesFile], {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: {
@@ -117,17 +118,21 @@ export class NodeProcess {
         ...(secondPort !== undefined && { SKARAB_NODES: '2', SKARAB_PORT_STEP: String(secondPort - this.port!) }),
       },
     });
+
     keepOutput(`node-${this.id}`, child);
     this.#child = child;
     this.#isServing = false;
+
     const killNow = (): void => {
       child.kill('SIGKILL');
     };
+
     process.once('exit', killNow);
     const log = createWriteStream(this.logFile, { flags: 'a' });
     const { promise: started, resolve } = Promise.withResolvers<boolean>();
     const timer = setTimeout(() => resolve(false), START_TIMEOUT_MS);
     let seen = '';
+
     const onData = (chunk: Buffer): void => {
       log.write(chunk);
       if (seen.includes(startedText)) return;
@@ -136,6 +141,7 @@ export class NodeProcess {
       this.#isServing = true;
       resolve(true);
     };
+
     child.stdout.on('data', onData);
     child.stderr.on('data', onData);
     this.#ended = new Promise((end) => {

@@ -72,6 +72,7 @@ export class ProcessCluster {
     const { nodes: plans, hasThreads = false, quorum = 'static', formatOptions = [], properties = {} } = plan;
     const directory = await mkdtemp(join(tmpdir(), 'kafka-cluster-'));
     const placed: Placed[] = [];
+
     for (const node of plans) {
       const brokers = node.roles.includes('broker') ? (node.hasSecondNode === true ? 2 : 1) : 0;
       const [port, secondPort] = (await freePorts(brokers)).sort((a, b) => a - b);
@@ -82,6 +83,7 @@ export class ProcessCluster {
         controllerPort: node.roles.includes('controller') ? await freePort() : undefined,
       });
     }
+
     const common = {
       ...smallCluster(placed),
       ...quorumProperties(placed, quorum),
@@ -90,11 +92,13 @@ export class ProcessCluster {
     };
     const nodes: NodeProcess[] = [];
     const first = placed.find(({ controllerPort }) => controllerPort !== undefined)!;
+
     try {
       for (const { id, distribution, port, secondPort, controllerPort, roles, properties: ofNode } of placed) {
         const nodeDirectory = join(directory, `node-${id}`);
         await mkdir(nodeDirectory);
         const own = { ...common, ...nodeProperties(id, roles, port, controllerPort), ...ofNode };
+
         const node = new NodeProcess({
           id,
           distribution,
@@ -112,6 +116,7 @@ export class ProcessCluster {
       await rm(directory, { recursive: true, force: true });
       throw error;
     }
+
     const cluster = new ProcessCluster(nodes, directory);
     if (hasThreads) for (const port of cluster.brokerPorts.values()) securePorts.add(port);
     return cluster;

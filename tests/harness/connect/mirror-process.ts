@@ -20,6 +20,7 @@ export function startMirrorProcess(distribution: Distribution, file: string): Mi
   const child = spawn(distribution.bin('connect-mirror-maker'), [file], { stdio: ['ignore', 'pipe', 'pipe'], env });
   const chunks: Buffer[] = [];
   for (const output of [child.stdout, child.stderr]) output.on('data', (chunk: Buffer) => chunks.push(chunk));
+
   const kill = (): void => void child.kill('SIGKILL');
   process.once('exit', kill);
   const ended = once(child, 'close').finally(() => process.off('exit', kill));

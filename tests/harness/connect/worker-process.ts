@@ -57,6 +57,7 @@ export async function startWorkerProcess(
   const logFile = join(directory, 'worker.log');
   const output = openSync(logFile, 'w');
   const file = await writeProperties(join(directory, 'worker.properties'), all);
+
   const child = spawn(distribution.bin('connect-distributed'), [file], {
     stdio: ['ignore', output, output],
     env: {
@@ -68,6 +69,7 @@ export async function startWorkerProcess(
   });
   closeSync(output);
   keepLogFile('worker', child, logFile);
+
   const kill = (): void => void child.kill('SIGKILL');
   process.once('exit', kill);
   let finalLog: string | undefined;
@@ -78,11 +80,13 @@ export async function startWorkerProcess(
   });
   const log = (): string => finalLog ?? readFileSync(logFile, 'utf8');
   const rest = new ConnectClient(all.listeners);
+
   const isHealthy = async (): Promise<boolean> => {
     if (finalLog !== undefined) throw new Error(`the worker did not start:\n${finalLog.slice(-4000)}`);
     return (await rest.request('GET', '/health').catch(() => undefined))?.status === 200;
   };
   await until(isHealthy, { what: () => `the worker to start:\n${log().slice(-4000)}`, timeoutMs: 600_000 });
+
   const stop = (signal: NodeJS.Signals = 'SIGTERM'): Promise<void> => {
     child.kill(signal);
     return ended;

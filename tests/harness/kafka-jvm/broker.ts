@@ -64,8 +64,10 @@ export async function startBrokerProcess(
 ): Promise<BrokerProcess> {
   const workDir = await mkdtemp(join(tmpdir(), 'kafka-jvm-'));
   const dataDir = options.dataDir ?? join(workDir, 'data');
+
   try {
     let formatted = options.format === false;
+
     for (let attempt = 1; ; attempt++) {
       const listeners = Object.entries(options.listeners ?? {});
       const [port, controllerPort, ...more] = (await freePorts(2 + listeners.length)) as [number, number, ...number[]];
@@ -75,6 +77,7 @@ export async function startBrokerProcess(
         defaults['listeners'] += `,${name}://127.0.0.1:${listenerPorts[name]}`;
         defaults['advertised.listeners'] += `,${name}://${advertisedHost}:${listenerPorts[name]}`;
       }
+
       const properties = { ...defaults, ...options.properties };
       const propertiesFile = await writeProperties(join(workDir, 'server.properties'), properties);
       if (!formatted) await format(distribution, propertiesFile, options.format);
@@ -83,6 +86,7 @@ export async function startBrokerProcess(
       const child = await startProcess(distribution, propertiesFile, logFile, options.env);
       if (child !== undefined)
         return handle(child, { port, controllerPort, listenerPorts, dataDir, propertiesFile, logFile, workDir });
+
       const log = await readFile(logFile, 'utf8');
       if (attempt === 3 || !log.includes('Address already in use'))
         throw new Error(`the broker did not start:\n${log.slice(-4000)}`);
@@ -149,22 +153,26 @@ function startProcess(
   });
   keepOutput('broker', child);
   const log = createWriteStream(logFile);
+
   return new Promise((resolve, reject) => {
     let seen = '';
     const timer = setTimeout(() => {
       child.kill('SIGKILL');
       reject(new Error(`the broker did not start in ${START_TIMEOUT_MS} ms:\n${seen.slice(-4000)}`));
     }, START_TIMEOUT_MS);
+
     const settle = (result: ChildProcess | undefined): void => {
       clearTimeout(timer);
       resolve(result);
     };
+
     const onData = (chunk: Buffer): void => {
       log.write(chunk);
       if (child.exitCode !== null || seen.includes(STARTED)) return;
       seen += chunk.toString();
       if (seen.includes(STARTED)) settle(child);
     };
+
     child.stdout.on('data', onData);
     child.stderr.on('data', onData);
     child.on('error', reject);
@@ -188,10 +196,12 @@ function handle(child: ChildProcess, files: BrokerFiles): BrokerProcess {
     if (child.exitCode !== null || child.signalCode !== null) resolve();
     else child.once('close', () => resolve());
   });
+
   const killNow = (): void => {
     child.kill('SIGKILL');
   };
   process.once('exit', killNow);
+
   const end = async (signal: NodeJS.Signals): Promise<void> => {
     child.kill(signal);
     let hasHung = false;
@@ -205,6 +215,7 @@ function handle(child: ChildProcess, files: BrokerFiles): BrokerProcess {
     if (hasHung) throw new Error(`the broker did not stop in ${STOP_TIMEOUT_MS} ms; its log is ${files.logFile}`);
     await rm(workDir, { recursive: true, force: true });
   };
+
   return {
     ...shown,
     bootstrapServers: `127.0.0.1:${files.port}`,

@@ -81,6 +81,7 @@ export class KafkaJvm {
     if (existsSync(directory)) return directory;
     await mkdir(compiled, { recursive: true });
     const fresh = await mkdtemp(`${directory}.`);
+
     try {
       const { code, stderr } = await runProgram(
         this.javac,
@@ -94,6 +95,7 @@ export class KafkaJvm {
     } finally {
       await rm(fresh, { recursive: true, force: true });
     }
+
     return directory;
   }
 

@@ -28,11 +28,13 @@ export interface RunOptions {
  */
 export function runProgram(program: string, args: readonly string[], options: RunOptions): Promise<ToolResult> {
   const { input = '', timeoutMs = 60_000, env = {}, cwd = process.cwd() } = options;
+
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { cwd, env: { ...process.env, ...env }, stdio: 'pipe' });
     const stdout: Buffer[] = [];
     const stderr: Buffer[] = [];
     const text = (chunks: Buffer[]): string => Buffer.concat(chunks).toString();
+
     const timer = setTimeout(() => {
       child.kill('SIGKILL');
       reject(
@@ -42,6 +44,7 @@ export function runProgram(program: string, args: readonly string[], options: Ru
       );
     }, timeoutMs);
     child.stdout.on('data', (chunk: Buffer) => stdout.push(chunk));
+
     child.stderr.on('data', (chunk: Buffer) => stderr.push(chunk));
     child.on('error', (error) => {
       clearTimeout(timer);
@@ -51,6 +54,7 @@ export function runProgram(program: string, args: readonly string[], options: Ru
       clearTimeout(timer);
       resolve({ code: code ?? -1, stdout: text(stdout), stderr: text(stderr) });
     });
+
     // A program may exit without reading its input.
     child.stdin.on('error', () => {});
     child.stdin.end(input);

@@ -53,6 +53,7 @@ export class ToolServer {
 
   #call(words: string, shown: string, timeoutMs: number): Promise<ToolResult> {
     const { child, lines } = this.#start();
+
     return new Promise((resolve, reject) => {
       const settle = (action: () => void): void => {
         clearTimeout(timer);
@@ -60,11 +61,13 @@ export class ToolServer {
         child.off('close', onClose);
         action();
       };
+
       const onLine = (line: string): void => settle(() => resolve(decodeResult(line)));
       const onClose = (): void => {
         this.#running = undefined;
         settle(() => reject(new Error(`the JVM exited while it ran: ${shown}`)));
       };
+
       const timer = setTimeout(() => {
         this.close();
         settle(() => reject(new Error(`took longer than ${timeoutMs} ms: ${shown}`)));

@@ -146,6 +146,7 @@ export class OperatedCluster {
     const untilMore = (than: number) =>
       this.kubernetes.untilNo(async () => ((await count()) > than ? undefined : 'no write is acknowledged'));
     await this.kubernetes.shell(`PREFIX=${++this.#loads}\n${START_LOAD}`);
+
     let output: string;
     try {
       await untilMore(WARM_UP);
@@ -154,6 +155,7 @@ export class OperatedCluster {
     } finally {
       output = await this.kubernetes.shell(STOP_LOAD);
     }
+
     const events = output
       .trim()
       .split('\n')
@@ -161,6 +163,7 @@ export class OperatedCluster {
     const acknowledged = events.filter(({ name }) => name === 'producer_send_success');
     this.#acknowledged.push(...acknowledged.map(({ value }) => value));
     const delays = acknowledged.map(({ timestamp, value }) => timestamp - Number(value.split('.')[1]) * INTERVAL_MS);
+
     // Skip the first writes, which also wait for the connection.
     const pauseMs = Math.max(...delays.slice(WARM_UP)) - Math.min(...delays);
     return {

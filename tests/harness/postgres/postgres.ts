@@ -100,6 +100,7 @@ export class Postgres implements AsyncDisposable {
     const output = openSync(join(this.#directory, 'log'), 'a');
     const child = spawn(program!, args, { stdio: ['ignore', output, output], cwd: this.#directory });
     closeSync(output);
+
     const quit = (): void => void child.kill('SIGQUIT');
     process.once('exit', quit);
     this.#child = child;
@@ -107,6 +108,7 @@ export class Postgres implements AsyncDisposable {
       process.off('exit', quit);
       this.#child = undefined;
     });
+
     await until(() => {
       if (this.#child === undefined) throw new Error(`PostgreSQL did not start:\n${this.log().slice(-4000)}`);
       return this.query('select 1').catch(() => undefined);

@@ -38,6 +38,7 @@ export async function startS3Server(weed: string): Promise<S3Server> {
   const keys = [{ accessKey: credentials.accessKeyId, secretKey: credentials.secretAccessKey }];
   const identities = [{ name: 'test', credentials: keys, actions: ['Admin', 'Read', 'Write', 'List', 'Tagging'] }];
   await writeFile(join(directory, 's3.json'), JSON.stringify({ identities }));
+
   const ports = await freePorts(PORTS.length);
   const options = [
     ...PORTS.map((name, index) => `-${name}=${ports[index]}`),
@@ -45,6 +46,7 @@ export async function startS3Server(weed: string): Promise<S3Server> {
     ...['-master.telemetry=false', '-master.peers=none', '-master.volumeSizeLimitMB=1024', '-volume.max=64'],
     ...['-filer.localSocket=filer.sock', '-s3.localSocket=s3.sock'],
   ];
+
   // By default, SeaweedFS creates seven volumes after the first object, and accepts no further object for 13 seconds.
   const env = { ...process.env, WEED_MASTER_VOLUME_GROWTH_COPY_1: '1' };
   const child = spawn(weed, ['server', ...options], { cwd: directory, env, stdio: ['ignore', 'ignore', 'pipe'] });
@@ -54,9 +56,11 @@ export async function startS3Server(weed: string): Promise<S3Server> {
   child.stderr.on('data', (chunk: Buffer) => {
     log = (log + chunk).slice(-4000);
   });
+
   const ended = once(child, 'close').then(() => rm(directory, { recursive: true, force: true }));
   const [endpoint, bucket] = [`http://127.0.0.1:${ports[0]}`, 'data'];
   const client = new S3Client({ endpoint, credentials, region: 'us-east-1', forcePathStyle: true, maxAttempts: 1 });
+
   const persist = (send: () => Promise<object>): Promise<object> => {
     const attempt = () => {
       if (child.exitCode !== null) throw new Error(`SeaweedFS did not start:\n${log}`);
@@ -66,6 +70,7 @@ export async function startS3Server(weed: string): Promise<S3Server> {
   };
   await persist(() => client.send(new CreateBucketCommand({ Bucket: bucket })));
   await persist(() => client.send(new PutObjectCommand({ Bucket: bucket, Key: 'ready', Body: 'yes' })));
+
   return {
     endpoint,
     bucket,

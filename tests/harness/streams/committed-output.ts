@@ -19,6 +19,7 @@ export async function committedOutput<Value>(
   const ends = await admin.listOffsets(partitions.map(({ partition }) => ({ topic, partition })));
   const records: [string, Value | null][] = [];
   consumer.assign(ends.map(({ partition }) => ({ topic, partition })));
+
   const reading = consumer.forEach((record) => void records.push([record.key!, record.value]));
   for (const { partition, offset } of ends)
     await until(() => (consumer.positions().find((one) => one.partition === partition)?.offset ?? 0) >= offset);

@@ -22,6 +22,7 @@ export async function untilDrained(
 ): Promise<void> {
   const partitions = await partitionsOf(admin, applicationId, inputs);
   let behind: TopicPartition[] = [];
+
   const isDrained = async (): Promise<boolean> => {
     const committed = (await admin.listGroupOffsets({ groupId: applicationId })).offsets;
     const ends = await admin.listOffsets(partitions);
@@ -32,5 +33,6 @@ export async function untilDrained(
     });
     return behind.length === 0;
   };
+
   await until(isDrained, { what: () => `${applicationId} to reach ${JSON.stringify(behind)}`, timeoutMs });
 }

@@ -64,6 +64,7 @@ export class DistantStore implements Disposable {
     const [method, uploadId] = [request.method!, query.get('uploadId')];
     const respond = (status: number, body = '') => void response.writeHead(status, { ETag: '"0"' }).end(body);
     this.counts[method] = (this.counts[method] ?? 0) + 1;
+
     const body = await this.#receive(request);
     await sleep(this.#delayMs);
     if (this.isDown) return respond(503, '<Error><Code>ServiceUnavailable</Code></Error>');
@@ -73,6 +74,7 @@ export class DistantStore implements Disposable {
       this.#uploads.set(String(++this.#uploadCount), []);
       return respond(200, `<Result><UploadId>${this.#uploadCount}</UploadId></Result>`);
     }
+
     if (uploadId !== null) {
       const parts = this.#uploads.get(uploadId)!;
       if (method === 'PUT') parts[Number(query.get('partNumber')) - 1] = body;
@@ -80,9 +82,11 @@ export class DistantStore implements Disposable {
       if (method === 'POST') this.#objects.set(path, parts);
       return respond(200, method === 'POST' ? '<CompleteMultipartUploadResult></CompleteMultipartUploadResult>' : '');
     }
+
     if (method === 'PUT') this.#objects.set(path, [body]);
     if (method === 'DELETE') this.#objects.delete(path);
     if (method === 'PUT' || method === 'DELETE') return respond(200);
+
     const parts = this.#objects.get(path);
     if (parts === undefined) return respond(404, '<Error><Code>NoSuchKey</Code></Error>');
     await this.#send(parts, request, response);
@@ -112,10 +116,12 @@ export class DistantStore implements Disposable {
     const range = /^bytes=(\d+)-(\d+)$/.exec(headers.range ?? '');
     const [start, end] = range === null ? [0, size] : [Number(range[1]), Math.min(size, Number(range[2]) + 1)];
     if (range !== null && start >= size) return void response.writeHead(416).end();
+
     if (range !== null) response.setHeader('Content-Range', `bytes ${start}-${end - 1}/${size}`);
     response.writeHead(range === null ? 200 : 206, { 'Content-Length': end - start, ETag: '"0"' });
     const startMs = performance.now();
     let [partStart, sent] = [0, 0];
+
     for (const part of method === 'HEAD' ? [] : parts) {
       const wanted = part.subarray(Math.max(0, start - partStart), Math.max(0, end - partStart));
       for (let position = 0; position < wanted.length; position += SLICE_BYTES) {
@@ -126,6 +132,7 @@ export class DistantStore implements Disposable {
       }
       partStart += part.length;
     }
+
     response.end();
   }
 

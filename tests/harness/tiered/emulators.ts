@@ -63,10 +63,12 @@ async function start(
   });
   const kill = (): void => void child.kill('SIGKILL');
   process.once('exit', kill);
+
   let log = '';
   child.stderr.on('data', (chunk: Buffer) => {
     log = (log + chunk).slice(-4000);
   });
+
   const ended = once(child, 'close');
   await until(() => {
     if (child.exitCode !== null) throw new Error(`${program} did not start:\n${log}`);
@@ -75,6 +77,7 @@ async function start(
       () => false,
     );
   }, `${program} to start`);
+
   return async () => {
     kill();
     process.off('exit', kill);

@@ -39,6 +39,7 @@ async function execute(batch: ConsumerBatch<Buffer, string>, producer: Producer,
   const attempt = `${transactionalId}-${incarnation}-${attempts++}`;
   const topic = `entries-${bank}`;
   tell('began', attempt);
+
   try {
     await producer.transaction(async (transaction) => {
       for (const { partition, offset, value } of batch) {
@@ -60,6 +61,7 @@ async function execute(batch: ConsumerBatch<Buffer, string>, producer: Producer,
     if (!(error instanceof ClientError && error.fatal)) tell('aborted', attempt);
     throw error;
   }
+
   tell('committed', attempt);
 }
 
@@ -78,6 +80,7 @@ async function run(): Promise<void> {
     isolationLevel: 'read_committed',
   });
   const partitions = await partitionCount();
+
   while (!stop.signal.aborted) {
     try {
       for await (const batch of consumer.batches()) await execute(batch, producer, partitions);

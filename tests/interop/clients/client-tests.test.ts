@@ -30,9 +30,11 @@ test('the tests of our clients pass on JVM Kafka', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const access = await startJvmBroker(jvm, (stop) => t.after(stop));
+
   // With NODE_TEST_CONTEXT, Node.js would take the new process for a part of this test, and run nothing.
   const env = { [JVM_VARIABLE]: JSON.stringify(access), NODE_TEST_CONTEXT: undefined };
   const options = ['--test', '--test-timeout=120000', '--test-force-exit', '--test-reporter=spec'];
+
   for (const { pattern, suffix, concurrency } of STAGES) {
     const { files, count } = testsLike(pattern);
     const { code, stdout, stderr } = await runProgram(

@@ -23,9 +23,11 @@ testOnBoth('consumers share groups with Java’s and librdkafka’s', async (t, 
     'log.retention.ms': '-1',
   });
   if (jvm === undefined || software === undefined || broker === undefined) return;
+
   const { bootstrapServers } = broker;
   const kafka = new Kafka({ bootstrapServers });
   const classes = await jvm.compile(join(import.meta.dirname, '../jvm-tools/java/GroupMembers.java'));
+
   await testMixedGroups(t, kafka, 'with-java', {
     name: 'java',
     program: new JavaProcess(t, jvm, 'kafka-run-class', ['GroupMembers', bootstrapServers, 'with-java'], classes),
@@ -36,6 +38,7 @@ testOnBoth('consumers share groups with Java’s and librdkafka’s', async (t, 
       converted: 'heartbeat.interval.ms=200',
     },
   });
+
   const python = join(import.meta.dirname, '../python/group_members.py');
   await testMixedGroups(t, kafka, 'with-librdkafka', {
     name: 'librdkafka',
@@ -59,6 +62,7 @@ async function sharesRecords(kafka: Kafka): Promise<void> {
   const members = [1, 2].map(() =>
     kafka.shareConsumer({ groupId: 'queue', topics: 'jobs', value: text, signal: stop.signal, maxPollRecords: 20 }),
   );
+
   const loops = members.map((member) =>
     member.forEach((record) => {
       const { value, deliveryCount } = record;
@@ -66,12 +70,14 @@ async function sharesRecords(kafka: Kafka): Promise<void> {
       else counts.set(value!, (counts.get(value!) ?? 0) + 1);
     }),
   );
+
   // The group starts at the end of the topic.
   const hasStarted = async (): Promise<boolean> => {
     for (let partition = 0; partition < PARTITIONS; partition++)
       await producer.send({ topic: 'jobs', partition, value: `start ${partition}` });
     return counts.size === PARTITIONS;
   };
+
   await pollUntil(hasStarted, (isTrue) => isTrue, 'the share group reads all partitions');
   const values = Array.from({ length: 300 }, (_, i) => String(i));
   await Promise.all(values.map((value) => producer.send({ topic: 'jobs', key: value, value })));
@@ -80,6 +86,7 @@ async function sharesRecords(kafka: Kafka): Promise<void> {
     (size) => size === PARTITIONS + values.length,
     'everything is processed',
   );
+
   stop.abort();
   await Promise.all(loops);
   for (const one of [...members, producer]) await one.close();

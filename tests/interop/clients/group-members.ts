@@ -43,6 +43,7 @@ class Member {
     this.#group = group!;
     this.#name = name!;
     this.#topic = topic;
+
     const kafka = Kafka.fromProperties({
       'bootstrap.servers': bootstrap,
       'group.id': group!,
@@ -54,6 +55,7 @@ class Member {
       'session.timeout.ms': '6000',
       ...Object.fromEntries(settings.map((setting) => setting.split('=') as [string, string])),
     });
+
     this.#consumer = kafka.consumer({
       topics: topic,
       value: text,
@@ -83,10 +85,12 @@ class Member {
     const committing = setInterval(() => {
       this.#commit([...this.#positions.keys()]).catch((error: unknown) => this.#tell('failed', String(error)));
     }, COMMIT_INTERVAL_MS);
+
     const stop = (): void => {
       clearInterval(looking);
       clearInterval(committing);
     };
+
     try {
       await this.#consume();
       stop();
@@ -132,6 +136,7 @@ class Member {
         : [{ topic: this.#topic, partition, offset, leaderEpoch: -1 }];
     });
     if (offsets.length === 0) return;
+
     try {
       await this.#consumer.commit(offsets);
     } catch (error) {
@@ -139,6 +144,7 @@ class Member {
       this.#isRemoved ||= REMOVALS.has(error.code);
       return;
     }
+
     for (const { partition, offset } of offsets) {
       if (!this.#positions.has(partition)) continue;
       this.#committed.set(partition, offset);

@@ -22,11 +22,13 @@ testOnBoth('kafkajs', async (t, start) => {
       value: `${prefix}-${i} `.repeat(20),
       headers: { h: prefix },
     }));
+
   const producer = kafka.producer({ allowAutoTopicCreation: false });
   await producer.connect();
   for (const compression of [CompressionTypes.None, CompressionTypes.GZIP]) {
     await producer.send({ topic: 'a', compression, acks: -1, messages: messages(`codec${compression}`, 100) });
   }
+
   for (const acks of [0, 1, -1]) await producer.send({ topic: 'b', acks, messages: messages(`acks${acks}`, 10) });
   await producer.disconnect();
   const idempotent = kafka.producer({ idempotent: true, maxInFlightRequests: 1 });
@@ -36,6 +38,7 @@ testOnBoth('kafkajs', async (t, start) => {
 
   const seen = new Set<string>();
   const assignments = new Map<Consumer, number>();
+
   const member = async (): Promise<Consumer> => {
     const consumer = kafka.consumer({
       groupId: 'g',
@@ -46,6 +49,7 @@ testOnBoth('kafkajs', async (t, start) => {
     consumer.on(consumer.events.GROUP_JOIN, ({ payload }) => {
       assignments.set(consumer, Object.values(payload.memberAssignment).flat().length);
     });
+
     await consumer.connect();
     await consumer.subscribe({ topics: ['a', 'b'], fromBeginning: true });
     await consumer.run({
@@ -58,6 +62,7 @@ testOnBoth('kafkajs', async (t, start) => {
     });
     return consumer;
   };
+
   const first = await member();
   await until(() => seen.size === 240, 'reading everything');
   const second = await member();
@@ -65,6 +70,7 @@ testOnBoth('kafkajs', async (t, start) => {
   await until(() => owned(first, second) === 4 && (assignments.get(second) ?? 0) > 0, 'sharing');
   await first.disconnect();
   await until(() => owned(second) === 4, 'taking over');
+
   const [description] = (await admin.describeGroups(['g'])).groups;
   assert.deepEqual([description?.state, description?.members.length], ['Stable', 1]);
   await second.disconnect();
@@ -76,9 +82,11 @@ testOnBoth('kafkajs', async (t, start) => {
     (await admin.fetchTopicOffsets(topic)).reduce((sum, { high }) => sum + Number(high), 0);
   assert.equal(committed, await endOf('a'));
   assert.ok(committed! >= 200 && (await endOf('b')) >= 40);
+
   await admin.createPartitions({ topicPartitions: [{ topic: 'b', count: 2 }] });
   const { topics } = await admin.fetchTopicMetadata({ topics: ['b'] });
   assert.equal(topics[0]?.partitions.length, 2);
+
   await admin.deleteGroups(['g']);
   await admin.deleteTopics({ topics: ['a', 'b'] });
   await eventually(async () =>
@@ -102,6 +110,7 @@ async function testTransactions(kafka: Kafka): Promise<void> {
   await admin.connect();
   const producer = kafka.producer({ transactionalId: 'kafkajs', maxInFlightRequests: 1, idempotent: true });
   await producer.connect();
+
   for (const [i, isCommit] of [true, false, true].entries()) {
     const transaction = await producer.transaction();
     await transaction.send({ topic: 'out', messages: [0, 1].map((partition) => ({ partition, value: `${i}` })) });
@@ -109,6 +118,7 @@ async function testTransactions(kafka: Kafka): Promise<void> {
     await transaction.sendOffsets({ consumerGroupId: 'kafkajs', topics });
     await (isCommit ? transaction.commit() : transaction.abort());
   }
+
   const seen: string[] = [];
   const consumer = kafka.consumer({ groupId: 'readers', readUncommitted: false });
   await consumer.connect();
@@ -117,6 +127,7 @@ async function testTransactions(kafka: Kafka): Promise<void> {
   await until(() => seen.length >= 4);
   await quietPeriod(300);
   assert.deepEqual(seen.sort(), ['0', '0', '2', '2']);
+
   const [offsets] = await admin.fetchOffsets({ groupId: 'kafkajs', topics: ['in'] });
   assert.equal(offsets?.partitions[0]?.offset, '12');
   // Disconnects before the broker stops, because clients take minutes to disconnect from a broker that is gone.

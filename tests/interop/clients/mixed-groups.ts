@@ -60,6 +60,7 @@ export async function testMixedGroups(t: TestContext, kafka: Kafka, topic: strin
 
   const consumers = new Map<string, Consumer<Buffer, string>>();
   const loops: Promise<void>[] = [];
+
   const addOurs = (group: string): void => {
     const options = { groupId: group, topics: topic, autoOffsetReset: 'earliest', value: text } as const;
     const consumer = kafka.consumer<Buffer, string>({ ...options, ...groups.get(group)!.ours });
@@ -70,6 +71,7 @@ export async function testMixedGroups(t: TestContext, kafka: Kafka, topic: strin
   };
   const state = (group: string): string =>
     `${group}: received ${received.get(group)!.size}, ours ${consumers.get(group)?.assignment.length}, others ${others.get(group)!.size}`;
+
   const untilShared = (count: number, what: string): Promise<unknown> => {
     const shares = `ours ${PARTITIONS - count}, others ${count}`;
     const isShared = (group: string): boolean =>
@@ -87,6 +89,7 @@ export async function testMixedGroups(t: TestContext, kafka: Kafka, topic: strin
     (count) => count === PARTITIONS,
     'ours leads',
   );
+
   for (const [kind, setting] of Object.entries(settings))
     program.send(`join ${name}-${kind} ${name}-${kind}-member ${setting}`);
   await program.until(async () => [...others.values()].every(({ size }) => size > 0), `members of ${name}`);
@@ -94,6 +97,7 @@ export async function testMixedGroups(t: TestContext, kafka: Kafka, topic: strin
   await write(100);
   await untilShared(PARTITIONS / 2, `the members of ${name} and ours share the partitions`);
   assert.equal(await program.finish(), 0);
+
   await write(100);
   await untilShared(0, 'ours have all partitions');
   for (const consumer of consumers.values()) await consumer.close();

@@ -35,16 +35,19 @@ testOnBoth('@platformatic/kafka', async (t, start) => {
       value: `${prefix}-${i} `.repeat(20),
       headers: { h: prefix },
     }));
+
   for (const compression of ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const) {
     const producer = new Producer({ ...base, serializers: stringSerializers, compression });
     await producer.send({ messages: messages('a', compression, 100) });
     await producer.close();
   }
+
   for (const acks of [0, 1, -1]) {
     const producer = new Producer({ ...base, serializers: stringSerializers });
     await producer.send({ messages: messages('b', `acks${acks}`, 10), acks });
     await producer.close();
   }
+
   const idempotent = new Producer({ ...base, serializers: stringSerializers, idempotent: true });
   await idempotent.send({ messages: messages('b', 'idempotent', 10) });
   await idempotent.close();
@@ -63,6 +66,7 @@ testOnBoth('@platformatic/kafka', async (t, start) => {
       ...options,
     };
     const consumer = new Consumer<string, string, string, string>(settings as Strings);
+
     const stream = await consumer.consume({
       topics: [topic],
       mode: 'committed',
@@ -70,15 +74,18 @@ testOnBoth('@platformatic/kafka', async (t, start) => {
       autocommit: false,
     });
     const keys: string[] = [];
+
     for await (const message of stream) {
       assert.equal(message.value.startsWith(`${message.key} `), true);
       keys.push(message.key);
       await message.commit();
       if (keys.length === count) break;
     }
+
     await consumer.close(true);
     return keys;
   };
+
   const classic = await read('a', 500, { groupId: 'classic' });
   assert.equal(new Set(classic).size, 500);
   if (await serves(broker, ['ConsumerGroupHeartbeat'])) {

@@ -32,6 +32,7 @@ async function expectSteps(
   const software = await requireThirdParty(t, what);
   const broker = software && (await start(quickHeartbeats));
   if (software === undefined || broker === undefined) return;
+
   const wanted: string[] = [];
   const flags: string[] = [];
   for (const step of steps) {
@@ -40,6 +41,7 @@ async function expectSteps(
     else t.diagnostic(`not supported yet: ${needs.join(', ')}`);
     if (needs.length > 0 && wanted.at(-1) === step) flags.push(`--${step.replace(' ', '-')}`);
   }
+
   const [command, file] = what === 'go' ? [software.go(program), []] : [software.python, [join(python, program)]];
   const result = await runProgram(command, [...file, broker.bootstrapServers, ...flags], { timeoutMs: 90_000 });
   assert.equal(result.stdout, wanted.map((step) => `ok ${step}\n`).join(''), result.stderr);

@@ -53,12 +53,14 @@ async function startGateway(t: TestContext, options: Partial<GatewayOptions> = {
 test('the lines of the documentation work with grpcurl and curl', async (t) => {
   const software = await requireThirdParty(t, 'rpc');
   if (software === undefined) return;
+
   const { host } = new URL((await startGateway(t)).url);
   const run = async (line: string): Promise<string> => {
     const command = line.replace('localhost:8082', host).replace(/^grpcurl/, `${software.grpcurl} -emit-defaults`);
     const { stdout, stderr } = await runProgram('sh', ['-c', command], { timeoutMs: 20_000 });
     return stdout + stderr;
   };
+
   const lines = (await readFile(documentation, 'utf8')).match(/^(grpcurl|curl) .*$/gm) ?? [];
   const [list, written, read, topic, writtenByConnect, ...rest] = await Array.fromAsync(lines, run);
   assert.deepEqual(rest, []);
@@ -67,6 +69,7 @@ test('the lines of the documentation work with grpcurl and curl', async (t) => {
   assert.match(read!, /"value": "dGVh".*"cursor": "1".*DeadlineExceeded/s);
   assert.match(topic!, /"latestOffset": "1"/);
   assert.match(writtenByConnect!, /"offset":"1"/);
+
   const missing = await run(
     `grpcurl -plaintext -d '{"name":"none"}' localhost:8082 skarab.v1.AdminService/DescribeTopic`,
   );
@@ -130,6 +133,7 @@ const CHROMIUM_OPTIONS = [
 test('a page of another origin writes and reads with gRPC-Web, event streams and WebSockets', async (t) => {
   const software = await requireThirdParty(t, 'chromium');
   if (software === undefined) return;
+
   const { promise: received, resolve } = Promise.withResolvers<string>();
   let page = '';
   const pages = createServer(async (request, response) => {
@@ -138,10 +142,12 @@ test('a page of another origin writes and reads with gRPC-Web, event streams and
   });
   await new Promise<void>((started) => pages.listen(0, '127.0.0.1', started));
   t.after(() => pages.close().closeAllConnections());
+
   const origin = `http://127.0.0.1:${(pages.address() as AddressInfo).port}`;
   const cors = { origins: [origin], methods: ['POST'], headers: ['content-type', 'x-grpc-web'] };
   const gateway = await startGateway(t, { http: { cors } });
   page = `<script type="module">${script(gateway.url)}</script>`;
+
   const profile = `--user-data-dir=${await scratchDirectory(t)}`;
   const chromium = new ProgramProcess(t, 'chromium', [...CHROMIUM_OPTIONS, profile, origin]);
   const text = await received;

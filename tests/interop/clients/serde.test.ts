@@ -115,6 +115,7 @@ test('confluent-kafka writes the same bytes, and each reads those of the other',
   for (const [index, { name, error, ...theirs }] of results.entries()) {
     const { serde, values } = cases[index]!;
     const written = (input[index] as { ours: readonly Written[] }).ours;
+
     await t.test(name, async () => {
       assert.equal(error, undefined);
       assert.deepEqual(

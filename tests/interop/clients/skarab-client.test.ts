@@ -18,12 +18,14 @@ testOnBoth('@skarab/client reads and writes', async (t, start) => {
   const jvm = await requireKafkaJvm(t);
   const broker = await start(FAST_GROUPS);
   if (jvm === undefined || broker === undefined) return;
+
   const { bootstrapServers } = broker;
   const kafka = new Kafka({ bootstrapServers });
   const scene = new Scene(kafka);
   const cases = { ...producerCases, ...consumerCases, ...handoverCases, ...shareCases, ...transactionCases };
   for (const [name, run] of Object.entries(cases)) await t.test(name, () => run(scene));
   const expected: string[] = [];
+
   for (const compression of ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const) {
     await using producer = kafka.producer({ compression });
     for (let i = 0; i < 100; i++) {
@@ -37,12 +39,14 @@ testOnBoth('@skarab/client reads and writes', async (t, start) => {
     }
     await producer.flush();
   }
+
   for (const acks of [0, 1, 'all'] as const) {
     await using producer = kafka.producer({ acks });
     const { offset } = await producer.send({ topic: 'many', value: `acks ${acks} é` });
     assert.equal(offset >= 0, acks !== 0);
     expected.push(`NO_HEADERS\tnull\tacks ${acks} é`);
   }
+
   await using producer = kafka.producer({ transactionalId: 'bank' });
   for (const value of ['committed', 'aborted', 'last']) {
     const transaction = await producer.beginTransaction();
@@ -52,6 +56,7 @@ testOnBoth('@skarab/client reads and writes', async (t, start) => {
     await producer.flush();
     await (value === 'aborted' ? transaction.abort() : transaction.commit());
   }
+
   await noticesLostRecords(kafka);
   const columns = ['print.headers=true', 'print.key=true'].flatMap((column) => ['--formatter-property', column]);
   const { stdout, stderr } = await jvm.run('console-consumer', [
@@ -66,16 +71,19 @@ async function noticesLostRecords(kafka: Kafka): Promise<void> {
   await using producer = kafka.producer();
   for (const value of ['a', 'b']) await producer.send({ topic: 'truncated', value });
   const options = { groupId: 'truncated', topics: 'truncated', value: text } as const;
+
   const read = async (autoOffsetReset: ConsumerOptions['autoOffsetReset']): Promise<string | null> => {
     await using consumer = kafka.consumer({ ...options, autoOffsetReset });
     for await (const { value } of consumer) return value;
     return null;
   };
+
   const offsets = [{ topic: 'truncated', partition: 0, offset: 9, leaderEpoch: 0 }];
   const committer = kafka.consumer({ groupId: 'truncated' });
   await committer.commit(offsets);
   await committer.close();
   await assert.rejects(read('none'), { code: 'LOG_TRUNCATION', message: /from offset 2 to 9/ });
+
   const next = read('earliest');
   // The consumer continues at the end of the log as it is at that time.
   while ((await Promise.race([next, simulateDelay(100)])) === undefined)

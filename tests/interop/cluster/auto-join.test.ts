@@ -7,6 +7,7 @@ for (const first of ['ours', 'jvm'] as const) {
   test(`controllers join a quorum that ${first === 'ours' ? 'Skarab' : 'JVM Kafka'} has started`, async (t) => {
     const tools = await requireTools(t);
     if (tools === undefined) return;
+
     const distributions = [tools[first], tools.ours, tools.jvm];
     const cluster = await startCluster(t, {
       quorum: 'dynamic',
@@ -19,9 +20,11 @@ for (const first of ['ours', 'jvm'] as const) {
       (voters) => voters.length === distributions.length,
       'all controllers to be voters',
     );
+
     // The joined voters form a majority without the first one.
     assert.equal(await leaderOf(tools, server), 1);
     await cluster.node(1).kill();
+
     const others = `--bootstrap-server 127.0.0.1:${cluster.node(2).port},127.0.0.1:${cluster.node(3).port}`;
     await pollUntil(
       () => leaderOf(tools, others),

@@ -13,6 +13,7 @@ test('no acknowledged record is lost when nodes are killed, paused and restarted
   t.diagnostic(`SEED=${SEED}`);
   const say = (line: string): void => t.diagnostic(line);
   const clients = await findClients(CLIENT_NAMES, say);
+
   const { violations, faults, loads } = await runChaos({
     distribution: skarab,
     nodes: 3,
@@ -26,6 +27,7 @@ test('no acknowledged record is lost when nodes are killed, paused and restarted
   });
   assert.deepEqual(violations, []);
   assert.ok(faults.length >= 4, 'too few faults');
+
   for (const { client, acknowledgedRecords, firstGivenUp } of loads) {
     assert.deepEqual(firstGivenUp, [], `${client} gave up records`);
     assert.ok(acknowledgedRecords > 1000, `${client} wrote only ${acknowledgedRecords} records`);

@@ -100,6 +100,7 @@ export async function compareClusters(
 ): Promise<void> {
   const tools = await requireTools(t);
   if (tools === undefined) return;
+
   const transcriptOf = async (distribution: Distribution): Promise<Entry[]> => {
     const nodes = [1, 2, 3].map((id) => ({ id, roles: 'broker,controller' as const, distribution }));
     const properties = { 'broker.session.timeout.ms': '3000', ...plan.properties };
@@ -111,6 +112,7 @@ export async function compareClusters(
     await cluster.end();
     return session.entries;
   };
+
   const actual = await transcriptOf(tools.ours);
   await assertLikeJvm(t, actual, [script, plan], () => transcriptOf(tools.jvm));
 }

@@ -8,20 +8,24 @@ import { leaderOf, mustRun, pollUntil, requireTools, startCluster, tryRun, voter
 test('controllers are added and removed, through controllers and through brokers', async (t) => {
   const tools = await requireTools(t);
   if (tools === undefined) return;
+
   const distribution = tools.ours;
   const cluster = await startCluster(t, {
     quorum: 'dynamic',
     nodes: [1, 2, 3].map((id) => ({ id, roles: 'broker,controller' as const, distribution })),
   });
+
   // Node 3 is not a voter yet, so it forwards requests to the active controller.
   const broker = `--bootstrap-server 127.0.0.1:${cluster.node(3).port}`;
   const controller = `--bootstrap-controller 127.0.0.1:${cluster.node(1).controllerPort}`;
+
   const directoryOf = async (id: number): Promise<string> => {
     const properties = await readFile(join(cluster.node(id).dataDir, 'meta.properties'), 'utf8');
     return /directory\.id=(\S+)/.exec(properties)?.[1] ?? '';
   };
   const add = (server: string, id: number) =>
     mustRun(tools, 'metadata-quorum', `${server} --command-config ${cluster.node(id).propertiesFile} add-controller`);
+
   const remove = async (server: string, id: number) =>
     tryRun(
       tools,
@@ -56,6 +60,7 @@ test('controllers are added and removed, through controllers and through brokers
     const leader = await leaderOf(tools, broker);
     const { code, stdout, stderr } = await remove(broker, leader);
     assert.equal(code, 0, stdout + stderr);
+
     await pollUntil(
       () => leaderOf(tools, broker),
       (id) => id > 0 && id !== leader,
@@ -65,6 +70,7 @@ test('controllers are added and removed, through controllers and through brokers
       await votersOf(tools, broker),
       [1, 2, 3].filter((id) => id !== leader),
     );
+
     // The removed controller is an observer now; the broker of this node works as before.
     const former = `--bootstrap-server 127.0.0.1:${cluster.node(leader).port}`;
     await mustRun(tools, 'topics', `${former} --create --topic after --replication-factor 3`);

@@ -48,6 +48,7 @@ test('upgrades and downgrades features like JVM Kafka', (t) =>
       await describe(s, 'metadata.version', '4.1-IV1');
       await s.via(3, 'features', 'upgrade --metadata 4.0-IV3');
       await s.via(3, 'features', 'downgrade --metadata 3.9-IV0');
+
       // After its election, the leader learns what its voters support only after a fetch timeout (2 s).
       await s.untilVia(3, 'features', `${newest} --dry-run`, (text) => !text.includes('not all of the voters support'));
       await s.via(3, 'features', newest);
@@ -57,6 +58,7 @@ test('upgrades and downgrades features like JVM Kafka', (t) =>
       await use(s, 'new');
       await s.via(1, 'features', 'downgrade --metadata 4.2-IV1 --dry-run');
       await s.via(1, 'features', 'downgrade --metadata 3.3-IV3');
+
       await s.via(1, 'features', 'downgrade --feature kraft.version=0');
       await s.via(1, 'features', 'downgrade --feature group.version=0');
       await s.via(2, 'features', 'downgrade --feature share.version=0');

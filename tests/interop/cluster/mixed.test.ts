@@ -9,6 +9,7 @@ for (const whose of ['ours', 'theirs'] as const) {
   test(`Skarab and JVM Kafka replicate each other’s records; controller: ${whose}`, async (t) => {
     const tools = await requireTools(t);
     if (tools === undefined) return;
+
     const { ours, jvm: theirs } = tools;
     const cluster = await startCluster(t, {
       nodes: [
@@ -21,6 +22,7 @@ for (const whose of ['ours', 'theirs'] as const) {
     const both = `--bootstrap-server ${cluster.bootstrapServers}`;
     // Skarab leads partition 0, JVM Kafka partition 1.
     await mustRun(tools, 'topics', `${both} --create --topic t --replica-assignment 1:2,2:1`);
+
     const produce = (count: number, compression: string) =>
       mustRun(
         tools,
@@ -28,6 +30,7 @@ for (const whose of ['ours', 'theirs'] as const) {
         `${both} --topic t --command-property acks=all --command-property compression.type=${compression} --command-property partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner`,
         Array.from({ length: count }, (_, i) => `${compression}-${i}\n`).join(''),
       );
+
     const inSync = (server: string) =>
       pollUntil(
         () => mustRun(tools, 'topics', `${server} --describe --topic t --under-replicated-partitions`),

@@ -51,6 +51,7 @@ export async function compareThrottles(t: TestContext, tools: Tools, cluster: Pr
   const startMs = performance.now();
   await mustRun(tools, 'reassign-partitions', `${server} --reassignment-json-file ${file} --execute`);
   const tookMs = new Map<string, number>();
+
   await pollUntil(
     async () => {
       const described = await mustRun(tools, 'topics', `${server} --describe --topic throttled-.*`);
@@ -62,6 +63,7 @@ export async function compareThrottles(t: TestContext, tools: Tools, cluster: Pr
     'the new replicas to be in sync',
     60_000,
   );
+
   const found = [...tookMs].map(([name, ms]) => `${name}: ${Math.round(ms)} ms`).join(', ');
   t.diagnostic(found);
   assert.ok(Math.min(...tookMs.values()) > LEAST_MS, found);

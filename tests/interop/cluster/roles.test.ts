@@ -7,6 +7,7 @@ import { leaderOf, mustRun, pollUntil, requireTools, startCluster } from './harn
 test('brokers and controllers work as separate processes', async (t) => {
   const tools = await requireTools(t);
   if (tools === undefined) return;
+
   const distribution = tools.ours;
   const cluster = await startCluster(t, {
     nodes: [
@@ -18,9 +19,11 @@ test('brokers and controllers work as separate processes', async (t) => {
   const server = `--bootstrap-server ${cluster.bootstrapServers}`;
   await mustRun(tools, 'topics', `${server} --create --topic t --partitions 2 --replication-factor 2`);
   await mustRun(tools, 'console-producer', `${server} --topic t --command-property acks=all`, 'a\nb\nc\n');
+
   const consume = `${server} --topic t --group g --from-beginning --timeout-ms 120000 --max-messages 3`;
   const consumed = await mustRun(tools, 'console-consumer', consume);
   assert.deepEqual(consumed.trim().split('\n').sort(), ['a', 'b', 'c']);
+
   const endpoints = await mustRun(tools, 'cluster', `list-endpoints ${server}`);
   assert.match(endpoints, /^1 /m);
   assert.doesNotMatch(endpoints, /^100 /m);

@@ -21,6 +21,7 @@ test('share groups work on any node like in JVM Kafka', (t) =>
       s.via(id, 'console-share-consumer', `--topic t --group ${group} --max-messages ${RECORDS} --timeout-ms 60000`, {
         sorted: true,
       });
+
     const describe = (id: number, group: string) =>
       s.via(id, 'share-groups', `--describe --group ${group}`, { mask: SPACES, sorted: true });
     await s.via(1, 'topics', '--create --topic t --replica-assignment 1:2:3,2:3:1,3:1:2');
@@ -28,11 +29,13 @@ test('share groups work on any node like in JVM Kafka', (t) =>
       const reset = `--alter --entity-type groups --entity-name g${id} --add-config share.auto.offset.reset=earliest`;
       await s.via(id, 'configs', reset);
     }
+
     await s.via(1, 'console-producer', KEYED, { input: lines('a') });
     for (const id of NODES) {
       await consume(id, `g${id}`);
       await describe((id % NODES.length) + 1, `g${id}`);
     }
+
     await s.cluster.node(3).kill();
     await s.untilVia(1, 'topics', '--describe --topic t', (text) => text.match(/Leader: [12]/g)?.length === 3);
     await s.via(1, 'console-producer', KEYED, { input: lines('b') });
@@ -41,5 +44,6 @@ test('share groups work on any node like in JVM Kafka', (t) =>
       await describe(2, `g${id}`);
       await s.via(1, 'share-groups', `--delete --group g${id}`);
     }
+
     await s.via(2, 'share-groups', '--list');
   }));

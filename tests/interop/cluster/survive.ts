@@ -44,6 +44,7 @@ async function check(count: number): Promise<Findings> {
   await using admin = kafka.admin();
   const { partitions } = await admin.describeTopics(topic);
   consumer.assign(partitions.map(({ partition }) => ({ topic, partition, offset: 0 })));
+
   let left = (await consumer.offsetsAt('latest')).reduce((sum, { offset }) => sum + offset, 0);
   for await (const { key, value } of consumer) {
     const number = Number(value);
@@ -53,6 +54,7 @@ async function check(count: number): Promise<Findings> {
     seen.add(number);
     if (--left === 0) break;
   }
+
   return { Acked: count, Lost: count - seen.size, Twice: twice, OutOfOrder: outOfOrder };
 }
 

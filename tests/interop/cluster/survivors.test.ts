@@ -50,6 +50,7 @@ async function survive(
   const watch = new ClusterWatch(TOPIC, new Map(cluster.brokers.map(({ id, port }) => [id, port!])));
   await watch.createTopic(6, IDS.length, { 'min.insync.replicas': '2' });
   await untilInSync(watch);
+
   const [command, ...args] = program;
   const writer = new NumberWriter(t, command, [...args, cluster.bootstrapServers, TOPIC]);
   for (const fault of faults) {
@@ -57,6 +58,7 @@ async function survive(
     await fault(cluster, watch);
     await untilInSync(watch);
   }
+
   await writer.more(SETTLED);
   const found = await writer.end();
   t.diagnostic(JSON.stringify(found));

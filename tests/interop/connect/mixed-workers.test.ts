@@ -50,6 +50,7 @@ class Copies {
         'consumer.override.isolation.level': 'read_committed',
       });
     }
+
     for (const name of this.names)
       await until(
         async () =>
@@ -98,6 +99,7 @@ test(
   async (t) => {
     const jvm = await requireKafkaJvm(t);
     if (jvm === undefined) return;
+
     await using broker = await startBroker();
     const properties = {
       ...workerProperties(broker.bootstrapServers),
@@ -108,6 +110,7 @@ test(
       'task.shutdown.graceful.timeout.ms': '30000',
       'consumer.heartbeat.interval.ms': '500',
     };
+
     const start = async (distribution: Distribution): Promise<WorkerProcess> => {
       const worker = await startWorkerProcess(distribution, properties);
       t.after(async () => {
@@ -116,6 +119,7 @@ test(
       });
       return worker;
     };
+
     const copies = new Copies(await temporaryDirectory(t));
     copies.append();
     const writer = setInterval(() => copies.append(), 200);
@@ -138,6 +142,7 @@ test(
     await copies.runOn(ours, second);
     for (const name of ['a-in', 'b-in', 'a-out', 'b-out'])
       await second.rest.call('POST', `/connectors/${name}/tasks/0/restart`);
+
     // Only our worker has this class. The connector fails wherever it cannot run, and the others go on.
     await second.rest.call('GET', '/connectors');
     await ours.rest.call('PUT', '/connectors/only-ours/config', {
@@ -145,6 +150,7 @@ test(
       topics: 'unused',
       'http.url': 'http://127.0.0.1:1/',
     });
+
     await ours.stop();
     await until(
       async () => (await second.rest.request('GET', '/connectors/only-ours/status')).body.connector?.state === 'FAILED',
@@ -167,6 +173,7 @@ test(
 test("standalone workers take over each other's offsets file", LIMIT, async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
+
   await using broker = await startBroker({ topics: ['lines'] });
   const directory = await temporaryDirectory(t);
   const [input, offsets, connector] = ['in', 'offsets', 'source.json'].map((name) => join(directory, name)) as [
@@ -174,6 +181,7 @@ test("standalone workers take over each other's offsets file", LIMIT, async (t) 
     string,
     string,
   ];
+
   const file = await writeProperties(join(directory, 'worker.properties'), {
     'bootstrap.servers': broker.bootstrapServers,
     'key.converter': 'org.apache.kafka.connect.storage.StringConverter',
@@ -183,10 +191,12 @@ test("standalone workers take over each other's offsets file", LIMIT, async (t) 
     'plugin.discovery': 'service_load',
     listeners: `http://127.0.0.1:${await freePort()}`,
   });
+
   writeFileSync(
     connector,
     JSON.stringify({ name: 'lines', config: { 'connector.class': 'FileStreamSource', file: input, topic: 'lines' } }),
   );
+
   for (const [i, distribution] of [skarab, jvm, skarab].entries()) {
     appendFileSync(input, `${i}\n`);
     const env = { KAFKA_JVM_PERFORMANCE_OPTS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1', ...process.env };
@@ -200,6 +210,7 @@ test("standalone workers take over each other's offsets file", LIMIT, async (t) 
     child.kill();
     await once(child, 'close');
   }
+
   assert.deepEqual(
     (await broker.messages('lines')).map(({ value }) => value),
     ['0', '1', '2'],

@@ -11,6 +11,7 @@ import { KerberosRealm } from '../security/kerberos-realm.ts';
 test('copies and verifies with Kerberos on both ends', async (t) => {
   const realm = await KerberosRealm.start(t);
   if (realm === undefined) return;
+
   const options = {
     topics: ['t'],
     listeners: { LOGIN: { advertisedHost: 'localhost' } },
@@ -22,12 +23,14 @@ test('copies and verifies with Kerberos on both ends', async (t) => {
       'sasl.kerberos.principal.to.local.rules': 'RULE:[1:$1]',
     },
   };
+
   await using a = await startBroker(options);
   await using b = await startBroker(options);
   await a.produce('t', { value: 'x' });
   const directory = await scratchDirectory(t);
   const jaas = join(directory, 'jaas.conf');
   await writeFile(jaas, `KafkaClient { ${realm.loginModule('alice')} };`);
+
   const file = await writeProperties(join(directory, 'mm2.properties'), {
     clusters: 'A, B',
     'A.bootstrap.servers': a.addressOf('LOGIN'),
@@ -38,6 +41,7 @@ test('copies and verifies with Kerberos on both ends', async (t) => {
     'sasl.kerberos.service.name': 'kafka',
     'A.sasl.jaas.config': realm.loginModule('bob@OTHER.LOCAL'),
   });
+
   const env = { KAFKA_OPTS: `-Djava.security.krb5.conf=${realm.configFile} -Djava.security.auth.login.config=${jaas}` };
   const script = skarab.bin('connect-mirror-maker');
   const replicator = spawn(script, [file], { env: { ...process.env, ...env }, stdio: 'ignore' });

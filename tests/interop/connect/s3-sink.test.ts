@@ -137,12 +137,14 @@ test('DuckDB reads every value of the Parquet files, with each codec', async (t)
 test('fastavro reads every value of the Avro files', async (t) => {
   const [server, software] = [await s3Server(t), await requireThirdParty(t, 'python')];
   if (server === undefined || software === undefined) return;
+
   const codecs = ['deflate', 'null'];
   const directory = await written(t, server, 'avro', codecs);
   const program = `import fastavro, glob
 for path in sorted(glob.glob('${directory}/*/*/*.avro')):
     for row in fastavro.reader(open(path, 'rb')): print(*row.values(), sep='|')`;
   const { stdout, stderr } = await runProgram(software.python, ['-c', program], { env: { PYTHONUTF8: '1' } });
+
   const rows = [
     "9223372036854775807|-128|0.5|Zoë 🐞|b'AB'|-123456789012345678901234567890123456.78|1969-12-31|2026-12-31 12:00:00.123000+00:00|['a', None]|{'x': 1, 'y': None}|[{'ok': True}, None]|{'city': 'Oslo'}",
     '-9223372036854775808|None|None|None|None|None|None|None|None|None|[]|None',

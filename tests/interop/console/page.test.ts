@@ -42,6 +42,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.row('payments').waitFor();
     await user.inspect('topics');
     await user.change('Create topic', { Name: 'drafts', Partitions: '2', Configurations: 'retention.ms=3600000' });
+
     await user.page.keyboard.press('/');
     await user.page.keyboard.type('dra');
     await user.page.waitForURL(/search=dra$/);
@@ -51,6 +52,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.change('Add partitions', { 'Total partitions': '3' });
     await user.row('Partition 2').waitFor();
     await user.inspect('partitions');
+
     await user.follow('Configuration');
     await user.change('Change', { Value: '7200000' }, user.row('retention.ms'));
     await user.row('7200000 2 h').waitFor();
@@ -60,6 +62,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.page.keyboard.press('Enter');
     await user.sees(`Invalid value ${HTML}`);
     assert.equal(await user.page.locator('main img').count(), 0);
+
     await user.page.keyboard.press('Escape');
     await user.change('Reset', {}, user.row('retention.ms'));
     await user.row('retention.ms').waitFor({ state: 'detached' });
@@ -108,6 +111,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.sees(/^3 records shown/);
     await user.page.reload();
     await user.row('order-58').click();
+
     await user.sees('"amount"');
     await user.inspect('records');
     await search(user, { 'CEL filter': 'value.' });
@@ -120,6 +124,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.sees('20 records shown');
     await choose('Live');
     await user.sees('0 matched of 0 new');
+
     await using producer = kafka.producer();
     await Promise.all(
       Array.from({ length: 5000 }, (_, n) => producer.send({ topic: 'orders', partition: 1, value: `live ${n}` })),
@@ -135,6 +140,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.follow('Topics', 'exact');
     await user.row('ff00fe').waitFor();
     assert.deepEqual(await user.page.locator('td .absent').allTextContents(), ['empty', 'bytes', 'null']);
+
     await user.follow('Offset 1 of partition 0');
     await user.press('Base64', part('Value'));
     await user.sees('/wD+');
@@ -143,6 +149,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.follow('Offset 0 of partition 0');
     await user.change('Send again');
     await user.follow('Offset 2 of partition 0');
+
     await user.sees('Partition 0, offset 2');
     assert.equal(await part('Value').locator('pre').textContent(), `{\n  "id": ${LONGEST},\n  "note": "${HTML}"\n}`);
     assert.deepEqual(await part('Headers').locator('dt, dd').allTextContents(), [
@@ -154,6 +161,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
       'null',
     ]);
     assert.equal(await user.page.locator('main img').count(), 0);
+
     await user.inspect('exact');
     await user.page.keyboard.press('Escape');
     await part('Record').waitFor({ state: 'detached' });
@@ -206,12 +214,14 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
       topics: 'payments',
       file: join(directory, HTML, 'missing'),
     });
+
     await user.press('Create connector', user.dialog);
     await user.sees('Correct tasks.max.');
     await user.inspect('connector-form');
     await user.enter({ 'tasks.max': '1' });
     await user.confirm();
     await user.row('1 failed').waitFor();
+
     await user.inspect('connectors');
     await user.follow('Overview');
     await user.sees('The group billing has no members');
@@ -221,6 +231,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.follow('Open connector');
     await user.row(HTML).waitFor();
     assert.equal(await user.page.locator('main img').count(), 0);
+
     await user.inspect('connector');
     await user.change('Restart');
     await user.change('Change settings', {
@@ -237,6 +248,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.follow('Groups');
     await user.row('connect-archive').waitFor();
     assert.ok((await user.page.getByRole('link', { name: 'xxx' }).boundingBox())!.width < WIDE.width / 2);
+
     await user.inspect('groups');
     await user.follow('connect-archive', 'Members');
     await user.row('orders-dlq 0').waitFor();
@@ -246,6 +258,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.follow('Connectors', 'archive');
     await user.change('Delete');
     await user.sees('There are no connectors.');
+
     await user.follow('Groups', 'billing');
     await user.row('orders').first().waitFor();
     await user.inspect('group');
@@ -274,6 +287,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.sees('No move would improve the balance.');
     // One broker has nothing to move, so the rest of this step plays the server's part.
     const pair = (before: number, after: number) => ({ before, after });
+
     const proposal: RebalanceProposal = {
       replicaMoves: 40,
       leaderMoves: 12,
@@ -290,6 +304,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
         leaders: pair(load / 2, 20),
       })),
     };
+
     let progress: RebalanceProgress = { isRunning: false, moves: 40, finishedMoves: 10, bytes: 4e10, movedBytes: 1e10 };
     await user.page.route('**/rebalance/proposal', (route) => route.fulfill({ json: proposal }));
     await user.page.route('**/rebalance', (route) => {
@@ -297,6 +312,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
       if (method !== 'GET') progress = { ...progress, isRunning: method === 'POST' };
       return route.fulfill({ json: progress });
     });
+
     await user.follow('Security', 'Rebalance');
     await user.sees('70 → 40');
     await user.inspect('rebalance');
@@ -316,6 +332,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.row('User:eve').waitFor({ state: 'detached' });
     await user.follow('Users');
     await user.change('Create user', { Name: 'eve', Password: 'secret' });
+
     await user.row('SCRAM-SHA-512').waitFor();
     await user.inspect('users');
     await user.change('Delete', {}, user.row('eve'));

@@ -29,6 +29,7 @@ async function fill(kafka: Kafka): Promise<void> {
     { name: 'orders', partitions: 3 },
     ...['exact', 'large', 'orders-dlq', 'payments'].map((name) => ({ name, partitions: 1 })),
   ]);
+
   const order = (id: number) => ({
     id,
     product: ['tea', 'cake', 'scones'][id % 3],
@@ -36,6 +37,7 @@ async function fill(kafka: Kafka): Promise<void> {
     customer: { name: 'Ada', isNew: id < 9 },
   });
   const hourAgo = Date.now() - 3_600_000;
+
   await Promise.all([
     ...Array.from({ length: 60 }, (_, id) =>
       producer.send({
@@ -60,6 +62,7 @@ async function fill(kafka: Kafka): Promise<void> {
     producer.send({ topic: 'large', value: LARGE }),
     producer.send({ topic: 'orders-dlq', value: 'late', headers: [['__connect.errors.topic', 'payments']] }),
   ]);
+
   await admin.alterGroupOffsets('x'.repeat(300), { topic: 'large', partition: 0, offset: 1 });
   await admin.alterGroupOffsets(
     'billing',
@@ -85,6 +88,7 @@ export async function openShop(bootstrapServers: string) {
   const kafka = new Kafka({ bootstrapServers, sasl: { mechanism: 'PLAIN', username: 'admin', password: 'a' } });
   const options = { kafka, port: 0 };
   await fill(kafka);
+
   const cluster = {
     name: 'shop',
     registryUrl: stack.use(await SchemaRegistryServer.start(options)).url,
@@ -92,6 +96,7 @@ export async function openShop(bootstrapServers: string) {
     rebalancerUrl: stack.use(await RebalancerServer.start(options)).url,
   };
   await register(cluster.registryUrl);
+
   const { url } = stack.use(
     await ConsoleServer.start({
       ...options,

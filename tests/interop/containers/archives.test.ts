@@ -37,15 +37,18 @@ async function assertAttested(index: CopiedIndex, architecture: string, root: st
     [sbom, provenance].map((one) => `${one?.predicateType} sha256:${one?.subject[0]?.digest.sha256}`),
     [`https://cyclonedx.org/bom ${image.digest}`, `https://slsa.dev/provenance/v1 ${image.digest}`],
   );
+
   const { components } = sbom!.predicate;
   const ofDebian = components.filter(({ purl }) => purl?.startsWith('pkg:deb/')).map(({ name }) => name);
   assert.deepEqual(ofDebian.sort(), readdirSync(join(root, 'var/lib/dpkg/status.d')).sort());
+
   for (const name of ofDebian) assert.ok(readFileSync(join(root, 'usr/share/doc', name, 'copyright')).length > 0);
   for (const name of ['skarab', 'node', 'pino'])
     assert.ok(
       components.some((one) => one.name === name),
       name,
     );
+
   const libc = readdirSync(join(DEBIAN_PACKAGES, architecture)).find((name) => name.startsWith('libc6_'));
   const checksum = await sha256Of(join(DEBIAN_PACKAGES, architecture, libc!));
   assert.ok(JSON.stringify(provenance!.predicate.buildDefinition).includes(checksum));

@@ -34,11 +34,13 @@ async function runOurFile(t: TestContext, podman: Podman): Promise<void> {
   const post = (url: string, type: string, body: object): Promise<string> =>
     curl(url, '--header', `Content-Type: ${type}`, '--data', JSON.stringify(body));
   assert.match(await curl('http://127.0.0.1:9090/kafkacruisecontrol/state?json=true'), /ExecutorState/);
+
   // The gateway registers the schema of the record.
   const record = { value_schema: '"string"', records: [{ value: 'hello' }] };
   await post('http://127.0.0.1:8082/topics/orders', 'application/vnd.kafka.avro.v2+json', record);
   assert.equal(await curl('http://127.0.0.1:8081/subjects'), '["orders-value"]');
   assert.match(await curl('http://127.0.0.1:9021/api/clusters/kafka/subjects'), /"orders-value"/);
+
   const config = {
     'connector.class': 'MirrorSourceConnector',
     'source.cluster.alias': 'copy',

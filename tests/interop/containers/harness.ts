@@ -80,10 +80,12 @@ export async function openProject(
   const software = await requireThirdParty(t, 'compose');
   if (software === undefined) return undefined;
   const attempt = (...args: readonly string[]) => podman.onHost(software.compose, args, { cwd: directory, env });
+
   // Hooks run in order, and this one needs the directory.
   t.after(async () => void outputOf(await attempt('down', '--volumes', '--timeout', '0')));
   const directory = await sharedDirectory(t);
   cpSync(source, directory, { recursive: true });
+
   const compose = async (...args: readonly string[]): Promise<string> => {
     const result = await attempt(...args);
     if (result.code !== 0) t.diagnostic((await attempt('logs', '--tail', '30')).stdout);

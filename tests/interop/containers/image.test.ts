@@ -92,6 +92,7 @@ async function fitsLimit(t: TestContext, podman: Podman): Promise<void> {
     ...EAGER_CLEANER,
   );
   assert.ok((await heapLimitMiB(podman, id)) < 120);
+
   const load = (options: string): Promise<string> =>
     podman.run('run', '--rm', '--network', `container:${id}`, IMAGE, 'skarab', 'load', ...options.split(' '));
   // The requests in flight exceed the limit.

@@ -35,12 +35,14 @@ async function mutualTls(project: ComposeProject, podman: Podman): Promise<void>
   mkdirSync(secrets);
   const stores = new StoreDirectory(secrets);
   await Promise.all([stores.jksOf(await stores.identity('broker')), stores.trustStore('JKS')]);
+
   const { key, certificate } = await stores.identity('client');
   const pem = `security.protocol=SSL\nssl.keystore.type=PEM\nssl.keystore.location=/etc/kafka/secrets/client.pem
     ssl.truststore.type=PEM\nssl.truststore.location=/etc/kafka/secrets/ca.pem`;
   writeFileSync(join(secrets, 'client.properties'), pem);
   writeFileSync(join(secrets, 'password'), `${STORE_PASSWORD}\n`);
   for (const name of readdirSync(secrets)) chmodSync(join(secrets, name), 0o644);
+
   const client = new HostClient(podman, 'localhost:9093', {
     'security.protocol': 'SSL',
     'ssl.ca.location': await stores.caPem(),

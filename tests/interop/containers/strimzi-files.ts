@@ -75,6 +75,7 @@ log.dirs=/var/lib/kafka/data-0/kafka-log0,/var/lib/kafka/data-1/kafka-log0
 /** It has a rack from the init container, JBOD, Strimzi's metrics reporter, and a listener with a PKCS #12 store of the user's. */
 export function brokerConfig(): string {
   const host = hostOf(BROKER);
+
   return `${common(BROKER)}${mutualTls('replication-9091', BROKER)}
 process.roles=broker
 broker.rack=${variable('strimzidir:/opt/kafka/init:rack.id')}

@@ -37,15 +37,18 @@ const linesOf = (text: string): string[] => text.split('\n').filter((line) => li
 test('the charts on Kubernetes', { timeout: 1_700_000 }, async (t) => {
   const kubernetes = await Kubernetes.start(t, isFullRun ? 3 : 1);
   if (kubernetes === undefined) return;
+
   const helm = await Helm.on(t, kubernetes);
   const lines = async (script: string): Promise<string[]> => linesOf(await kubernetes.shell(script));
   const pods = async (field: string, selector = 'app.kubernetes.io/name'): Promise<string[]> =>
     (await kubernetes.kubectl('get', 'pods', '-l', selector, `--output=jsonpath={.items[*].${field}}`)).split(' ');
+
   const untilStored = (expected: readonly string[], read: () => Promise<string[]>): Promise<void> =>
     kubernetes.untilNo(async () => {
       const missing = new Set(expected).difference(new Set(await read()));
       return missing.size === 0 ? undefined : `${missing.size} are missing: ${[...missing].slice(0, 5)}`;
     });
+
   const recordsOf = (topic: string) => () =>
     lines(
       `kafka-console-consumer.sh --bootstrap-server skarab-nodes:9092 --topic ${topic} --from-beginning --timeout-ms 3000 || true`,
@@ -80,12 +83,14 @@ test('the charts on Kubernetes', { timeout: 1_700_000 }, async (t) => {
       chart === 'skarab'
         ? { config: { ...config, 'log.retention.hours': 24 } }
         : { config: { 'authentication.realm': 'new' } };
+
     await Promise.all(helm.chartNames.map((chart) => helm.apply(chart, changed(chart)))).finally(() =>
       kubernetes.shell('touch /tmp/stop').then(() => load),
     );
     await kubernetes.untilNo(async () => (await pods('metadata.uid')).find((uid) => before.has(uid)));
     const events = (await lines('cat /tmp/orders')).map((line) => JSON.parse(line));
     orders = events.filter(({ name }) => name === 'producer_send_success').map(({ value }) => value);
+
     const [posts, schemas, failed] = [
       await lines('cat /tmp/posts'),
       await lines('cat /tmp/schemas'),
@@ -95,6 +100,7 @@ test('the charts on Kubernetes', { timeout: 1_700_000 }, async (t) => {
       `acknowledged: ${orders.length} orders, ${posts.length} posts, ${schemas.length} schemas; failed: ${failed}`,
     );
     assert.ok(orders.length > 0 && posts.length > 0 && schemas.length > 0);
+
     await untilStored(orders, recordsOf('copy.orders'));
     await untilStored(posts, recordsOf('posts'));
     await untilStored(schemas, async () => JSON.parse(await kubernetes.shell(`wget -q -O- ${REGISTRY}/subjects`)));

@@ -25,6 +25,7 @@ test('nodes, registry and a client reach each other with TLS', { timeout: 1_700_
   const values = parse(/```yaml\n(protocols:.*?)```/s.exec(manual)![1]!);
   const { 'ssl.client.auth': _, ...tls } = values.config as Record<string, string>;
   const toKafka = Object.entries({ ...tls, 'security.protocol': 'SSL' });
+
   const config = {
     ...Object.fromEntries(
       toKafka.filter(([name]) => !name.startsWith('config.')).map(([name, text]) => [`kafkastore.${name}`, text]),
@@ -39,6 +40,7 @@ test('nodes, registry and a client reach each other with TLS', { timeout: 1_700_
   ]);
 
   const selector = '--selector=app.kubernetes.io/name=skarab-schema-registry';
+
   // One of the pods is not the leader, and forwards the request.
   for (const pod of (
     await kubernetes.kubectl('get', 'pods', selector, '--output=jsonpath={.items[*].metadata.name}')
@@ -50,6 +52,7 @@ test('nodes, registry and a client reach each other with TLS', { timeout: 1_700_
     );
     assert.match(response, /"id":1/);
   }
+
   const topics = await kubernetes.shell(`
     echo '${toKafka.map(([name, text]) => `${name}=${text}`).join('\n')}' >/tmp/client.properties
     kafka-topics.sh --bootstrap-server skarab:9092 --command-config /tmp/client.properties --describe --topic _schemas`);

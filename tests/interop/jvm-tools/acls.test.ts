@@ -20,6 +20,7 @@ test('kafka-acls adds, lists and removes ACLs as with JVM Kafka', (t) =>
       await acls('--add --allow-principal User:dave --operation CreateTokens --user-principal User:bob');
       await acls('--add --allow-principal User:dave --operation Describe --transactional-id x --delegation-token d');
       await acls('--list');
+
       await acls('--list --topic t');
       await acls('--list --topic prefix --resource-pattern-type match');
       await acls('--list --principal User:bob');
@@ -42,12 +43,14 @@ test('denied clients get the same errors as with JVM Kafka', (t) =>
       const acls = (args: string) => s.tool('acls', args, { sorted: true });
       const produce = (topic: string) =>
         s.tool('console-producer', `--topic ${topic} --command-property retries=0`, { input: 'a\n', mask });
+
       const consume = (topic: string, ...more: string[]) =>
         s.tool(
           'console-consumer',
           `--topic ${topic} --from-beginning --max-messages 1 --timeout-ms 5000 ${more.join(' ')}`,
           { mask },
         );
+
       await s.tool('topics', '--create --topic t');
       await produce('t');
       await consume('t');
@@ -59,6 +62,7 @@ test('denied clients get the same errors as with JVM Kafka', (t) =>
       await consume('t', '--group', 'g');
       await acls(`--add --deny-principal ${me} --operation Read --topic t`);
       await consume('t');
+
       await acls(`--add --deny-principal ${me} --operation Describe --topic t`);
       await s.tool('topics', '--describe --topic t', { mask });
       await s.tool('topics', '--list', { mask });
@@ -68,6 +72,7 @@ test('denied clients get the same errors as with JVM Kafka', (t) =>
       await s.tool('topics', '--create --topic older', { mask });
       await s.tool('topics', '--delete --topic older', { mask });
       await s.tool('configs', '--alter --entity-type topics --entity-name newer --add-config retention.ms=1', { mask });
+
       // The first ACL on the cluster disables the default, so ClusterAction must be allowed for the node itself.
       await acls(`--add --allow-principal ${me} --operation ClusterAction --operation Describe --cluster`);
       await s.tool('acls', `--add --allow-principal ${me} --operation Read --topic t`, { mask });

@@ -107,6 +107,7 @@ export class BankAudit {
       if (attempt !== undefined && step === 'aborted') found.push(`${name} was aborted, but has entries`);
       if (attempt !== undefined && OPEN.has(step)) found.push(`${name} was not committed, but has entries`);
     }
+
     for (const name of this.#attempts.keys())
       if (!this.#steps.has(name)) found.push(`${name} was never started, but has entries`);
     for (const attempt of this.#open) found.push(incomplete(attempt));
@@ -117,6 +118,7 @@ export class BankAudit {
       if (this.#committed.get(at) !== end)
         found.push(`partition ${at} has ${end} orders, but the committed offset is ${this.#committed.get(at)}`);
     }
+
     return found;
   }
 
@@ -128,6 +130,7 @@ export class BankAudit {
     const attempt = this.#attempts.get(name) ?? { name, size, orders: new Map(), entries: 0 };
     this.#attempts.set(name, attempt);
     this.#open.add(attempt);
+
     const executedBy = this.#executedBy.get(order) ?? name;
     if (executedBy !== name) this.#violate(`order ${order} is executed by ${executedBy} and ${name}`);
     this.#executedBy.set(order, executedBy);
@@ -136,6 +139,7 @@ export class BankAudit {
     attempt.entries++;
     this.entries++;
     this.#balances.set(account, (this.#balances.get(account) ?? 0) + amount);
+
     const [at, place] = placeOf(order);
     const progress = this.#of(at);
     progress.seenEnd = Math.max(progress.seenEnd, place + 1);

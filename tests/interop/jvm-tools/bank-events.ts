@@ -32,6 +32,7 @@ export type BankEvent =
 /** Returns the bank and the event of a line; undefined for any other line. */
 export function parseBankEvent(line: string): readonly [bank: string, event: BankEvent] | undefined {
   const [what = '', bank = '', ...words] = line.split(' ');
+
   switch (what) {
     case 'ended':
     case 'offsets':
@@ -61,6 +62,7 @@ function entryOf(words: readonly string[]): Entry {
     string,
     string,
   ];
+
   return {
     partition: Number(partition),
     offset: Number(offset),

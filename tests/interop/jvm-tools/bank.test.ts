@@ -134,6 +134,7 @@ async function executeOrders(t: TestContext, client: BanksOptions['client']): Pr
   await run.settle(SETTLE_MS);
   await run.close();
   t.diagnostic(`${kills} kills of nodes, a quarter each: ${Object.keys(targets).join(', ')}`);
+
   for (const { name, audit, slots } of run.banks) {
     const sum = (what: 'kills' | 'cuts' | 'cutCommits' | 'stalls') =>
       slots.reduce((total, slot) => total + slot[what], 0);
@@ -147,6 +148,7 @@ async function executeOrders(t: TestContext, client: BanksOptions['client']): Pr
       'during a commit': sum('cutCommits'),
       stalled: sum('stalls'),
     };
+
     t.diagnostic(`${name}: ${JSON.stringify(results)}`);
     assert.deepEqual(audit.judge(), []);
     assert.ok(audit.isDone);

@@ -86,6 +86,7 @@ class Nodes {
 test('the Java client processes records exactly once while nodes are killed', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
+
   const classes = await jvm.compile(java);
   const nodes = await Nodes.start(t, process.env['SKARAB_INTEROP_BROKER'] === 'jvm' ? jvm : skarab);
   const args = [nodes.bootstrapServers, String(SECONDS)];
@@ -95,6 +96,7 @@ test('the Java client processes records exactly once while nodes are killed', as
     isOver = true;
   });
   over.catch(() => {});
+
   for (const id of IDS) {
     await simulateDelay(5_000);
     if (isOver) break;
@@ -102,6 +104,7 @@ test('the Java client processes records exactly once while nodes are killed', as
     await simulateDelay(2_500);
     await nodes.start(id);
   }
+
   const { code, stdout, stderr } = await over;
   t.diagnostic(stdout.trim().replaceAll('\n', '; '));
   assert.equal(code, 0, `${stdout}\n${stderr}`);

@@ -50,6 +50,7 @@ test('describes the cluster as JVM Kafka does', (t) =>
 test('reassigns partitions and elects leaders as JVM Kafka does', async (t) => {
   const directory = await scratchDirectory(t);
   const mask: [RegExp, string][] = [[new RegExp(directory, 'g'), 'DIRECTORY']];
+
   await compareWithJvm(t, async (s) => {
     await s.tool('topics', '--create --topic t --partitions 2');
     await s.tool('leader-election', '--election-type preferred --topic t --partition 0', { mask });

@@ -44,6 +44,7 @@ export class ConnectWorker {
   /** Starts a worker; resolves once it has joined its group and responds. */
   static async start(t: TestContext, { jvm, bootstrapServers, directory }: WorkerPlace): Promise<ConnectWorker> {
     const listener = `http://127.0.0.1:${await freePort()}`;
+
     const file = await writeProperties(join(directory, 'worker.properties'), {
       'bootstrap.servers': bootstrapServers,
       'group.id': 'connect',
@@ -68,6 +69,7 @@ export class ConnectWorker {
       'exactly.once.source.support': 'enabled',
       'plugin.discovery': 'service_load',
     });
+
     const classes = await jvm.compile(fileURLToPath(new URL('java/StoppableWorker.java', import.meta.url)));
     const program = new JavaProcess(t, jvm, 'kafka-run-class', ['StoppableWorker', file], classes);
     const worker = new ConnectWorker(program, listener);

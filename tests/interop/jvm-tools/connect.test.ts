@@ -30,6 +30,7 @@ test('copies every line exactly once while the worker is restarted and killed', 
     const [first, second, third] = ['first', 'second', 'third'].map(linesOf) as [string[], string[], string[]];
     const all = [...first, ...second, ...third];
     const known = new Set([...all, 'end']);
+
     const mask: [RegExp, string][] = [
       [new RegExp(RegExp.escape(directory), 'g'), 'DIRECTORY'],
       [/console-consumer-\d+/g, 'CONSOLE'],
@@ -38,6 +39,7 @@ test('copies every line exactly once while the worker is restarted and killed', 
       [/lines 0 \d+ \d+ \d+/g, 'lines 0 N N N'],
     ];
     const lines = async (): Promise<string[]> => (await readFile(to, 'utf8').catch(() => '')).split('\n').slice(0, -1);
+
     /** Returns the distinct lines in the order of their first occurrence. */
     const firsts = async (): Promise<string[]> => [...new Set(await lines())].filter((line) => known.has(line));
     const arrive = (worker: ConnectWorker, count: number): Promise<void> =>
@@ -85,5 +87,6 @@ test('copies every line exactly once while the worker is restarted and killed', 
     await s.tool('topics', '--list', { sorted: true });
     await s.tool('groups', '--list', { mask, sorted: true });
   };
+
   return compareWithJvm(t, script, { properties: brokerProperties });
 });

@@ -18,6 +18,7 @@ test('kafka-configs sets, describes and deletes SCRAM credentials as with JVM Ka
     await add('x', 'SCRAM-SHA-256=[iterations=8192,password=secret]');
     await add('y', 'SCRAM-SHA-256=[password=secret]', 'SCRAM-SHA-512=[iterations=16384,password=secret]');
     await add('y', 'SCRAM-SHA-256=[password=secret]');
+
     await add('y', 'SCRAM-SHA-512=[iterations=16384,password=secret]');
     await add('y', 'SCRAM-SHA-256=[iterations=4096,password=secret]', 'producer_byte_rate=1000');
     await add('y', 'producer_byte_rate=1000');
@@ -37,6 +38,7 @@ test('kafka-configs sets, describes and deletes SCRAM credentials as with JVM Ka
       'configs',
       '--alter --entity-type users --entity-default --add-config SCRAM-SHA-256=[password=secret]',
     );
+
     await s.tool(
       'configs',
       '--alter --entity-type clients --entity-name c --add-config SCRAM-SHA-256=[password=secret]',

@@ -60,16 +60,19 @@ for (const [protocol, kills] of [
       await s.tool('topics', '--create --topic counts --partitions 1');
       const say = (topic: string, input: string) =>
         s.tool('console-producer', `--topic ${topic} --reader-property parse.key=true`, { input, unrecorded: true });
+
       const start = (stateDirectory: string): Promise<WordCount> => {
         const all = protocol === 'classic' ? { ...settings, ...classic } : settings;
         const place = { bootstrapServers: s.bootstrapServers, stateDirectory };
         return WordCount.start(t, s.jvm, { ...place, application: 'words', settings: all });
       };
+
       /** Returns the end offset of `counts`, including open transactions. */
       const written = async (): Promise<number> => {
         const { stdout } = await s.tool('get-offsets', '--topic counts', { unrecorded: true });
         return Number(stdout.trim().split(':').at(-1));
       };
+
       const directory = await scratchDirectory(t);
       for (let killed = 0; killed < kills; killed++) {
         const before = await written();
@@ -78,32 +81,39 @@ for (const [protocol, kills] of [
         await instance.until(async () => (await written()) > before + LINES / 4, 'a quarter of the lines is processed');
         await instance.kill();
       }
+
       await say('lines', text);
       const last = await start(await scratchDirectory(t));
       const total = (kills + 1) * 2 * LINES;
+
       const read = (count: number) => {
         const args = `--topic counts --from-beginning --isolation-level read_committed --max-messages ${count}`;
         const shown = '--formatter-property print.key=true --timeout-ms 60000';
         return s.tool('console-consumer', `${args} ${shown}`, { unrecorded: true, timeoutMs: 90_000 });
       };
+
       await read(total);
       await last.close();
       await say('counts', 'the\tend\n');
       const counts = (await read(total + 1)).stdout.trim().split('\n');
       assert.equal(counts.pop(), 'the\tend');
+
       for (let i = 0; i < WORDS; i++) {
         const own = counts.filter((line) => line.startsWith(`w${i}\t`));
         const expected = Array.from({ length: total / WORDS }, (_, n) => `w${i}\t${n + 1}`);
         assert.deepEqual(own, expected);
       }
+
       for (const kind of ['changelog', 'repartition']) await s.tool('topics', `--describe --topic words-store-${kind}`);
       await s.tool('topics', '--list', { sorted: true });
       const groups = protocol === 'classic' ? 'consumer-groups' : 'streams-groups';
+
       // A classic Kafka Streams member does not leave its group: its session must expire.
       const state = () => s.tool(groups, '--describe --group words --state', { unrecorded: true });
       await until(async () => (await state()).stdout.includes('Empty'));
       await s.tool(groups, '--describe --group words --offsets', { mask, sorted: true });
     };
+
     return compareWithJvm(t, script, { properties });
   });
 }

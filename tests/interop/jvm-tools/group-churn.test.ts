@@ -96,6 +96,7 @@ async function churnGroups(t: TestContext, client: 'java' | 'skarab'): Promise<v
   const jvm = await requireKafkaJvm(t);
   const broker = jvm && (await startBrokerUnderTest(t, properties));
   if (jvm === undefined || broker === undefined) return;
+
   t.diagnostic(`seed ${SEED}`);
   const { bootstrapServers } = broker;
   const churn = new GroupChurn(t, {
@@ -111,6 +112,7 @@ async function churnGroups(t: TestContext, client: 'java' | 'skarab'): Promise<v
   });
   await churn.open();
   await untilEach(churn, 'to be stable', isStable);
+
   const endMs = Date.now() + DURATION_MS;
   const settled: number[] = [];
   do {
@@ -119,9 +121,11 @@ async function churnGroups(t: TestContext, client: 'java' | 'skarab'): Promise<v
     await untilEach(churn, 'to be stable', isStable);
     settled.push(Math.max(changedMs, ...churn.groups.map((group) => churn.history(group).changedMs)) - changedMs);
   } while (Date.now() < endMs);
+
   const ends = await churn.stopWriting();
   await untilEach(churn, 'to consume and commit everything', (history) => history.isDone(ends));
   await untilEach(churn, 'to be stable again', isSettled);
+
   const before = churn.groups.map((group) => churn.history(group).generations);
   await quietPeriod(QUIET_MS);
   for (const [index, group] of churn.groups.entries()) {
@@ -132,6 +136,7 @@ async function churnGroups(t: TestContext, client: 'java' | 'skarab'): Promise<v
       `${group} was stable, but has rebalanced:\n${memberEvents.join('\n')}`,
     );
   }
+
   t.diagnostic(`stable after each round, ms: ${settled.join(' ')}`);
   report(t, churn, ends);
   for (const group of churn.groups) {
@@ -143,6 +148,7 @@ async function churnGroups(t: TestContext, client: 'java' | 'skarab'): Promise<v
       `${group}: ${history.highestGeneration} rebalances, at most ${mayBe}`,
     );
   }
+
   await churn.close();
   for (const group of churn.groups) expectNoViolations(churn.history(group));
 }

@@ -116,6 +116,7 @@ export class GroupHistory {
     const { what, member, atMs, words } = event;
     if (!NOT_LISTED.has(what)) this.memberEvents.push([atMs, member, what, ...words].join(' '));
     if (AWAKENING.has(what)) this.#outdated.delete(member);
+
     switch (what) {
       case 'assigned':
         for (const word of words) this.#begin(member, Number(word), atMs);

@@ -39,6 +39,7 @@ test('lists, describes and deletes groups as JVM Kafka does', (t) =>
     await groups('--list --type');
     await groups('--list --state Stable');
     await groups('--describe --group g', true);
+
     await groups('--describe --group g --offsets --verbose', true);
     await groups('--describe --group g --members');
     await groups('--describe --group g --members --verbose');
@@ -48,6 +49,7 @@ test('lists, describes and deletes groups as JVM Kafka does', (t) =>
     await groups('--describe --group nobody --state');
     await groups('--describe --group nobody --members');
     await groups('--delete-offsets --group g --topic b');
+
     await groups('--delete-offsets --group g --topic b:0');
     await groups('--delete-offsets --group g --topic nowhere');
     await groups('--delete-offsets --group nobody --topic b');
@@ -80,6 +82,7 @@ test('describes groups of the consumer protocol as JVM Kafka does', (t) =>
 test('resets offsets as JVM Kafka does', async (t) => {
   const directory = await scratchDirectory(t);
   const file = join(directory, 'offsets.csv');
+
   await compareWithJvm(t, async (s) => {
     await prepare(s);
     const mask: [RegExp, string][] = [
@@ -90,6 +93,7 @@ test('resets offsets as JVM Kafka does', async (t) => {
       s.tool('consumer-groups', `--reset-offsets --group g ${args}`, { mask, sorted: true });
     const described = () => s.tool('consumer-groups', '--describe --group g', { mask, sorted: true });
     await reset('--all-topics --to-earliest --dry-run');
+
     await described();
     await reset('--all-topics --to-earliest');
     await reset('--topic a --to-earliest --execute');
@@ -99,6 +103,7 @@ test('resets offsets as JVM Kafka does', async (t) => {
     await reset('--topic b --to-offset 99 --execute');
     await reset('--topic b --shift-by -2 --execute');
     await reset('--topic b --shift-by 1 --execute');
+
     await reset('--topic b --shift-by -99 --execute');
     await reset('--topic b --shift-by 99 --execute');
     await reset('--all-topics --to-current --execute');
@@ -108,6 +113,7 @@ test('resets offsets as JVM Kafka does', async (t) => {
     await reset('--topic b --by-duration P1D --execute');
     await reset('--topic b --by-duration PT0S --execute');
     await writeFile(file, 'a,0,1\na,1,3\nb,0,4\n');
+
     await reset(`--from-file ${file} --dry-run`);
     await reset(`--from-file ${file} --execute`);
     await described();
@@ -120,6 +126,7 @@ test('resets offsets as JVM Kafka does', async (t) => {
       mask,
       sorted: true,
     });
+
     await s.tool('consumer-groups', '--describe --group fresh', { mask, sorted: true });
     await s.tool('consumer-groups', '--reset-offsets --all-groups --all-topics --to-latest --execute', {
       mask,

@@ -12,6 +12,7 @@ async function member(s: Session, group: string, protocol: string): Promise<() =
     ...(protocol === 'classic' ? ['heartbeat.interval.ms=300'] : []),
   ];
   const flags = properties.flatMap((property) => ['--command-property', property]);
+
   const args = [
     '--bootstrap-server',
     s.bootstrapServers,
@@ -22,6 +23,7 @@ async function member(s: Session, group: string, protocol: string): Promise<() =
     '--from-beginning',
     ...flags,
   ];
+
   const child = spawn(s.jvm.bin('console-consumer'), args, { stdio: ['ignore', 'pipe', 'ignore'] });
   const closed = once(child, 'close');
   let seen = 0;
@@ -32,6 +34,7 @@ async function member(s: Session, group: string, protocol: string): Promise<() =
     });
     child.once('close', () => reject(new Error('the consumer exited')));
   });
+
   return async () => {
     child.kill('SIGTERM');
     await closed;
@@ -44,6 +47,7 @@ function describesMembers(t: TestContext, protocol: string, needs: readonly stri
     [/\bmember-[0-9a-f-]{36}/g, 'MEMBER'],
     [/(?<= )[\w-]{22}(?= \/127)/g, 'MEMBER'],
   ];
+
   const script = async (s: Session): Promise<void> => {
     const groups = (args: string) => s.tool('consumer-groups', args, { mask, sorted: true });
     await s.tool('topics', '--create --topic t --partitions 2');
@@ -61,6 +65,7 @@ function describesMembers(t: TestContext, protocol: string, needs: readonly stri
     await groups('--describe --group g');
     await groups('--describe --group g --state');
   };
+
   return compareWithJvm(t, script, { needs });
 }
 

@@ -104,5 +104,6 @@ test('mirrors records and group offsets exactly once as with JVM Kafka', (t) => 
     await b.tool('topics', '--describe --topic a.checkpoints.internal');
     await a.tool('topics', '--describe --topic mm2-offset-syncs.b.internal');
   };
+
   return compareWithJvm(t, script, { properties, brokers: 2 });
 });

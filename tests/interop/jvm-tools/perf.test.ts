@@ -17,6 +17,7 @@ async function prepare(t: TestContext): Promise<{ jvm: KafkaJvm; broker: BrokerP
 test('kafka-producer-perf-test, kafka-consumer-perf-test and kafka-e2e-latency succeed', async (t) => {
   const found = await prepare(t);
   if (found === undefined) return;
+
   const { jvm, broker } = found;
   const server = ['--bootstrap-server', broker.bootstrapServers];
   const records = 50_000;
@@ -27,6 +28,7 @@ test('kafka-producer-perf-test, kafka-consumer-perf-test and kafka-e2e-latency s
     assert.equal(code, 0, stderr);
     assert.match(stdout, new RegExp(`^${records} records sent, .* 99\\.9th\\.$`, 'm'));
   }
+
   const consumed = await jvm.run('consumer-perf-test', [
     ...server,
     '--topic',
@@ -35,6 +37,7 @@ test('kafka-producer-perf-test, kafka-consumer-perf-test and kafka-e2e-latency s
     `${3 * records}`,
   ]);
   assert.equal(consumed.code, 0, consumed.stderr);
+
   const columns = consumed.stdout.trim().split('\n').at(-1)?.split(', ');
   assert.equal(Number(columns?.[4]), 3 * records, consumed.stdout);
 
@@ -73,6 +76,7 @@ test('the verifiable producer and consumer succeed', async (t) => {
   assert.deepEqual({ total, acked }, { total: 500, acked: 500 });
 
   const hasConsumerProtocol = await serves(broker, ['ConsumerGroupHeartbeat']);
+
   for (const protocol of hasConsumerProtocol ? ['classic', 'consumer'] : ['classic']) {
     const args = ['--topic', 'v', '--group-id', protocol, '--group-protocol', protocol, '--max-messages', '500'];
     const consumed = await jvm.run('verifiable-consumer', [
@@ -83,8 +87,10 @@ test('the verifiable producer and consumer succeed', async (t) => {
       '--verbose',
     ]);
     assert.equal(consumed.code, 0, consumed.stderr);
+
     const values = events(consumed.stdout).filter(({ name }) => name === 'record_data');
     assert.deepEqual(new Set(values.map(({ value }) => value)), new Set(Array.from({ length: 500 }, (_, i) => `${i}`)));
+
     const counts = events(consumed.stdout).filter(({ name }) => name === 'records_consumed');
     assert.equal(
       counts.reduce((sum, { count = 0 }) => sum + count, 0),

@@ -20,6 +20,7 @@ test('the console tools produce and consume as with JVM Kafka', (t) =>
       await produce(codec, lines(100, codec), `--compression-codec ${codec}`);
       await consume(codec, '--from-beginning --max-messages 100');
     }
+
     for (const acks of ['0', '1', 'all']) {
       await s.tool('topics', `--create --topic acks-${acks}`);
       await produce(
@@ -29,6 +30,7 @@ test('the console tools produce and consume as with JVM Kafka', (t) =>
       );
       await consume(`acks-${acks}`, '--from-beginning --max-messages 3');
     }
+
     const reader = (...properties: string[]) => properties.flatMap((property) => ['--reader-property', property]);
     const parsed = reader(
       'parse.key=true',
@@ -39,10 +41,12 @@ test('the console tools produce and consume as with JVM Kafka', (t) =>
     );
     const columns = ['key', 'headers', 'offset', 'partition', 'timestamp', 'epoch'];
     const shown = columns.flatMap((what) => ['--formatter-property', `print.${what}=true`]);
+
     const show = (topic: string, ...args: string[]) =>
       s.tool('console-consumer', ['--topic', topic, ...args, ...shown], {
         mask: [[/(CreateTime|LogAppendTime):\d+/g, '$1:NOW']],
       });
+
     await s.tool('topics', '--create --topic full');
     await s.tool('console-producer', ['--topic', 'full', ...parsed], {
       input: 'h1:a;h2:b\tk1:v1\nh1:\tk2:\nNULL\tk3:ünïcode ✓\nNULL\tk1:NULL\nNULL\tNULL:v\n',
@@ -57,6 +61,7 @@ test('the console tools produce and consume as with JVM Kafka', (t) =>
     await s.tool('console-producer', ['--topic', 'spread', ...reader('parse.key=true', 'key.separator=:')], {
       input: Array.from({ length: 30 }, (_, i) => `k${i}:v${i}\n`).join(''),
     });
+
     for (const partition of [0, 1, 2])
       await consume('spread', `--partition ${partition} --offset earliest --max-messages 5`);
     await consume('spread', '--partition 1 --offset 2 --max-messages 3');
@@ -67,6 +72,7 @@ test('the console tools produce and consume as with JVM Kafka', (t) =>
       'acks-1',
       '--from-beginning --max-messages 2 --group g --command-property auto.commit.interval.ms=100',
     );
+
     await consume('acks-1', '--max-messages 1 --group g');
     await s.tool('console-consumer', ['--include', 'acks-.*', '--from-beginning', '--max-messages', '9'], {
       sorted: true,
@@ -91,6 +97,7 @@ test('rejects a record that is too large as JVM Kafka does', (t) =>
 
 test('lists offsets and deletes records as JVM Kafka does', async (t) => {
   const directory = await scratchDirectory(t);
+
   await compareWithJvm(t, async (s) => {
     await s.tool('topics', '--create --topic a --partitions 2');
     await s.tool('topics', '--create --topic b --config message.timestamp.type=LogAppendTime');
@@ -99,6 +106,7 @@ test('lists offsets and deletes records as JVM Kafka does', async (t) => {
     });
     await s.tool('console-producer', '--topic b', { input: lines(7) });
     await s.tool('get-offsets', '--topic b');
+
     for (const time of [
       '-1',
       '-2',
@@ -115,6 +123,7 @@ test('lists offsets and deletes records as JVM Kafka does', async (t) => {
     ]) {
       await s.tool('get-offsets', `--topic b --time ${time}`);
     }
+
     await s.tool('get-offsets', ['--topic-partitions', 'b:0,a:0-2']);
     await s.tool('get-offsets', ['--topic', 'a', '--partitions', '7']);
     await s.tool('get-offsets', '--topic nowhere');
@@ -126,6 +135,7 @@ test('lists offsets and deletes records as JVM Kafka does', async (t) => {
       'default.api.timeout.ms': '3000',
       'request.timeout.ms': '2000',
     });
+
     const del = () =>
       s.tool('delete-records', `--offset-json-file ${file} --command-config ${impatient}`, {
         mask: [
@@ -133,11 +143,13 @@ test('lists offsets and deletes records as JVM Kafka does', async (t) => {
           [/(TimeoutException): .*/g, '$1: …'],
         ],
       });
+
     await wanted([{ topic: 'b', partition: 0, offset: 3 }]);
     await del();
     await s.tool('get-offsets', '--topic b --time -2');
     await s.tool('console-consumer', '--topic b --from-beginning --max-messages 4');
     await wanted([{ topic: 'b', partition: 0, offset: 2 }]);
+
     await del();
     await wanted([{ topic: 'b', partition: 0, offset: 99 }]);
     await del();

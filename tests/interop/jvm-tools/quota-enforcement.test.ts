@@ -132,6 +132,7 @@ test('first throttles the same request as JVM Kafka, for the same time', async (
     };
   });
   if (found === undefined) return;
+
   for (const kind of ['produced', 'fetched'] as const) {
     assert.deepEqual(found.jvm[kind].map(isThrottled), [false, false, false, true], kind);
     // The brokers may count up to 1,000 bytes of headers differently.
@@ -195,9 +196,11 @@ test('rejects or throttles mutations above controller_mutation_rate as JVM Kafka
   const found = await onBoth(t, LONG_WINDOW_MS, async (broker) => {
     const admin = await QuotaClient.connect(t, broker, 'admin');
     await admin.setQuota({ 'client-id': 'm' }, 'controller_mutation_rate', 0.002);
+
     // Each request has its own connection, because throttled connections are muted.
     const client = (): Promise<QuotaClient> => QuotaClient.connect(t, broker, 'm');
     const clients = await Promise.all(Array.from({ length: 9 }, client));
+
     const steps = [
       // The quota allows six mutations. The first request may exceed it by four; the others are rejected.
       await clients[0]!.createTopic('a', 10),
@@ -209,6 +212,7 @@ test('rejects or throttles mutations above controller_mutation_rate as JVM Kafka
     ];
     await quietPeriod(1000);
     steps.push(await admin.describeTopic('automatic', { create: false }));
+
     // Old request versions are throttled instead of rejected.
     steps.push(await clients[6]!.createTopic('c', 5, 5), await clients[7]!.createTopic('d', 1, 5));
     // At this rate, the debt of ten mutations is paid after a second.
@@ -218,7 +222,9 @@ test('rejects or throttles mutations above controller_mutation_rate as JVM Kafka
     steps.push(await admin.createTopic('e', 50));
     return steps;
   });
+
   if (found === undefined) return;
+
   assert.deepEqual(
     found.jvm.map(({ errorCodes }) => errorCodes[0]),
     [
@@ -235,6 +241,7 @@ test('rejects or throttles mutations above controller_mutation_rate as JVM Kafka
       0,
     ],
   );
+
   assert.deepEqual(
     found.ours.map(({ errorCodes }) => errorCodes),
     found.jvm.map(({ errorCodes }) => errorCodes),
@@ -259,6 +266,7 @@ test('closes connections above connection_creation_rate as JVM Kafka does', asyn
     return servedAfterMs;
   });
   if (found === undefined) return;
+
   for (const [name, servedAfterMs] of Object.entries(found)) {
     // On a busy machine, the quota admits three more for each second that the burst takes.
     const burst = 3 * (WINDOWS - 1);

@@ -22,12 +22,14 @@ async function script(s: Session): Promise<void> {
   await groups('--list');
   await groups('--list --state');
   await groups('--describe --group g');
+
   // The described start offset is the one before the last acknowledgement, although nothing is left to consume.
   await s.tool('console-producer', '--topic t', { input: 'g\nh\ni\n' });
   await s.tool('console-share-consumer', '--topic t --group g --max-messages 3 --timeout-ms 20000');
   await groups('--describe --group g');
   await groups('--describe --group g --state --verbose');
   await groups('--describe --group g --members');
+
   await groups('--reset-offsets --group g --topic t --to-earliest --dry-run');
   await groups('--reset-offsets --group g --topic t --to-earliest --execute');
   await groups('--describe --group g');

@@ -25,6 +25,7 @@ testOnBoth('a word count stays correct when a member joins and one is killed', a
   const jvm = await requireKafkaJvm(t);
   const broker = jvm && (await startBroker(quick));
   if (jvm === undefined || broker === undefined) return;
+
   const start = async (): Promise<WordCount> => {
     const stateDirectory = await scratchDirectory(t);
     return WordCount.start(t, jvm, {
@@ -33,15 +34,18 @@ testOnBoth('a word count stays correct when a member joins and one is killed', a
       stateDirectory,
     });
   };
+
   const tools = jvm.toolServer();
   t.after(() => tools.close());
   const server = ['--bootstrap-server', broker.bootstrapServers];
+
   const tool = async (name: string, args: string, input?: string): Promise<string> => {
     const result = await tools.tool(name, [...server, ...args.split(' ')], input === undefined ? {} : { input });
     assert.equal(result.code, 0, `${name} ${args}\n${result.stdout}${result.stderr}`);
     return result.stdout;
   };
   const say = (text: string): Promise<string> => tool('console-producer', '--topic lines', text);
+
   /** Returns the latest count of each word. */
   const counts = async (records: number): Promise<Record<string, string>> => {
     const args = `--topic counts --from-beginning --formatter-property print.key=true --max-messages ${records} --timeout-ms 20000`;
@@ -49,6 +53,7 @@ testOnBoth('a word count stays correct when a member joins and one is killed', a
     assert.equal(lines.length, records);
     return Object.fromEntries(lines.map((line) => line.split('\t') as [string, string]));
   };
+
   const tasks = async (): Promise<string[][]> => {
     const text = await tool('streams-groups', '--describe --group words --members');
     const lines = text.split('\n').filter((line) => line.startsWith('words'));
@@ -87,6 +92,7 @@ test('kafka-streams-groups.sh works as with JVM Kafka', (t) => {
     [/(?<= )[\w-]{22}(?= )/g, 'ID'],
     [/GROUP_EPOCH \d+/g, 'GROUP_EPOCH'],
   ];
+
   const script = async (s: Session): Promise<void> => {
     const groups = (args: string) => s.tool('streams-groups', args, { mask, sorted: true });
     await s.tool('topics', '--create --topic lines --partitions 2');
@@ -94,6 +100,7 @@ test('kafka-streams-groups.sh works as with JVM Kafka', (t) => {
     const place = { bootstrapServers: s.bootstrapServers, stateDirectory: await scratchDirectory(t) };
     const instance = await WordCount.start(t, s.jvm, { ...place, application: 'words' });
     await s.tool('console-producer', '--topic lines', { input: 'a b a\n' });
+
     const read = '--topic counts --from-beginning --max-messages 3 --timeout-ms 20000';
     await s.tool('console-consumer', read, { sorted: true });
     await eventually(async () => {
@@ -103,6 +110,7 @@ test('kafka-streams-groups.sh works as with JVM Kafka', (t) => {
     await groups('--list');
     await groups('--list --state');
     await groups('--list --state stable');
+
     await groups('--describe --group words');
     await groups('--describe --group words --members');
     await groups('--describe --group words --members --verbose');
@@ -112,6 +120,7 @@ test('kafka-streams-groups.sh works as with JVM Kafka', (t) => {
     await groups('--describe --group nobody');
     await groups('--delete --group words');
     await groups('--reset-offsets --group words --input-topic lines --to-earliest --execute');
+
     await s.tool('groups', '--list', { mask, sorted: true });
     await instance.close();
     await groups('--describe --group words --state');
@@ -123,5 +132,6 @@ test('kafka-streams-groups.sh works as with JVM Kafka', (t) => {
     await s.tool('topics', '--list', { sorted: true });
     await groups('--list');
   };
+
   return compareWithJvm(t, script, { needs: ['StreamsGroupHeartbeat', 'StreamsGroupDescribe'], properties: quick });
 });

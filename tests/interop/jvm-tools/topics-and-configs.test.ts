@@ -13,11 +13,13 @@ test('creates, describes, alters and deletes topics as JVM Kafka does', (t) =>
       'topics',
       '--create --topic kept --config cleanup.policy=compact --config retention.ms=1000 --config segment.bytes=1048576',
     );
+
     await s.tool('topics', '--create --topic placed --replica-assignment 1,1,1');
     await s.tool('topics', '--create --topic many --replication-factor 2');
     await s.tool('topics', '--create --topic none --partitions 0');
     await s.tool('topics', ['--create', '--topic', 'bad name']);
     await s.tool('topics', '--create --topic a.b');
+
     await s.tool('topics', '--create --topic a_b');
     await s.tool('topics', '--create --topic wrong --config no.such.config=1');
     await s.tool('topics', '--create --topic wrong --config retention.ms=soon');
@@ -27,6 +29,7 @@ test('creates, describes, alters and deletes topics as JVM Kafka does', (t) =>
     await s.tool('topics', `--create --topic ${'x'.repeat(250)}`);
     await s.tool('topics', '--list');
     await s.tool('topics', '--describe', { sorted: true });
+
     await s.tool('topics', '--describe --topic kept');
     await s.tool('topics', '--describe --topic nowhere');
     await s.tool('topics', '--describe --topic nowhere --if-exists');
@@ -36,6 +39,7 @@ test('creates, describes, alters and deletes topics as JVM Kafka does', (t) =>
     await s.tool('topics', '--describe --at-min-isr-partitions --topic plain');
     await s.tool('topics', '--alter --topic three --partitions 5');
     await s.tool('topics', '--alter --topic three --partitions 5');
+
     await s.tool('topics', '--alter --topic three --partitions 2');
     await s.tool('topics', '--alter --topic nowhere --partitions 2');
     await s.tool('topics', '--describe --topic three');

@@ -37,9 +37,11 @@ testOnBoth('the Java clients run transactions of versions 2, 1 and 0', async (t,
   const jvm = await requireKafkaJvm(t);
   const broker = jvm && (await start(quickAborts));
   if (jvm === undefined || broker === undefined) return;
+
   const classes = await jvm.compile(java);
   const tools = jvm.toolServer();
   t.after(() => tools.close());
+
   for (const version of [2, 1, 0]) {
     if (version < 2) {
       const downgrade = ['downgrade', '--feature', `transaction.version=${version}`];
@@ -50,9 +52,11 @@ testOnBoth('the Java clients run transactions of versions 2, 1 and 0', async (t,
       ]);
       assert.equal(code, 0, stdout);
     }
+
     const args = [broker.bootstrapServers, `v${version}`];
     const run: ToolResult = await jvm.runClass('Transactions', args, { classes, timeoutMs: 90_000 });
     assert.equal(run.code, 0, `version ${version}:\n${run.stdout}\n${run.stderr}`);
+
     const steps = run.stdout.split('\n').filter((line) => line.startsWith('ok '));
     assert.deepEqual(steps, ['ok commit and abort', 'ok consume, transform and produce', 'ok fence', 'ok time out']);
   }
@@ -82,12 +86,14 @@ async function openTransaction(client: RawClient, transactionalId: string, topic
     const { coordinators } = await client.call<FindCoordinatorResponse>(ApiKey.FIND_COORDINATOR, 4, find);
     return coordinators[0]?.errorCode === 0;
   });
+
   let producer: InitProducerIdResponse | undefined;
   await until(async () => {
     const request = newInitProducerIdRequest({ transactionalId, transactionTimeoutMs: 600_000 });
     producer = await client.call<InitProducerIdResponse>(ApiKey.INIT_PRODUCER_ID, 4, request);
     return producer.errorCode === 0;
   });
+
   const { producerId, producerEpoch } = producer!;
   const request = newAddPartitionsToTxnRequest({
     v3AndBelowTransactionalId: transactionalId,
@@ -96,6 +102,7 @@ async function openTransaction(client: RawClient, transactionalId: string, topic
     v3AndBelowTopics: [newAddPartitionsToTxnTopic({ name: topic, partitions: [0] })],
   });
   await client.call(ApiKey.ADD_PARTITIONS_TO_TXN, 3, request);
+
   const written = { transactionalId, topic, producerId: Number(producerId), producerEpoch, timestamp: Date.now() };
   assert.equal(await write(client, written), 0);
   return written;
@@ -155,9 +162,11 @@ test('finds, describes and aborts transactions as JVM Kafka does', (t) => {
     await s.tool('topics', '--create --topic u');
     using client = await RawClient.connect(s.broker.port);
     await openTransaction(client, 'open', 't');
+
     // A hanging transaction that no coordinator knows.
     const hanging = { producerId: 4242, producerEpoch: 7, timestamp: Date.now() - DAY_MS };
     assert.equal(await write(client, { ...hanging, transactionalId: 'hanging', topic: 'u' }), 0);
+
     const read = '--from-beginning --isolation-level read_committed --timeout-ms 1500';
     await s.tool('transactions', 'list', { mask });
     await s.tool('transactions', 'list --duration-filter 100000', { mask });
@@ -165,6 +174,7 @@ test('finds, describes and aborts transactions as JVM Kafka does', (t) => {
     await s.tool('transactions', 'describe --transactional-id open', {
       mask: [...mask, [/NOW \d+ t-0/g, 'NOW N t-0']],
     });
+
     await s.tool('transactions', 'describe-producers --topic u --partition 0', { mask });
     await s.tool('console-consumer', `--topic u ${read}`);
     await s.tool('transactions', 'find-hanging --broker-id 1', { mask: withoutMinutes });
@@ -178,6 +188,7 @@ test('finds, describes and aborts transactions as JVM Kafka does', (t) => {
     await s.tool('console-consumer', `--topic t ${read}`);
     await s.tool('console-consumer', `--topic t --from-beginning --timeout-ms 1500`);
   };
+
   const properties = { 'transaction.partition.verification.enable': 'false' };
   return compareWithJvm(t, script, { properties });
 });

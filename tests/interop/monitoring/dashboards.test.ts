@@ -30,6 +30,7 @@ async function load(t: TestContext, bootstrapServers: string, signal: AbortSigna
   t.after(() => Promise.all([admin.close(), producer.close(), consumer.close(true)]));
   const configs = [{ name: 'remote.storage.enable', value: 'true' }];
   await admin.createTopics({ topics: ['orders'], partitions: 2, replicas: 1, configs });
+
   await admin.alterClientQuotas({
     entries: [
       {
@@ -42,6 +43,7 @@ async function load(t: TestContext, bootstrapServers: string, signal: AbortSigna
       },
     ],
   });
+
   const stream = await consumer.consume({ topics: ['orders'], mode: 'earliest', autocommit: 100 });
   stream.on('data', () => {});
   while (!signal.aborted) {

@@ -28,6 +28,7 @@ export class Prometheus {
     const job = { job_name: 'kafka', scrape_interval: '1s', static_configs: [{ targets: [target], labels }] };
     // JSON is also YAML.
     await writeFile(config, JSON.stringify({ scrape_configs: [job] }));
+
     const port = await freePort();
     const child = spawn('prometheus', [
       `--config.file=${config}`,
@@ -38,11 +39,13 @@ export class Prometheus {
     child.stderr.on('data', (chunk: Buffer) => {
       log += chunk.toString();
     });
+
     const ended = once(child, 'close');
     t.after(async () => {
       child.kill('SIGTERM');
       await ended;
     });
+
     const server = new Prometheus(port);
     await until(() => {
       if (child.exitCode !== null) throw new Error(`Prometheus did not start:\n${log}`);

@@ -27,8 +27,10 @@ async function startCollector(t: TestContext, jvm: KafkaJvm) {
     collector.close();
     collector.closeAllConnections();
   });
+
   const { port } = collector.address() as AddressInfo;
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${port}`, OTEL_EXPORTER_OTLP_HEADERS: 'x-team=a' };
+
   const spansWith = async (...names: string[]): Promise<string[]> => {
     const classes = await jvm.compile(fileURLToPath(decoder));
     return await until(async () => {
@@ -41,6 +43,7 @@ async function startCollector(t: TestContext, jvm: KafkaJvm) {
       return names.every((name) => text.includes(name)) && text.split(' spans { ').slice(1);
     });
   };
+
   return { env, spansWith };
 }
 
@@ -71,14 +74,17 @@ test('a broker adds spans for writing and fetching a traced record', async (t) =
     spans.map((span) => /name: "(\w+ \w+)"/.exec(span)?.[1]),
     ['append orders', 'fetch orders'],
   );
+
   for (const span of spans) {
     assert.match(span, /parent_span_id: "\\000\\360g\\252\\v\\251\\002\\267"/);
     assert.match(span, /key: "messaging\.kafka\.offset" value \{ int_value: 1 \}/);
   }
+
   const [append, fetch] = spans as [string, string];
   assert.match(append, /events \{ time_unix_nano: \d+ name: "appended" \}/);
   assert.match(append, /"messaging\.client\.id" value \{ string_value: "shop" \}/);
   assert.match(fetch, /"messaging\.client\.id" value \{ string_value: "shipping" \}/);
+
   const times = [...append.matchAll(/time_unix_nano: (\d+)/g)].map(([, time]) => BigInt(time!));
   const [start, end, appended] = times as [bigint, bigint, bigint];
   assert.ok(start <= appended && appended <= end, `${times}`);
@@ -87,6 +93,7 @@ test('a broker adds spans for writing and fetching a traced record', async (t) =
 test('a request to the gateway connects the spans of its client and of the broker', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
+
   const { env, spansWith } = await startCollector(t, jvm);
   const { bootstrapServers } = await startBroker(t, skarab, { env });
   const args = [
@@ -98,6 +105,7 @@ test('a request to the gateway connects the spans of its client and of the broke
     '--log-format',
     'json',
   ];
+
   const gateway = new ProgramProcess(t, fileURLToPath(new URL('../../../bin/skarab', import.meta.url)), args, {
     ...process.env,
     ...env,
@@ -107,11 +115,13 @@ test('a request to the gateway connects the spans of its client and of the broke
   const headers = { traceparent: traceparent('00f067aa0ba902b7', '01') };
   const response = await fetch(`${url()}/v1/topics/payments/records`, { method: 'POST', headers, body: 'x' });
   assert.equal(response.status, 200, await response.text());
+
   const spans = await spansWith('POST /v1', 'append payments');
   const idsOf = (name: string): (string | undefined)[] => {
     const span = spans.find((text) => text.includes(`name: "${name}`)) ?? '';
     return [/parent_span_id: ("\S+")/.exec(span)?.[1], / span_id: ("\S+")/.exec(` ${span}`)?.[1]];
   };
+
   const [[client, request], [sender, send], [appender]] = ['POST /v1', 'send payments', 'append payments'].map(
     idsOf,
   ) as [string[], string[], string[]];

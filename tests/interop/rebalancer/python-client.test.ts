@@ -10,14 +10,17 @@ import { requireThirdParty, runProgram } from '../harness.ts';
 test("Cruise Control's client reads the state, waits for proposals, and removes a broker", async (t) => {
   const software = await requireThirdParty(t, 'cccli');
   if (software === undefined) return;
+
   await using cluster = await startCluster({
     brokers: 3,
     topics: [{ topic: 'orders', partitions: 6, replicationFactor: 2 }],
     config: { 'broker.session.timeout.ms': 30_000 },
   });
+
   // Most requests take longer than this, so the client must repeat them.
   const settings = { firstSampleMs: 0, maxBlockMs: 2 };
   await using service = await RebalancerServer.start({ kafka: (await cluster.client()) as Kafka, port: 0, settings });
+
   const cccli = async (words: string): Promise<string> => {
     const { code, stdout, stderr } = await runProgram(
       software.cccli,
@@ -28,13 +31,16 @@ test("Cruise Control's client reads the state, waits for proposals, and removes 
     assert.doesNotMatch(stdout + stderr, /errorMessage|Warning/);
     return stdout;
   };
+
   assert.match(await cccli('state'), /NO_TASK_IN_PROGRESS/);
   assert.match(await cccli('load'), /Replicas/);
   assert.match(await cccli('partition_load'), /orders/);
   assert.match(await cccli('kafka_cluster_state'), /ReplicaCountByBrokerId/);
+
   for (const words of ['proposals', 'rebalance -n', 'add_broker 3 -n', 'demote_broker 1 -n', 'fix_offline_replicas -n'])
     assert.match(await cccli(words), /ReplicaDistributionGoal/, words);
   assert.match(await cccli('remove_broker 3'), /EvacuationGoal/);
+
   const holders = async () =>
     [0, 1, 2, 3, 4, 5].flatMap((partition) => cluster.partitionState('orders', partition).replicas);
   await pollUntil(holders, (ids) => !ids.includes(3), 'broker 3 to be empty');

@@ -24,6 +24,7 @@ function startLoad(kafka: Kafka) {
     errors: [] as unknown[],
   };
   let next = 0;
+
   const timer = setInterval(() => {
     const [key, phase, startMs] = [String(next), load.phase, performance.now()];
     producer.send({ topic: 'orders', partition: next++ % PARTITIONS, key, value: VALUE }).then(
@@ -35,6 +36,7 @@ function startLoad(kafka: Kafka) {
       (error) => load.errors.push(error),
     );
   }, 10);
+
   return Object.assign(load, {
     stop: async () => {
       clearInterval(timer);
@@ -83,6 +85,7 @@ async function missingKeys(kafka: Kafka, admin: Admin, keys: ReadonlySet<string>
 async function reshape(t: TestContext, distribution: Distribution, expectedLoad: string): Promise<void> {
   const directory = await scratchDirectory(t);
   const disks = ['a', 'b'].map((name) => join(directory, name));
+
   const { bootstrapServers } = await startCluster(t, {
     nodes: [
       { id: 1, roles: 'broker,controller', distribution },
@@ -100,6 +103,7 @@ async function reshape(t: TestContext, distribution: Distribution, expectedLoad:
       'replication.quota.window.num': '2',
     },
   });
+
   const kafka = new Kafka({ bootstrapServers });
   await using admin = kafka.admin();
   await admin.createTopics({
@@ -108,6 +112,7 @@ async function reshape(t: TestContext, distribution: Distribution, expectedLoad:
   });
   await admin.alterConfigs({ type: 'BROKER', name: '1', set: { 'leader.replication.throttled.rate': 77_000_000 } });
   await fill(kafka);
+
   const before = await pollUntil(
     () => throttles(admin),
     (lines) => lines.includes('=77000000'),
@@ -115,6 +120,7 @@ async function reshape(t: TestContext, distribution: Distribution, expectedLoad:
   );
   const load = startLoad(kafka);
   t.after(load.stop);
+
   const start = (words: string) =>
     new ProgramProcess(t, PROGRAM, [
       'rebalance',
@@ -123,11 +129,13 @@ async function reshape(t: TestContext, distribution: Distribution, expectedLoad:
       bootstrapServers,
       ...SETTINGS.flatMap((one) => ['--set', one]),
     ]);
+
   const run = async (words: string): Promise<string> => {
     const command = start(words);
     assert.equal(await command.finish(), 0, command.output);
     return command.output;
   };
+
   const replicasOn = async (id: number) =>
     (await admin.describeLogDirs(id)).logDirs.map(
       ({ replicas }) => replicas.filter(({ topic }) => topic === 'orders').length,

@@ -39,6 +39,7 @@ async function testFastPaths(t: TestContext, root: BareRoot): Promise<void> {
     assert.deepEqual(await statusesOf(root, { hasProc: false }), all);
   });
   const [librt] = globSync(join(root.path, '{lib,lib64,usr}/**/librt.so.1'));
+
   await t.test(
     'says once in the log that it cannot load the CRC addon',
     { skip: !canEnterRoot || !librt },
@@ -108,10 +109,12 @@ async function testBroker(t: TestContext, root: BareRoot, node: ProgramProcess, 
     const { stdout, stderr } = await root.run(words, { program: 'kafka-topics.sh' });
     assert.equal(stdout, `Created topic ${args[0]}.\n`, stderr);
   };
+
   await t.test('is kafka-topics.sh when a link of that name calls it', () => {
     symlinkSync('skarab', join(root.path, 'kafka-topics.sh'));
     return create('plain');
   });
+
   await t.test('sends records with sendfile', async () => {
     const value = 'x'.repeat(500_000);
     await using producer = kafka.producer({ value: text });
@@ -122,6 +125,7 @@ async function testBroker(t: TestContext, root: BareRoot, node: ProgramProcess, 
       'sendfile',
     );
   });
+
   await t.test('compacts a large log with all codecs in a thread', async () => {
     const configs = ['cleanup.policy=compact', 'segment.bytes=7000000', 'min.cleanable.dirty.ratio=0'];
     await create('compacted', ...configs.flatMap((config) => ['--config', config]));
@@ -134,6 +138,7 @@ async function testBroker(t: TestContext, root: BareRoot, node: ProgramProcess, 
     await node.until(async () => cleaned.test(node.output), 'the log is cleaned', WITHIN_MS);
     assert.match((await firstValue(kafka, 'compacted'))!, /^none /);
   });
+
   await t.test('resolves a subscription by a regular expression', async () => {
     assert.match((await firstValue(kafka, /pl[a]in/))!, /^x+$/);
   });
@@ -167,6 +172,7 @@ test('the executable on a machine without Node', needsLinux, async (t) => {
   });
   const env = { ...THREADS_ENV, SKARAB_METRICS_ADDR: `127.0.0.1:${metricsPort}` };
   assert.equal((await root.run([...FORMAT, file])).code, 0);
+
   // With -D, the node stays the child of this process.
   const wrapper = ['strace', '-D', '-f', '--seccomp-bpf', '-e', 'trace=sendfile', '-o', join(root.path, 'calls')];
   const node = root.start(t, ['broker', '--config', file, '--log-format', 'json'], { wrapper, env });

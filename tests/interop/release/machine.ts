@@ -43,6 +43,7 @@ export async function bootMachine(t: TestContext): Promise<Machine | undefined> 
       rmdirSync(join(cgroup, file, '..'));
     rmdirSync(scratch);
   });
+
   // Once systemd has moved itself there, its root is the overlay. No command may run before that.
   let pid = '';
   const hasBooted = async (): Promise<boolean> => {
@@ -52,10 +53,12 @@ export async function bootMachine(t: TestContext): Promise<Machine | undefined> 
     return pid !== '';
   };
   await boot.until(hasBooted, 'systemd runs', WITHIN_MS);
+
   const execute = (script: string) => {
     const shell = ['env', '-i', '--chdir=/tmp', `PATH=${PATH}`, 'bash', '-euo', 'pipefail', '-c', script];
     return runProgram('nsenter', ['--target', pid, '--all', '--root', '--wd', ...shell], { timeoutMs: WITHIN_MS });
   };
+
   const machine: Machine = {
     async run(script) {
       const { code, stdout, stderr } = await execute(script);

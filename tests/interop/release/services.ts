@@ -72,6 +72,7 @@ async function testPlugins(root: BareRoot, { process, rest }: Worker, kafka: Kaf
 async function testPipeline(t: TestContext, root: BareRoot, { process, rest }: Worker, address: string): Promise<void> {
   const [postgres, software] = [await startPostgres(t), await requireThirdParty(t, 'seaweedfs')];
   if (postgres === undefined || software === undefined) return;
+
   const s3 = await startS3Server(software.weed);
   t.after(() => s3.stop());
   const url = `http://127.0.0.1:${await freePort()}`;
@@ -82,10 +83,12 @@ async function testPipeline(t: TestContext, root: BareRoot, { process, rest }: W
     'CREATE TABLE orders (id int PRIMARY KEY, product text)',
     "INSERT INTO orders VALUES (1, 'tea')",
   ]);
+
   const protobuf = {
     'value.converter': 'io.confluent.connect.protobuf.ProtobufConverter',
     'value.converter.schema.registry.url': url,
   };
+
   await rest.run('source', {
     ...protobuf,
     'connector.class': 'io.debezium.connector.postgresql.PostgresConnector',
@@ -96,6 +99,7 @@ async function testPipeline(t: TestContext, root: BareRoot, { process, rest }: W
     'plugin.name': 'pgoutput',
     'topic.prefix': 'shop',
   });
+
   await rest.run('sink', {
     ...protobuf,
     'connector.class': 'io.confluent.connect.s3.S3SinkConnector',
@@ -107,9 +111,11 @@ async function testPipeline(t: TestContext, root: BareRoot, { process, rest }: W
     'format.class': 'parquet',
     'flush.size': '1',
   });
+
   const hasFile = async (): Promise<boolean> => (await s3.keys('topics/shop')).some((key) => key.endsWith('.parquet'));
   await process.until(hasFile, 'the bucket has a Parquet file', WITHIN_MS);
   for (const name of ['source', 'sink']) await rest.call('DELETE', `/connectors/${name}`);
+
   // The SDK finds these credentials with modules that it loads on demand.
   const env = { AWS_ACCESS_KEY_ID: s3.credentials.accessKeyId, AWS_SECRET_ACCESS_KEY: s3.credentials.secretAccessKey };
   await checkStore(root, { url: `s3://${s3.bucket}/tier?region=us-east-1&endpoint=${s3.endpoint}` }, env);
@@ -142,6 +148,7 @@ export async function testServices(t: TestContext, root: BareRoot, address: stri
   );
   await worker.process.kill();
   await t.test('filters records with CEL in a thread of the console', (t) => testConsole(t, root, address));
+
   await t.test('stores objects in Azure Blob Storage', async (t) => {
     const software = await requireThirdParty(t, 'azurite');
     if (software === undefined) return;
@@ -150,6 +157,7 @@ export async function testServices(t: TestContext, root: BareRoot, address: stri
     const url = `azure://data/tier?account=${account}&endpoint=${endpoint}`;
     await checkStore(root, { url, 'storage.azure.account.key': accountKey });
   });
+
   await t.test('stores objects in Google Cloud Storage', async (t) => {
     const software = await requireThirdParty(t, 'gcs');
     if (software === undefined) return;

@@ -29,6 +29,7 @@ for (const protocol of ['SSL', 'SASL_SSL'] as const) {
   test(`nodes of Skarab and JVM Kafka form a quorum and replicate with ${protocol}`, async (t) => {
     const tools = await requireTools(t);
     if (tools === undefined) return;
+
     const directory = await scratchDirectory(t);
     const stores = new StoreDirectory(directory);
     const ssl = {
@@ -39,6 +40,7 @@ for (const protocol of ['SSL', 'SASL_SSL'] as const) {
       'ssl.truststore.password': STORE_PASSWORD,
     };
     const { ours, jvm: theirs } = tools;
+
     const cluster = await startCluster(t, {
       nodes: [ours, ours, theirs].map((distribution, i) => ({ id: i + 1, roles: 'broker,controller', distribution })),
       properties: {
@@ -48,6 +50,7 @@ for (const protocol of ['SSL', 'SASL_SSL'] as const) {
         'broker.session.timeout.ms': '3000',
       },
     });
+
     const client = await writeProperties(join(directory, 'client.properties'), {
       ...ssl,
       ...authentication[protocol].client,
@@ -55,6 +58,7 @@ for (const protocol of ['SSL', 'SASL_SSL'] as const) {
     });
     const servers = `--bootstrap-server ${cluster.bootstrapServers} --command-config ${client}`;
     await mustRun(tools, 'topics', `${servers} --create --topic t --replica-assignment 1:2:3,2:3:1,3:1:2`);
+
     const produce = (count: number): Promise<string> =>
       mustRun(
         tools,
@@ -62,6 +66,7 @@ for (const protocol of ['SSL', 'SASL_SSL'] as const) {
         `${servers} --topic t --command-property acks=all --command-property partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner`,
         Array.from({ length: count }, (_, i) => `${i}\n`).join(''),
       );
+
     const inSync = (): Promise<string> =>
       pollUntil(
         () => mustRun(tools, 'topics', `${servers} --describe --topic t --under-replicated-partitions`),
@@ -70,12 +75,14 @@ for (const protocol of ['SSL', 'SASL_SSL'] as const) {
         60_000,
       );
     await produce(300);
+
     // The next active controller can be of the other kind.
     const victim = cluster.node(await leaderOf(tools, servers));
     await victim.kill();
     await produce(300);
     await victim.start();
     await inSync();
+
     const consumed = await mustRun(
       tools,
       'console-consumer',

@@ -88,12 +88,14 @@ export class KerberosRealm {
  localhost = ${REALM}
 `,
     );
+
     const databases = [REALM, OTHER_REALM].map(
       (name) => ` ${name} = {
   database_name = ${this.#directory}/${name}
   key_stash_file = ${this.#directory}/${name}.stash
  }`,
     );
+
     await writeFile(
       join(this.#directory, 'kdc.conf'),
       `[kdcdefaults]

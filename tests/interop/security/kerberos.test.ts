@@ -16,6 +16,7 @@ testOnBoth('clients log in with Kerberos', async (t, start) => {
   if (jvm === undefined || realm === undefined || software === undefined) return;
   process.env['KAFKA_OPTS'] = `-Djava.security.krb5.conf=${realm.configFile}`;
   t.after(() => delete process.env['KAFKA_OPTS']);
+
   const broker = await start({
     'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:SASL_PLAINTEXT',
     'sasl.enabled.mechanisms': 'GSSAPI',
@@ -27,6 +28,7 @@ testOnBoth('clients log in with Kerberos', async (t, start) => {
     'super.users': 'User:Alice;User:bob;User:ANONYMOUS',
   });
   if (broker === undefined) return;
+
   // The service has the name of the host that clients connect to.
   const server = `localhost:${broker.port}`;
 
@@ -53,6 +55,7 @@ testOnBoth('clients log in with Kerberos', async (t, start) => {
       'sasl.kerberos.service.name': 'kafka',
       'sasl.jaas.config': realm.loginModule('alice'),
     };
+
     // A user of another realm, which the one of the broker trusts.
     const bob = { mechanism: 'GSSAPI', keytab: realm.keytab('bob@OTHER.LOCAL'), principal: 'bob@OTHER.LOCAL' } as const;
     for (const kafka of [
@@ -71,10 +74,12 @@ testOnBoth('clients log in with Kerberos', async (t, start) => {
     const kinit = ['-k', '-t', realm.keytab('alice'), '-c', tickets, 'alice'];
     const { code, stderr } = await runProgram('kinit', kinit, { env: realm.environment });
     assert.equal(code, 0, stderr);
+
     const config = await writeProperties(join(directory, 'client.properties'), {
       'security.protocol': 'SASL_PLAINTEXT',
       'sasl.kerberos.service.name': 'kafka',
     });
+
     for (const [name, module] of Object.entries({
       keytab: realm.loginModule('alice'),
       'other-realm': realm.loginModule('bob@OTHER.LOCAL'),

@@ -26,6 +26,7 @@ test('a cluster moves to JVM Kafka and back to Skarab while a client writes', as
   const tools = await requireTools(t);
   const software = tools && (await requireThirdParty(t, 'go'));
   if (tools === undefined || software === undefined) return;
+
   const directory = await scratchDirectory(t);
   const stores = new StoreDirectory(directory);
   const ssl = {
@@ -35,6 +36,7 @@ test('a cluster moves to JVM Kafka and back to Skarab while a client writes', as
     'ssl.truststore.location': await stores.trustStore('JKS'),
     'ssl.truststore.password': STORE_PASSWORD,
   };
+
   const cluster = await startCluster(t, {
     nodes: IDS.map((id) => ({ id, roles: 'broker,controller' as const, distribution: tools.ours })),
     formatOptions: ['node', 'app', 'stranger'].flatMap((user) => [
@@ -55,11 +57,13 @@ test('a cluster moves to JVM Kafka and back to Skarab while a client writes', as
       'super.users': 'User:node',
     },
   });
+
   const serverFor = async (user: string): Promise<string> => {
     const login = { 'security.protocol': 'SASL_SSL', 'sasl.mechanism': MECHANISM, 'sasl.jaas.config': scram(user) };
     const config = await writeProperties(join(directory, `${user}.properties`), { ...ssl, ...login });
     return `--bootstrap-server ${cluster.bootstrapServers} --command-config ${config}`;
   };
+
   const [admin, stranger] = [await serverFor('node'), await serverFor('stranger')];
   const topic = '--topic numbers';
   await mustRun(
@@ -68,9 +72,11 @@ test('a cluster moves to JVM Kafka and back to Skarab while a client writes', as
     `${admin} --create ${topic} --partitions 6 --replication-factor 3 --config min.insync.replicas=2`,
   );
   await mustRun(tools, 'acls', `${admin} --add --allow-principal User:app --operation Read --operation Write ${topic}`);
+
   const acls = await mustRun(tools, 'acls', `${admin} --list`);
   const caFile = await stores.caPem();
   const login = ['app', 's', caFile];
+
   const writer = new NumberWriter(t, software.go('survive'), [
     'franz-go',
     cluster.bootstrapServers,
@@ -80,6 +86,7 @@ test('a cluster moves to JVM Kafka and back to Skarab while a client writes', as
   await writer.more(SETTLED);
   const consume = `${admin} ${topic} --group readers --from-beginning --max-messages 100 --timeout-ms 30000`;
   await mustRun(tools, 'console-consumer', consume);
+
   const committed = async (): Promise<unknown> => {
     const groups = await mustRun(tools, 'consumer-groups', `${admin} --describe --group readers --offsets`);
     return [...groups.matchAll(/numbers +(\d) +(\d+)/g)].map(([, partition, offset]) => [partition, offset]).sort();
@@ -89,6 +96,7 @@ test('a cluster moves to JVM Kafka and back to Skarab while a client writes', as
   // The active controller comes last, so that its role moves only once.
   const active = await leaderOf(tools, admin);
   const moved = [...IDS.filter((id) => id !== active), active].slice(-REPLACED);
+
   for (const [name, distribution] of [
     ['JVM Kafka', tools.jvm],
     ['Skarab', tools.ours],
@@ -103,13 +111,16 @@ test('a cluster moves to JVM Kafka and back to Skarab while a client writes', as
       );
       await writer.more(SETTLED);
     }
+
     assert.equal(await mustRun(tools, 'acls', `${admin} --list`), acls, `ACLs of ${name}`);
     assert.deepEqual(await committed(), offsets, `committed offsets of ${name}`);
+
     const refused = await tools.server.tool('console-producer', `${stranger} --sync ${topic}`.split(' '), {
       input: 'x\n',
     });
     assert.match(refused.stdout + refused.stderr, /TopicAuthorizationException/, name);
   }
+
   const found = await writer.end();
   t.diagnostic(JSON.stringify(found));
   assert.deepEqual(found, { Acked: found.Acked, Lost: 0, Twice: 0, OutOfOrder: 0 });

@@ -37,11 +37,13 @@ async function canLogIn(bootstrapServers: string, token: string): Promise<boolea
 testOnBoth('clients log in with signed tokens', async (t, start) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
+
   const provider = await IdentityProvider.start(t);
   const [jwks, tokens] = [`${provider.securedUrl}/jwks`, `${provider.securedUrl}/token`];
   const files = await scratchDirectory(t);
   const [keyFile, caFile] = [join(files, 'client.pem'), join(files, 'ca.pem')];
   await writeFile(caFile, provider.ca.cert);
+
   const trustingModule = `${MODULE} ssl.truststore.type="PEM" ssl.truststore.location="${caFile}";`;
   const { privateKey, publicKey } = await generateKeyPair('ES256', { extractable: true });
   await writeFile(keyFile, await exportPKCS8(privateKey));
@@ -49,6 +51,7 @@ testOnBoth('clients log in with signed tokens', async (t, start) => {
   const allowed = '-Dorg.apache.kafka.sasl.oauthbearer.allowed';
   process.env['KAFKA_OPTS'] = `${allowed}.urls=${jwks},${tokens},${provider.issuer}/token ${allowed}.files=${keyFile}`;
   t.after(() => delete process.env['KAFKA_OPTS']);
+
   const endpoint = {
     'sasl.login.callback.handler.class': `${PACKAGE}.OAuthBearerLoginCallbackHandler`,
     'sasl.oauthbearer.token.endpoint.url': tokens,
@@ -58,6 +61,7 @@ testOnBoth('clients log in with signed tokens', async (t, start) => {
     'sasl.oauthbearer.client.credentials.client.id': 'alice',
     'sasl.oauthbearer.client.credentials.client.secret': SECRET,
   };
+
   const signedLogin = {
     ...endpoint,
     'sasl.oauthbearer.assertion.algorithm': 'ES256',
@@ -66,6 +70,7 @@ testOnBoth('clients log in with signed tokens', async (t, start) => {
     'sasl.oauthbearer.assertion.claim.sub': 'alice',
     'sasl.oauthbearer.assertion.claim.aud': tokens,
   };
+
   const client = {
     'security.protocol': 'SASL_PLAINTEXT',
     'sasl.mechanism': 'OAUTHBEARER',
@@ -76,6 +81,7 @@ testOnBoth('clients log in with signed tokens', async (t, start) => {
     'sasl.server.callback.handler.class': `${PACKAGE}.OAuthBearerValidatorCallbackHandler`,
     'sasl.jaas.config': trustingModule,
   }).map(([name, value]) => [`listener.name.plaintext.oauthbearer.${name}`, value]);
+
   const broker = await start({
     ...listener,
     ...Object.fromEntries(own),
@@ -108,6 +114,7 @@ testOnBoth('clients log in with signed tokens', async (t, start) => {
       await producer.send({ topic: 't', value: 'x' });
     }
   });
+
   for (const [what, changes] of [
     ['another issuer', { issuer: 'http://other' }],
     ['another audience', { audience: 'other' }],
@@ -117,6 +124,7 @@ testOnBoth('clients log in with signed tokens', async (t, start) => {
       assert.equal(await canLogIn(server, await provider.token('bob', changes)), false),
     );
   }
+
   for (const algorithm of ['PS256', 'ES384', 'RS512', 'EdDSA']) {
     await t.test(`accepts ${algorithm} after the key was replaced`, async () => {
       await provider.rotate(algorithm);

@@ -58,11 +58,13 @@ test('Open Policy Agent decides who may do what', async (t) => {
   const jvm = await requireKafkaJvm(t);
   const software = jvm && (await requireThirdParty(t, 'opa'));
   if (jvm === undefined || software === undefined) return;
+
   const directory = await scratchDirectory(t);
   const stores = new StoreDirectory(directory);
   const port = await freePort();
   const agent = await startAgent(t, software, await stores.identity('opa'), directory, port);
   const distribution: Distribution = process.env['SKARAB_INTEROP_BROKER'] === 'jvm' ? jvm : skarab;
+
   const broker = await startBrokerProcess(distribution, {
     properties: {
       'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:SASL_PLAINTEXT',
@@ -79,9 +81,11 @@ test('Open Policy Agent decides who may do what', async (t) => {
     },
     env: { CLASSPATH: software.opaPlugin },
   });
+
   t.after(() => broker.stop());
   const tools = jvm.toolServer();
   t.after(() => tools.close());
+
   const run = async (user: string, tool: string, args: string, input = ''): Promise<string> => {
     const config = await writeProperties(join(directory, `${user}.properties`), {
       'security.protocol': 'SASL_PLAINTEXT',
@@ -93,6 +97,7 @@ test('Open Policy Agent decides who may do what', async (t) => {
     const { stdout, stderr } = await tools.tool(tool, [...server, ...args.split(' ')], { input });
     return `${stdout}${stderr}`;
   };
+
   const write = (user: string, topic: string) => run(user, 'console-producer', `--sync --topic ${topic}`, 'x\n');
 
   assert.match(await run('alice', 'topics', '--create --topic alice-orders'), /Created topic/);

@@ -42,10 +42,12 @@ async function serialAt(port: number): Promise<string> {
 testWithThreads('replaces certificates and listeners while the broker runs', async (t, start) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
+
   const directory = await scratchDirectory(t);
   const stores = new StoreDirectory(directory);
   const paths: string[] = [];
   const serials: string[] = [];
+
   for (const name of ['broker', 'broker', 'broker', 'other']) {
     const path = `${directory}/${paths.length}.p12`;
     const files = await stores.identity(name);
@@ -53,9 +55,11 @@ testWithThreads('replaces certificates and listeners while the broker runs', asy
     paths.push(path);
     serials.push(new X509Certificate(await readFile(files.certificate)).serialNumber);
   }
+
   const [first = '', second = '', third = '', other = ''] = paths;
   const [secured = 0, plain = 0, controller = 0, added = 0] = await freePorts(4);
   const listeners = `SECURED://localhost:${secured},PLAIN://localhost:${plain},CONTROLLER://127.0.0.1:${controller}`;
+
   const broker = await start({
     'controller.quorum.bootstrap.servers': `127.0.0.1:${controller}`,
     listeners,
@@ -70,8 +74,10 @@ testWithThreads('replaces certificates and listeners while the broker runs', asy
     'listener.name.added.ssl.keystore.password': STORE_PASSWORD,
   });
   if (broker === undefined) return;
+
   const tools = jvm.toolServer();
   t.after(() => tools.close());
+
   const alter = async (change: string): Promise<string> => {
     const args = `--bootstrap-server localhost:${plain} --entity-type brokers --entity-name 1 --alter ${change}`;
     const { stdout, stderr } = await tools.tool('configs', args.split(' '));
@@ -79,6 +85,7 @@ testWithThreads('replaces certificates and listeners while the broker runs', asy
   };
   const useStore = (path: string): Promise<string> =>
     alter(`--add-config listener.name.secured.ssl.keystore.location=${path}`);
+
   /** Waits until connections in a row get the certificate, since Kafka updates one network thread after the other. */
   const untilServed = (serial: string | undefined): Promise<void> =>
     eventually(async () => {

@@ -49,6 +49,7 @@ async function oauthLogin(t: TestContext): Promise<Login> {
   const [jwks, tokens] = [`${provider.issuer}/jwks`, `${provider.issuer}/token`];
   process.env['KAFKA_OPTS'] = `-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=${jwks},${tokens}`;
   t.after(() => delete process.env['KAFKA_OPTS']);
+
   return {
     mechanism: 'OAUTHBEARER',
     client: {
@@ -88,6 +89,7 @@ for (const [mechanism, loginFor] of Object.entries(logins)) {
     const login = await loginFor(t);
     const tools = await requireTools(t);
     if (login === undefined || tools === undefined) return;
+
     const { ours, jvm: theirs } = tools;
     const roles = 'broker,controller';
     const cluster = await startCluster(t, {
@@ -98,6 +100,7 @@ for (const [mechanism, loginFor] of Object.entries(logins)) {
       ],
       properties: nodeProperties(login),
     });
+
     const client = await writeProperties(join(await scratchDirectory(t), 'client.properties'), {
       'security.protocol': 'SASL_PLAINTEXT',
       'sasl.mechanism': mechanism,
@@ -106,6 +109,7 @@ for (const [mechanism, loginFor] of Object.entries(logins)) {
     const server = `--bootstrap-server ${cluster.bootstrapServers} --command-config ${client}`;
     const created = '--create --topic t --replica-assignment 1:2:3,2:3:1,3:1:2 --config min.insync.replicas=3';
     await mustRun(tools, 'topics', `${server} ${created}`);
+
     const produce = (name: string) =>
       mustRun(
         tools,
@@ -113,6 +117,7 @@ for (const [mechanism, loginFor] of Object.entries(logins)) {
         `${server} --topic t --command-property acks=all --command-property partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner`,
         Array.from({ length: 300 }, (_, i) => `${name}-${i}\n`).join(''),
       );
+
     const expectRecords = async (count: number): Promise<void> => {
       const args = `${server} --topic t --from-beginning --timeout-ms 30000 --max-messages ${count}`;
       const lines = (await mustRun(tools, 'console-consumer', args)).trim().split('\n');

@@ -155,6 +155,7 @@ testOnBoth('clients log in with PLAIN and SCRAM', async (t, start) => {
   const jvm = await requireKafkaJvm(t);
   const broker = jvm && (await start(properties));
   if (jvm === undefined || broker === undefined) return;
+
   const tools = jvm.toolServer();
   t.after(() => tools.close());
   const java = new JavaClient(tools, broker, await scratchDirectory(t));
@@ -166,6 +167,7 @@ testOnBoth('clients log in with PLAIN and SCRAM', async (t, start) => {
     const software = await requireThirdParty(t, 'go');
     if (software !== undefined) await expectLogins(programLogin(broker, [software.go('sasl')]));
   });
+
   await t.test('librdkafka', async (t) => {
     const software = await requireThirdParty(t, 'python');
     const program = join(dirname(fileURLToPath(import.meta.url)), '..', 'python', 'sasl_with_confluent.py');
@@ -185,6 +187,7 @@ testOnBoth('clients log in with delegation tokens', async (t, start) => {
       'allow.everyone.if.no.acl.found': 'true',
     }));
   if (jvm === undefined || broker === undefined) return;
+
   const tools = jvm.toolServer();
   t.after(() => tools.close());
   const directory = await scratchDirectory(t);
@@ -193,6 +196,7 @@ testOnBoth('clients log in with delegation tokens', async (t, start) => {
   const created = await client.tokens('--create', '--max-life-time-period', '-1', '--renewer-principal', 'User:bob');
   const [, tokenId = '', hmac = '', owner] = /^([\w-]{22})\s+(\S+)\s+(\S+)/m.exec(created) ?? [];
   assert.equal(owner, 'User:alice', created);
+
   await client.tokens('--renew', '--renew-time-period', '-1', '--hmac', hmac);
   const others = await client.tokens('--create', '--max-life-time-period', '-1', '--owner-principal', 'User:carol');
   assert.match(others, /User:carol\s+User:alice/);
@@ -217,6 +221,7 @@ testOnBoth('clients log in with delegation tokens', async (t, start) => {
 async function expectDelegation({ bootstrapServers }: BrokerProcess, directory: string): Promise<void> {
   const users = join(directory, 'users');
   await writeFile(users, 'carol: one,user\ndave: two,user\n');
+
   const properties = new Map([
     ['listeners', 'http://127.0.0.1:0'],
     ['authentication.method', 'BASIC'],
@@ -228,9 +233,11 @@ async function expectDelegation({ bootstrapServers }: BrokerProcess, directory: 
   const kafka = new SkarabKafka({ bootstrapServers, sasl });
   await using admin = kafka.admin();
   await admin.createTopics({ name: 'orders' });
+
   const permission = { principal: 'User:carol', operation: 'WRITE' } as const;
   await admin.createAcls({ resourceType: 'TOPIC', resourceName: 'orders', ...permission });
   await using gateway = await GatewayServer.start({ ...options, kafka });
+
   const write = async (login: string): Promise<number> => {
     const headers = { authorization: `Basic ${Buffer.from(login).toString('base64')}` };
     const response = await fetch(`${gateway.url}/v1/topics/orders/records`, { method: 'POST', headers, body: 'hello' });

@@ -50,6 +50,7 @@ async function prepare(
   const caFile = await stores.caPem();
   const trustStore = await stores.trustStore('JKS');
   const [jks = 0, pkcs12 = 0, pem = 0, plain = 0, controller = 0, login = 0, password = 0] = await freePorts(7);
+
   const listeners = [
     `JKS://localhost:${jks}`,
     `PKCS12://localhost:${pkcs12}`,
@@ -58,6 +59,7 @@ async function prepare(
     `LOGIN://localhost:${login}`,
     `PASSWORD://localhost:${password}`,
   ];
+
   const started = await start({
     'controller.quorum.bootstrap.servers': `127.0.0.1:${controller}`,
     listeners: [...listeners, `CONTROLLER://127.0.0.1:${controller}`].join(','),
@@ -87,6 +89,7 @@ async function prepare(
     'listener.name.pem.ssl.cipher.suites': 'TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384',
     ...properties,
   });
+
   if (started === undefined) return undefined;
   const addresses = {
     JKS: `localhost:${jks}`,
@@ -102,6 +105,7 @@ testWithThreads('Java clients use SSL listeners, with a certificate where it is 
   const jvm = await requireKafkaJvm(t);
   const broker = jvm && (await prepare(t, start));
   if (jvm === undefined || broker === undefined) return;
+
   const trust = {
     'security.protocol': 'SSL',
     'ssl.truststore.location': broker.trustStore,
@@ -110,6 +114,7 @@ testWithThreads('Java clients use SSL listeners, with a certificate where it is 
     'request.timeout.ms': '10000',
   };
   const anonymous = await writeProperties(join(broker.directory, 'anonymous.properties'), trust);
+
   const alice = await writeProperties(join(broker.directory, 'alice.properties'), {
     ...trust,
     'ssl.keystore.type': 'PKCS12',
@@ -118,6 +123,7 @@ testWithThreads('Java clients use SSL listeners, with a certificate where it is 
   });
   const tools = jvm.toolServer();
   t.after(() => tools.close());
+
   for (const [listener, config] of [
     ['JKS', anonymous],
     ['PKCS12', alice],
@@ -136,6 +142,7 @@ testWithThreads('Java clients use SSL listeners, with a certificate where it is 
     const consumed = await run('console-consumer', '--from-beginning --max-messages 3 --timeout-ms 120000');
     assert.deepEqual(consumed.trim().split('\n').sort(), ['a', 'b', 'c']);
   }
+
   const refused = await tools.tool('topics', [
     '--bootstrap-server',
     broker.addresses.PKCS12,
@@ -154,9 +161,11 @@ testWithThreads('librdkafka uses SSL listeners', async (t, start) => {
   const software = await requireThirdParty(t, 'kcat');
   const broker = software && (await prepare(t, start));
   if (software === undefined || broker === undefined) return;
+
   const { certificate, key } = broker.alice;
   const secured = `-X security.protocol=SSL -X ssl.ca.location=${broker.caFile}`;
   const identified = `${secured} -X ssl.certificate.location=${certificate} -X ssl.key.location=${key}`;
+
   for (const [listener, options] of [
     ['JKS', secured],
     ['PKCS12', identified],
@@ -176,10 +185,12 @@ testWithThreads('librdkafka uses SSL listeners', async (t, start) => {
 testWithThreads('kafkajs and @skarab/client use SSL listeners', async (t, start) => {
   const broker = await prepare(t, start);
   if (broker === undefined) return;
+
   const ca = await readFile(broker.caFile, 'utf8');
   const [cert, key] = await Promise.all(
     [broker.alice.certificate, broker.alice.key].map((path) => readFile(path, 'utf8')),
   );
+
   for (const listener of ['JKS', 'PKCS12', 'PEM'] as const) {
     const ssl = listener === 'JKS' ? { ca } : { ca, cert: cert!, key: key! };
     const kafka = new Kafka({ brokers: [broker.addresses[listener]], ssl, logLevel: logLevel.NOTHING });
@@ -190,11 +201,13 @@ testWithThreads('kafkajs and @skarab/client use SSL listeners', async (t, start)
     await producer.connect();
     const [sent] = await producer.send({ topic: listener, messages: [{ value: 'x' }] });
     assert.equal(sent?.errorCode, 0);
+
     await Promise.all([producer.disconnect(), admin.disconnect()]);
     const own: Producer = new SkarabKafka({ bootstrapServers: broker.addresses[listener], tls: ssl }).producer();
     assert.equal((await own.send({ topic: listener, value: 'y' })).offset, 1);
     await own.close();
   }
+
   const [keyStore, trustStore] = [broker.alice.pkcs12, broker.trustStore].map((path) => ({
     path,
     password: STORE_PASSWORD,
@@ -202,13 +215,16 @@ testWithThreads('kafkajs and @skarab/client use SSL listeners', async (t, start)
   const tls = { keyStore, trustStore };
   const withStores: Producer = new SkarabKafka({ bootstrapServers: broker.addresses.PKCS12, tls }).producer();
   assert.equal((await withStores.send({ topic: 'PKCS12', value: 'z' })).offset, 2);
+
   await withStores.close();
   const options = { bootstrapServers: broker.addresses.PKCS12 };
   const patience = { maxBlockMs: 2000 };
   const anonymous = new SkarabKafka({ ...options, tls: { ca } }).producer(patience);
   await assert.rejects(anonymous.send({ topic: 'x', value: 'x' }), { name: 'ClientError' });
+
   const distrustful = new SkarabKafka({ ...options, tls: true }).producer(patience);
   await assert.rejects(distrustful.send({ topic: 'x', value: 'x' }), { code: 'AUTHENTICATION' });
+
   const plain = new SkarabKafka(options).producer(patience);
   await assert.rejects(plain.send({ topic: 'x', value: 'x' }), /TLS/);
   await Promise.all([anonymous, distrustful, plain].map((producer) => producer.close()));
@@ -219,6 +235,7 @@ testWithThreads('each listener has its own TLS settings and users', async (t, st
   if (broker === undefined) return;
   const { addresses, caFile } = broker;
   const ca = await readFile(caFile, 'utf8');
+
   const negotiated = async (address: string): Promise<string> => {
     const socket = connect({ port: Number(address.split(':')[1]), host: 'localhost', ca });
     await once(socket, 'secureConnect');
@@ -228,6 +245,7 @@ testWithThreads('each listener has its own TLS settings and users', async (t, st
   };
   assert.equal(await negotiated(addresses.PEM), 'TLSv1.2 TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384');
   assert.match(await negotiated(addresses.JKS), /^TLSv1\.3 /);
+
   for (const [listener, username, password, isValid] of [
     ['LOGIN', 'anna', 'a', true],
     ['LOGIN', 'bert', 'b', false],
@@ -271,6 +289,7 @@ testWithThreads('ACLs apply to the names that mapping rules give to certificates
       'ssl.principal.mapping.rules': 'RULE:^CN=(.*)$/$1/U,DEFAULT',
     }));
   if (jvm === undefined || secured === undefined) return;
+
   const tools = jvm.toolServer();
   t.after(() => tools.close());
   const alice = await writeProperties(join(secured.directory, 'alice.properties'), {
@@ -281,15 +300,18 @@ testWithThreads('ACLs apply to the names that mapping rules give to certificates
     'ssl.keystore.location': secured.alice.pkcs12,
     'ssl.keystore.password': STORE_PASSWORD,
   });
+
   const create = (topic: string): Promise<ToolResult> => {
     const server = `--bootstrap-server ${secured.addresses.PKCS12} --command-config ${alice}`;
     return tools.tool('topics', `${server} --create --topic ${topic}`.split(' '));
   };
   const refused = await create('secret');
   assert.match(refused.stdout + refused.stderr, /Authorization failed|not authorized|TopicAuthorizationException/i);
+
   const acl = `--bootstrap-server ${secured.internal} --add --allow-principal User:ALICE --operation All --topic public`;
   const added = await tools.tool('acls', acl.split(' '));
   assert.equal(added.code, 0, added.stderr);
+
   const created = await create('public');
   assert.equal(created.code, 0, created.stdout + created.stderr);
 });

@@ -45,6 +45,7 @@ class Shop {
       table.set(key, value);
       this.#producer.write({ topic, key, value, timestamp: startMs });
     };
+
     for (let i = 0; i < 8; i++)
       change('in-customers', this.#customers, `c${random.int(20)}`, `name${random.int(1000)}`);
     for (let i = 0; i < 40; i++)
@@ -55,6 +56,7 @@ class Shop {
       this.views.set(window, (this.views.get(window) ?? 0) + 1);
       this.#producer.write({ topic: 'in-clicks', key: `user${random.int(50)}`, value: page, timestamp });
     }
+
     await this.#producer.flush();
   }
 
@@ -69,11 +71,13 @@ testOnBoth('a running application moves from Java to us and back with exact resu
   const jvm = await requireKafkaJvm(t);
   const broker = jvm && (await startBroker(QUICK_GROUPS));
   if (jvm === undefined || broker === undefined) return;
+
   const { bootstrapServers } = broker;
   const kafka = new Kafka({ bootstrapServers });
   await using admin = kafka.admin();
   await using producer = kafka.producer();
   await admin.createTopics([...INPUTS, 'out-invoices', 'out-views'].map((name) => ({ name, partitions: 3 })));
+
   const [java, ours] = await Promise.all([
     startJavaMember(jvm, ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']),
     startOurMember(),
@@ -82,6 +86,7 @@ testOnBoth('a running application moves from Java to us and back with exact resu
   const directory = await scratchDirectory(t);
   const shop = new Shop(producer);
   const drained = (): Promise<void> => untilDrained(admin, 'shop', INPUTS);
+
   const work = async (member: LineProcess, machine: string): Promise<void> => {
     const stateDirectory = join(directory, machine);
     await member.run(
@@ -91,6 +96,7 @@ testOnBoth('a running application moves from Java to us and back with exact resu
     );
     for (let round = 0; round < 3; round++) await shop.round().then(drained);
   };
+
   // The member stops in the middle of a round, and leaves records in the internal topics.
   const leave = (member: LineProcess) => shop.round().then(() => member.run('stop', {}, TIMEOUT_MS));
 

@@ -30,6 +30,7 @@ testOnBoth(
         assert.equal(code, 0, stdout + stderr);
         return stdout;
       };
+
       await using streams = await count();
       await untilDrained(admin, 'app', ['in']);
       assert.match(await tool('kafka-streams-groups', '--describe --group app --members'), /ACTIVE: 0:\[0\]/);
@@ -37,6 +38,7 @@ testOnBoth(
       await streams.close();
       await tool('kafka-streams-application-reset', '--application-id app --input-topics in');
     }
+
     await using again = await count();
     await untilDrained(admin, 'app', ['in']);
     await again.close();

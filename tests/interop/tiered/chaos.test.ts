@@ -71,6 +71,7 @@ async function audit(cluster: ProcessCluster, server: S3Server) {
   const client = await RawClient.connect(watch.leaderPort(0)!);
   const store = await openSegmentStore(parseStoreSettings(new Map(Object.entries(storeProperties(server)))), context);
   let offset = 0;
+
   const readMetadata = async (apply: (value: Uint8Array) => void): Promise<'whole'> => {
     for (let endOffset = offset + 1; offset < endOffset; ) {
       const { records, highWatermark } = await fetchPartition(client, REMOTE_LOG_METADATA_TOPIC, 0, offset);
@@ -82,12 +83,14 @@ async function audit(cluster: ProcessCluster, server: S3Server) {
     }
     return 'whole';
   };
+
   const inspected = {
     readMetadata,
     topics: async () => [],
     isTiered: async () => true,
     offsets: async () => 'unknown' as const,
   };
+
   try {
     return await auditStore({ store, cluster: inspected, onListed: () => {}, signal: new AbortController().signal });
   } finally {
@@ -108,6 +111,7 @@ test('every acknowledged record is read from S3 after kills, and the bucket has 
     await untilNone('records are still on disk', () => localRecords(cluster));
     await readAll();
     let segmentCount = 0;
+
     await untilNone('the bucket and the metadata differ', async () => {
       const found = await audit(cluster, server);
       segmentCount = found.segmentCount;
@@ -121,6 +125,7 @@ test('every acknowledged record is read from S3 after kills, and the bucket has 
     });
     t.diagnostic(`${segmentCount} remote segments`);
     assert.ok(segmentCount > 2 * PARTITIONS, 'nothing was copied during the faults');
+
     const admin = new Kafka({ bootstrapServers: cluster.bootstrapServers }).admin();
     await admin.deleteTopics(TOPIC).finally(() => admin.close());
     await untilNone('objects of the deleted topic remain', () => server.keys(PREFIX + TOPIC));

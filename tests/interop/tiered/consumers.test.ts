@@ -32,12 +32,14 @@ function startConsumers(t: TestContext, jvm: KafkaJvm, address: string) {
     ]),
   );
   java.onLine((line) => offsets.java.push(Number(/\d+/.exec(line))));
+
   const kcat = new ProgramProcess(
     t,
     'kcat',
     words([`-C -u -b ${address} -t events -p 0 -o 0 -f %o\\n`, ...SETTINGS.map((setting) => `-X ${setting}`)]),
   );
   kcat.onLine((line) => offsets.librdkafka.push(Number(line)));
+
   const options = {
     autoOffsetReset: 'latest',
     isolationLevel: 'read_committed',
@@ -52,6 +54,7 @@ function startConsumers(t: TestContext, jvm: KafkaJvm, address: string) {
 test('consumers miss nothing while records leave the disk and while the store is down, and retry slowly', async (t) => {
   const [software, jvm] = [await requireThirdParty(t, 'kcat'), await requireKafkaJvm(t)];
   if (software === undefined || jvm === undefined) return;
+
   using store = await DistantStore.start(20, 80e6);
   const broker = await startBrokerProcess(skarab, {
     listeners: { COUNTED: { advertisedHost: '127.0.0.2' } },
@@ -65,6 +68,7 @@ test('consumers miss nothing while records leave the disk and while the store is
     },
   });
   t.after(() => broker.kill());
+
   using link = await startDistantLink(broker.listenerPorts['COUNTED']!, 0);
   const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers });
   await using admin = kafka.admin();
@@ -72,9 +76,11 @@ test('consumers miss nothing while records leave the disk and while the store is
   await topic.create([1], { 'local.retention.bytes': 1 });
   await topic.append(30);
   await topic.untilRemote(-50);
+
   await using consumers = startConsumers(t, jvm, link.address);
   const lists = Object.entries(consumers.offsets);
   const committed = () => topic.appended.filter(({ isAborted }) => !isAborted).map(({ offset }) => offset);
+
   const catchUp = async (): Promise<void> => {
     // The border moves until each consumer has passed the end that the topic has now.
     const count = committed().length;
@@ -88,6 +94,7 @@ test('consumers miss nothing while records leave the disk and while the store is
     await pollUntil(isAtEnd, (holds) => holds, 'the consumers to reach the end', PATIENCE_MS);
     for (const [name, read] of lists) assert.deepEqual(read, committed(), name);
   };
+
   await catchUp();
 
   for (const consumer of consumers.all) consumer.pause();

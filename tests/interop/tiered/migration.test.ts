@@ -22,6 +22,7 @@ function logKeyOf({ topic, topicId, partition, startOffset, id }: RemoteSegment)
 async function migrate(t: TestContext, format: Record<string, string>, kinds: readonly Kind[]): Promise<void> {
   const [software, tools] = [await requireThirdParty(t, 'aiven'), await requireTools(t)];
   if (software === undefined || tools === undefined) return;
+
   const root = await scratchDirectory(t);
   const cluster = await startCluster(t, {
     nodes: [{ id: 1, roles: 'broker,controller', distribution: tools[kinds[0]!] }],
@@ -34,6 +35,7 @@ async function migrate(t: TestContext, format: Record<string, string>, kinds: re
   await kept.create([1]);
   await expiring.create([1], { 'retention.bytes': 3 * SEGMENT_BYTES });
   const isStored = (segment: RemoteSegment) => existsSync(join(root, format['key.prefix']!, logKeyOf(segment)));
+
   for (const [index, kind] of kinds.entries()) {
     // The first node may still be creating the files of the metadata topic.
     const inherited = index === 0 ? [] : (await segmentsOf(node.dataDir, 'expiring')).filter(isStored);
@@ -42,6 +44,7 @@ async function migrate(t: TestContext, format: Record<string, string>, kinds: re
       await node.replaceWith(tools[kind]);
       await kept.assertReadable();
     }
+
     await Promise.all([kept.append(12), expiring.append(12)]);
     await Promise.all([kept.untilRemote(-90), expiring.untilRemote(-90)]);
     await kept.assertReadable();
@@ -51,6 +54,7 @@ async function migrate(t: TestContext, format: Record<string, string>, kinds: re
     await pollUntil(poll, (segments) => segments.every(isDeleted), `${kind} to delete by retention`, PATIENCE_MS);
     assert.deepEqual(inherited.filter(isStored), []);
   }
+
   await node.stop();
   // A stop may interrupt a copy, but no finished one is repeated.
   const copied = (await segmentsOf(node.dataDir, 'kept')).filter(({ state }) => state === SegmentState.COPY_FINISHED);

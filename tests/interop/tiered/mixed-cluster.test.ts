@@ -54,6 +54,7 @@ async function handOver(admin: Admin, topic: TieredTopic, nodes: NodeProcess[], 
   await topic.create([first.id]);
   await topic.append(9);
   await topic.untilRemote(20);
+
   // From now on, the files of the follower show where it has started.
   await retain(-1);
   await topic.append(6);
@@ -62,6 +63,7 @@ async function handOver(admin: Admin, topic: TieredTopic, nodes: NodeProcess[], 
   await assign(admin, topic.at, [first, second]);
   const startOffset = await firstSegmentOf(second, topic);
   assert.ok(skipsTiered ? startOffset > tiered : local <= startOffset && startOffset < tiered, `at ${startOffset}`);
+
   await retain(1);
   for (const replicas of [nodes.toReversed(), nodes]) {
     await assign(admin, topic.at, replicas);
@@ -74,6 +76,7 @@ async function handOver(admin: Admin, topic: TieredTopic, nodes: NodeProcess[], 
 test('followers of each kind start from the remote segments of the other, and leadership moves both ways', async (t) => {
   const [software, tools] = [await requireThirdParty(t, 'aiven'), await requireTools(t)];
   if (software === undefined || tools === undefined) return;
+
   const cluster = await startCluster(t, {
     nodes: [
       { id: 1, roles: 'broker,controller', distribution: tools.ours },
@@ -86,17 +89,20 @@ test('followers of each kind start from the remote segments of the other, and le
       'rlmm.config.remote.log.metadata.topic.num.partitions': '2',
     },
   });
+
   const sasl = { mechanism: 'PLAIN', username: 'node', password: 'n' } as const;
   const kafka = new Kafka({ bootstrapServers: cluster.bootstrapServers, sasl });
   await using admin = kafka.admin();
   const orders = [[...cluster.nodes], cluster.nodes.toReversed()];
   const topic = REMOTE_LOG_METADATA_TOPIC;
+
   await pollUntil(
     () => admin.listTopics(),
     (topics) => topics.some(({ name }) => name === topic),
     topic,
     PATIENCE_MS,
   );
+
   await Promise.all(orders.map((nodes, partition) => assign(admin, { topic, partition }, nodes)));
   for (const skipsTiered of [false, true]) {
     const name = 'follower.fetch.last.tiered.offset.enable';
@@ -106,6 +112,7 @@ test('followers of each kind start from the remote segments of the other, and le
     );
     await Promise.all(moves);
   }
+
   await Promise.all(cluster.nodes.map((node) => node.kill()));
   await assertDumpAgrees(tools, cluster.node(1).dataDir);
 });

@@ -48,6 +48,7 @@ test('the plugin reads our objects with their checksums, and we read its objects
   if (software === undefined || jvm === undefined) return;
   const root = await scratchDirectory(t);
   const cases: Awaited<ReturnType<typeof prepare>>[] = [];
+
   // Several chunks with a short last one, exactly one chunk, and chunks of several pages.
   for (const [sample, chunkSize] of [
     [PLUGIN_SAMPLE, 1024],
@@ -56,6 +57,7 @@ test('the plugin reads our objects with their checksums, and we read its objects
   ] as const)
     for (const [name, format] of pluginFormats(chunkSize))
       cases.push(await prepare(join(root, `${name}-${chunkSize}`), format, sample));
+
   const sized = await prepare(
     join(root, 'sized'),
     { 'custom.metadata.fields.include': 'REMOTE_SIZE' },
@@ -68,6 +70,7 @@ test('the plugin reads our objects with their checksums, and we read its objects
     { classes },
   );
   assert.equal(code, 0, stderr);
+
   const customs = stdout.trim().split('\n');
   // The manifests differ in size, which only changes the lower bits of the varlong.
   assert.equal(customs.pop()!.replace(/^(010003)..../, '$1'), sized.custom.replace(/^(010003)..../, '$1'));
@@ -75,6 +78,7 @@ test('the plugin reads our objects with their checksums, and we read its objects
     customs,
     cases.map(({ custom }) => custom),
   );
+
   const objects: Record<string, string> = {};
   for (const { directory, sample, theirs, custom } of cases) {
     await assertReadable(theirs, {
@@ -84,6 +88,7 @@ test('the plugin reads our objects with their checksums, and we read its objects
     for (const key of sample === PLUGIN_SAMPLE ? theirs.keysOf(sample.segment) : [])
       objects[key] = await readFile(join(directory, 'theirs', key), 'base64');
   }
+
   if (process.env['SKARAB_RECORD'] === '1')
     await writeFile(join(PLUGIN_DATA, 'objects.json'), `${JSON.stringify(objects, null, 2)}\n`);
 });

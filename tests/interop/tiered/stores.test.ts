@@ -97,12 +97,14 @@ test('Azure Blob Storage', async (t) => {
       expiresOn: new Date(Date.now() + 3_600_000),
     });
     await use({ url, 'storage.azure.sas.token': new URL(signed).search });
+
     const text = `DefaultEndpointsProtocol=http;AccountName=${account};AccountKey=${accountKey};BlobEndpoint=${endpoint}`;
     await use({ url: 'azure://data/tier', 'storage.azure.connection.string': text });
     await refused(
       { url: 'azure://data', 'storage.azure.connection.string': 'secret' },
       /^The connection string or the endpoint of Azure is malformed$/,
     );
+
     await refused({ url, 'storage.azure.account.key': btoa('other') }, /credentials are not accepted/);
     await refused(
       { url: url.replace('data', 'none'), 'storage.azure.account.key': accountKey },

@@ -117,6 +117,7 @@ export class AcknowledgedChanges {
       resourceName: this.#topic,
       configs: [config],
     });
+
     const request = newIncrementalAlterConfigsRequest({ resources: [resource] });
     const { responses } = await client.call<IncrementalAlterConfigsResponse>(
       ApiKey.INCREMENTAL_ALTER_CONFIGS,

@@ -53,11 +53,13 @@ export class Bank {
         sum += Number(amount);
       }
     }
+
     assert.equal(sum, 0, 'the accounts do not sum up to 0');
     for (const [key, amounts] of transfers) {
       assert.equal(amounts.length, 2, `transfer ${key} has ${amounts.length} records instead of 2`);
       assert.equal(amounts[0]! + amounts[1]!, 0, `transfer ${key} does not balance`);
     }
+
     for (const clerk of this.clerks) await this.#auditClerk(client, clerk, transfers);
     return transfers.size;
   }

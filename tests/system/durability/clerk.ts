@@ -109,6 +109,7 @@ export class Clerk {
     const to = (from + 1 + this.#random.int(ACCOUNT_COUNT - 1)) % ACCOUNT_COUNT;
     const amount = 1 + this.#random.int(100);
     const producer = { transactionalId: this.name, producerId: this.#producerId, producerEpoch: this.#producerEpoch };
+
     if (!this.#usesVersion2) {
       const request = newAddPartitionsToTxnRequest({
         v3AndBelowTransactionalId: this.name,
@@ -118,6 +119,7 @@ export class Clerk {
       });
       await this.#call(client, ApiKey.ADD_PARTITIONS_TO_TXN, 3, request);
     }
+
     await this.#book(client, from, `${this.name} ${number} ${-amount}`);
     await this.#book(client, to, `${this.name} ${number} ${amount}`);
     if (!this.#usesVersion2)
@@ -127,12 +129,14 @@ export class Clerk {
         3,
         newAddOffsetsToTxnRequest({ ...producer, groupId: this.group }),
       );
+
     const commit = newTxnOffsetCommitRequestPartition({
       partitionIndex: 0,
       committedOffset: BigInt(number),
       committedMetadata: '',
     });
     const topics = [{ name: ACCOUNTS_TOPIC, partitions: [commit] }];
+
     const request = newTxnOffsetCommitRequest({
       ...producer,
       groupId: this.group,

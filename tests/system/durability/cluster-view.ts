@@ -129,6 +129,7 @@ async function groupsOf(client: RawClient): Promise<unknown[]> {
     return response;
   }, 'the list of groups');
   const ids = listed.groups.map(({ groupId }) => groupId).sort();
+
   const described = await client.call<DescribeGroupsResponse>(
     ApiKey.DESCRIBE_GROUPS,
     5,
@@ -139,6 +140,7 @@ async function groupsOf(client: RawClient): Promise<unknown[]> {
   });
   const committed = await client.call<OffsetFetchResponse>(ApiKey.OFFSET_FETCH, 8, request);
   const consumers = await consumersOf(client, ids);
+
   return ids.map((groupId) => {
     const group = described.groups.find((candidate) => candidate.groupId === groupId);
     const offsets = committed.groups

@@ -32,6 +32,7 @@ async function fetchCommitted(
     isolationLevel: READ_COMMITTED,
     topics: [newFetchRequestFetchTopic({ topic, partitions: [at] })],
   });
+
   return await until(async () => {
     const response = await client.call<FetchResponse>(ApiKey.FETCH, 12, request);
     const result = response.responses[0]?.partitions[0];
@@ -54,10 +55,12 @@ export async function waitUntilStable(client: RawClient, topic: string, partitio
 /** Returns the values of all committed records of a partition, in order. */
 export async function readCommitted(client: RawClient, topic: string, partition: number): Promise<string[]> {
   const values: string[] = [];
+
   for (let offset = 0; ; ) {
     const { records, abortedTransactions, lastStableOffset } = await fetchCommitted(client, topic, partition, offset);
     const aborted = [...(abortedTransactions ?? [])].sort((a, b) => Number(a.firstOffset - b.firstOffset));
     const aborting = new Set<number>();
+
     for (const batch of iterateBatches((records ?? new Uint8Array(0)) as Uint8Array)) {
       while (aborted.length > 0 && aborted[0]!.firstOffset <= BigInt(batch.lastOffset))
         aborting.add(Number(aborted.shift()!.producerId));
@@ -69,6 +72,7 @@ export async function readCommitted(client: RawClient, topic: string, partition:
       }
       offset = batch.nextOffset;
     }
+
     if (offset >= Number(lastStableOffset)) return values;
   }
 }

@@ -98,6 +98,7 @@ async function damageAndRestart(t: TestContext, cases: readonly Case[], end: 'ki
       if (expect === 'all' || expect === 'prefix') await appendMore(reader, partition, remains);
     });
   }
+
   await t.test('removes leftover files', () => {
     const left = cases.flatMap((_, partition) =>
       readdirSync(join(dataDir, `${TOPIC}-${partition}`)).filter((name) => /\.(?:cleaned|swap)$/.test(name)),
@@ -161,6 +162,7 @@ async function failOrServe(t: TestContext, { damage, expect }: Case): Promise<vo
     outcome = await startBroker(t, distribution, { dataDir, format: false });
     expected = 'prefix';
   }
+
   const reader = await connectTo(t, outcome.port);
   judge(await readRemains(reader, TOPIC, 0), 'all');
   const remains = await readRemains(reader, TOPIC, 1);

@@ -57,6 +57,7 @@ for (const waitMs of [0, 5, 50, 500]) {
       client,
       NAMES.map((name) => ({ name, partitions: PARTITIONS })),
     );
+
     for (const name of NAMES) await appendAt(client, name, offsets(0), Date.now());
     await deleteTopic(client, 'deleted');
     await deleteTopic(client, 'recreated');

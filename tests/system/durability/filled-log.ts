@@ -75,6 +75,7 @@ export async function appendAt(
       }),
     ],
   });
+
   const { responses } = await client.call<ProduceResponse>(ApiKey.PRODUCE, 12, request);
   for (const { index, errorCode, baseOffset } of responses.flatMap(({ partitionResponses }) => partitionResponses)) {
     if (errorCode !== ErrorCode.NONE) throw new Error(`${topic}-${index}: ${errorName(errorCode)}`);
@@ -115,11 +116,14 @@ export async function readRemains(client: RawClient, topic: string, partition: n
   const wrong: number[] = [];
   let [intact, right, offset, highWatermark] = [0, 0, 0, -1];
   let stuck: string | undefined;
+
   while (stuck === undefined && (highWatermark < 0 || offset < highWatermark)) {
     const from = offset;
+
     try {
       const fetched = await fetchPartition(client, topic, partition, offset);
       highWatermark = fetched.highWatermark;
+
       for (const batch of iterateBatches(fetched.records)) {
         if (!batch.isValidCrc()) damaged.push(batch.baseOffset);
         else {
@@ -133,14 +137,17 @@ export async function readRemains(client: RawClient, topic: string, partition: n
             }
           }
         }
+
         offset = Math.max(offset, batch.nextOffset);
       }
     } catch (error) {
       stuck = `at ${offset}: ${(error as Error).message}`;
     }
+
     if (stuck === undefined && offset === from && offset < highWatermark) stuck = `at ${offset}: no records`;
     await sleep(0);
   }
+
   return { intact, damaged, wrong, right, highWatermark, stuck };
 }
 

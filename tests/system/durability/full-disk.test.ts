@@ -125,6 +125,7 @@ async function oneDirectoryOfTwo(
   await waitForLeader(client, 'full', -1);
   const again = await send(client, onFull, onFull.nextBatch(1, PRODUCER));
   assert(again === ErrorCode.KAFKA_STORAGE_ERROR || again === ErrorCode.NOT_LEADER_OR_FOLLOWER, errorName(again));
+
   const offline = (await logDirs(client)).map(({ logDir, errorCode }) => [logDir, errorName(errorCode)]);
   assert.deepEqual(
     offline.sort(),
@@ -133,6 +134,7 @@ async function oneDirectoryOfTwo(
       [full, 'KAFKA_STORAGE_ERROR'],
     ].sort(),
   );
+
   for (let i = 0; i < 10; i++)
     assert.equal(errorName(await send(client, onFine, onFine.nextBatch(5, PRODUCER))), 'NONE');
   await verifyPartition(client, onFine);
@@ -207,6 +209,7 @@ test('fails to start on a log directory without write permission', async (t) => 
   await first.stop();
   chmodSync(scripts, 0o755);
   chmodSync(dataDir, 0o555);
+
   const isRoot = process.getuid?.() === 0;
   const unprivileged = isRoot
     ? wrapped(distribution, scripts, 'chmod 755 "$(dirname "$1")"', 'exec setpriv --reuid=65534 --clear-groups')

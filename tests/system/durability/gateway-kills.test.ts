@@ -103,6 +103,7 @@ test(`requests with idempotency keys are written once while gateways are killed 
   const kafka = new Kafka({ bootstrapServers });
   await using admin = kafka.admin();
   await admin.createTopics({ name: TOPIC, partitions: PARTITIONS.length });
+
   const addresses = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
   const [one, other] = addresses as [string, string];
   const gateways = addresses.map((address) => startGateway(t, bootstrapServers, address));
@@ -111,6 +112,7 @@ test(`requests with idempotency keys are written once while gateways are killed 
   const stop = new AbortController();
   const load = Promise.all(clients.map((client) => client.run(stop.signal)));
   const count = (): number => clients.reduce((sum, { written }) => sum + written.size, 0);
+
   for (let kills = 0; ; kills++) {
     const before = count();
     await Promise.race([until(() => count() >= before + PROGRESS), load]);
@@ -120,6 +122,7 @@ test(`requests with idempotency keys are written once while gateways are killed 
     await gateways[victim]!.kill();
     gateways[victim] = startGateway(t, bootstrapServers, addresses[victim]!);
   }
+
   stop.abort();
   await load;
   const acknowledged = clients.flatMap(({ written }) => [...written]);

@@ -25,6 +25,7 @@ for (const calls of ['write,writev', 'fsync,fdatasync']) {
     });
     const [client, waiting] = [await connectTo(t, port), await connectTo(t, port)];
     await createTopics(client, [{ name: 'events', partitions: PARTITIONS, configs: { 'flush.messages': '1' } }]);
+
     const partitionsIn = (name: string): number[] =>
       Array.from({ length: PARTITIONS }, (_, i) => i).filter((i) => existsSync(`${root}/${name}/events-${i}`));
     const append = (by: typeof client, name: string, offset: number) =>

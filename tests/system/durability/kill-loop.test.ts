@@ -55,6 +55,7 @@ test(`no acknowledged record is lost after ${KILLS} kills under load`, async (t)
   const ledgers = plans.flatMap(({ name, partitions }) =>
     Array.from({ length: partitions }, (_, i) => new PartitionLedger(name, i, codecs[i % codecs.length]!)),
   );
+
   const producers = [0, 1, 2].map(
     (n) =>
       new LoadingProducer(
@@ -71,6 +72,7 @@ test(`no acknowledged record is lost after ${KILLS} kills under load`, async (t)
     const startedAt = performance.now();
     const broker = await startBroker(t, distribution, { dataDir, format: round === 0 });
     const client = await connectTo(t, broker.port);
+
     if (round === 0) {
       await createTopics(client, plans);
       await waitForCoordinator(client, GROUPS[0]!);
@@ -80,11 +82,13 @@ test(`no acknowledged record is lost after ${KILLS} kills under load`, async (t)
       // Reads all records only at the end; before that, only new ones.
       for (const ledger of ledgers) await verifyPartition(client, ledger, isLast ? 0 : ledger.readBack);
     }
+
     client.close();
     if (isLast) {
       await broker.stop();
       break;
     }
+
     const control: LoadControl = { stopped: false };
     const load = Promise.all([
       ...producers.map((producer) => producer.run(broker.port, control)),
@@ -95,6 +99,7 @@ test(`no acknowledged record is lost after ${KILLS} kills under load`, async (t)
     control.stopped = true;
     await load;
   }
+
   const records = ledgers.reduce((sum, { acknowledged }) => sum + acknowledged, 0);
   const forgotten = ledgers.reduce((sum, ledger) => sum + ledger.forgotten, 0);
   const slowest = Math.max(...restartsMs);

@@ -33,6 +33,7 @@ test('many groups and large groups do not block the event loop', async (t) => {
   const client = await connectWhenReady(address, { brokers: 1, timeoutMs: 10_000 });
   t.after(() => client.close());
   await metrics.untilReady();
+
   const stage = async (what: string, act: () => Promise<void>): Promise<void> => {
     const startedAt = performance.now();
     await act();
@@ -48,12 +49,14 @@ test('many groups and large groups do not block the event loop', async (t) => {
     for (let rounds = 0; rounds < 2; rounds++) await inBatches(members, (member) => member.heartbeat());
     assert(members.every(({ ownedPartitions }) => ownedPartitions === MEMBERS));
   });
+
   await stage('a consumer group of a thousand members', async () => {
     const members = Array.from({ length: MEMBERS }, () => new ConsumerMember(client, 'large'));
     await inBatches(members, (member) => member.heartbeat('grouped'));
     while (!members.every(({ ownedPartitions }) => ownedPartitions === 1))
       await inBatches(members, (member) => member.heartbeat());
   });
+
   await stage('a classic group of a thousand members', async () => {
     const members: ClassicMember[] = [];
     try {

@@ -35,12 +35,14 @@ export function smallDisk(megabytes: number): SmallDisk | undefined {
   const run = (program: string, ...args: string[]): void => {
     execFileSync(program, args, { stdio: 'ignore' });
   };
+
   try {
     run('mount', '-t', 'tmpfs', '-o', `size=${megabytes}m`, 'tmpfs', directory);
   } catch {
     rmdirSync(directory);
     return undefined;
   }
+
   return {
     directory,
     resize: (size) => run('mount', '-o', `remount,size=${size}m`, directory),

@@ -118,6 +118,7 @@ export class LoadingProducer {
     const response = await client.call<ProduceResponse>(ApiKey.PRODUCE, PRODUCE_VERSION, request).catch((error) => {
       throw error instanceof ResponseTimeout ? new Error('no response to a produce request with acks=all') : error;
     });
+
     for (const [ledger, batch] of entries) {
       const result = response.responses
         .filter(({ name }) => name === ledger.topic)

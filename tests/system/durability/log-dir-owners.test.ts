@@ -40,6 +40,7 @@ test('fails to start on a log directory of another node or without a valid meta.
   const dataDir = await scratchDirectory(t);
   const first = await startBroker(t, skarab, { dataDir });
   await first.stop();
+
   const file = join(dataDir, 'meta.properties');
   const good = readFileSync(file, 'utf8');
   const cases = {
@@ -48,6 +49,7 @@ test('fails to start on a log directory of another node or without a valid meta.
     'version=9': good.replace(/version=\d+/, 'version=9'),
     'not properties': 'garbage\u0000\n',
   };
+
   for (const [what, text] of Object.entries(cases)) {
     writeFileSync(file, text);
     const message = await failure(startBroker(t, skarab, { dataDir, format: false }));
@@ -55,6 +57,7 @@ test('fails to start on a log directory of another node or without a valid meta.
     assert.match(message, new RegExp(`${dataDir}|node\\.id|cluster\\.id`), `${what}: ${message}`);
     assert.doesNotMatch(message, /TypeError|AssertionError|ReferenceError/, what);
   }
+
   writeFileSync(file, good);
   const again = await startBroker(t, skarab, { dataDir, format: false });
   await again.stop();

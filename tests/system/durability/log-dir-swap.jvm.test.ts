@@ -51,10 +51,12 @@ async function handOver(t: TestContext, jvm: KafkaJvm, turns: readonly Turn[]): 
   const dataDir = await scratchDirectory(t);
   const content = new SwapContent();
   let left: ClusterView = { topics: [], groups: [] };
+
   for (const [i, { who, end }] of turns.entries()) {
     const distribution: Distribution = who === 'ours' ? skarab : jvm;
     const broker = await startBroker(t, distribution, { dataDir, format: i === 0, properties });
     const client = await connectTo(t, broker.port);
+
     if (i === 0) await content.create(client);
     else {
       await waitForTopics(client, { idempotent: 2, configured: 1, grown: 3 });
@@ -64,6 +66,7 @@ async function handOver(t: TestContext, jvm: KafkaJvm, turns: readonly Turn[]): 
       assert.deepEqual(found, left, `turn ${i}: ${who} does not find what ${before.who} left at its ${before.end}`);
       await content.extend(client);
     }
+
     left = await viewCluster(client);
     assert.match(
       inspect(left.groups, { depth: 6 }),
@@ -73,6 +76,7 @@ async function handOver(t: TestContext, jvm: KafkaJvm, turns: readonly Turn[]): 
     client.close();
     await broker[end]();
   }
+
   return dataDir;
 }
 
@@ -109,6 +113,7 @@ test('Skarab uses a log directory that JVM Kafka has formatted', async (t) => {
 test('no acknowledged record is lost when both are killed alternately under load', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
+
   const dataDir = await scratchDirectory(t);
   const partitions = 6;
   const ledgers = Array.from(
@@ -116,6 +121,7 @@ test('no acknowledged record is lost when both are killed alternately under load
     (_, i) => new PartitionLedger('load', i, compressionTypes[i % 5]!),
   );
   const producer = new LoadingProducer(ledgers, 1);
+
   for (const [i, distribution] of [skarab, jvm, skarab, jvm].entries()) {
     const broker = await startBroker(t, distribution, { dataDir, format: i === 0, properties });
     const client = await connectTo(t, broker.port);
@@ -129,6 +135,7 @@ test('no acknowledged record is lost when both are killed alternately under load
     control.stopped = true;
     await load;
   }
+
   const broker = await startBroker(t, skarab, { dataDir, format: false, properties });
   const client = await connectTo(t, broker.port);
   for (const ledger of ledgers) await verifyPartition(client, ledger);
@@ -139,11 +146,13 @@ test('no acknowledged record is lost when both are killed alternately under load
 test('JVM Kafka reads a topic that Skarab has compacted', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
+
   const dataDir = await scratchDirectory(t);
   const cleaning = { ...properties, 'log.cleaner.enable': 'true', 'log.cleaner.backoff.ms': '100' };
   const ours = await startBroker(t, skarab, { dataDir, properties: cleaning });
   const first = await connectTo(t, ours.port);
   await new SwapContent().create(first);
+
   // Later records supersede all those of the first batch, so that compaction removes it.
   const isCompacted = (view: ClusterView): boolean => {
     const topic = view.topics.find(({ name }) => name === 'compacted') as {
@@ -151,6 +160,7 @@ test('JVM Kafka reads a topic that Skarab has compacted', async (t) => {
     };
     return (topic.partitions?.[0]?.batches[0]?.offsets[0] ?? 0) > 0;
   };
+
   const left = await until(async () => {
     const view = await viewCluster(first);
     return isCompacted(view) && view;
@@ -167,6 +177,7 @@ test('Kafka’s dump tool reads every file that Skarab has written', async (t) =
   if (jvm === undefined) return;
   const dataDir = await handOver(t, jvm, [{ who: 'ours', end: 'stop' }]);
   using tools = jvm.toolServer();
+
   const dump = async (pattern: string, ...args: string[]): Promise<void> => {
     const files = globSync(pattern, { cwd: dataDir }).map((file) => join(dataDir, file));
     assert(files.length > 0, `no files ${pattern}`);
@@ -183,6 +194,7 @@ test('Kafka’s dump tool reads every file that Skarab has written', async (t) =
       pattern,
     );
   };
+
   const ordinary = '{c,g,i,t}*-[0-9]';
   await dump(`${ordinary}/*.log`, '--print-data-log', '--deep-iteration');
   await dump(`${ordinary}/*.index`, '--index-sanity-check');

@@ -60,11 +60,13 @@ async function killAndVerify(t: TestContext, distribution: Distribution, partiti
   const descriptors = readdirSync(`/proc/${first.pid}/fd`).length;
   t.diagnostic(`${descriptors} descriptors for ${partitions} partitions`);
   assert(descriptors <= MAX_DESCRIPTORS, `${descriptors} descriptors`);
+
   await first.kill();
   const startedAt = performance.now();
   const second = await startBroker(t, distribution, { dataDir, format: false });
   const reader = await connectTo(t, second.port);
   await waitForTopics(reader, { many: partitions });
+
   const restartMs = Math.round(performance.now() - startedAt);
   t.diagnostic(`restart: ${restartMs} ms`);
   for (const ledger of ledgers) await verifyPartition(reader, ledger);

@@ -110,6 +110,7 @@ export class ShareReader {
     });
     const { errorCode, responses } = await this.#client.call<ShareFetchResponse>(ApiKey.SHARE_FETCH, 1, request);
     if (errorCode !== ErrorCode.NONE) throw new Error(`share fetch: ${errorName(errorCode)}`);
+
     const acquired = responses[0]?.partitions[0]?.acquiredRecords ?? [];
     return acquired.map(({ firstOffset, lastOffset, deliveryCount }): Acquired => {
       return [Number(firstOffset), Number(lastOffset), deliveryCount];

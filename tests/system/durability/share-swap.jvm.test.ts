@@ -109,6 +109,7 @@ async function handOver(t: TestContext, { jvm, end }: Setting, servers: readonly
   const dataDir = await scratchDirectory(t);
   const turns: Turn[] = [];
   let left = 0;
+
   for (const [i, one] of servers.entries()) {
     const distribution = one === 'ours' ? skarab : jvm;
     const broker = await startBroker(t, distribution, { dataDir, format: i === 0, properties });
@@ -117,12 +118,14 @@ async function handOver(t: TestContext, { jvm, end }: Setting, servers: readonly
       await createTopics(client, [{ name: TOPIC, partitions: 1 }]);
       await startAtEarliest(client);
     }
+
     await waitForTopics(client, { [TOPIC]: 1 });
     await waitForCoordinator(client, GROUP);
     const reader = new ShareReader(client, GROUP);
     await reader.join(TOPIC);
     await produce(client);
     left += RECORDS;
+
     const acquired = await reader.acquire(left);
     const [accepted, also, released, rejected] = acquired
       .flatMap(([first, last]) => Array.from({ length: last - first + 1 }, (_, n) => first + n))
@@ -136,6 +139,7 @@ async function handOver(t: TestContext, { jvm, end }: Setting, servers: readonly
     client.close();
     await broker[end]();
   }
+
   return { dataDir, turns };
 }
 

@@ -81,6 +81,7 @@ export class SwapContent {
       for (const partition of [0, 1])
         await this.#send(client, `codec-${codec}`, partition, this.#values(20, timestamp), { compression: codec });
     }
+
     await this.#send(client, 'configured', 0, this.#values(5, timestamp), {});
     for (let i = 0; i < 4; i++) await this.#compacted(client, timestamp + i * 5_000, i);
     for (const partition of [0, 1])
@@ -89,6 +90,7 @@ export class SwapContent {
         producerEpoch: 0,
         baseSequence: this.#sequence,
       });
+
     this.#sequence += 3;
     await this.#send(client, 'trimmed', 0, this.#values(10, timestamp), {});
     await this.#trim(client, round * 4);

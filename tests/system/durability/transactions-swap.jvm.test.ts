@@ -25,6 +25,7 @@ async function handOver(
   const bank = new Bank(turns.length);
   // These never restart, so that each of their transactions spans two brokers.
   const longRunning = [new Clerk('long-running-v0', false, 1), new Clerk('long-running-v2', true, 2)];
+
   for (const [i, [who, end]] of turns.entries()) {
     const broker = await startBroker(t, who === 'ours' ? skarab : jvm, { dataDir, format: i === 0, properties });
     const client = await connectTo(t, broker.port);
@@ -38,6 +39,7 @@ async function handOver(
       const theirs = [...bank.clerks, ...longRunning].flatMap(({ outcomes }) => outcomes);
       assert.equal(booked, theirs.filter((outcome) => outcome === 'committed').length, `turn ${i}, ${who}`);
     }
+
     const control: LoadControl = { stopped: false };
     const load = bank.run(broker.port, control);
     await simulateDelay(800);
@@ -47,6 +49,7 @@ async function handOver(
       control.stopped = true;
       await load;
     }
+
     await broker[end]();
     control.stopped = true;
     await load;

@@ -25,6 +25,7 @@ test(`transactions stay atomic after ${KILLS} kills`, async (t) => {
   const bank = new Bank(SEED);
   let kills = 0;
   let booked = 0;
+
   for (let isLast = false; !isLast; kills++) {
     isLast = kills === KILLS;
     const broker = await startBroker(t, distribution, { dataDir, format: kills === 0, properties });
@@ -34,11 +35,13 @@ test(`transactions stay atomic after ${KILLS} kills`, async (t) => {
       await bank.beginAll(client);
       booked = await bank.audit(client);
     }
+
     client.close();
     if (isLast) {
       await broker.stop();
       break;
     }
+
     const control: LoadControl = { stopped: false };
     const load = bank.run(broker.port, control);
     await Promise.race([simulateDelay(300 + random.int(700)), load]);
@@ -46,6 +49,7 @@ test(`transactions stay atomic after ${KILLS} kills`, async (t) => {
     control.stopped = true;
     await load;
   }
+
   const outcomes = bank.clerks.flatMap((clerk) => clerk.outcomes);
   const count = (wanted: string): number => outcomes.filter((outcome) => outcome === wanted).length;
   t.diagnostic(`${booked} transfers committed, ${count('aborted')} aborted, ${count('open')} interrupted by a kill`);

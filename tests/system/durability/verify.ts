@@ -42,6 +42,7 @@ export async function fetchPartition(
       }),
     ],
   });
+
   return await until(async () => {
     const response = await client.call<FetchResponse>(ApiKey.FETCH, FETCH_VERSION, request);
     const result = response.responses[0]?.partitions[0];

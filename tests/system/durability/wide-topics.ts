@@ -118,6 +118,7 @@ async function writeTo(
   if (client === undefined) return;
   const record = { timestamp: Date.now(), key: null, value: Buffer.from('a record') };
   const records = buildBatch({ records: [record] });
+
   for (let i = 0; i < partitions.length; i += PARTITIONS_PER_REQUEST) {
     const some = partitions.slice(i, i + PARTITIONS_PER_REQUEST);
     const topicData = [

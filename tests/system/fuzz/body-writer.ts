@@ -73,6 +73,7 @@ class BodyWriter {
       if (value !== null) this.struct(type, (value ?? {}) as Fields);
       return;
     }
+
     switch (type) {
       case 'bool':
         writer.bool(value === true);

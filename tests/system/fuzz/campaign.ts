@@ -80,11 +80,13 @@ export async function runCampaign(
 ): Promise<CampaignReport> {
   const target = await Target.start(options.distribution, options.nodes, options.hasThreads);
   const testBed = new TestBed(options, target);
+
   try {
     await testBed.prepare();
     let sent: FuzzRequest[] = [];
     const findings = new Map<string, Finding>();
     let fatal: string | undefined;
+
     for (const round of rounds) {
       if (options.keepsRequests === false) sent = [...round];
       else sent.push(...round);
@@ -95,9 +97,11 @@ export async function runCampaign(
       const isEnough = testBed.sender.tally.responded >= responses && testBed.load!.acknowledged >= records;
       if (fatal !== undefined || (isEnough && performance.now() > endMs)) break;
     }
+
     const { sender, client } = testBed;
     if (fatal !== undefined) findings.set('', { what: fatal, requests: sent });
     const acknowledged = fatal === undefined ? await testBed.load!.check() : 0;
+
     return {
       findings: [...findings.values()],
       tally: sender.tally,

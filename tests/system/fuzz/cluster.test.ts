@@ -53,6 +53,7 @@ test('the largest requests do not block the event loop', async () => {
     width: 1,
     keepsRequests: false,
   };
+
   const { findings, tally } = await runCampaign(
     options,
     singly(generateLargest(SEED, ONCE_BLOCKING, [undefined])),

@@ -33,10 +33,12 @@ export function fuzzDecoders(seed: number, durationMs: number): number {
   const observed = new ObservedValues();
   const endMs = performance.now() + durationMs;
   let inputs = 0;
+
   for (; performance.now() < endMs; inputs++) {
     const bytes =
       inputs % 2 === 0 ? makeRecords(random, true) : encodeFuzzRequest(maker.next(1), 1, observed).subarray(4);
     const startedAt = performance.now();
+
     try {
       if (inputs % 2 === 0) readRecords(bytes);
       else readRequest(bytes);
@@ -47,6 +49,7 @@ export function fuzzDecoders(seed: number, durationMs: number): number {
       return 1;
     }
   }
+
   console.log(`seed ${seed}: ${inputs} requests and batches were accepted or rejected`);
   return 0;
 }

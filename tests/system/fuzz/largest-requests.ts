@@ -50,6 +50,7 @@ function* largestOf(
 ): Generator<FuzzRequest> {
   const version = validVersions.max;
   const layout = layoutOf(apiKey);
+
   for (const [struct, fields] of layout.structs) {
     for (const { name } of fields.filter(({ isArray, versions }) => isArray && has(versions, version))) {
       for (const isDistinct of [false, true]) {

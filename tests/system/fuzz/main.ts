@@ -62,6 +62,7 @@ async function fuzzCluster({
   const distribution = jvm ? await requireKafkaJvm() : skarab;
   if (distribution === undefined)
     throw new Error('JVM Kafka is not installed; install it with tests/harness/kafka-jvm/kafka-jvm');
+
   const options = { distribution, hasThreads, maxWaitMs: 5000, maxResidentMiB: 1500, width: 4 };
   if (replay !== undefined) {
     const requests = parseRequests(readFileSync(replay, 'utf8'));
@@ -70,6 +71,7 @@ async function fuzzCluster({
     for (const { what } of report.findings) console.log(`FOUND: ${what}`);
     return report.findings.length;
   }
+
   const endMs = performance.now() + durationMs;
   if (largest) {
     const report = await runCampaign(
@@ -81,6 +83,7 @@ async function fuzzCluster({
     for (const { what, requests } of report.findings) console.log(`FOUND: API ${requests.at(-1)?.apiKey}: ${what}`);
     return report.findings.length;
   }
+
   let found = 0;
   for (let i = 0; performance.now() < endMs; i++) {
     const [count, its] = [nodes[i % nodes.length]!, seed + i];
@@ -91,6 +94,7 @@ async function fuzzCluster({
       await reduce({ ...options, nodes: count }, finding, `${its}-${n}`, jvm);
     found += report.findings.length;
   }
+
   return found;
 }
 

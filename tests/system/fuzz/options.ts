@@ -52,6 +52,7 @@ export function parseOptions(args: readonly string[], nowMs: number): FuzzArgume
       help: { type: 'boolean', short: 'h', default: false },
     },
   });
+
   return {
     isCluster: values.cluster,
     nodes: values.nodes.split(',').map((count) => parseInteger('--nodes', count, 1)),

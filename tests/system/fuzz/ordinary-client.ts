@@ -149,10 +149,12 @@ export class OrdinaryClient {
   /** Joins a group, receives an assignment and leaves. */
   joinAndLeave(groupId: string): Promise<void> {
     let memberId = '';
+
     return this.#until(`joining ${groupId}`, async () => {
       const port = await this.#coordinatorOf(groupId);
       const protocols = [newJoinGroupRequestProtocol({ name: 'range' })];
       const common = { groupId, sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 10_000, protocolType: 'consumer' };
+
       const join = () =>
         this.#call<JoinGroupResponse>(
           port,
@@ -160,12 +162,14 @@ export class OrdinaryClient {
           9,
           newJoinGroupRequest({ ...common, memberId, protocols }),
         );
+
       let joined = await join();
       if (joined.errorCode === MEMBER_ID_REQUIRED) {
         memberId = joined.memberId;
         joined = await join();
       }
       assert.equal(joined.errorCode, ErrorCode.NONE, `error ${joined.errorCode}`);
+
       const { generationId } = joined;
       const assignments = [{ memberId, assignment: new Uint8Array(4) }];
       const sync = newSyncGroupRequest({
@@ -178,6 +182,7 @@ export class OrdinaryClient {
       });
       const { errorCode } = await this.#call<SyncGroupResponse>(port, ApiKey.SYNC_GROUP, 5, sync);
       assert.equal(errorCode, ErrorCode.NONE, `error ${errorCode}`);
+
       const leave = newLeaveGroupRequest({ groupId, members: [newMemberIdentity({ memberId })] });
       await this.#call(port, ApiKey.LEAVE_GROUP, 5, leave);
     });

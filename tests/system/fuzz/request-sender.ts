@@ -72,6 +72,7 @@ export class RequestSender {
     this.tally.sent++;
     const response = client.responseTo(correlationId, `API ${request.apiKey}`, RESPONSE_TIMEOUT_MS);
     client.write(frame);
+
     try {
       const bytes = await response;
       this.tally.responded++;

@@ -63,24 +63,29 @@ export async function testClientPackage(t: TestContext, tarballs: Tarballs, libr
         'typed.mts': TYPED,
       };
       for (const [name, text] of Object.entries(files)) await writeFile(join(project, name), text);
+
       const node = join(project, 'node_modules', nodePackage, 'bin', 'node');
       for (const file of ['required.cjs', 'imported.mjs']) {
         const { code, stdout, stderr } = await runProgram(node, [join(project, file), broker.bootstrapServers], {});
         assert.deepEqual([code, stdout], [0, 'orders\n'], stderr);
       }
+
       const { stderr: printed } = await runProgram(node, [join(project, 'misspelled.cjs')], {});
       assert.match(printed, /ConfigError: Unknown option bootstrapServer; did you mean bootstrapServers\?/);
       assert.ok(printed.length < 5000, `prints ${printed.length} characters for an error that nobody catches`);
+
       for (const file of ['serde.cjs', 'serde.mjs']) {
         const { stdout, stderr } = await runProgram(node, [join(project, file)], {});
         assert.equal(stdout, '9,14\n', stderr);
       }
+
       const strict = ['--noEmit', '--strict', '--skipLibCheck', 'false', '--target', 'es2022', '--module', 'nodenext'];
       const tsc = join(project, 'node_modules', '.bin', 'tsc');
       const { code, stdout } = await runProgram(tsc, [...strict, 'typed.mts', 'together.mts'], { cwd: project });
       assert.equal(code, 0, stdout);
     },
   );
+
   await t.test(
     'the first pages work as printed after npm init -y, and errors have the names of the sources',
     async (t) => {
@@ -91,6 +96,7 @@ export async function testClientPackage(t: TestContext, tarballs: Tarballs, libr
         PATH: `${dirname(process.execPath)}:${process.env['PATH']}`,
         KAFKA_BOOTSTRAP_SERVERS: broker.bootstrapServers,
       };
+
       const run = async (command: string): Promise<string> => {
         const { code, stdout, stderr } = await runProgram('bash', ['-ec', command], {
           cwd: project,
@@ -100,6 +106,7 @@ export async function testClientPackage(t: TestContext, tarballs: Tarballs, libr
         assert.equal(code, 0, stderr);
         return stdout;
       };
+
       await run(`npm init -y; npm install ${tarballs['@skarab/client']} ${tarballs['@skarab/kafkajs']}`);
       for (const page of [
         new URL('../../../docs/client/README.md', import.meta.url),
@@ -111,6 +118,7 @@ export async function testClientPackage(t: TestContext, tarballs: Tarballs, libr
         const commands = [...text.matchAll(/^(?:npm pkg|node) .*/gm)].join('\n');
         assert.match(await run(`npm pkg set type=commonjs\n${commands}`), /written to partition 0/);
       }
+
       const misuse = "new (require('@skarab/kafkajs').Kafka)({}).consumer({ groupId: 'g', partitionAssigners: [7] })";
       assert.match(
         await run(`node --input-type=commonjs -e "try { ${misuse} } catch (e) { console.log(e.message) }"`),
@@ -118,6 +126,7 @@ export async function testClientPackage(t: TestContext, tarballs: Tarballs, libr
       );
     },
   );
+
   await t.test('applications can be bundled, without the clients that they do not use', async (t) => {
     await using broker = await startBroker();
     const packages = { '@skarab/client': tarballs['@skarab/client']!, '@skarab/kafkajs': tarballs['@skarab/kafkajs']! };
@@ -137,6 +146,7 @@ export async function testClientPackage(t: TestContext, tarballs: Tarballs, libr
     );
     const esbuild = join(project, 'node_modules', '.bin', 'esbuild');
     const sizes: number[] = [];
+
     for (const [file, expected] of Object.entries(BUNDLED)) {
       // Far away from the packages, under a name that one of them uses, too.
       const bundle = join(await scratchDirectory(t), 'bundle.js');
@@ -145,6 +155,7 @@ export async function testClientPackage(t: TestContext, tarballs: Tarballs, libr
         join(dirname(bundle), 'package.json'),
         JSON.stringify({ type: format === 'esm' ? 'module' : 'commonjs' }),
       );
+
       const args = [
         join(project, file),
         '--bundle',
@@ -155,10 +166,12 @@ export async function testClientPackage(t: TestContext, tarballs: Tarballs, libr
       ];
       const built = await runProgram(esbuild, args, { timeoutMs: 60_000 });
       assert.equal(built.code, 0, built.stderr);
+
       sizes.push((await stat(bundle)).size);
       const { code, stdout, stderr } = await runProgram(process.execPath, [bundle, broker.bootstrapServers], {});
       assert.deepEqual([code, stdout], [0, expected], `${file}: ${stderr}`);
     }
+
     const [all = 0, , , producer = 0] = sizes;
     assert.ok(producer < all * 0.6, `a producer alone takes ${producer} of ${all} bytes`);
   });

@@ -19,6 +19,7 @@ export async function testConnectorPackage(t: TestContext, tarballs: Tarballs, l
       join(directory, 'output'),
       join(directory, 'worker'),
     ];
+
     const project = join(plugins, 'example-connector');
     await cp(join(root, 'examples/connector'), project, { recursive: true });
     await install(project, select(tarballs, '@skarab/connector'));
@@ -27,6 +28,7 @@ export async function testConnectorPackage(t: TestContext, tarballs: Tarballs, l
       const { code, stdout, stderr } = await runProgram('npm', ['run', command, '--prefix', project], options);
       assert.equal(code, 0, stdout + stderr);
     }
+
     const modules = join(libraries, 'node_modules');
     const command = `exec ${modules}/${nodePackage}/bin/node ${modules}/skarab/launch.mjs connect --config "$1"`;
     await writeFile(script, `#!/bin/sh\n${command}\n`, { mode: 0o755 });
@@ -34,6 +36,7 @@ export async function testConnectorPackage(t: TestContext, tarballs: Tarballs, l
     await using broker = await startBroker({ topics: ['orders'] });
     await using producer = new Kafka({ bootstrapServers: broker.bootstrapServers }).producer();
     await producer.send({ topic: 'orders', key: '"a"', value: '{"product":"tea"}' });
+
     const schemaless = { 'key.converter.schemas.enable': 'false', 'value.converter.schemas.enable': 'false' };
     const properties = { ...workerProperties(broker.bootstrapServers), ...schemaless, 'plugin.path': plugins };
     const worker = await startWorkerProcess({ bin: () => script }, properties, { NODE_OPTIONS: '' });

@@ -190,6 +190,7 @@ export async function testLibraries(t: TestContext, project: string): Promise<vo
       assert.deepEqual([code, stderr], [0, '']);
     });
   }
+
   await t.test('the examples of streams work, and have the right types', async () => {
     await cp(join(import.meta.dirname, '../../../examples/streams'), join(project, 'streams'), { recursive: true });
     await writeFile(join(project, 'streams/package.json'), '{ "type": "module" }');
@@ -202,6 +203,7 @@ export async function testLibraries(t: TestContext, project: string): Promise<vo
     const tests = files.filter((file) => file.endsWith('.test.ts'));
     const ran = await runProgram(process.execPath, ['--test', '--test-isolation=none', ...tests], options);
     assert.ok(ran.code === 0 && tests.length > 0, ran.stdout + ran.stderr);
+
     const strict = [
       '--noEmit',
       '--strict',
@@ -215,6 +217,7 @@ export async function testLibraries(t: TestContext, project: string): Promise<vo
     const checked = await runProgram(join(modules, '.bin/tsc'), [...strict, ...files], options);
     assert.equal(checked.code, 0, checked.stdout);
   });
+
   await t.test('an editor shows the docstrings of settings, mapped methods and inherited methods', async () => {
     const { stdout, stderr } = await runProgram(process.execPath, ['--eval', HOVERS], {
       cwd: project,
@@ -222,6 +225,7 @@ export async function testLibraries(t: TestContext, project: string): Promise<vo
     });
     assert.match(stdout, /^How long a request.*\nDeletes topics.*\nWaits until a group/, stdout + stderr);
   });
+
   await t.test('the links of all published pages lead to files of their package', async () => {
     for (const name of Object.keys(PUBLISHED)) {
       assert.ok(existsSync(join(modules, name, 'README.md')), name);

@@ -38,6 +38,7 @@ test('the published packages work in other projects', { timeout: 1_800_000 }, as
   const libraries = await createLibraryProject(t, tarballs);
   await testLibraries(t, libraries);
   await testTiering(t, libraries);
+
   for (const [runner, passed] of [
     ['vitest', /Tests\s+5 passed \(5\)/],
     ['jest', /Tests:\s+3 passed, 3 total/],
@@ -53,6 +54,7 @@ test('the published packages work in other projects', { timeout: 1_800_000 }, as
       assert.match(result.stdout + result.stderr, passed);
     });
   }
+
   await testClientPackage(t, tarballs, libraries);
   await testConnectorPackage(t, tarballs, libraries);
   await testRunners(t, testing);
@@ -61,6 +63,7 @@ test('the published packages work in other projects', { timeout: 1_800_000 }, as
   await testKafkajs(t, tarballs);
   await testParallelFiles(t, testing);
   await testThousandBrokers(t, testing);
+
   for (const version of ['22.15.0', '22.14.0']) {
     await t.test(`brokers in a process of Node ${version}`, async (t) => {
       const project = await createProject(
@@ -80,11 +83,13 @@ test('the published packages work in other projects', { timeout: 1_800_000 }, as
       }
     });
   }
+
   await t.test('TypeScript finds the types with every module resolution', async (t) => {
     const dependencies = { ...testing, typescript: '5.9.3', '@arethetypeswrong/cli': '0.18.5' };
     const project = await createProject(t, dependencies, { 'a.ts': TYPED, 'b.mts': TYPED });
     const bin = (name: string): string => join(project, 'node_modules', '.bin', name);
     const strict = ['--noEmit', '--strict', '--skipLibCheck', 'false', '--target', 'es2022', '--lib', 'es2022'];
+
     for (const [module, resolution, file] of [
       ['commonjs', 'node10', 'a.ts'],
       ['nodenext', 'nodenext', 'a.ts'],
@@ -95,19 +100,23 @@ test('the published packages work in other projects', { timeout: 1_800_000 }, as
       const { code, stdout } = await runProgram(bin('tsc'), args, { timeoutMs: 60_000 });
       assert.equal(code, 0, `${module}, ${resolution}, ${file}: ${stdout}`);
     }
+
     const checked = await runProgram(bin('attw'), [testing['@skarab/testing']!.replace('file:', '')], {
       timeoutMs: 60_000,
     });
     assert.equal(checked.code, 0, checked.stdout + checked.stderr);
   });
+
   await t.test('skarab has the CRC addon and threads, starts, and shuts down cleanly on SIGTERM', async (t) => {
     const project = await createProject(t, { skarab: tarballs['skarab']! }, {});
     const doctor = await runProgram(join(project, 'node_modules', '.bin', 'skarab'), ['doctor', '--installation'], {});
     assert.match(doctor.stdout, /as bundle.*✔ CRC .*✔ Threads /s);
+
     const listen = `127.0.0.1:${await freePort()}`;
     const args = ['dev', '--log-dir', join(project, 'data'), '--listen-addr', listen];
     const child = spawn(join(project, 'node_modules', '.bin', 'skarab'), args, { stdio: ['ignore', 'pipe', 'pipe'] });
     t.after(() => child.kill('SIGKILL'));
+
     let printed = '';
     const ready = new Promise<void>((resolve, reject) => {
       child.once('exit', (code) => reject(new Error(`exited with ${code}: ${printed}`)));
@@ -120,6 +129,7 @@ test('the published packages work in other projects', { timeout: 1_800_000 }, as
     });
     await ready;
     child.removeAllListeners('exit');
+
     const ended = new Promise((resolve) => child.once('exit', resolve));
     child.kill('SIGTERM');
     assert.equal(await ended, 0, printed);

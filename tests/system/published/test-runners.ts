@@ -37,11 +37,13 @@ export async function testRunners(t: TestContext, testing: Tarballs): Promise<vo
   await cp(join(root, 'tests/system/published/runners'), project, { recursive: true });
   const nodes = Object.entries(NODE_VERSIONS).map(([name, version]) => [name, `npm:${nodePackage}@${version}`]);
   await install(project, { ...testing, ...Object.fromEntries(nodes) });
+
   for (const [name, version] of Object.entries(NODE_VERSIONS)) {
     const bin = join(project, 'node_modules', name, 'bin');
     // Without it, `node --test` reports to this test run.
     const context = { NODE_TEST_CONTEXT: undefined };
     const env = { ...context, PATH: `${bin}${delimiter}${process.env['PATH']}`, NO_COLOR: '1', FORCE_COLOR: '0' };
+
     for (const runner of RUNNERS) {
       await t.test(`${runner.name} with Node ${version}`, async () => {
         const options = { cwd: project, timeoutMs: 60_000, env };

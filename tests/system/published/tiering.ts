@@ -54,12 +54,14 @@ export async function testTiering(t: TestContext, project: string): Promise<void
     const directory = join(project, 'tier-of-testing');
     await assertTiers(directory, process.execPath, evaluate(startsBroker(pathToFileURL(directory).href) + TIERS));
   });
+
   await t.test('skarab tiers to a directory', async () => {
     const directory = join(project, 'tier-of-program');
     const client = evaluate(`const bootstrapServers = process.env.KAFKA_BOOTSTRAP_SERVERS;${TIERS}`);
     const dev = ['dev', '--tier-dir', directory, '--set', 'log.initial.task.delay.ms=0'];
     await assertTiers(directory, skarab, [...dev, '--', process.execPath, ...client]);
   });
+
   await t.test('@skarab/testing names the SDK to install', async () => {
     for (const [url, name] of [
       ['s3://data', '@aws-sdk/client-s3'],
@@ -69,6 +71,7 @@ export async function testTiering(t: TestContext, project: string): Promise<void
       assert.ok(stderr.includes(`is not installed; run npm install ${name}`), stderr);
     }
   });
+
   await t.test("skarab contains Google's SDK", async (t) => {
     const port = await freePort();
     const server = createServer((request, response) =>

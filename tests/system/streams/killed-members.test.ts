@@ -28,6 +28,7 @@ test('counts stay exact while members and nodes are killed and paused, and a res
   await using admin = kafka.admin();
   await using producer = kafka.producer();
   await admin.createTopics(['in', 'out'].map((name) => ({ name, partitions: 4, replicationFactor: 3 })));
+
   const stateDirectory = await scratchDirectory(t);
   const options = {
     topology: 'count',
@@ -37,6 +38,7 @@ test('counts stay exact while members and nodes are killed and paused, and a res
     bootstrapServers,
     stateDirectory,
   };
+
   const start = async (): Promise<[LineProcess, restored: number]> => {
     const member = await startOurMember();
     t.after(() => member.close());
@@ -44,10 +46,12 @@ test('counts stay exact while members and nodes are killed and paused, and a res
     const metrics = await member.run('start', { ...options, ...settings }, TIMEOUT_MS);
     return [member, metrics['org.apache.kafka.stream.task.restore.total']!];
   };
+
   const kill = async (member: LineProcess): Promise<void> => {
     process.kill(member.pid, 'SIGKILL');
     await member.close();
   };
+
   let rounds = 0;
   const write = async (): Promise<void> => {
     rounds++;
@@ -74,6 +78,7 @@ test('counts stay exact while members and nodes are killed and paused, and a res
   const writing = (async () => {
     for (; !stop.signal.aborted; await simulateDelay(200)) await write();
   })();
+
   for (let node = 1; node <= (isFullRun ? 3 : 1); node++) {
     const [second] = await start();
     await cluster.node(node).kill();
@@ -87,6 +92,7 @@ test('counts stay exact while members and nodes are killed and paused, and a res
     await cluster.node(node).start();
     await second.run('stop', {}, TIMEOUT_MS);
   }
+
   stop.abort();
   await writing;
   await drained();

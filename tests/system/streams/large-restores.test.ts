@@ -23,6 +23,7 @@ async function withChangelog(t: TestContext, partitions: number, keys: number) {
   for (let key = 0; key < keys; key++)
     if (!producer.write({ topic: 'app-values-changelog', key: String(key), value: valueAt(key) }))
       await producer.drained();
+
   await producer.flush();
   const app = new Topology();
   const { store } = app.table(topic('in', { key: text, value: text }), { name: 'values' });
@@ -46,6 +47,7 @@ test('has every entry after three members have joined one by one while the store
   // Each fetch brings one batch, and waits.
   const consumer = { maxPartitionFetchBytes: 1, fetchMinBytes: 100_000_000, fetchMaxWaitMs: 10 };
   const members: Streams[] = [];
+
   while (members.length < 3) {
     const streams = await start({ stateCacheBytes: 500_000, consumer });
     members.push(streams);
@@ -56,8 +58,10 @@ test('has every entry after three members have joined one by one while the store
       ),
     );
   }
+
   await Promise.all(members.slice(1).map((streams) => streams.close()));
   await members[0]!.close();
+
   // The first directory has parts of all tasks now, and goes on where these end.
   await using streams = await start({});
   await untilRunning(streams, 6);
@@ -73,6 +77,7 @@ test('no turn of the event loop takes 50 ms of CPU time while 64 large tasks are
   const turns: { endMs: number; usedMs: number }[] = [];
   const collections: PerformanceEntry[] = [];
   const observer = new PerformanceObserver((list) => collections.push(...list.getEntries()));
+
   let lastMs = threadMs();
   const timer = setInterval(() => {
     turns.push({ endMs: performance.now(), usedMs: threadMs() - lastMs });
@@ -82,18 +87,22 @@ test('no turn of the event loop takes 50 ms of CPU time while 64 large tasks are
     clearInterval(timer);
     observer.disconnect();
   });
+
   observer.observe({ entryTypes: ['gc'] });
   await untilRunning(streams, 64);
   await streams.close();
+
   // The observer reports a garbage collection up to two turns later.
   const count = turns.length + 1;
   await until(() => turns.length > count + 2);
   turns.length = count;
+
   // On a busy machine, V8 leaves the work of its helper threads to this one.
   for (const { startTime, duration } of collections) {
     const turn = turns.find(({ endMs }) => endMs > startTime);
     if (turn !== undefined) turn.usedMs -= duration;
   }
+
   const longestMs = turns.reduce((most, { usedMs }) => Math.max(most, usedMs), 0);
   t.diagnostic(`the longest turn took ${Math.round(longestMs)} ms without garbage collection`);
   assert.ok(longestMs < 50, `a turn took ${longestMs} ms`);

@@ -39,6 +39,7 @@ export function catalogueFiles(snapshot: ConfigSnapshot): Map<string, string> {
       ),
     ],
   };
+
   return new Map(
     Object.entries(files).map(([name, parts]) => [`packages/shared/config/src/generated/${name}.ts`, file(parts)]),
   );
@@ -88,6 +89,7 @@ function securityKeys({ broker }: ConfigSnapshot): KeySnapshot[] {
 function brokerParts(snapshot: ConfigSnapshot): string[] {
   const related = brokerFacts(snapshot);
   const shared = securityKeys(snapshot);
+
   return [
     "import { securityConfigKeys } from './security-configs.ts';\n",
     valueTypes('BrokerConfigValues', 'The values of broker configurations by name', [
@@ -188,6 +190,7 @@ function entry(key: KeySnapshot, related: RelatedFacts): Record<string, unknown>
 function validator(from: ValidatorSnapshot): Record<string, unknown> {
   const { fields, text } = from;
   const name = from.class.replace(/^.*[.$]/, '');
+
   switch (name === 'Validator' ? from.class.replace(/^.*\./, '') : name) {
     case 'Range':
       return { kind: 'range', min: fields.min ?? null, max: fields.max ?? null, text };

@@ -70,13 +70,16 @@ export function configurationDocument(snapshot: ConfigSnapshot): string {
   const groupSynonym: Column = ['Broker', (key) => names([snapshot.groupSynonyms[key.name] ?? ''])];
   const update: Column = ['Update', (key) => snapshot.updateModes[key.name] ?? 'read-only'];
   const tests = effectTests();
+
   const linked = (name: string, effect: string): string => {
     const test = tests.get(name) ?? tests.get(inheritorOf(name, snapshot));
     return test === undefined || /^(unsupported|no effect)/.test(effect) ? effect : `[${effect}](../${test.file})`;
   };
+
   const brokerEffect: Column = ['Effect', (key) => linked(key.name, brokerEffectOf(key.name))];
   const topicEffect: Column = ['Effect', (key) => linked(key.name, topicEffectOf(key.name))];
   const groupEffect: Column = ['Effect', (key) => linked(key.name, 'yes')];
+
   const facts = (sentences: Readonly<Record<string, string>>): Column[] => [
     name,
     purpose(sentences),
@@ -84,6 +87,7 @@ export function configurationDocument(snapshot: ConfigSnapshot): string {
     fallback,
     valid,
   ];
+
   return [
     introduction,
     topics,

@@ -145,6 +145,7 @@ const SERVICE_CONFIGS: Readonly<Record<string, object>> = {
 export function serviceValues({ name }: ServiceDefinition, { catalogue }: ServiceCode): Schema {
   const config = serviceConfigSchema(catalogue.settings);
   const address = '[^\\s,]+:[0-9]+';
+
   return group({
     bootstrapServers: value(
       text(`^${address}(,${address})*$`),
@@ -186,6 +187,7 @@ export function operatorValues(): Schema {
     'global',
     'enabled',
   ];
+
   return group({
     replicas: value(integer(0), 2, 'The number of pods. One works, and the others wait for its lease.'),
     watchNamespaces: value(listOf(text(`^${NAME}$`)), [], 'The namespaces that it serves besides its own.'),

@@ -88,6 +88,7 @@ export function addAttestations(layout: OciLayout, subject: Subject): Descriptor
       diffId: blob.digest,
     };
   });
+
   const annotations = {
     'vnd.docker.reference.type': 'attestation-manifest',
     'vnd.docker.reference.digest': subject.manifest.digest,

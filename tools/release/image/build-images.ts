@@ -43,6 +43,7 @@ export async function buildImages(
   if (debianPackages === undefined) downloadPackages(downloads);
   const layout = new OciLayout(join(scratch.path, 'blobs'));
   const addLayer = (entries: readonly Entry[]) => layout.addLayer(entries, gzipLevel);
+
   const platforms = await Promise.all(
     [...executables].map(async ([target, executable]) => {
       const packages = unpackPackages(downloads, architectureOf(target), scratch.path);
@@ -53,10 +54,12 @@ export async function buildImages(
   );
   const { version } = manifestOf(PROGRAM);
   const built: BuiltImage[] = [];
+
   for (const variant of ['default', 'minimal'] as const) {
     const suffix = variant === 'default' ? '' : `-${variant}`;
     const name = `localhost/skarab:${version}${suffix}`;
     const manifests = platforms.map(({ images }) => layout.addImage(images[variant]));
+
     const attestations = platforms.map(({ target, packages, components }, at) =>
       addAttestations(layout, {
         name,
@@ -66,10 +69,12 @@ export async function buildImages(
         parameters: { version, variant, target: target.name, gzipLevel },
       }),
     );
+
     const index = layout.addIndex([...manifests, ...attestations]);
     const archive = join(directory, `skarab-${version}-image${suffix}.tar`);
     await layout.writeArchive(archive, name, index);
     built.push({ name, archive, digest: index.digest });
   }
+
   return built;
 }

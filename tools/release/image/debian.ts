@@ -59,10 +59,12 @@ function unpack(archive: string, directory: string, selection: RegExp | undefine
   const paths = filesBelow(directory);
   const selected = paths.filter((path) => selection?.test(path));
   if (selection !== undefined && selected.length === 0) throw new Error(`no file of ${archive} matches ${selection}`);
+
   // A package may share the copyright file of another, by a link.
   const copyright = paths.filter((path) => /^usr\/share\/doc\/[^/]+(\/copyright)?$/.test(path));
   const status = control.replace('\n', '\nStatus: install ok installed\n');
   const qualifiers = `arch=${field('Architecture')}&distro=debian-12&upstream=${field('Source') ?? name}`;
+
   return {
     version,
     purl: `pkg:deb/debian/${encodeURIComponent(name ?? '')}@${encodeURIComponent(version)}?${qualifiers}`,

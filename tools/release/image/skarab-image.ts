@@ -49,6 +49,7 @@ export async function skarabImages(parts: ImageInputs): Promise<Record<Variant, 
     layoutOf(parts, false).then(addLayer),
   ]);
   const architecture = architectureOf(target);
+
   return {
     default: {
       architecture,

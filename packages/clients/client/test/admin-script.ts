@@ -202,6 +202,7 @@ export async function runAdminScript(bootstrapServers: string): Promise<string[]
   const kafka = new Kafka({ bootstrapServers });
   await using admin = kafka.admin();
   const transcript: string[] = [];
+
   const run = async (calls: Calls): Promise<void> => {
     for (const [name, call] of Object.entries(calls)) {
       const result = await call(admin).then((value) => value ?? 'done', errorOf);
@@ -209,6 +210,7 @@ export async function runAdminScript(bootstrapServers: string): Promise<string[]
       if (/^(create|alter|delete)/.test(name)) await untilApplied(admin);
     }
   };
+
   await admin.createTopics([{ name: 'readable', partitions: 1 }, { name: 'payments' }]);
   const { createTopics, ...topics } = TOPICS;
   await run({ createTopics: createTopics! });
@@ -217,10 +219,12 @@ export async function runAdminScript(bootstrapServers: string): Promise<string[]
   await run(CONFIGS);
   await joinGroups(kafka);
   await run(GROUPS);
+
   await using producer = kafka.producer({ transactionalId: 'bank', value: text });
   const transaction = await producer.beginTransaction();
   await transaction.send({ topic: 'payments', value: '5' });
   await run(TRANSACTIONS);
+
   // Fails, because the producer is fenced.
   await transaction.abort().catch(() => {});
   await run(SECURITY);

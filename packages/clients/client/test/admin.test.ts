@@ -39,6 +39,7 @@ testWithFaults('repeats requests to leaders, coordinators and controllers that h
   await using admin = new Kafka({ bootstrapServers: broker.bootstrapServers }).admin();
   await broker.createTopic({ topic: 'moving' });
   await admin.alterGroupOffsets('movers', { topic: 'moving', partition: 0, offset: 0 });
+
   broker.faults
     .fail('ListOffsets', 'NOT_LEADER_OR_FOLLOWER')
     .fail('OffsetFetch', 'NOT_COORDINATOR')
@@ -48,11 +49,13 @@ testWithFaults('repeats requests to leaders, coordinators and controllers that h
   await admin.listOffsets({ topic: 'moving', partition: 0 });
   const both = (['earliest', 'latest'] as const).map((at) => ({ topic: 'moving', partition: 0, at }));
   await assert.rejects(admin.listOffsets(both), { code: 'CONFIG', message: /moving-0/ });
+
   await admin.listGroupOffsets('movers');
   await admin.alterGroupOffsets('movers', { topic: 'moving', partition: 0, offset: 0 });
   await admin.createTopics({ name: 'throttled' });
   await admin.createPartitions({ topic: 'throttled', total: 2 });
   assert.deepEqual(broker.faults.pending, []);
+
   broker.faults.fail('CreateTopics', 'THROTTLING_QUOTA_EXCEEDED');
   const refusal = admin.createTopics({ name: 'refused' }, { retryOnQuotaViolation: false });
   await assert.rejects(refusal, { code: 'THROTTLING_QUOTA_EXCEEDED', retriable: true });

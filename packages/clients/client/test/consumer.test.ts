@@ -64,6 +64,7 @@ testOnBoth('ends a handler that took too long by its signal, and joins its group
     maxPollRecords: 1,
     signal: stop.signal,
   };
+
   await using consumer = kafka.consumer(options);
   const seen: (string | null)[] = [];
   const watchdog = setTimeout(() => stop.abort(), limitMs(5000));

@@ -47,6 +47,7 @@ testOnBoth('the security example authenticates over TLS', async (broker, t, cert
   writeFileSync(ca, certificate);
   await using admin = new Kafka({ bootstrapServers: broker.bootstrapServers }).admin();
   await admin.alterScramCredentials({ user: 'shop', mechanism: 'SCRAM-SHA-512', password: 'open sesame' });
+
   await eventually(async () => {
     const sasl = { mechanism: 'SCRAM-SHA-512', username: 'shop', password: 'open sesame' } as const;
     await using shop = new Kafka({
@@ -56,6 +57,7 @@ testOnBoth('the security example authenticates over TLS', async (broker, t, cert
     }).admin();
     await shop.listTopics();
   });
+
   const env = { KAFKA_BOOTSTRAP_SERVERS: broker.addressOf('SECURE'), KAFKA_CA_FILE: ca, KAFKA_PASSWORD: 'open sesame' };
   Object.assign(process.env, env);
   await run('secure');

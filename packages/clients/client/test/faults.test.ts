@@ -10,6 +10,7 @@ testOnClusters('acknowledged records are written exactly once and in order while
   const acknowledged = new Map<string, RecordMetadata>();
   let isRunning = true;
   let written = 0;
+
   const write = async (partition: number): Promise<void> => {
     while (isRunning) {
       const values = Array.from({ length: 5 }, () => String(written++));
@@ -17,6 +18,7 @@ testOnClusters('acknowledged records are written exactly once and in order while
       for (const [i, value] of values.entries()) acknowledged.set(value, sent[i]!);
     }
   };
+
   const writers = [0, 1, 2].map(write);
   for (const broker of [1, 2, 3]) {
     await cluster.kill(broker);
@@ -25,6 +27,7 @@ testOnClusters('acknowledged records are written exactly once and in order while
     const before = written;
     await until(() => written >= before + 60);
   }
+
   isRunning = false;
   await Promise.all(writers);
   const messages = await cluster.messages('crashes');

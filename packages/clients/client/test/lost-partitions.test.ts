@@ -37,6 +37,7 @@ testWithFaults('a commit is not repeated for a partition that was with another m
   const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers });
   const options = { ...(await new Scene(kafka).filled('regained', 1, 10)), heartbeatIntervalMs: 50 } as const;
   const clientId = 'first';
+
   await using first = kafka.consumer({
     ...options,
     clientId,
@@ -47,6 +48,7 @@ testWithFaults('a commit is not repeated for a partition that was with another m
   const batches = first.batches();
   const { value: batch } = await batches.next();
   broker.faults.fail('OffsetCommit', 'COORDINATOR_LOAD_IN_PROGRESS', { clientId });
+
   const refused = assert.rejects(first.commit([{ topic: 'regained', partition: 0, offset: 1 }]), {
     code: 'PARTITION_LOST',
   });
@@ -57,6 +59,7 @@ testWithFaults('a commit is not repeated for a partition that was with another m
   await until(() => first.assignment.length === 0);
   const other = kafka.consumer(options);
   assert.equal((await take(other, 6)).length, 6);
+
   await other.close();
   first.subscribe('regained');
   await until(() => first.assignment.length > 0);
@@ -73,6 +76,7 @@ testWithFaults('a consumer commits while its group waits for a member that has c
     heartbeatIntervalMs: 50,
     autoCommit: false,
   } satisfies ConsumerOptions<Buffer, string>;
+
   await using survivor = kafka.consumer({ ...options, clientId: 'survivor' });
   await using crashed = kafka.consumer({ ...options, clientId: 'crashed' });
   await using added = kafka.consumer(options);
@@ -81,9 +85,11 @@ testWithFaults('a consumer commits while its group waits for a member that has c
   const outage = broker.network.cut({ clientId: 'crashed' });
   broker.faults.delay('JoinGroup', 0, { clientId: 'survivor' });
   void take(added, 4);
+
   // The others have joined, and wait until the session of the third member ends.
   await until(() => broker.faults.pending.length === 0);
   await survivor.commit([{ ...survivor.assignment[0]!, offset: 1 }], { timeoutMs: limitMs(1000) });
+
   // The coordinator may begin the next generation while a commit is on its way, and the response to JoinGroup may arrive later than the error.
   broker.faults.fail('OffsetCommit', 'ILLEGAL_GENERATION');
   await survivor.commit([{ ...survivor.assignment[0]!, offset: 1 }], { timeoutMs: limitMs(1000) });

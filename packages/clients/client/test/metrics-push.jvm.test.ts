@@ -92,6 +92,7 @@ test('JVM Kafka accepts the metrics of a producer', async (t) => {
 test('Skarab passes the metrics of a producer on to its collector', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
+
   const classes = await jvm.compile(JAVA_FILE);
   const exported: Buffer[] = [];
   const collector = createServer(async (request, response) => {
@@ -100,12 +101,14 @@ test('Skarab passes the metrics of a producer on to its collector', async (t) =>
   });
   await once(collector.listen(0, '127.0.0.1'), 'listening');
   t.after(() => collector.close());
+
   const url = `http://127.0.0.1:${(collector.address() as AddressInfo).port}/v1/metrics`;
   const broker = await startBroker(t, skarab, { env: { SKARAB_CLIENT_METRICS_URL: url } });
   await produce(broker, async () => {
     const wanted = exported.length + 2;
     await until(() => exported.length >= wanted);
   });
+
   // An export does not say whether it is the last one.
   await eventually(async () => {
     const text = inOneLine(

@@ -26,6 +26,7 @@ testOnBoth(
     const { kafka, write } = sceneOf(broker);
     const topic = 'whole';
     await write(topic, 1, []);
+
     await using producer = kafka.producer({ transactionalId: topic });
     let ended: Transaction<string, string> | undefined;
     const refusals: ((transaction: Transaction<string, string>) => unknown)[] = [
@@ -34,6 +35,7 @@ testOnBoth(
       (t) => t.send({ topic, value: 'x' }, { signal: AbortSignal.abort() }),
       (t) => t.consumed({ next: { topic, partition: 0, offset: 0 }, group: undefined }),
     ];
+
     for (const refuse of refusals) {
       const incomplete = producer.transaction(async (transaction) => {
         ended = transaction;
@@ -42,10 +44,12 @@ testOnBoth(
       });
       await assert.rejects(incomplete, { abortable: true, message: /the transaction is incomplete/ });
     }
+
     await producer.transaction(async (transaction) => {
       await assert.rejects(ended!.send({ topic, value: 'late' }), /this transaction has ended/);
       transaction.write({ topic, value: 'whole' });
     });
+
     await using consumer = kafka.consumer({ value: text, isolationLevel: 'read_committed' });
     consumer.assign([{ topic, partition: 0, offset: 0 }]);
     assert.deepEqual(await take(consumer, 1), ['whole']);
@@ -99,15 +103,18 @@ testOnBoth('a record that the broker refuses does not fail the others of its bat
 
 testOnBoth('a repeated record is the one in the log, whatever the application has changed', async (broker) => {
   const { kafka } = sceneOf(broker);
+
   for (const compression of ['none', 'gzip'] as const) {
     const topic = `changed-${compression}`;
     await using producer = kafka.producer({ compression });
     await Promise.all(
       [1, 2].map((amount) => producer.send({ topic, partition: 0, value: JSON.stringify({ amount }) })),
     );
+
     await using consumer = kafka.consumer({ value: json<{ amount: number }>(), fetchMaxWaitMs: 10 });
     consumer.assign([{ topic, partition: 0, offset: 0 }]);
     const amounts: number[] = [];
+
     for (const change of ['object', 'bytes', 'nothing']) {
       for await (const record of consumer) {
         if (record.offset === 0) continue;
@@ -131,6 +138,7 @@ testOnBoth(
         done(offset === 3 ? new Error('the disk is full') : undefined);
       return new Writable({ objectMode: true, write }).on('error', () => {});
     };
+
     await using automatic = scene.kafka.consumer(options);
     await using shared = scene.kafka.shareConsumer({ groupId: 'streamed-shared', topics: 'streamed' });
     for (const source of [automatic, automatic.batches(), shared] as AsyncIterable<unknown>[]) {
@@ -138,6 +146,7 @@ testOnBoth(
       assert.throws(() => Readable.from(source), /a stream reads ahead/);
       assert.throws(() => ReadableStream.from(source), /a stream reads ahead/);
     }
+
     await using manual = scene.kafka.consumer({ ...options, autoCommit: false });
     await assert.rejects(pipeline(manual, newSink()), /the disk is full/);
     await manual.close();
@@ -169,6 +178,7 @@ testOnBoth('an iterator that is ended while it waits leaves the next records to 
 testOnBoth('every call of close waits for the record in hand, which is then done', async (broker) => {
   const scene = sceneOf(broker);
   const options = await scene.filled('in-hand', 1, 2);
+
   for (const form of ['forEach', 'loop', 'share']) {
     const groupId = `in-hand-${form}`;
     if (form === 'share') await configureGroup(broker, groupId, { 'share.auto.offset.reset': 'earliest' });
@@ -178,14 +188,17 @@ testOnBoth('every call of close waits for the record in hand, which is then done
         : scene.kafka.consumer({ ...options, groupId });
     const events: string[] = [];
     const begun = Promise.withResolvers<void>();
+
     const handle = async (): Promise<void> => {
       begun.resolve();
       await simulateDelay(300);
       events.push('handled');
     };
+
     const loop = async (): Promise<void> => {
       for await (const _ of consumer) await handle();
     };
+
     void (form === 'forEach' ? consumer.forEach(handle) : loop());
     await begun.promise;
     await Promise.all([consumer.close(), consumer.close()].map((closed) => closed.then(() => events.push('closed'))));

@@ -118,6 +118,7 @@ testOnBoth('mistyped fields and missing names are errors', async (broker) => {
   await using shared = kafka.shareConsumer({ groupId: 'mistyped-shared', topics: 'mistyped' });
   await using admin = kafka.admin();
   const { value: record } = await consumer[Symbol.asyncIterator]().next();
+
   const wrong: [() => unknown, RegExp][] = [
     [() => admin.deleteAcls({ principle: 'User:alice' } as never), /did you mean principal/],
     [() => admin.createTopics({ name: 'tried' }, { validateonly: true } as never), /did you mean validateOnly/],

@@ -36,6 +36,7 @@ testWithFaults(
     await broker.createTopic({ topic: 'large-batches' });
     await broker.createTopic({ topic: 'small-batches', configs: { 'max.message.bytes': '50000' } });
     const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers });
+
     /** Writes 100 KiB twice, and returns the number of batches each time, with those that the broker refuses. */
     const countBatches = async (topic: string, options: ProducerOptions): Promise<number[]> => {
       let batches = 0;
@@ -55,6 +56,7 @@ testWithFaults(
       broker.faults.clear();
       return counts;
     };
+
     assert.deepEqual(await countBatches('large-batches', {}), [1, 1]);
     assert.deepEqual(await countBatches('large-batches', { batchSize: 20_000 }), [6, 6]);
     assert.deepEqual(await countBatches('small-batches', {}), [7, 7]);
@@ -210,6 +212,7 @@ testOnBoth('a higher level of each codec gives a smaller batch', async (broker) 
   const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers });
   await using admin = kafka.admin();
   const value = Array.from({ length: 5000 }, (_, i) => `order ${(i * i) % 997}`).join();
+
   for (const [compression, high] of [
     ['gzip', 9],
     ['lz4', 17],

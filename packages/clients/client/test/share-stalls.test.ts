@@ -28,6 +28,7 @@ testOnBoth('says that the application works on a record for too long, or leaves 
     const { groupId, what } = event as ClientEvents['skarab:consumer:stalled'];
     events.push(`${groupId} ${what}`);
   };
+
   subscribe('skarab:consumer:stalled', onEvent);
   t.after(() => unsubscribe('skarab:consumer:stalled', onEvent));
   const stalls: string[] = [];
@@ -36,11 +37,13 @@ testOnBoth('says that the application works on a record for too long, or leaves 
     maxPollIntervalMs: 50,
     onStalled: ({ what }) => void stalls.push(what),
   });
+
   for await (const _ of consumer) {
     await until(() => stalls.length >= 1);
     assert.deepEqual([stalls, events, stallCount(consumer, 'handler')], [['handler'], ['slow handler'], 1]);
     break;
   }
+
   await until(() => stalls.length >= 2);
   assert.deepEqual(stalls, ['handler', 'handler']);
 });
@@ -52,6 +55,7 @@ testWithFaults('says that heartbeats and fetches get no response', async (broker
   const stalls = new Set<string>();
   const onStalled = ({ what }: Stall): void => void stalls.add(what);
   const consumer = kafka.shareConsumer({ ...(await queue(broker, 'silent-queue')), fetchMaxWaitMs: 20, onStalled });
+
   let count = 0;
   const reading = consumer.forEach(() => void count++);
   await until(() => count >= 2);
@@ -61,6 +65,7 @@ testWithFaults('says that heartbeats and fetches get no response', async (broker
     await until(() => count >= expected);
   }
   assert.ok(!stalls.has('fetch'), 'fetches had responses');
+
   using silence = broker.network.silence({ clientId: 'silent' });
   while (stalls.size < 2) {
     aheadMs += 10_000;
@@ -68,9 +73,11 @@ testWithFaults('says that heartbeats and fetches get no response', async (broker
     void consumer.forEach(() => {}, { concurrency: 1 });
     await simulateDelay(10, t.signal);
   }
+
   assert.deepEqual(stalls, new Set(['heartbeat', 'fetch']));
   assert.ok(consumer.stalls().some(({ what }) => what === 'fetch'));
   assert.equal(stallCount(consumer, 'handler'), 0);
+
   silence.heal();
   await consumer.close({ timeoutMs: 0 });
   await reading;

@@ -33,15 +33,18 @@ test('a producer', async () => {
   await using scene = await openScene();
   await scene.write('t', 1, []);
   const record = { topic: 't', value: 'v' };
+
   const prepare = (isTransactional: boolean) => async (state: string) => {
     const handle = scene.kafka.producer(isTransactional ? { transactionalId: `p${serial++}` } : {});
     if (state === 'closing') void handle.close();
     if (state === 'closed') await handle.close();
     return { handle, end: () => handle.close() };
   };
+
   const states = ['open', 'closing', 'closed'];
   const delivery = () => ({ index: 0, onWritten() {}, onFailed() {} });
   const batch = () => buildBatch({ records: [{ timestamp: 1, key: null, value: null }] });
+
   const plain: Calls<Producer> = {
     send: [(p) => p.send(record), 'ok no no'],
     sendTogether: [(p) => p.sendTogether([{ ...record, partition: 0 }]), 'ok no no'],
@@ -54,6 +57,7 @@ test('a producer', async () => {
     clientInstanceId: [(p) => p.clientInstanceId(), 'no no no'],
     close: [(p) => p.close(), 'ok ok ok'],
   };
+
   const transactional: Calls<Producer> = {
     transaction: [(p) => p.transaction(async () => {}), 'ok no no'],
     beginTransaction: [(p) => p.beginTransaction(), 'ok no no'],
@@ -69,6 +73,7 @@ test('a transaction', async () => {
   const record = { topic: 't', value: 'v' };
   const next = { topic: 't', partition: 0, offset: 0 };
   const group = { groupId: 'g' };
+
   const prepare = async (state: string) => {
     const producer = scene.kafka.producer({ transactionalId: `t${serial++}` });
     const handle = await producer.beginTransaction();
@@ -80,6 +85,7 @@ test('a transaction', async () => {
     if (state === 'ending') void handle.commit();
     return { handle, end: () => producer.close() };
   };
+
   const writes = 'ok INVALID_RECORD no no no no no';
   const calls: Calls<Awaited<ReturnType<typeof prepare>>['handle']> = {
     send: [(t) => t.send(record), writes],
@@ -91,6 +97,7 @@ test('a transaction', async () => {
     abort: [(t) => t.abort(), 'ok ok no no no no no'],
     drained: [(t) => t.drained(), 'ok ok ok no no no no'],
   };
+
   const { handle, end } = await prepare('open');
   assert.deepEqual(Object.keys(calls).sort(), Object.keys(handle).sort());
   await end();
@@ -101,6 +108,7 @@ test('a consumer', async () => {
   await using scene = await openScene();
   const options = await scene.filled('t', 1, 3);
   const partitions = [{ topic: 't', partition: 0 }];
+
   const prepare = async (state: string) => {
     const stop = new AbortController();
     const handle = scene.kafka.consumer({
@@ -115,6 +123,7 @@ test('a consumer', async () => {
     if (state === 'closed') await handle.close();
     return { handle, release, end: () => handle.close() };
   };
+
   const calls: Calls<Consumer<Buffer, string>> = {
     batches: [(c) => take(c.batches() as never, 1), 'ok ok ok no no'],
     forEach: [handleOne, 'ok ok ok no no'],
@@ -132,6 +141,7 @@ test('a consumer', async () => {
     clientInstanceId: [(c) => c.clientInstanceId(), 'no no no no no'],
     close: [(c) => c.close(), 'ok ok ok ok ok'],
   };
+
   assert.deepEqual(Object.keys(calls).sort(), methodsOf(Consumer));
   calls['for await'] = [(c) => take(c, 1), 'ok ok ok no no'];
   await checkStates(['new', 'reading', 'stopped', 'closing', 'closed'], prepare, calls);
@@ -141,6 +151,7 @@ test('a share consumer', async () => {
   await using scene = await openScene();
   await scene.filled('t', 1, 3);
   await using admin = scene.kafka.admin();
+
   const prepare = async (state: string) => {
     const stop = new AbortController();
     const groupId = `s${serial++}`;
@@ -157,6 +168,7 @@ test('a share consumer', async () => {
     if (state === 'closed') await handle.close();
     return { handle, release, end: () => handle.close() };
   };
+
   const calls: Calls<ShareConsumer<Buffer, string>> = {
     forEach: [handleOne, 'ok ok no no'],
     acquire: [(c) => c.acquire(), 'ok ok no no'],
@@ -169,6 +181,7 @@ test('a share consumer', async () => {
   const other = await prepare('open');
   const [stranger] = await other.handle.acquire();
   assert.throws(() => stranger!.reject(), /gets its outcome from settle/);
+
   await other.end();
   assert.equal(await other.handle.settle(stranger!, 'accept'), false);
   assert.throws(() => stranger!.release(), /has its outcome already/);
@@ -180,6 +193,7 @@ test('a share consumer', async () => {
 test('an iterator', async () => {
   await using scene = await openScene();
   const options = await scene.filled('t', 1, 2);
+
   for (const form of ['records', 'batches']) {
     const prepare = async (state: string) => {
       const consumer = scene.kafka.consumer({ value: options.value, maxPollRecords: 1 });
@@ -190,6 +204,7 @@ test('an iterator', async () => {
       if (state === 'ended') await handle.return!();
       return { handle, end: () => Promise.all([handle.return!(), first, consumer.close()]) };
     };
+
     const isDone = async (result: Promise<IteratorResult<unknown>>) =>
       (await result).done ? Promise.reject({ code: 'done' }) : undefined;
     await checkStates(['new', 'waiting', 'holding', 'ended'], prepare, {

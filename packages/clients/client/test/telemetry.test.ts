@@ -47,6 +47,7 @@ testOnBoth('publishes events, and measures with the names of Java clients', asyn
   assert.equal(metricOf(read, 'consumer.fetch.manager.records.consumed.total'), 2);
   assert.equal(metricOf(read, 'consumer.coordinator.assigned.partitions'), 1);
   assert.ok(metricOf(read, 'consumer.coordinator.commit.latency.max')! > 0);
+
   await consumer.close();
   for (const [name, listener] of listeners) unsubscribe(name, listener);
   assert.deepEqual(events, [
@@ -81,6 +82,7 @@ testOnBoth('a trace leads from the producer to the handler', async (broker, t) =
   const options = { groupId: 'tracers', topics: 'traced', autoOffsetReset: 'earliest', value: text } as const;
   await using consumer = kafka.consumer({ ...options, signal: stop.signal });
   const active: (string | undefined)[] = [];
+
   const failure = consumer.forEach(async (record) => {
     await Promise.resolve();
     active.push(api.trace.getActiveSpan()?.spanContext().traceId);
@@ -88,11 +90,13 @@ testOnBoth('a trace leads from the producer to the handler', async (broker, t) =
     if (record.value === 'second') throw new TypeError('out of stock');
   });
   await assert.rejects(failure, /out of stock/);
+
   const spans = exporter.getFinishedSpans();
   const find = (name: string, offset?: number) =>
     spans.find(
       (span) => span.name === name && (offset === undefined || span.attributes['messaging.kafka.offset'] === offset),
     )!;
+
   const [send, create, receive] = [find('send traced'), find('create traced'), find('receive traced')];
   const [first, second] = [find('process traced', 0), find('process traced', 1)];
   assert.deepEqual(send.attributes, {
@@ -104,6 +108,7 @@ testOnBoth('a trace leads from the producer to the handler', async (broker, t) =
     'messaging.destination.partition.id': '0',
     'messaging.kafka.offset': 0,
   });
+
   assert.equal(first.parentSpanContext?.spanId, send.spanContext().spanId);
   assert.equal(second.parentSpanContext?.spanId, create.spanContext().spanId);
   assert.deepEqual(

@@ -89,6 +89,7 @@ testWithFaults(
     const options = { topics: 'late-words', value: text, autoOffsetReset: 'earliest', autoCommit: false } as const;
     await using consumer = kafka.consumer({ ...options, groupId: 'late-shouter', maxPollRecords: 1 });
     broker.faults.fail('EndTxn', 'COORDINATOR_LOAD_IN_PROGRESS', lasting(limitMs(200) + 500));
+
     const shout = async (): Promise<void> => {
       for await (const batch of consumer.batches()) {
         await producer.transaction(async (transaction) => {
@@ -98,6 +99,7 @@ testWithFaults(
         if (batch.lastOffset === 1) break;
       }
     };
+
     // As an application that starts again after errors.
     await shout().catch(shout);
     await using reader = kafka.consumer({ value: text, isolationLevel: 'read_committed' });
@@ -109,6 +111,7 @@ testWithFaults(
 testAlone('requests that are repeated after a lost connection do not reach the next transaction', async (broker, t) => {
   await broker.createTopic({ topic: 'repeated' });
   const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers });
+
   for (const version of [2, 1])
     await t.test(`version ${version}`, async () => {
       await useVersion(kafka, version);

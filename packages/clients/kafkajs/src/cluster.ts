@@ -93,6 +93,7 @@ export class Cluster implements AssignerCluster {
     const checkWanted = () =>
       ensure(cancellations === this.#cancellations, 'Failed to connect: disconnect was called meanwhile');
     if (disconnecting !== undefined) await disconnecting;
+
     try {
       await retrying(this.#options.retry, this.clock, async () => {
         checkWanted();

@@ -55,6 +55,7 @@ function effectiveLevel<Level>(level: Level): Level | logLevel {
 export function createLogger(level: logLevel, creator: logCreator): Logger {
   let rootLevel = effectiveLevel(level);
   const write = creator(rootLevel);
+
   const create = (namespace: string | undefined, ownLevel: logLevel | undefined): Logger => {
     const at =
       (label: keyof typeof logLevel): Write =>
@@ -74,6 +75,7 @@ export function createLogger(level: logLevel, creator: logCreator): Logger {
       },
     };
   };
+
   return create(undefined, undefined);
 }
 

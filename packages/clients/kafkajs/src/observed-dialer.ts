@@ -75,6 +75,7 @@ class ResponseFrames {
 
   read(chunk: Buffer, length: number): void {
     let at = 0;
+
     while (at < length) {
       if (this.#remaining > 0) {
         const skipped = Math.min(this.#remaining, length - at);
@@ -82,6 +83,7 @@ class ResponseFrames {
         at += skipped;
         continue;
       }
+
       const copied = chunk.copy(
         this.#header,
         this.#headerLength,
@@ -91,6 +93,7 @@ class ResponseFrames {
       this.#headerLength += copied;
       at += copied;
       if (this.#headerLength < RESPONSE_HEADER_BYTES) return;
+
       const size = this.#header.readInt32BE(0);
       this.#headerLength = 0;
       this.#remaining = size - 4;

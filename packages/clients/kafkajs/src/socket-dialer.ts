@@ -34,6 +34,7 @@ export function socketDialer(
       const options = (ssl === true ? {} : ssl) as ConnectionOptions;
       const socket = createSocket({ host, port, ssl: options, onConnect: () => events.onOpen() });
       socket.setNoDelay(true);
+
       socket.on('data', (chunk) => events.onBytes(chunk as Buffer, chunk.length));
       socket.on('error', (error) => {
         failure = error;
@@ -42,6 +43,7 @@ export function socketDialer(
       });
       socket.on('end', () => socket.destroy());
       socket.on('close', () => events.onClosed(failure.message, failure.code === 'ECONNREFUSED'));
+
       return {
         write(chunks, onWritten) {
           socket.cork();

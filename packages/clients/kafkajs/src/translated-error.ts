@@ -55,6 +55,7 @@ export function translatedError(error: unknown): Error {
   const { message, retriable } = error;
   const cause = causeOf(error);
   if (cause instanceof ApiError) return new KafkaJSProtocolError(protocolFailure(cause.errorCode, error));
+
   switch (cause.code) {
     case 'REFUSED':
       return new KafkaJSConnectionError(message, { code: 'ECONNREFUSED' });

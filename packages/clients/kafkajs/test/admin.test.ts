@@ -21,6 +21,7 @@ testOnBoth('creates, changes, describes and deletes topics', (broker) =>
     const hidden = (value: unknown): unknown =>
       value === undefined ? undefined : JSON.parse(JSON.stringify(value, comparable).replaceAll(topic, 'TOPIC'));
     const results: unknown[] = [];
+
     const note = async (call: Promise<unknown>): Promise<void> => {
       results.push(
         await call.then(hidden, (error) => {
@@ -34,12 +35,14 @@ testOnBoth('creates, changes, describes and deletes topics', (broker) =>
         }),
       );
     };
+
     const configEntries = [{ name: 'retention.ms', value: '86400000' }];
     // kafkajs fails to wait for leaders if the broker does not know the topic yet.
     const waitForLeaders = library === ours;
     await note(admin.createTopics({ topics: [{ topic, numPartitions: 2, configEntries }], waitForLeaders }));
     await untilPartitions(broker, topic, 2);
     await note(admin.createTopics({ topics: [{ topic }] }));
+
     await note(admin.createTopics({ topics: [{ topic: 'no/name' }] }));
     await note(admin.createPartitions({ topicPartitions: [{ topic, count: 3 }] }));
     await untilPartitions(broker, topic, 3);
@@ -49,10 +52,12 @@ testOnBoth('creates, changes, describes and deletes topics', (broker) =>
     await note(admin.describeCluster());
     await note(admin.fetchTopicOffsets(topic));
     await note(admin.fetchTopicOffsetsByTimestamp(topic, 5));
+
     const resource = { type: library.ConfigResourceTypes.TOPIC, name: topic };
     await note(
       admin.describeConfigs({ resources: [{ ...resource, configNames: ['retention.ms'] }], includeSynonyms: true }),
     );
+
     await note(admin.alterConfigs({ resources: [{ ...resource, configEntries }], validateOnly: false }));
     await note(
       admin.alterConfigs({
@@ -61,11 +66,13 @@ testOnBoth('creates, changes, describes and deletes topics', (broker) =>
       }),
     );
     await note(admin.listPartitionReassignments({}));
+
     const groupId = topic;
     await note(admin.setOffsets({ groupId, topic, partitions: [{ partition: 1, offset: '0' }] }));
     await note(admin.fetchOffsets({ groupId, topics: [topic] }));
     await note(admin.resetOffsets({ groupId, topic, earliest: true }));
     await note(admin.fetchOffsets({ groupId }));
+
     await note(admin.describeGroups([groupId]));
     await note(admin.listGroups().then(({ groups }) => groups.find((group) => group.groupId === groupId)));
     await note(admin.deleteGroups([groupId]));

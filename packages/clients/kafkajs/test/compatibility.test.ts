@@ -67,6 +67,7 @@ test('refuses wrong arguments with the texts of kafkajs', async () => {
     permissionType: 3,
   };
   const fields = Object.keys(acl).map((name) => ({ ...acl, [name]: 123 }));
+
   const calls: [string, unknown][] = [
     ...fields.flatMap((one): [string, unknown][] => [
       ['createAcls', { acl: [one] }],
@@ -99,6 +100,7 @@ test('refuses wrong arguments with the texts of kafkajs', async () => {
     ['deleteTopicRecords', { topic: null }],
     ['fetchTopicMetadata', { topics: [undefined] }],
   ];
+
   const errorsOf = (library: Library) => {
     const admin = openLibrary(library, { bootstrapServers: '127.0.0.1:1' }).admin() as never as Record<
       string,

@@ -47,20 +47,24 @@ type Listen = (event: string, listener: (event: { payload?: object }) => void) =
 
 testWithFaults('emits each event with the fields of kafkajs', async (broker) => {
   await broker.createTopic({ topic: 'other' });
+
   await compare(async (library, name) => {
     const { producer, admin, kafka } = clientsOf(library, broker.bootstrapServers, name);
     const topic = `events-${name}`;
     await broker.createTopic({ topic, partitions: 1 });
+
     const consumer = kafka.consumer({
       groupId: topic,
       heartbeatInterval: 20,
       maxWaitTimeInMs: 50,
       partitionAssigners: [generous],
     });
+
     /** By event, without the kind of client. */
     const fields: Record<string, string> = {};
     const waiting = new Map<string, () => void>();
     const nameOf = (event: string): string => event.slice(event.indexOf('.') + 1);
+
     const events = [producer, admin, consumer].flatMap((client) =>
       Object.values(client.events as Record<string, string>).map((event) => {
         (client.on as Listen)(event, ({ payload }) => {
@@ -81,6 +85,7 @@ testWithFaults('emits each event with the fields of kafkajs', async (broker) => 
     await Promise.all([1, 2].map(() => admin.listTopics()));
     await consumer.connect();
     await consumer.subscribe({ topic, fromBeginning: true });
+
     const committed = emitted(consumer.events.COMMIT_OFFSETS);
     const beats = emitted(consumer.events.HEARTBEAT);
     await consumer.run({
@@ -90,6 +95,7 @@ testWithFaults('emits each event with the fields of kafkajs', async (broker) => 
     });
     await committed;
     await beats;
+
     const rebalancing = emitted(consumer.events.REBALANCING);
     broker.faults.fail('Heartbeat', 'REBALANCE_IN_PROGRESS', { clientId: name });
     await rebalancing;
@@ -97,6 +103,7 @@ testWithFaults('emits each event with the fields of kafkajs', async (broker) => 
     await producer.send({ topic, messages: [{ value: 'last' }] });
     await crashed;
     broker.faults.delay('ListGroups', limitMs(500) + 500, { clientId: name });
+
     const late = emitted(admin.events.REQUEST_TIMEOUT);
     const listed = admin.listGroups().catch(() => {});
     await late;
@@ -106,6 +113,7 @@ testWithFaults('emits each event with the fields of kafkajs', async (broker) => 
       events.filter((event) => !(nameOf(event) in fields)),
       [],
     );
+
     return fields;
   });
 });

@@ -16,6 +16,7 @@ testOnBoth('members with kafkajs, with the adapter and with the protocol `consum
   const owners = new Map<string, number[]>();
   const shared = Promise.withResolvers<void>();
   const classic = { heartbeatInterval: 50 };
+
   const members = [
     [kafkajs, classic],
     [ours, classic],
@@ -30,12 +31,15 @@ testOnBoth('members with kafkajs, with the adapter and with the protocol `consum
     });
     return consumer;
   });
+
   for (const member of members) {
     await member.subscribe({ topic });
     await member.run({ eachMessage: async () => {} });
   }
+
   await shared.promise;
   assert.deepEqual([...owners.values()].flat().sort(), [0, 1, 2, 3]);
+
   const described = await members[2]!.describeGroup();
   assert.deepEqual([described.protocolType, described.members.length], ['consumer', 3]);
   await Promise.all(members.map((member) => member.disconnect()));
@@ -46,6 +50,7 @@ testOnBoth(
   async (broker) => {
     const kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING });
     const cooperative = { partitionAssigners: [PartitionAssigners.cooperativeSticky], heartbeatInterval: 50 };
+
     for (const [groupProtocol, options] of [
       ['consumer', { groupProtocol: 'consumer' }],
       ['cooperative-sticky', cooperative],
@@ -53,6 +58,7 @@ testOnBoth(
       const topic = `kept.${groupProtocol}`;
       await broker.createTopic({ topic, partitions: 3 });
       const events: unknown[] = [];
+
       /** Joins the group, and resolves once the member has this number of partitions. */
       const join = async (count: number): Promise<{ disconnect(): Promise<void> }> => {
         const consumer = kafka.consumer({ groupId: topic, maxWaitTimeInMs: 50, ...options });
@@ -69,6 +75,7 @@ testOnBoth(
         await isAssigned.promise;
         return consumer;
       };
+
       const members = [await join(3), await join(1)];
       assert.deepEqual(events, [
         [groupProtocol, 3],
@@ -77,6 +84,7 @@ testOnBoth(
       ]);
       await Promise.all(members.map((member) => member.disconnect()));
     }
+
     assert.throws(() => kafka.consumer({ groupId: 'g', groupProtocol: 'consumer', sessionTimeout: 1000 }), {
       message: 'Remove sessionTimeout: with groupProtocol "consumer", the broker has this setting',
     });
@@ -129,10 +137,12 @@ testOnBoth('a partition continues at once after a seek', async (broker) => {
   });
   let received = 0;
   let onReceived = (): void => {};
+
   const next = (): Promise<void> =>
     new Promise((resolve) => {
       onReceived = resolve;
     });
+
   await consumer.subscribe({ topic, fromBeginning: true });
   await broker.produce(topic, 'a');
   const first = next();
@@ -143,6 +153,7 @@ testOnBoth('a partition continues at once after a seek', async (broker) => {
     },
   });
   await first;
+
   const startMs = performance.now();
   for (let i = 0; i < 3; i++) {
     // A request for the next message is in flight by now.
@@ -151,6 +162,7 @@ testOnBoth('a partition continues at once after a seek', async (broker) => {
     consumer.seek({ topic, partition: 0, offset: '0' });
     await again;
   }
+
   assert.equal(received, 4);
   assertFasterThan(limitMs(1300), performance.now() - startMs, 'three seeks');
   await consumer.disconnect();

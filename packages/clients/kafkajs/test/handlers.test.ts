@@ -21,18 +21,22 @@ testOnBoth('handlers that never wait leave turns of the event loop for heartbeat
     const events: string[] = [];
     const enough = Promise.withResolvers<void>();
     let count = 0;
+
     const work = async (): Promise<void> => {
       events.push('work');
       setImmediate(() => events.push('turn'));
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 25);
       if (++count === 3) enough.resolve();
     };
+
     const eachBatch = async ({ heartbeat }: { heartbeat(): Promise<void> }): Promise<void> => {
       for (let i = 0; i < 3; i++) await work().then(heartbeat);
     };
+
     if (form === 'eachMessage') await consumer.run({ eachMessage: work });
     else if (form === 'heartbeat') await consumer.run({ eachBatch });
     else await consumer.run({ eachBatch: work, eachBatchAutoResolve: false });
+
     await enough.promise;
     await consumer.disconnect();
     assert.doesNotMatch(events.join(), /work,work/, form);

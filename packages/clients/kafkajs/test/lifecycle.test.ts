@@ -48,6 +48,7 @@ testOnBoth('a pause ends with its run, and heartbeat does not take it for a reba
   const consumer = await consumerOf(broker, topic, { retry: { retries: 0, initialRetryTime: 10 } });
   let resume: (() => void) | undefined;
   const values: string[] = [];
+
   await consumer.run({
     eachMessage: async ({ message, pause, heartbeat }) => {
       if (resume === undefined) {
@@ -63,6 +64,7 @@ testOnBoth('a pause ends with its run, and heartbeat does not take it for a reba
       consumer.resume([{ topic }]);
     },
   });
+
   await until(() => values.length >= 6);
   await consumer.disconnect();
   assert.equal(values.join(''), 'a1b1c1');
@@ -74,6 +76,7 @@ testOnBoth('the retries of a message run out while another partition succeeds', 
   const kafka = openLibrary(ours, broker);
   const producer = kafka.producer();
   await producer.connect();
+
   const send = (partition: number) => producer.send({ topic, messages: [{ partition, value: 'v' }] });
   await send(0);
   const retry = { retries: 2, initialRetryTime: 50, restartOnFailure: async () => false };
@@ -81,6 +84,7 @@ testOnBoth('the retries of a message run out while another partition succeeds', 
   const crashed = new Promise((resolve) => consumer.on(consumer.events.CRASH, resolve));
   let attempts = 0;
   await consumer.subscribe({ topic, fromBeginning: true });
+
   await consumer.run({
     eachMessage: async ({ partition }) => {
       if (partition === 1) return;
@@ -89,6 +93,7 @@ testOnBoth('the retries of a message run out while another partition succeeds', 
       throw new Error('cannot be handled');
     },
   });
+
   await crashed;
   await Promise.all([consumer.disconnect(), producer.disconnect()]);
   assert.equal(attempts, 3);
@@ -171,6 +176,7 @@ testOnBoth(
     const kafka = openLibrary(ours, broker);
     const producer = kafka.producer({ transactionalId: topic });
     await producer.connect();
+
     const send = (to: Pick<typeof producer, 'send'>, value: string) => to.send({ topic, messages: [{ value }] });
     const aborted = await producer.transaction();
     const late = assert.rejects(send(aborted, 'aborted'));
@@ -178,9 +184,11 @@ testOnBoth(
     const failed = await producer.transaction();
     await Promise.all([late, send(failed, 'half'), assert.rejects(send(failed, undefined as never))]);
     await assert.rejects(failed.commit(), /A call of this transaction has failed/);
+
     await failed.abort();
     const committed = await producer.transaction();
     await assert.rejects(failed.commit(), /once ended/);
+
     await Promise.all([send(committed, 'committed'), committed.commit(), producer.disconnect(), producer.disconnect()]);
     const consumer = kafka.consumer({ groupId: topic });
     await consumer.subscribe({ topic, fromBeginning: true });
@@ -200,14 +208,17 @@ testOnBoth('a partition stores all messages of a call or none, whatever happens 
   await admin.createTopics({ topics: [{ topic, numPartitions: 1, configEntries }] });
   await producer.connect();
   const keyed = (value: string) => ({ key: value.slice(0, 1), value });
+
   const send = (...messages: object[]) =>
     producer.send({ topic, messages: messages as never }).then(
       () => 'ok',
       ({ type = 'invalid' }) => type,
     );
+
   await send(keyed('a'));
   const withoutKey = [send(keyed('b')), send(keyed('x'), { value: 'no key' }), send(keyed('c'), keyed('d'))];
   assert.deepEqual(await Promise.all(withoutKey), ['ok', 'INVALID_RECORD', 'ok']);
+
   const tooLarge = [send(keyed('e')), send(keyed('x'), keyed('y'.repeat(2_000_000)), keyed('z')), send(keyed('f'))];
   assert.deepEqual(await Promise.all(tooLarge), ['ok', 'MESSAGE_TOO_LARGE', 'ok']);
   assert.equal(await send(keyed('x'), { key: 'k', value: 7 }), 'invalid');
@@ -220,10 +231,12 @@ testOnBoth('takes options as loosely as kafkajs, and timeouts of calls open no c
   await broker.createTopic({ topic, partitions: 1 });
   let [lookUps, sockets] = [0, 0];
   const brokers = async () => [++lookUps === 1 ? '127.0.0.1:1' : broker.bootstrapServers];
+
   const socketFactory: ISocketFactory = ({ host, port, onConnect }) => {
     sockets++;
     return connect({ host, port }, onConnect);
   };
+
   const loose = { ssl: null, sasl: null, clientId: null, requestTimeout: '30000', retry: { initialRetryTime: '10' } };
   const kafka = new ours.Kafka({ brokers, socketFactory, logLevel: ours.logLevel.NOTHING, ...(loose as object) });
   const producer = kafka.producer({ maxInFlightRequests: null as never });
@@ -231,6 +244,7 @@ testOnBoth('takes options as loosely as kafkajs, and timeouts of calls open no c
   for (let timeout = 0; timeout < 20; timeout++)
     await producer.send({ topic, acks: '1' as never, timeout, messages: [{ value: 'v' }] });
   assert.ok(sockets <= 5, `${sockets} connections`);
+
   const consumer = kafka.consumer({ groupId: topic, sessionTimeout: '10000' as never, heartbeatInterval: 10_000 / 3 });
   await consumer.subscribe({ topic, fromBeginning: true });
   await new Promise((resolve) => void consumer.run({ eachMessage: async () => resolve(undefined) }));
@@ -278,9 +292,11 @@ testOnBoth(
       eachBatchAutoResolve: false,
       eachBatch: async (payload) => void calls.push({ payload, resume: payload.pause() }),
     });
+
     await until(() => ended === 1);
     const { payload, resume } = calls[0]!;
     assert.throws(() => payload.resolveOffset(undefined as never), /Invalid offset/);
+
     payload.resolveOffset('0');
     resume();
     await until(() => ended === 2);

@@ -21,12 +21,14 @@ testOnBoth('sends messages and passes them to eachMessage', (broker) =>
     const kafka = openLibrary(library, broker);
     const producer = kafka.producer();
     await producer.connect();
+
     const requests = new Set<string>();
     producer.on(producer.events.REQUEST, ({ type, payload }) => {
       const { apiName, apiKey, clientId, broker: address, ...rest } = payload;
       if (apiName === 'Produce')
         requests.add(JSON.stringify([type, apiKey, clientId, address, Object.keys(rest).sort()]));
     });
+
     const keys = ['a', 'b', 'c', 'd', 'e'];
     const written = await producer.send({
       topic,
@@ -40,6 +42,7 @@ testOnBoth('sends messages and passes them to eachMessage', (broker) =>
     const consumer = kafka.consumer({ groupId: topic, maxWaitTimeInMs: 100 });
     await consumer.connect();
     await consumer.subscribe({ topics: [topic], fromBeginning: true });
+
     const received: object[] = [];
     const all = Promise.withResolvers<void>();
     await consumer.run({
@@ -49,6 +52,7 @@ testOnBoth('sends messages and passes them to eachMessage', (broker) =>
         if (received.length === keys.length) all.resolve();
       },
     });
+
     await all.promise;
     await consumer.disconnect();
     await producer.disconnect();
@@ -98,12 +102,14 @@ testOnBoth('sends to the partitions that a topic has after it was created again'
   });
   const producer = kafka.producer();
   await producer.connect();
+
   const messages = Array.from({ length: 20 }, (_, i) => ({ key: `${i}`, value: 'a' }));
   await producer.send({ topic, messages });
   await deleteTopic(broker, topic);
   await broker.createTopic({ topic, partitions: 1 });
   // Only the error of a request shows that partitions are missing.
   await assert.rejects(producer.send({ topic, messages }));
+
   const written = await producer.send({ topic, messages });
   assert.deepEqual(
     written.map(({ partition }) => partition),
@@ -120,6 +126,7 @@ testOnBoth('eachBatch continues after the resolved messages when the handler has
       topic,
       Array.from({ length: 10 }, (_, i) => `${i}`),
     );
+
     const consumer = openLibrary(library, broker).consumer({ groupId: topic, retry: { initialRetryTime: 10 } });
     await consumer.subscribe({ topic, fromBeginning: true });
     const notes: unknown[] = [];
@@ -128,10 +135,12 @@ testOnBoth('eachBatch continues after the resolved messages when the handler has
     consumer.on(COMMIT_OFFSETS, ({ type, payload }) => notes.push([type, payload.topics[0]?.partitions]));
     for (const event of [START_BATCH_PROCESS, END_BATCH_PROCESS])
       consumer.on(event, ({ type, payload: { topic: _, duration: __, ...payload } }) => notes.push([type, payload]));
+
     const done = Promise.withResolvers<void>();
     consumer.on(COMMIT_OFFSETS, ({ payload }) => {
       if (payload.topics[0]?.partitions[0]?.offset === '10') done.resolve();
     });
+
     await consumer.run({
       eachBatch: async ({ batch, resolveOffset, heartbeat, isRunning, isStale, uncommittedOffsets }) => {
         for (const { offset, value } of batch.messages) {
@@ -142,6 +151,7 @@ testOnBoth('eachBatch continues after the resolved messages when the handler has
         }
       },
     });
+
     await done.promise;
     await consumer.disconnect();
     return notes;
@@ -156,10 +166,12 @@ testOnBoth('seeks, pauses and resumes', (broker) =>
       topic,
       Array.from({ length: 4 }, (_, i) => `${i}`),
     );
+
     const consumer = openLibrary(library, broker).consumer({ groupId: topic, maxWaitTimeInMs: 50 });
     await consumer.subscribe({ topics: [/^seeks-/], fromBeginning: false });
     const offsets: string[] = [];
     const done = Promise.withResolvers<void>();
+
     await consumer.run({
       eachMessage: async ({ message, topic: received, pause }) => {
         if (received !== topic) return;
@@ -172,6 +184,7 @@ testOnBoth('seeks, pauses and resumes', (broker) =>
         if (message.offset === '3') done.resolve();
       },
     });
+
     consumer.seek({ topic, partition: 0, offset: '1' });
     await done.promise;
     await consumer.disconnect();
@@ -194,6 +207,7 @@ testOnBoth('commits and aborts transactions with the offsets of a group', (broke
     const admin = kafka.admin();
     await Promise.all([producer.connect(), admin.connect()]);
     const notes: unknown[] = [];
+
     for (const [i, end] of (['commit', 'abort', 'commit'] as const).entries()) {
       const transaction = await producer.transaction();
       await producer.transaction().catch((error: Error) => notes.push(error.message));
@@ -207,6 +221,7 @@ testOnBoth('commits and aborts transactions with the offsets of a group', (broke
       await untilTransactionEnds(broker, topic);
       notes.push((await admin.fetchOffsets({ groupId: topic, topics: [topic] }))[0]?.partitions);
     }
+
     await Promise.all([producer.disconnect(), admin.disconnect()]);
     const stored = await broker.messages(topic);
     return [notes, stored.map(({ value }) => String(value))];
@@ -218,12 +233,14 @@ testOnBoth('only the first messages wait for partitions that a topic has lost', 
   const messages = ['a', 'b', 'c', 'd'].map((key) => ({ key, value: key }));
   const open = (requestTimeout: number) =>
     new Kafka({ brokers: [broker.bootstrapServers], requestTimeout, logLevel: logLevel.NOTHING });
+
   // A message without a value is not sent; its error shows how many partitions the producer knows.
   const createPartitioner: ICustomPartitioner = () => {
     const partitioner = Partitioners.DefaultPartitioner();
     return (args) =>
       args.message.value === null ? assert.fail(`${args.partitionMetadata.length} known`) : partitioner(args);
   };
+
   const admin = open(3_600_000).admin();
   const producer = open(3_600_000).producer({ createPartitioner });
   const impatient = open(3000).producer({ retry: { retries: 2 } });
@@ -325,6 +342,7 @@ testOnBoth(
       const retry = { initialRetryTime: 10, retries: 1 };
       const consumer = openLibrary(library, broker).consumer({ groupId: topic, maxWaitTimeInMs: 50, retry });
       await consumer.subscribe({ topic, fromBeginning: true });
+
       const crashes: unknown[] = [];
       const ended = Promise.withResolvers<void>();
       consumer.on(consumer.events.CRASH, ({ payload: { error, restart } }) => {
@@ -332,6 +350,7 @@ testOnBoth(
         if (!error.name.startsWith('KafkaJSConnection')) crashes.push([error.name, error.message, restart]);
         if (!restart) ended.resolve();
       });
+
       let calls = 0;
       await consumer.run({
         eachMessage: async ({ message }) => {
@@ -350,6 +369,7 @@ testOnBoth('a consumer also restarts after handlers that throw no errors', (brok
     const topic = `thrown-${name}`;
     await broker.createTopic({ topic, partitions: 1 });
     await broker.produce(topic, '0');
+
     const retry = { initialRetryTime: 10, retries: 0 };
     const consumer = openLibrary(library, broker).consumer({ groupId: topic, maxWaitTimeInMs: 50, retry });
     await consumer.subscribe({ topic, fromBeginning: true });
@@ -357,12 +377,14 @@ testOnBoth('a consumer also restarts after handlers that throw no errors', (brok
     consumer.on(consumer.events.CRASH, ({ payload: { error, restart } }) =>
       crashed.resolve([error.name, error.message, restart]),
     );
+
     let calls = 0;
     await consumer.run({
       eachMessage: async () => {
         if (calls++ === 0) throw 'no error';
       },
     });
+
     const crash = await crashed.promise;
     await broker.untilConsumed(topic);
     await consumer.disconnect();
@@ -380,6 +402,7 @@ testOnBoth('reads and writes all codecs, over TLS sockets of the application', a
   });
   await new Promise<void>((resolve) => proxy.listen(0, '127.0.0.1', resolve));
   t.after(() => proxy.close());
+
   const { port } = proxy.address() as AddressInfo;
   const kafka = new Kafka({
     brokers: [broker.bootstrapServers],
@@ -388,12 +411,14 @@ testOnBoth('reads and writes all codecs, over TLS sockets of the application', a
     logLevel: logLevel.NOTHING,
   });
   await broker.createTopic({ topic: 'codecs', partitions: 1 });
+
   const producer = kafka.producer();
   await producer.connect();
   const codecs = Object.entries(CompressionTypes);
   for (const [value, compression] of codecs)
     await producer.send({ topic: 'codecs', compression, messages: [{ value: value.repeat(100) }] });
   await producer.disconnect();
+
   const consumer = kafka.consumer({ groupId: 'codecs' });
   await consumer.subscribe({ topic: 'codecs', fromBeginning: true });
   const values: string[] = [];
@@ -403,6 +428,7 @@ testOnBoth('reads and writes all codecs, over TLS sockets of the application', a
       if (values.push(String(message.value)) === codecs.length) received.resolve();
     },
   });
+
   await received.promise;
   await consumer.disconnect();
   assert.deepEqual(

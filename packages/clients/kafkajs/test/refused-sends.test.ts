@@ -21,12 +21,14 @@ async function sendDisturbed(
     retry: { initialRetryTime: 10, maxRetryTime: 20 },
   });
   await producer.connect();
+
   const sent: string[] = [];
   for (let i = 0; disturb(i); i++) {
     const values = Array.from({ length: MESSAGES_PER_SEND }, (_, k) => `${i}-${k}`);
     await producer.send({ topic, messages: values.map((value) => ({ value })) });
     sent.push(...values);
   }
+
   await producer.disconnect();
   const stored = (await cluster.messages(topic)).map(({ value }) => String(value));
   const unique = new Set(stored);

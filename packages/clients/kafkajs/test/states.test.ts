@@ -55,6 +55,7 @@ function preparedOf<Handle extends Producer | Consumer | Admin>(handle: Handle) 
 test('a producer', async () => {
   await using kafka = await openKafka();
   const states = ['new', 'connected', 'disconnecting', 'disconnected'];
+
   const prepare = async (state: string) => {
     const handle = kafka.producer({ transactionalId: `p${serial++}` });
     if (state !== 'new') await handle.connect();
@@ -63,6 +64,7 @@ test('a producer', async () => {
     if (state === 'disconnected') await handle.disconnect();
     return preparedOf(handle);
   };
+
   const calls: Calls<Producer> = {
     ...commonCalls(states),
     send: [(producer) => producer.send(record), 'no ok no no'],
@@ -76,6 +78,7 @@ test('a producer', async () => {
 
 test('a transaction', async () => {
   await using kafka = await openKafka();
+
   const prepare = async (state: string) => {
     const producer = kafka.producer({ transactionalId: `p${serial++}` });
     await producer.connect();
@@ -94,6 +97,7 @@ test('a transaction', async () => {
     };
     return { handle, end };
   };
+
   const offsets = { consumerGroupId: 'g', topics: [{ topic, partitions: [{ partition: 0, offset: '0' }] }] };
   const isActive = (transaction: Transaction) => transaction.isActive() || Promise.reject('false');
   const calls: Calls<Transaction> = {
@@ -110,6 +114,7 @@ test('a transaction', async () => {
 test('a consumer', async () => {
   await using kafka = await openKafka();
   const states = ['idle', 'joining', 'running', 'stopping', 'queued', 'restarting', 'crashed', 'disconnected'];
+
   const prepare = async (state: string) => {
     const fails = state === 'restarting' || state === 'crashed';
     const retry = { retries: 0, initialRetryTime: 600_000, restartOnFailure: async () => state === 'restarting' };
@@ -128,6 +133,7 @@ test('a consumer', async () => {
     if (state === 'disconnected') await Promise.all([handle.disconnect(), released.resolve()]);
     return { ...preparedOf(handle), release: released.resolve };
   };
+
   const position = { topic, partition: 0, offset: '0' };
   const [always, withRun] = ['ok ok ok ok ok ok ok ok', 'no ok ok ok no no no no'];
   const calls: Calls<Consumer> = {
@@ -155,18 +161,21 @@ test('an admin client connects by itself in every state', async () => {
     if (state === 'disconnected') await handle.disconnect();
     return preparedOf(handle);
   };
+
   const other = kafka.admin();
   const newTopic = async (): Promise<string> => {
     const name = `t${serial++}`;
     await other.createTopics({ topics: [{ topic: name, numPartitions: 1 }] });
     return name;
   };
+
   const offsets = [{ partition: 0, offset: '0' }];
   const newGroup = async (): Promise<string> => {
     const groupId = `g${serial++}`;
     await other.setOffsets({ groupId, topic, partitions: offsets });
     return groupId;
   };
+
   const acl = {
     resourceType: 2,
     resourceName: 'other',
@@ -177,6 +186,7 @@ test('an admin client connects by itself in every state', async () => {
     permissionType: 3,
   } as const;
   const resource = { type: 2, name: topic } as const;
+
   const work: Record<string, (admin: Admin) => Promise<unknown>> = {
     createTopics: (admin) => admin.createTopics({ topics: [{ topic: `t${serial++}` }] }),
     createPartitions: async (admin) =>
@@ -206,6 +216,7 @@ test('an admin client connects by itself in every state', async () => {
       }),
     listPartitionReassignments: (admin) => admin.listPartitionReassignments({}),
   };
+
   const calls: Calls<Admin> = {
     ...commonCalls(states),
     ...Object.fromEntries(Object.entries(work).map(([name, call]) => [name, [call, 'ok ok ok']])),

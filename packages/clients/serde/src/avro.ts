@@ -28,6 +28,7 @@ export function avro<T = unknown>(options: AvroOptions): Serde<T> {
   const { schema, references } = options;
   const logicalTypes = { ...DEFAULT_LOGICAL_TYPES, ...options.logicalTypes };
   const definition = definitionOf('AVRO', schema, references);
+
   const format: SchemaFormat<T, T> = {
     definition: async () => definition,
     writer: (parsed) => ({ write: payloadWriter(ofType('AVRO', parsed), logicalTypes) }),

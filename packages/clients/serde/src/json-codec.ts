@@ -133,6 +133,7 @@ async function payloadWriter(schema: ParsedSchema, id: number, isReadable: boole
       return Buffer.concat([prefix, bytes]);
     };
   }
+
   if (schema instanceof JsonSchema) {
     const prefix = idPrefix(id);
     const check = await limitedValidator(schema);
@@ -143,6 +144,7 @@ async function payloadWriter(schema: ParsedSchema, id: number, isReadable: boole
       return Buffer.concat([prefix, Buffer.from(text)]);
     };
   }
+
   const protobuf = schema as ProtobufSchema;
   const message = protobuf.message(protobuf.name ?? '');
   const prefix = idPrefix(id, [0]);

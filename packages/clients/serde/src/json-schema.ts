@@ -27,6 +27,7 @@ export function jsonSchema<T = unknown>(options: JsonSchemaOptions): Serde<T> {
   const { schema, references, validate = 'written' } = options;
   const definition = definitionOf('JSON', schema, references);
   const read = (bytes: Uint8Array, at: number): T => parseJsonWithBigints(textAt(bytes, at)) as T;
+
   const format: SchemaFormat<T, T> = {
     definition: async () => definition,
     writer: async (parsed) => {
@@ -51,6 +52,7 @@ export function jsonSchema<T = unknown>(options: JsonSchemaOptions): Serde<T> {
       };
     },
   };
+
   return new SchemaSerde(options, format);
 }
 

@@ -50,6 +50,7 @@ type MessageFormat = SchemaFormat<Fields, Message>;
 function generated(options: SerdeOptions, message: DescMessage): MessageFormat {
   const read = readerOf(message);
   const position = indexesOf(message).join();
+
   return {
     name: message.typeName,
     hasGeneratedCode: true,
@@ -93,6 +94,7 @@ function checkMessage(written: ProtobufSchema, indexes: readonly number[], wante
 
 function fromText({ schema, references, message }: ProtoOptions): MessageFormat {
   const definition = definitionOf('PROTOBUF', schema, references);
+
   return {
     name: message,
     definition: async () => definition,
@@ -174,9 +176,11 @@ async function registerImports(
 ): Promise<SchemaReference[]> {
   const { registry, autoRegister = true, normalize = false } = options;
   const references: SchemaReference[] = [];
+
   for (const dependency of file.dependencies) {
     const name = dependency.proto.name;
     if (ProtobufSchema.isCommon(name)) continue;
+
     const definition: SchemaDefinition = {
       schemaType: 'PROTOBUF',
       schema: ProtobufSchema.textOf(dependency),
@@ -184,10 +188,12 @@ async function registerImports(
     };
     let registered: RegisteredSchema | undefined;
     if (autoRegister) registered = await registry.register(contextPrefix + name, definition, { normalize });
+
     // Older registries return only the ID when a schema is registered.
     if (registered?.version === undefined)
       registered = await registry.lookUp(contextPrefix + name, definition, { normalize });
     references.push({ name, subject: name, version: registered.version! });
   }
+
   return references;
 }

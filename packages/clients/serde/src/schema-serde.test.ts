@@ -235,12 +235,14 @@ test('a consumer stops if no schema can be used, so that it does not skip good r
     [new Response('<h1>Not found</h1>', { status: 404 }), 'REGISTRY'],
     [new Response('<h1>Log in</h1>'), 'REGISTRY'],
   ];
+
   for (const [response, code] of responses) {
     const denied = new SchemaRegistry({ url: 'http://stub', retries: 0, fetch: async () => response });
     await assert.rejects(async () => avro({ registry: denied }).prepare?.(written, context, { header: () => null }), {
       code,
     });
   }
+
   const invalid = avro({ registry: new SchemaRegistry({ url: 'http://stub', fetch: stub.fetch }), schema: '"x"' });
   await assert.rejects(async () => invalid.prepare?.(written, context, { header: () => null }), {
     code: 'INVALID_SCHEMA',
@@ -257,6 +259,7 @@ test('Protobuf rejects what would be lost', async () => {
       google.protobuf.Int32Value count = 7; google.protobuf.Struct extra = 8; repeated google.protobuf.Int32Value counts = 9;
     }`;
   const serde = protobuf<object>({ registry, schema });
+
   const value = {
     sensorId: 'a',
     at: { seconds: 5n },
@@ -268,6 +271,7 @@ test('Protobuf rejects what would be lost', async () => {
     counts: [{ value: 1 }],
     none: undefined,
   };
+
   const message = await roundTrip(serde, value);
   assert.partialDeepStrictEqual(message, {
     sensorId: 'a',
@@ -276,6 +280,7 @@ test('Protobuf rejects what would be lost', async () => {
     byName: { x: { sensorId: 'c' } },
   });
   assert.deepEqual(await roundTrip(serde, message), message);
+
   const invalid: readonly (readonly [object, RegExp])[] = [
     [{ sensor_id: 'a' }, /the value.sensor_id is not a field of acme.Sample: write sensorId$/],
     [{ rawValue: 1 }, /rawValue is not a field of acme.Sample: write reading: \{ case: 'rawValue', value: … \}$/],
@@ -293,6 +298,7 @@ test('Protobuf rejects what would be lost', async () => {
     [{ byName: new Map() }, /the value.byName is not a plain object/],
     [{ parts: new Set() }, /the value.parts is not an array/],
   ];
+
   for (const [part, expected] of invalid) await assert.rejects(async () => serde.serialize(part, context), expected);
 });
 

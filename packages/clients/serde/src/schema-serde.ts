@@ -107,10 +107,12 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
     const { registry } = this.#options;
     const subject = await this.#likelySubject(context);
     if (subject === undefined || subject === contextPrefixOf(subject)) return;
+
     const versions = await registry.versions(subject).catch((error) => {
       if (error instanceof RegistryError && error.code === 'SUBJECT_NOT_FOUND') return [];
       throw error;
     });
+
     for (const version of versions) {
       const [{ id }, schema] = await this.#parsed(await registry.version(subject, version));
       // A schema version that lacks this serde's message cannot have been written by this serde.
@@ -259,6 +261,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
     const { schema, indexes } = tag;
     const key = keyOf(tag);
     const { readers, unreadable } = this.#readersOf(context);
+
     const open = async (): Promise<PayloadReader<Out>> => {
       const own = this.#format.hasGeneratedCode ? undefined : await this.#own(context);
       const subject = await this.#likelySubject(context);
@@ -274,6 +277,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
         throw error;
       }
     };
+
     try {
       await readers.load(key, open);
     } catch (error) {

@@ -13,17 +13,20 @@ test('responds to queries for its own keys, and names the owner of the others', 
   table.toStream().to(textTopic('out'));
   const members = [await start(app, { applicationServer: 'one:1' }), await start(app, { applicationServer: 'two:2' })];
   for (const member of members) await member.running(1);
+
   // These keys are in partitions 0 and 1.
   await broker.produce('in', [
     { key: 'a', value: 'A' },
     { key: 'd', value: 'D' },
   ]);
   await untilLatest('out', { a: 'A', d: 'D' });
+
   for (const [index, { streams }] of members.entries()) {
     const [own, other] = streams.tasks()[0]!.task === '0_0' ? 'ad' : 'da';
     const query = streams.query(table.store);
     await eventually(async () => assert.equal(await query.get(own!), own!.toUpperCase()));
     assert.deepEqual(await Array.fromAsync(query.entries()), [[own, own!.toUpperCase()]]);
+
     await eventually(async () => {
       const error = await query.get(other!).catch((thrown: unknown) => thrown);
       assert.ok(error instanceof NotOwnerError);
@@ -47,6 +50,7 @@ test('counts exactly while a task is active, standby and active again, and a sta
   const app = new Topology();
   const counts = app.stream(textTopic('in')).groupByKey().count({ name: 'totals' });
   counts.toStream().mapValues(String).to(textTopic('out'));
+
   const add = async (count: number): Promise<void> => {
     await broker.produce('in', [
       { key: 'a', value: '' },
@@ -54,9 +58,11 @@ test('counts exactly while a task is active, standby and active again, and a sta
     ]);
     await untilLatest('out', { a: String(count), d: String(count) });
   };
+
   const first = await start(app);
   await add(1);
   const second = await start(app);
+
   await eventually(async () =>
     assert.deepEqual(
       first.streams
@@ -67,6 +73,7 @@ test('counts exactly while a task is active, standby and active again, and a sta
     ),
   );
   await add(2);
+
   const stale = first.streams.query(counts.store, { allowStale: true });
   await eventually(async () => assert.deepEqual([await stale.get('a'), await stale.get('d')], [2, 2]));
   const restored = first.metric('task.restore.total');
@@ -111,12 +118,14 @@ test('says in one sentence why it cannot start', async (t) => {
     app.stream(textTopic(from)).to(textTopic(to));
     return app;
   };
+
   const [joined, global] = [new Topology(), copy('three', 'out')];
   joined
     .stream(textTopic('three'))
     .join(joined.table(textTopic('four'), { name: 'table' }), (a, b) => a + b)
     .to(textTopic('out'));
   global.globalTable(textTopic('absent'), { name: 'table' });
+
   const closed = new Kafka({
     bootstrapServers: `127.0.0.1:${broker.port}`,
     tls: true,
@@ -124,6 +133,7 @@ test('says in one sentence why it cannot start', async (t) => {
     connectionSetupTimeoutMs: 100,
   });
   broker.faults.fail('InitProducerId', 'COORDINATOR_NOT_AVAILABLE', { clientId: 'h-producer', times: 1_000_000 });
+
   const outcomes = await Promise.allSettled([
     start(copy('three', 'out'), { applicationId: 'h', producer: { maxBlockMs: 3000 } }),
     start(joined, { applicationId: 'a' }),
@@ -135,6 +145,7 @@ test('says in one sentence why it cannot start', async (t) => {
     start(copy('three', 'out'), { applicationId: 'f', commitIntervalMs: 60_000 }),
     start(copy('three', 'out'), { applicationId: 'g', consumer: { defaultApiTimeoutMs: 100 } }, closed),
   ]);
+
   const messages = outcomes.map((outcome) => outcome.status === 'rejected' && outcome.reason.message);
   assert.match(messages.shift(), /^cannot initialize the transactional ID h-.*with fewer than three brokers, lower/);
   assert.match(messages.pop(), /^cannot reach the cluster: /);
@@ -153,6 +164,7 @@ test('closes an idle window by the clock, but not while the broker is silent', a
   const { broker, start, untilLatest } = await sceneOf(t, { in: 1, out: 1 });
   const silenced = Promise.withResolvers<void>();
   const app = new Topology();
+
   app
     .stream(textTopic('in'))
     .peek(() => {
@@ -165,11 +177,13 @@ test('closes an idle window by the clock, but not while the broker is silent', a
     .toStream()
     .map((count, { key }) => ({ key, value: String(count) }))
     .to(textTopic('out'));
+
   await broker.produce('in', { key: 'a', value: '' });
   await start(app);
   await silenced.promise;
   await quietPeriod(4000);
   assert.deepEqual(await broker.messages('out'), []);
+
   broker.network.heal();
   broker.dropConnections();
   await untilLatest('out', { a: '1' });
@@ -184,6 +198,7 @@ test('needs only the ACLs that the manual lists', async (t) => {
       'allow.everyone.if.no.acl.found': 'true',
     },
   );
+
   const allow = (principal: string, resourceType: string, resourceName: string, operations: string) =>
     operations.split(' ').map((operation) => {
       const patternType = resourceName.endsWith('-') ? 'PREFIXED' : 'LITERAL';
@@ -197,6 +212,7 @@ test('needs only the ACLs that the manual lists', async (t) => {
         operation,
       } as AclBinding;
     });
+
   await admin.createAcls([
     // With an ACL for everything, the principal has only what it is allowed.
     ...['TOPIC', 'GROUP', 'TRANSACTIONAL_ID'].flatMap((type) => allow('User:other', type, '*', 'ALL')),
@@ -207,6 +223,7 @@ test('needs only the ACLs that the manual lists', async (t) => {
     ...allow('User:ANONYMOUS', 'TOPIC', 'counts', 'WRITE'),
   ]);
   await broker.produce('lines', lines('a a'));
+
   const { streams, events } = await start(wordCount().app);
   await untilLatest('counts', { a: '2' });
   await streams.close();

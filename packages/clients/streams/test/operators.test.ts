@@ -23,6 +23,7 @@ test('sends no second final result for a late record after a restart', async () 
       ? windows.count({ name: 'n' }).suppress({ name: 's', until: 'window-closes' })
       : windows.count({ name: 'n', emit: 'final' })
     ).to(results);
+
     await using driver = new TestDriver(app);
     await driver.send(a, { key: 'k', value: 'x', timestamp: 1 }, { key: 'k', value: 'x', timestamp: 17 });
     await driver.restart();
@@ -69,6 +70,7 @@ test('aligns windows to the epoch, and reports a record from the future and thos
       [2100, 3700],
     ],
   );
+
   await driver.send(
     a,
     { key: 'k', value: 'x', timestamp: 365 * 86_400_000 },
@@ -90,11 +92,13 @@ test('sends the same final results as suppress after pauses in the input, with t
     const [first, second] = ['final', 'suppressed'].map((name) => topic(name, { key: windowed(text, 1), value: long }));
     grouped.count({ name: 'n', emit: 'final' }).to(first!);
     grouped.count({ name: 'm' }).suppress({ name: 's', until: 'window-closes' }).to(second!);
+
     await using driver = new TestDriver(app, { cacheBytes: 100_000 });
     const random = seededRandom(2);
     for (let timestamp = 100; timestamp < 8000; timestamp += random.int(10) === 0 ? 500 : 1 + random.int(5))
       await driver.send(a, { key: `k${random.int(3)}`, value: 'x', timestamp });
     await driver.send(a, { key: 'end', value: 'x', timestamp: 30_000 });
+
     const [final, suppressed] = [first!, second!].map((each) =>
       driver
         .read(each)
@@ -117,6 +121,7 @@ test('sends a record without a partner once, when the window of its own side has
       .stream(a)
       .outerJoin(app.stream(b), (left, right) => `${left}+${right}`, { name: 'j', within, closeIdleAfter: 1 })
       .to(out);
+
     await using driver = new TestDriver(app);
     await driver.send(a, { key: 'j', value: 'l', timestamp: 100 });
     await driver.send(b, { key: 'k', value: 'r', timestamp: 100 });
@@ -137,6 +142,7 @@ test('keeps a join by foreign key equal to a join of two maps, on four partition
   const outer = left.leftJoin(right, (x, y) => `${x}+${y}`, { name: 'left', foreignKey, value: text }).store;
   await using driver = new TestDriver(app, { partitions: 4 });
   const [random, leftRows, rightRows] = [seededRandom(3), new Map<string, string>(), new Map<string, string>()];
+
   for (let count = 0; count < 400; count++) {
     const [input, map, key] =
       random.int(3) === 0 ? [b, rightRows, 'abcde'[random.int(5)]!] : [a, leftRows, `k${random.int(12)}`];
@@ -145,6 +151,7 @@ test('keeps a join by foreign key equal to a join of two maps, on four partition
     if (value === null) map.delete(key);
     else map.set(key, value);
     if (count % 97 === 0) await driver.restart();
+
     const joined = [...leftRows].map(([id, x]) => [id, `${x}+${rightRows.get(x[0]!) ?? null}`] as const);
     assert.deepEqual(new Map(driver.query(outer).entries()), new Map(joined));
     assert.deepEqual(
@@ -183,6 +190,7 @@ test('regroups an aggregate whose function changes its array, and the count neve
       .reduce({ name: 'sum', add: (sum, length) => sum + length, subtract: (sum, length) => sum - length })
       .to(numbers);
     lengths.count({ name: 'keys' }).to({ ...numbers, name: 'keys' });
+
     await using driver = new TestDriver(app, { cacheBytes });
     for (const key of 'jjkjk') await driver.send(a, { key, value: 'x' });
     assert.deepEqual(
@@ -208,6 +216,7 @@ test('regroups a suppressed table by what it has sent', async () => {
     subtract: (sum, value) => sum - value,
   });
   await using driver = new TestDriver(app);
+
   for (const [value, timestamp] of [
     [1, 0],
     [2, 10],
@@ -224,6 +233,7 @@ test('writes tombstones for expired keys, which downstream processors see and a 
   counts.to(numbers);
   const seen = app.store('seen', { ...serdes, ttl: 100 });
   app.stream(a).processValues({ seen }, (value, { key, seen }) => seen.set(key, value));
+
   await using driver = new TestDriver(app);
   for (const [key, timestamp] of [
     ['j', 0],
@@ -232,6 +242,7 @@ test('writes tombstones for expired keys, which downstream processors see and a 
     ['k', 150],
   ] as const)
     await driver.send(a, { key, value: 'x', timestamp });
+
   assert.deepEqual(pairsOf(driver.read(numbers)), ['j 1', 'k 1', 'l 1', 'j null', 'k null', 'k 1']);
   await driver.restart();
   for (const store of [counts.store, seen])
@@ -251,6 +262,7 @@ test('keeps the windows, sessions and versions of a processor over a restart', a
     sessions.set(key, { start: timestamp, end: timestamp + 5 }, value);
     versions.set(key, value);
   });
+
   await using driver = new TestDriver(app, { partitions: 2 });
   for (const [value, timestamp] of [
     ['a', 0],
@@ -260,6 +272,7 @@ test('keeps the windows, sessions and versions of a processor over a restart', a
     ['e', 1],
   ] as const)
     await driver.send(a, { key: 'k', value, timestamp });
+
   await driver.restart();
   assert.deepEqual([...driver.query(windows).windows('k', 0, 199)], [{ start: 150, end: 160, value: 'bc' }]);
   assert.deepEqual([...driver.query(sessions).windows('k', 203, 203)], [{ start: 200, end: 205, value: 'd' }]);
@@ -334,6 +347,7 @@ test('keeps values of a registry in stores, and reads those of an earlier schema
   const stub = new RegistryStub();
   const registry = new SchemaRegistry({ url: 'http://registry', fetch: stub.fetch });
   const fields = [{ name: 'total', type: 'int' }];
+
   const avroOf = (more: object[]) =>
     avro<{ total: number }>({
       registry,
@@ -341,6 +355,7 @@ test('keeps values of a registry in stores, and reads those of an earlier schema
     });
   const protobufOf = (more: string) =>
     protobuf<{ total: number }>({ registry, schema: `syntax = "proto3"; message Sum { int32 total = 1; ${more} }` });
+
   for (const [name, versions] of [
     ['avro', [avroOf([]), avroOf([{ name: 'note', type: 'string', default: '' }])]],
     ['proto', [protobufOf(''), protobufOf('string note = 2;')]],
@@ -354,6 +369,7 @@ test('keeps values of a registry in stores, and reads those of an earlier schema
     };
     const app = new Topology();
     const input = topic(name, { key: text, value });
+
     const sums = app
       .stream(input)
       .groupBy(() => 'all', { key: text })

@@ -33,6 +33,7 @@ test('writes a store with the latest schema once that has been loaded in the bac
   const { network, other, registry } = registryOf(1);
   await other.register('test-sums-changelog-value', { schema: FIRST });
   const app = new Topology();
+
   const { store } = app
     .stream(textTopic('a'))
     .groupByKey()
@@ -44,6 +45,7 @@ test('writes a store with the latest schema once that has been loaded in the bac
     });
   await using driver = new TestDriver(app);
   let total = 0;
+
   const next = async (): Promise<Sum> => {
     await driver.send(textTopic('a'), { key: 'k', value: 'x' });
     total++;

@@ -21,10 +21,12 @@ for (const guarantee of ['exactly-once', 'at-least-once'] as const)
     await broker.produce('in', lines('1', '2000000', '2', '5000', '3'));
     await broker.produce('in', { key: '5', value: '4', timestamp: Date.now() });
     const failures = new Map<number, string>();
+
     const onError = ({ stage, offset, error }: RecordFailure): 'skip' => {
       failures.set(offset, `${stage} ${(error as { code: string }).code}`);
       return 'skip';
     };
+
     await start(enlarging(), { guarantee, deadLetters: 'errors', onError });
     await untilLatest('out', { 0: 'x', 2: 'xx', 4: 'xxx', 5: 'xxxx' });
     await untilLatest('errors', { 1: '2000000', 3: '5000' });
@@ -35,6 +37,7 @@ for (const guarantee of ['exactly-once', 'at-least-once'] as const)
         [3, 'produce MESSAGE_TOO_LARGE'],
       ],
     );
+
     if (guarantee === 'exactly-once') assert.equal((await broker.messages('out')).length, 4);
   });
 

@@ -25,6 +25,7 @@ test('keeps malformed, keyless and deleted records out of a global table and a r
     start(global, { applicationId: 'strict' }).then(({ streams }) => streams.closed),
     /cannot decode the record of prices-0 at offset 1/,
   );
+
   for (const [index, app] of [global, local, local].entries()) {
     const applicationId = app === global ? 'global' : 'local';
     const { streams, events } = await start(app, { applicationId, engine: 'memory', onError: () => 'skip' });

@@ -32,6 +32,7 @@ test('restores nothing after a clean shutdown, and all of a state that is delete
     },
   };
   const seen = [];
+
   for (const [index, change] of Object.values(changes).entries()) {
     change();
     const member = await start(wordCount().app);
@@ -40,6 +41,7 @@ test('restores nothing after a clean shutdown, and all of a state that is delete
     seen.push([member.metric('task.restore.total'), dropsOf(member).length]);
     await member.streams.close();
   }
+
   assert.deepEqual(seen, [
     [0, 0],
     [0, 0],
@@ -75,6 +77,7 @@ test('drops the state and starts at the beginning if records are deleted during 
     when: () => ++fetches > 1,
     times: 1_000_000,
   });
+
   const member = await start(app, { autoOffsetReset: 'latest', consumer: { maxPartitionFetchBytes: 1 } });
   await eventually(async () => assert.equal(member.streams.restores()[0]?.offset, 1));
   await admin.deleteRecords({ topic: CHANGELOG, partition: 0, before: 2 });
@@ -112,10 +115,12 @@ test('restores a table from its source topic only up to the committed offset', a
     .toStream()
     .mapValues(String)
     .to(textTopic('out'));
+
   await broker.produce('in', [
     { key: 'a', value: 'red' },
     { key: 'b', value: 'red' },
   ]);
+
   const first = await start(app);
   await untilLatest('out', { red: '2' });
   await first.streams.close();

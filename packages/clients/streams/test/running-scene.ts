@@ -71,6 +71,7 @@ export async function sceneOf(
     config: { ...QUICK_GROUPS, ...config },
   });
   const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers, retryBackoffMs: 20, retryBackoffMaxMs: 100 });
+
   const admin = kafka.admin();
   const directory = mkdtempSync(join(tmpdir(), 'skarab-streams-'));
   const members: Streams[] = [];
@@ -80,18 +81,21 @@ export async function sceneOf(
     await broker.close();
     rmSync(directory, { recursive: true, force: true });
   });
+
   const start: Scene['start'] = async (topology, options = {}, cluster = kafka) => {
     const events: StreamsEvent[] = [];
     const onEvent = (event: StreamsEvent): void => {
       events.push(event);
       options.onEvent?.(event);
     };
+
     const defaults = {
       applicationId: 'app',
       stateDirectory: directory,
       commitIntervalMs: 10,
       transactionTimeoutMs: 60_000,
     };
+
     const streams = await startStreams(cluster, topology, {
       ...defaults,
       consumer: { fetchMaxWaitMs: 50 },
@@ -101,6 +105,7 @@ export async function sceneOf(
     members.push(streams);
     return memberOf(streams, events);
   };
+
   const untilLatest: Scene['untilLatest'] = (name, expected) =>
     eventually(async () => {
       const messages = await broker.messages(name);

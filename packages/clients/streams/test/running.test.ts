@@ -26,6 +26,7 @@ test('counts words through internal topics with the names and settings of Java, 
   await untilLatest('counts', { a: '3', b: '2', c: '1' });
   const names = ['app-totals-changelog', 'app-words-repartition'];
   const configs = await admin.describeConfigs(names.map((name) => ({ type: 'TOPIC' as const, name })));
+
   assert.deepEqual(
     configs.map((one) =>
       one.configs
@@ -38,10 +39,12 @@ test('counts words through internal topics with the names and settings of Java, 
       ['cleanup.policy=delete', 'message.timestamp.type=CreateTime', 'retention.ms=-1', 'segment.bytes=52428800'],
     ],
   );
+
   assert.deepEqual(
     (await admin.describeTopics(names)).map(({ partitions }) => partitions.length),
     [3, 3],
   );
+
   await member.running(6);
   assert.deepEqual([member.metric('thread.active.tasks'), member.metric('thread.process.total')], [6, 9]);
   assert.ok(member.metric('thread.commit.total') >= 1);
@@ -71,6 +74,7 @@ test('purges repartition topics up to the committed offsets, and neither by age 
   const firstOffset = async (): Promise<number> => (await admin.listOffsets({ ...repartition, at: 'earliest' })).offset;
   const member = await start(wordCount().app, { purgeIntervalMs: 0 });
   await member.running(2);
+
   // Only the commits of the second task fail.
   const when = ({ topics }: { topics: { name: string }[] }) => topics.some(({ name }) => name === repartition.topic);
   broker.faults.fail('TxnOffsetCommit', 'ILLEGAL_GENERATION', {
@@ -78,10 +82,12 @@ test('purges repartition topics up to the committed offsets, and neither by age 
       when(request) && member.metric('thread.commit.total') > 0 && member.metric('thread.process.total') > 1,
     times: 1_000_000,
   });
+
   await broker.produce('lines', { key: 'k', value: 'a b a', timestamp: Date.now() - 365 * 86_400_000 });
   await eventually(async () => assert.ok(member.metric('thread.abort.total') >= 2));
   await broker.clock.advance('8d');
   assert.equal(await firstOffset(), 0);
+
   broker.faults.clear();
   await untilLatest('counts', { a: '2', b: '1' });
   await eventually(async () => assert.equal(await firstOffset(), (await admin.listOffsets(repartition)).offset));
@@ -203,14 +209,17 @@ test('continues the trace of an input record in its functions and in its output'
   api.trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] }));
   api.context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
   api.propagation.setGlobalPropagator(new W3CTraceContextPropagator());
+
   const app = new Topology();
   app
     .stream(textTopic('in'))
     .mapValues(() => api.trace.getActiveSpan()!.spanContext().traceId)
     .to(textTopic('out'));
+
   const traceId = '0af7651916cd43dd8448eb211c80319c';
   await broker.produce('in', { key: 'a', value: '', headers: { traceparent: `00-${traceId}-b7ad6b7169203331-01` } });
   await start(app, {}, new Kafka({ bootstrapServers: broker.bootstrapServers, tracing: openTelemetry(api) }));
+
   const [output] = await broker.waitForMessages('out', 1, { timeoutMs: 60_000 });
   const [create, process] = ['create out', 'process in'].map(
     (name) => exporter.getFinishedSpans().find((span) => span.name === name)!,

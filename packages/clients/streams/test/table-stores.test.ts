@@ -32,6 +32,7 @@ test('transforms each update of a table once, with its stores, and downstream pr
   const app = new Topology();
   const updates = app.store('updates', { key: text, value: long });
   const totals = topic('totals', { key: text, value: long });
+
   app
     .table(a)
     .filter((value): value is 'x' => value === 'x')
@@ -46,11 +47,13 @@ test('transforms each update of a table once, with its stores, and downstream pr
     .groupBy((value) => ({ key: 'all', value }), { key: text, value: long })
     .reduce({ name: 'sum', add: (sum, one) => sum + one, subtract: (sum, one) => sum - one })
     .to(totals);
+
   await using driver = new TestDriver(app);
   for (const value of ['x', 'x', null, 'x']) {
     await driver.send(a, { key: 'k', value });
     await driver.restart();
   }
+
   assert.deepEqual(
     driver.read(totals).map(({ value }) => value),
     [1, 2, 0, 4],

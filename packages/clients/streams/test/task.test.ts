@@ -202,16 +202,19 @@ test('keeps the order and the limit of asynchronous calls, and commits only when
     running--;
     return `${value}!`;
   };
+
   const host = new Host(built((app) => app.stream(a).mapAsync(call, { concurrency: 8 }).to(out)));
   const values = Array.from({ length: 200 }, (_, index) => String(index));
   host.add('a', ...values.map((value): Entry => ['k', value, 1]));
   const results = host.run();
   let offsets = host.task.prepareCommit(0);
   assert.equal(offsets, undefined);
+
   for (let turn = 0; turn < 100 && offsets === undefined; turn++)
     offsets = await nextTurn().then(() => host.task.prepareCommit(0));
   results.push(...host.results());
   assert.equal(offsets?.[0]?.offset, results.length);
+
   for (let turn = 0; turn < 10_000 && results.length < 200; turn++)
     results.push(...(await nextTurn().then(() => host.run())));
   assert.deepEqual([results, most], [values.map((value) => `${value}!`), 8]);
@@ -270,6 +273,7 @@ test('responds to the subscribers of a hot foreign key page by page, and commits
   left.task.setPosition(responses!, 0, 0);
   left.add('a', ...many(2000).map(([, index]): Entry => [index, 'hot', 0]));
   while (left.task.process(0, 1000) > 0);
+
   const subscriptions = left.sent.filter((record) => record.topic === requests);
   const fields = subscriptions.map(({ key, value }) => ({
     keyBytes: Buffer.from(key!),
@@ -297,6 +301,7 @@ test('takes the results of a timer page by page, before the next timer and the n
     built((app) => {
       const all = app.store('all', { key: text, value: text });
       const timer = { every: 10, by: 'clock' } as const;
+
       app
         .stream(a)
         .process({ all }, (value, { all }) => all.set(value, value), {
@@ -316,6 +321,7 @@ test('takes the results of a timer page by page, before the next timer and the n
         .to(out);
     }),
   );
+
   host.add('a', ...many(1000));
   host.run();
   host.add('a', ['k', 'later', 1000]);

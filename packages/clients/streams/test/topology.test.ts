@@ -17,46 +17,57 @@ function mistakes(app: Topology, stream: Stream<string, Order>): void {
   const grouped = stream.groupByKey();
   // @ts-expect-error: the values are orders.
   stream.to(sums);
+
   // @ts-expect-error: some values are no numbers.
   stream.mapValues((order) => order.cents || order.customer).to(sums);
   // @ts-expect-error: the keys are text.
   stream.mapValues((order) => order.customer).to(byNumber);
+
   // @ts-expect-error: the keys have windows.
   grouped.windowedBy({ size: '1m' }).count().to(sums);
   // @ts-expect-error: the keys have no windows.
   grouped.count().to({ ...sums, key: windowed(text, '1m') });
+
   // @ts-expect-error: the new key is a number.
   stream.groupBy((order) => order.cents, { key: text });
   // @ts-expect-error: a new key needs its serde.
   stream.groupBy((order) => order.cents, {});
+
   // @ts-expect-error: the values are orders.
   stream.repartition({ value: long });
   // @ts-expect-error: the aggregate is a number.
   grouped.aggregate({ value: long, initial: () => 0, add: (_, order) => order.customer });
+
   // @ts-expect-error: sessions need merge.
   grouped.windowedBy({ gap: '1m' }).aggregate({ value: long, initial: () => 0, add: (sum) => sum });
   // @ts-expect-error: only windows have final results.
   grouped.count({ emit: 'final' });
+
   // @ts-expect-error: only windows close.
   grouped.count().suppress({ until: 'window-closes' });
   // @ts-expect-error: that is no duration.
   grouped.windowedBy({ size: '1 minute' });
+
   // @ts-expect-error: only mapAsync waits.
   stream.mapValues(async (order) => order);
   // @ts-expect-error: only mapAsync waits.
   stream.forEach(async () => undefined);
+
   // @ts-expect-error: the keys differ.
   stream.join(app.table(byNumber), () => 1);
   // @ts-expect-error: the keys differ.
   stream.join(app.stream(byNumber), () => 1, { within: 1 });
+
   // @ts-expect-error: the keys differ.
   app.table(orders).join(app.table(byNumber), () => 1);
   // @ts-expect-error: the foreign key must be a number.
   app.table(orders).join(app.table(byNumber), () => 1, { foreignKey: (order: Order) => order.customer });
+
   // @ts-expect-error: the foreign key must be a number.
   stream.join(app.globalTable(byNumber), () => 1, { foreignKey: (order: Order) => order.customer });
   // @ts-expect-error: the partner may be null.
   stream.leftJoin(app.table(names), (_, name) => name.length);
+
   // @ts-expect-error: the topic declares nulls.
   app.stream(topic('t', { value: nullable(text) })).mapValues((value) => value.length);
   // @ts-expect-error: the store has numbers.
@@ -93,6 +104,7 @@ test('says what to change in a topology that cannot be built', () => {
     [/pass topic\('out', \{ key, value \}\)/, (app) => app.stream(orders).to('out' as never)],
     [/the topology is empty/, () => undefined],
   ];
+
   for (const [message, build] of cases) {
     const app = new Topology();
     assert.throws(() => [build(app), app.plan('app')], { code: 'TOPOLOGY', message });
@@ -117,10 +129,12 @@ test("plans topics with Java's names and settings, which an added operation does
     const [first, second] = shop(hasExtraStep).plan('app').subtopologies;
     assert.deepEqual([first?.sourceTopics, first?.repartitionSinks], [['orders'], ['app-named-repartition']]);
     assert.deepEqual(second?.copartitionGroups, [['app-named-repartition', 'names', 'sums']]);
+
     const topics = [
       ...second!.repartitionSources.map(({ name, configs }) => [name, configs] as const),
       ...second!.stores.map((store) => [store.changelog, store.changelogConfigs] as const),
     ];
+
     assert.deepEqual(
       topics.map(
         ([name, configs]) =>

@@ -71,6 +71,7 @@ class Bench {
     const installation = await JvmInstallation.open();
     const systems = this.#options.systems.map((name) => systemOf(name, installation));
     const loads = await startLoads(installation);
+
     try {
       await warmUp(loads, this.#workDirectory, this.#options.isQuick ? 1 : 5);
       for (const [index, scenario] of selected.entries()) {
@@ -86,6 +87,7 @@ class Bench {
       await this.#servers.discardAll();
       await loads.close();
     }
+
     return this.#runs.every(({ error }) => error === undefined);
   }
 
@@ -144,18 +146,21 @@ async function main(): Promise<void> {
     process.stdout.write(usage);
     return;
   }
+
   if (options.list) {
     print(scenarios.map(({ name, set, about }) => `${name.padEnd(26)} ${set.padEnd(6)} ${about}`));
     print(clientCases.map(({ name, about }) => `${name.padEnd(26)} client ${about}`));
     print(gatewayCases.map(({ name, about }) => `${name.padEnd(26)} gateway ${about}`));
     return;
   }
+
   const program = externalProgram(options);
   if (program !== undefined) {
     process.exitCode =
       spawnSync(process.execPath, [program, ...process.argv.slice(2)], { stdio: 'inherit' }).status ?? 1;
     return;
   }
+
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
   const progress = new Progress(process.stderr);
   if (options.comparesClients) {
@@ -163,15 +168,18 @@ async function main(): Promise<void> {
     print(await ClientBench.run(cases, options, progress, createWorkDirectory(options)));
     return;
   }
+
   if (options.measuresRebalancer) {
     print(await measureRebalancer(options.isQuick, progress, createWorkDirectory(options)));
     return;
   }
+
   if (options.measuresGateway) {
     const cases = selectByName(gatewayCases, options.scenarios ?? ['*']);
     print(await measureGateway(cases, options, progress, createWorkDirectory(options)));
     return;
   }
+
   const selected = selectScenarios(scenarios, options.scenarios, options.isQuick);
   const hasSucceeded = await new Bench(options, progress).run(selected);
   progress.print(`all results: ${resolve(options.jsonFile)}`);

@@ -115,11 +115,14 @@ export function parseOptions(args: readonly string[], now: Date): BenchOptions {
       help: { type: 'boolean', default: false, short: 'h' },
     },
   });
+
   const base = values.quick ? QUICK : FULL;
   const rounds = parsePositive('--rounds', values.rounds, base.rounds);
   if (!Number.isInteger(rounds)) throw new Error(`--rounds must be an integer, not '${values.rounds}'`);
+
   const lifecycleRounds = values.rounds === undefined ? base.lifecycleRounds : rounds;
   const seconds = parsePositive('--seconds', values.seconds, base.seconds);
+
   return {
     systems: values.systems === undefined ? defaultSystems(values.quick) : parseSystems(values.systems),
     scenarios: values.scenario?.split(','),

@@ -75,6 +75,7 @@ test('if a server does not start, the run fails and the other systems continue',
   const [load] = selectScenarios(scenarios, ['raw-produce-64k-4conn'], true);
   const [lifecycle] = selectScenarios(scenarios, ['cold-start'], true);
   if (load?.kind !== 'load' || lifecycle?.kind !== 'lifecycle') throw new Error('unexpected kind of scenario');
+
   await runLoad(load, [broken], { servers, loads: { raw, driver: raw }, runSize, onRun });
   await runLifecycle(lifecycle, [broken, nullSystem], { workDirectory, loads: { raw, driver: raw }, runSize }, onRun);
   assert.deepEqual(

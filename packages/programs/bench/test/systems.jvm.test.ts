@@ -27,6 +27,7 @@ test('the JVM system can be formatted, loaded, restarted and removed', async (t)
   const topic = await awaitLeaders(server.client, 'lifecycle', 2);
   await append(server.client, topic, [0, 1]);
   assert.ok((cpuSecondsOf(server.pids[0]!) ?? 1) > 0);
+
   const options = {
     leaders: singleLeader(parseAddress(server.bootstrap), 2),
     topic,
@@ -38,6 +39,7 @@ test('the JVM system can be formatted, loaded, restarted and removed', async (t)
     version: server.client.versionOf(produceApi),
   };
   assert.equal((await rawProduce(options, -1, marks)).requests, 50);
+
   const unknown = { name: 'lifecycle', topicId: 'AAAAAAAAAAAAAAAAAAAAEQ' };
   await assert.rejects(rawProduce({ ...options, topic: unknown }, -1, marks), /the broker returned UNKNOWN_TOPIC_ID/);
 

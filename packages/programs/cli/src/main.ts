@@ -72,6 +72,7 @@ async function* readLines({ prompt, complete }: Dialog = { prompt: '', complete:
     yield* splitLines(stdin.setEncoding('utf8'));
     return;
   }
+
   const { createInterface } = await import('node:readline');
   const lines = createInterface({ input: stdin, output: stdout, terminal: stdin.isTTY, completer: complete, prompt });
   lines.on('SIGINT', () => {
@@ -80,6 +81,7 @@ async function* readLines({ prompt, complete }: Dialog = { prompt: '', complete:
     lines.write(null, { ctrl: true, name: 'u' });
   });
   lines.prompt();
+
   try {
     for await (const line of lines) {
       yield line;

@@ -15,10 +15,12 @@ export function skarab(commands: readonly Command[], version: string): Program {
       context.stdout.write(wanted === undefined ? overview(commands) : renderHelp(wanted));
       return 0;
     }
+
     if (name === '--version' || name === 'version') {
       context.stdout.write(`${version}\n`);
       return 0;
     }
+
     const command = commands.find((candidate) => shortName(candidate) === name);
     if (command === undefined) {
       const names = commands.map(shortName);
@@ -28,12 +30,14 @@ export function skarab(commands: readonly Command[], version: string): Program {
       context.stderr.write(`skarab: unknown command '${name}'; ${hint}\n`);
       return 2;
     }
+
     const end = args.indexOf('--');
     const own = end < 0 ? args : args.slice(0, end);
     if (own.includes('--help') || own.includes('-h')) {
       context.stdout.write(renderHelp(command));
       return 0;
     }
+
     try {
       return await command.run({ ...context, args });
     } catch (error) {

@@ -60,6 +60,7 @@ function ours({ broker }: Start): unknown {
 test('configuration providers return the same values and errors as the JVM’s', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
+
   const directory = mkdtempSync(join(tmpdir(), 'skarab-providers-'));
   t.after(() => rmSync(directory, { recursive: true, force: true }));
   const allowed = join(directory, 'allowed');
@@ -69,8 +70,10 @@ test('configuration providers return the same values and errors as the JVM’s',
     writeFileSync(join(one, 'secrets.properties'), 'dir=/from-file\nunicode=\\u0041ä\nspaced =  /x y \n');
     writeFileSync(join(one, 'dir'), '/from-directory');
   }
+
   const file = (path: string, key: string): string => variable(`p:${path}:${key}`);
   const secrets = join(allowed, 'secrets.properties');
+
   const cases = [
     withProvider('EnvVarConfigProvider', variable('p:HOME')),
     withProvider('EnvVarConfigProvider', `${variable('p:HOME')}/a,${variable('p:HOME')}/b`),
@@ -103,10 +106,12 @@ test('configuration providers return the same values and errors as the JVM’s',
     withProvider('DirectoryConfigProvider', file(`${allowed}-not`, 'dir'), { 'allowed.paths': allowed }),
     withProvider('no.such.Provider', variable('p:HOME')),
   ];
+
   const classes = await jvm.compile(oracle);
   const { stdout } = await jvm.runClass('ConfigOracle', [], { classes, input: JSON.stringify(cases) });
   const outcomes = JSON.parse(stdout) as ({ ok: { logDirs: unknown } } | { error: string })[];
   assert.equal(outcomes.length, cases.length);
+
   const theirs = outcomes.map((one) => ('ok' in one ? { logDirs: one.ok.logDirs } : { error: one.error }));
   assert.deepEqual(cases.map(ours), theirs);
 });

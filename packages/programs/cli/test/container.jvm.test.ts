@@ -11,6 +11,7 @@ import { propertiesOf } from '../src/container/image-environment.ts';
 test('variables become the properties that KafkaDockerWrapper writes', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
+
   const directory = mkdtempSync(join(tmpdir(), 'wrapper-'));
   t.after(() => rmSync(directory, { recursive: true }));
   for (const name of ['defaults', 'mounted', 'final']) {
@@ -18,6 +19,7 @@ test('variables become the properties that KafkaDockerWrapper writes', async (t)
     for (const file of ['server.properties', 'log4j2.yaml', 'tools-log4j2.yaml'])
       writeFileSync(join(directory, name, file), '');
   }
+
   const env = {
     KAFKA_NODE_ID: '1',
     KAFKA_PROCESS_ROLES: 'broker,controller',
@@ -33,6 +35,7 @@ test('variables become the properties that KafkaDockerWrapper writes', async (t)
     KAFKA_LOG4J_ROOT_LOGLEVEL: 'ERROR',
     NOT_KAFKA_FOO: 'z',
   };
+
   const [defaults, mounted, final] = ['defaults', 'mounted', 'final'].map((name) => join(directory, name)) as [
     string,
     string,
@@ -44,6 +47,7 @@ test('variables become the properties that KafkaDockerWrapper writes', async (t)
     { env: { ...env, CLUSTER_ID: '5L6g3nShT-eMCtK--X86sw' } },
   );
   assert.equal(code, 0, stdout + stderr);
+
   const theirs = parseProperties(readFileSync(join(final, 'server.properties'), 'utf8'));
   const ours = propertiesOf(env);
   for (const name of ours.keys()) assert.equal(ours.get(name), theirs.get(name), name);

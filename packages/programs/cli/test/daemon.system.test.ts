@@ -31,6 +31,7 @@ test(
     const directory = await mkdtemp(join(tmpdir(), 'daemon-'));
     t.after(() => rm(directory, { recursive: true }));
     const id = String(1_000_000 + process.pid);
+
     const properties = [
       'process.roles=broker,controller',
       'node.id = 1',
@@ -42,6 +43,7 @@ test(
     const socket = join(directory, 'notify');
     const systemd = spawn('python3', ['-c', receiver, socket], { stdio: ['ignore', 'pipe', 'inherit'] });
     t.after(() => systemd.kill());
+
     let notified = '';
     systemd.stdout.on('data', (chunk: Buffer) => (notified += chunk.toString()));
     await until(() => existsSync(socket));
@@ -50,6 +52,7 @@ test(
       run(join(bin, 'kafka-server-stop.sh'), args, options).catch((error: { stdout: string }) => error);
     t.after(() => stop(`--node-id=${id}`));
     await writeFile(join(directory, 'server.properties'), properties.join('\n'));
+
     const overrides = ['--override', `node.id=${id}`];
     await writeFile(join(directory, 'format.properties'), [...properties, `node.id=${id}`].join('\n'));
     const format = ['format', '--standalone', '-t', '5L6g3nShT-eMCtK--X86sw', '-c', 'format.properties'];

@@ -106,16 +106,19 @@ test('finds a wrong password and missing credentials', async (t) => {
     },
   });
   t.after(() => guarded.close());
+
   const login = (password: string) =>
     examine(guarded.bootstrapServers, {
       'security.protocol': 'SASL_PLAINTEXT',
       'sasl.mechanism': 'PLAIN',
       'sasl.jaas.config': `PlainLoginModule required username="alice" password="${password}";`,
     });
+
   const right = await login('right');
   assert.equal(right.code, 0, JSON.stringify(right.findings));
   const { last } = await login('wrong');
   assert.deepEqual([last['subject'], last['status']], ['Credentials', 'failed']);
+
   const anonymous = await examine(guarded.bootstrapServers);
   assert.deepEqual([anonymous.code, anonymous.last['subject'], anonymous.last['status']], [1, 'Credentials', 'failed']);
   assert.match(anonymous.last['advice']!, /SASL_PLAINTEXT/);
@@ -190,6 +193,7 @@ test('checks the store that the properties of a node name, and says what is wron
     const { code, stdout } = await runProgram(program, ['doctor', '--config', file]);
     return `${code} ${stdout}`;
   };
+
   assert.match(
     await check(`store.url=file://${directory}`, 'store.chunk.sise=1'),
     /^0 ! Store .*did you mean store.chunk.size.*✔ Store/s,

@@ -65,12 +65,14 @@ const invalid: Readonly<Record<string, Readonly<Record<string, string | null>>>>
 test('rejects invalid configurations with the JVM’s error texts', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
+
   const tools = jvm.toolServer();
   t.after(() => tools.close());
   const directory = mkdtempSync(join(tmpdir(), 'invalid-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const program = kafkaServerStart(new FakeServer().loadStartNode);
   const file = join(directory, 'server.properties');
+
   for (const [name, changes] of Object.entries(invalid)) {
     const properties = Object.entries({ 'log.dirs': join(directory, 'data'), ...valid, ...changes });
     const lines = properties.flatMap(([key, value]) => (value === null ? [] : [`${key}=${value}\n`]));

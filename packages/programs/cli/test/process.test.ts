@@ -37,6 +37,7 @@ async function start(
   t.after(() => child.kill('SIGKILL'));
   const closed = once(child, 'close') as Promise<[number | null]>;
   let output = '';
+
   await new Promise<void>((resolve, reject) => {
     const onData = (chunk: Buffer): void => {
       output += chunk.toString();
@@ -47,6 +48,7 @@ async function start(
     child.stderr.on('data', onData);
     child.once('close', () => reject(new Error(`exited before it was ready:\n${output}`)));
   });
+
   const end = async (signal: NodeJS.Signals): Promise<number | null> => {
     child.kill(signal);
     return (await closed)[0];
@@ -94,9 +96,11 @@ test('a second dev says where the first one runs, and a busy port has an alterna
     second,
     new RegExp(`skarab dev: Skarab already runs at ${address} with its records in .*/data;`),
   );
+
   const third = start(t, 'skarab', ['dev', '--temporary', '--listen-addr', address], /never/);
   await assert.rejects(third, new RegExp(`skarab dev: Skarab already runs at ${address} `));
   assert.equal(await first.end('SIGTERM'), 0);
+
   const server = createServer().listen(0, '127.0.0.1');
   t.after(() => server.close());
   await once(server, 'listening');
@@ -113,6 +117,7 @@ test('dev runs a command with seeded topics, and passes signals on', async (t) =
     seeds,
     '{"topic":"orders","key":"a","value":{"id":1}}\n{"topic":"orders","value":"two","partition":2}\n',
   );
+
   const program = `
     import { Kafka } from 'kafkajs';
     process.on('SIGTERM', () => process.exit(5));
@@ -124,11 +129,13 @@ test('dev runs a command with seeded topics, and passes signals on', async (t) =
     const topics = await (await fetch(process.env.KAFKA_REST_URL + '/topics')).text();
     console.log('ends', ends.map(({ partition, high }) => partition + ':' + high).join(' '), subjects, topics);
     setInterval(() => {}, 1000);`;
+
   const command = ['--', process.execPath, '--input-type=module', '-e', program];
   const args = ['dev', '--topic', 'orders:3', '--seed', seeds, '--schema-registry', '--gateway', ...command];
   const dev = await start(t, 'skarab', args, /ends .*/, { cwd: bin });
   assert.match(dev.output(), /ends 0:0 1:1 2:1 \[\] \[.*"orders"\]\n/);
   assert.equal(await dev.end('SIGTERM'), 5);
+
   await writeFile(seeds, '{"topic":"orders","value":"x"}\n{"topic":"orders","value":"x","partition":9}\n');
   const failed = start(t, 'skarab', ['dev', '--seed', seeds, '--', process.execPath, '-v'], /never/);
   await assert.rejects(failed, /seeds\.jsonl:2: topic 'orders' has no partition 9/);
@@ -153,6 +160,7 @@ test('a broker without controllers survives SIGHUP during its start, and stops o
   const directory = await mkdtemp(join(tmpdir(), 'process-'));
   t.after(() => rm(directory, { recursive: true }));
   const file = join(directory, 'server.properties');
+
   const properties = [
     'process.roles=broker',
     'node.id=2',
@@ -164,6 +172,7 @@ test('a broker without controllers survives SIGHUP during its start, and stops o
   await writeFile(file, properties.join('\n'));
   const formatted = spawn(join(bin, 'kafka-storage.sh'), ['format', '-t', '5L6g3nShT-eMCtK--X86sw', '-c', file]);
   assert.deepEqual(await once(formatted, 'exit'), [0, null]);
+
   const env = { SKARAB_METRICS_ADDR: '127.0.0.1:0', KAFKA_HEAP_OPTS: '-Xmx1g' };
   const broker = await start(t, 'kafka-server-start.sh', [file], /serving \/metrics/, { env, isHungUp: true });
   const startMs = performance.now();

@@ -17,11 +17,13 @@ test('serves the same records at the same offsets after the loss of the metadata
     'rsm.config.fetch.chunk.cache.path': cache,
     'rsm.config.fetch.chunk.cache.size': String(1 << 20),
   };
+
   const cluster = await ProcessCluster.start({
     nodes: [{ id: 1, roles: 'broker,controller', distribution: skarab }],
     properties,
   });
   bucket.closers.push(() => cluster.end());
+
   const lose = async (...topics: string[]): Promise<void> => {
     await cluster.node(1).stop();
     for (const logDir of logDirs)
@@ -29,6 +31,7 @@ test('serves the same records at the same offsets after the loss of the metadata
         if (topics.some((topic) => name.startsWith(topic))) rmSync(join(logDir, name), { recursive: true });
     await cluster.node(1).start();
   };
+
   const clients = await connect(bucket, cluster.bootstrapServers);
   await clients.admin.createTopics({ name: TOPIC, configs: TIERED });
   await clients.produce(['a', 'b', 'c']);
@@ -62,17 +65,20 @@ test('continues after the store when a whole node is restored from a backup, wit
     properties: { ...bucket.config, 'log.dirs': logDir },
   });
   bucket.closers.push(() => cluster.end());
+
   const restart = async (whileDown = (): void => {}): Promise<void> => {
     await cluster.node(1).stop();
     whileDown();
     await cluster.node(1).start();
   };
+
   const clients = await connect(bucket, cluster.bootstrapServers);
   await clients.admin.createTopics({ name: TOPIC, configs: TIERED });
   await clients.produce(['a', 'b']);
   await clients.untilRemote(1);
   await restart(() => cpSync(logDir, backup, { recursive: true }));
   await clients.produce(['c']);
+
   // The store gets records of leader epochs that the backup has never seen.
   await restart();
   await restart();

@@ -35,6 +35,7 @@ test('brings back records, offsets and aborts in a new cluster, which goes on an
   await old.admin.deleteRecords({ topic: TOPIC, partition: 0, before: 1 });
   await old.cluster.stop(1);
   await old.cluster.start(1);
+
   const transactional = old.kafka.producer({ transactionalId: 'id' });
   const aborting = transactional.transaction(async (transaction) => {
     transaction.write({ topic: TOPIC, partition: 0, value: padded('aborted') });
@@ -42,6 +43,7 @@ test('brings back records, offsets and aborts in a new cluster, which goes on an
     throw new Error('abort');
   });
   await assert.rejects(aborting, /abort/);
+
   await transactional.close();
   await old.produce(['b', 'c', 'local']);
   await old.produce(['x', 'local'], 1);
@@ -70,10 +72,12 @@ test('brings back records, offsets and aborts in a new cluster, which goes on an
     [0, 'create', true, { start: 0, end: 1 }],
   );
   assert.deepEqual([await fresh.consume(5), await fresh.consume(0, 1)], [before, ['0 x']]);
+
   // A new producer may get the ID of an old one.
   assert.deepEqual((await fresh.admin.describeProducers({ topic: TOPIC, partition: 1 })).producers, []);
   assert.deepEqual([await fresh.produce(['y', 'z'], 1), await fresh.produce(['first'], 2)], [[1, 2], [0]]);
   assert.deepEqual(await fresh.produce(['d', 'e', 'local']), [6, 7, 8]);
+
   await fresh.admin.alterConfigs({ type: 'TOPIC', name: TOPIC, set: TIERED });
   await fresh.produce(['local']);
   await fresh.untilRemote(9);

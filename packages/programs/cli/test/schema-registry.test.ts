@@ -20,11 +20,13 @@ test('options override variables, which override the file', async (t) => {
   );
   await using broker = await startBroker();
   await using admin = (await broker.client()).admin();
+
   // The node takes part in the election once it has started.
   const elected = async (): Promise<string> => {
     await until(async () => (await admin.listGroupOffsets('schema-registry')).offsets.length > 0);
     return 'SIGTERM';
   };
+
   const env = {
     SCHEMA_REGISTRY_KAFKASTORE_TOPIC: 'of-variable',
     SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: 'localhost:2',
@@ -35,6 +37,7 @@ test('options override variables, which override the file', async (t) => {
     endRequested: elected(),
   });
   assert.equal(code, 0, stderr);
+
   const topics = await admin.listTopics();
   assert.deepEqual(
     topics.map(({ name }) => name),

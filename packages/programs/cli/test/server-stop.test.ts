@@ -26,6 +26,7 @@ function startNodes(t: TestContext) {
     for (const node of nodes.values()) node.kill('SIGKILL');
     rmSync(directory, { recursive: true });
   });
+
   const lines = ['broker', 'controller', 'broker, controller'].map((roles, i) => {
     writeFileSync(join(directory, `${i + 1}.properties`), `process.roles = ${roles}\nnode.id=${i === 2 ? 9 : i + 1}`);
     const node = spawn('sleep', ['60'], { cwd: directory });
@@ -36,6 +37,7 @@ function startNodes(t: TestContext) {
   const ps = join(directory, 'ps');
   writeFileSync(ps, `#!/bin/sh\n${lines.join('')}`);
   chmodSync(ps, 0o755);
+
   const env = { ...process.env, PATH: `${directory}:${process.env['PATH']}` };
   return async (...args: string[]): Promise<{ stdout: string; stopped: number[] }> => {
     const { stdout } = await promisify(execFile)(script, args, { env }).catch((error) => error as { stdout: string });

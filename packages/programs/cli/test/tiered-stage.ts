@@ -27,6 +27,7 @@ export function newBucket(t: TestContext) {
   const [root, file] = [mkdtempSync(join(directory, 'bucket-')), join(directory, 'server.properties')];
   const url = pathToFileURL(root).href;
   writeFileSync(file, `rsm.config.url=${url}\n`);
+
   const config = {
     'rsm.config.url': url,
     'rlmm.config.remote.log.metadata.topic.num.partitions': '2',
@@ -34,12 +35,14 @@ export function newBucket(t: TestContext) {
     'log.retention.check.interval.ms': '50',
     'log.initial.task.delay.ms': '0',
   };
+
   /** What ends before the directory is removed, the last one first. */
   const closers: (() => Promise<unknown>)[] = [];
   t.after(async () => {
     for (const close of closers.toReversed()) await close();
     rmSync(directory, { recursive: true });
   });
+
   const paths = (suffix: string): string[] =>
     readdirSync(root, { recursive: true, encoding: 'utf8' })
       .filter((key) => key.startsWith(TOPIC) && key.endsWith(suffix))
@@ -57,6 +60,7 @@ export async function connect({ file, closers }: ReturnType<typeof newBucket>, b
   await eventually(() => admin.describeTopics('__remote_log_metadata'));
   const offset = async (at: 'earliest' | 'earliest-local' | 'latest', partition = 0): Promise<number> =>
     (await admin.listOffsets({ topic: TOPIC, partition, at })).offset;
+
   return {
     kafka,
     admin,

@@ -18,6 +18,7 @@ test('lists missing, orphaned and foreign objects, and deletes only the orphans'
   const [bucket, file] = [mkdtempSync(join(directory, 'bucket-')), join(directory, 'server.properties')];
   const url = pathToFileURL(bucket).href;
   writeFileSync(file, `rsm.config.url=${url}\n`);
+
   const config = { 'rsm.config.url': url, 'remote.log.manager.task.interval.ms': '20' };
   const broker = await startBroker({ config });
   const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers });
@@ -27,11 +28,13 @@ test('lists missing, orphaned and foreign objects, and deletes only the orphans'
     await broker.close();
     rmSync(directory, { recursive: true });
   });
+
   await admin.createTopics({
     name: 'orders',
     configs: { 'remote.storage.enable': 'true', 'internal.segment.bytes': '1024' },
   });
   for (let count = 0; count < 3; count++) await producer.send({ topic: 'orders', value: new Uint8Array(800) });
+
   const verify = (...args: string[]) =>
     runProgram(program, ['verify-storage', file, '--bootstrap-server', broker.bootstrapServers, ...args]);
   const isCopied = async () => (await verify()).stdout.startsWith('Segments: 2 finished');
@@ -45,6 +48,7 @@ test('lists missing, orphaned and foreign objects, and deletes only the orphans'
   copyFileSync(join(bucket, keys[0]!), join(bucket, orphan));
   writeFileSync(join(bucket, 'notes.txt'), 'not a segment');
   rmSync(join(bucket, keys[1]!));
+
   const { code, stdout } = await verify('--json');
   const { missing, orphaned, foreign } = JSON.parse(stdout);
   const slashed = (key: string): string => key.replaceAll('\\', '/');
@@ -57,6 +61,7 @@ test('lists missing, orphaned and foreign objects, and deletes only the orphans'
       'notes.txt',
     ],
   );
+
   assert.match(
     (await verify('--delete-orphans')).stdout,
     /^Objects: 1 missing, 1 orphaned, 0 unlisted, 1 of no topic of this cluster\.$/m,
@@ -65,6 +70,7 @@ test('lists missing, orphaned and foreign objects, and deletes only the orphans'
     [orphan, keys[0]!, 'notes.txt'].map((key) => existsSync(join(bucket, key))),
     [false, true, true],
   );
+
   writeFileSync(file, `rsm.config.url=${url}\nrsm.config.key.prefix=typo/\n`);
   assert.match((await verify()).stdout, /^Every object is missing\. Check that the properties name the bucket/m);
 });

@@ -52,9 +52,11 @@ export function parseCommandLine({ options, commands, words }: CommandLine, args
     if (!values.has('help')) checkRequired(options, values);
     return new ToolArguments(values, { words: given });
   }
+
   const end = readOptions(options, args, 0, values);
   if (values.has('help') || values.has('version')) return new ToolArguments(values);
   if (end === args.length) throw new UsageError('too few arguments');
+
   const name = findCommand(Object.keys(commands), args[end]!);
   const command = commands[name]!;
   const own = new Map<string, string[]>();
@@ -65,6 +67,7 @@ export function parseCommandLine({ options, commands, words }: CommandLine, args
     checkRequired(command.options, own);
     checkRequired(options, values);
   }
+
   return new ToolArguments(new Map([...values, ...own]), { command: name, words: given });
 }
 
@@ -104,15 +107,18 @@ const unrecognized = (word: string): UsageError => new UsageError(`unrecognized 
 /** Reads options from `at` on. Returns the index of the first argument that is not an option. */
 function readOptions(options: ToolOptions, args: readonly string[], at: number, values: Map<string, string[]>): number {
   let next = at;
+
   while (next < args.length) {
     const word = args[next]!;
     if (HELP.includes(word)) {
       values.set('help', []);
       return next;
     }
+
     const found = findOption(options, word);
     if (found === undefined) return next;
     next++;
+
     const { name, attached } = found;
     const option = options[name]!;
     const argument = `argument ${shown(name, option)}`;
@@ -126,12 +132,14 @@ function readOptions(options: ToolOptions, args: readonly string[], at: number, 
       values.set(name, []);
       continue;
     }
+
     const value = attached ?? args[next++];
     if (value === undefined || (attached === undefined && findOption(options, value) !== undefined))
       throw new UsageError(`${argument}: expected one argument`);
     if (option.bits !== undefined) checkInteger(argument, value, option.bits);
     values.set(name, option.isRepeatable ? [...(values.get(name) ?? []), value] : [value]);
   }
+
   return next;
 }
 
@@ -173,6 +181,7 @@ function findOption(options: ToolOptions, word: string): { name: string; attache
     const [name] = matching;
     return name === undefined ? undefined : { name, ...(attached !== undefined && { attached }) };
   }
+
   const name = names.find((candidate) => {
     const { short } = options[candidate]!;
     return short !== undefined && word.startsWith(`-${short}`);

@@ -108,6 +108,7 @@ export const NODE_OPTIONS = {
 
 export function toolCommand(tool: KafkaTool): Command {
   const { commands, words } = tool;
+
   return {
     name: `skarab ${tool.name}`,
     summary: tool.summary,
@@ -167,6 +168,7 @@ export function toolScript(tool: KafkaTool): Program {
     const { stdout, stderr } = context;
     const line = commandLineOf(tool);
     let isRunning = false;
+
     try {
       const args = parse(tool, tool.modernize?.(context.args, stdout) ?? context.args);
       if (line !== undefined && args.has('help')) {
@@ -190,11 +192,13 @@ export function toolScript(tool: KafkaTool): Program {
         stderr.write(failure.stderr ?? '');
         return failure.code;
       }
+
       if (isUsage && line !== undefined) {
         const command = context.args.find((word) => Object.hasOwn(line.commands, word));
         stderr.write(`${usageLines(line, command)}${line.script}: error: ${error.message}\n`);
         return 1;
       }
+
       stderr.write(`${errorText(error)}\n`);
       if (isUsage) stderr.write(optionTable(tool.options));
       return 1;
@@ -210,6 +214,7 @@ function printVersion({ stdout }: ProgramContext): number {
 async function runTool(tool: KafkaTool, args: ToolArguments, context: ProgramContext): Promise<number> {
   const { env, stdout, stderr, readLines, endRequested } = context;
   let client: AdminClient | undefined;
+
   const connect = async ({ timeoutMs, brokers, configFile }: ConnectOptions = {}): Promise<AdminClient> => {
     // Import the admin client only for commands that connect, because loading it takes most of their startup time.
     const { connectAdminClient } = await import('./client/admin-client.ts');
@@ -222,6 +227,7 @@ async function runTool(tool: KafkaTool, args: ToolArguments, context: ProgramCon
     });
     return client;
   };
+
   try {
     return (await tool.run({ args, env, stdout, stderr, readLines, endRequested, connect })) ?? 0;
   } finally {

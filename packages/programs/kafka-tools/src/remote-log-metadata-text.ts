@@ -31,7 +31,9 @@ export function remoteLogMetadataText(value: Uint8Array): string {
     throw new StateError(
       `Could not deserialize metadata record due to unknown frame version ${frameVersion}(only frame version 1 is supported)`,
     );
+
   const [type, version] = [reader.unsignedVarint(), reader.unsignedVarint()];
+
   switch (type) {
     case StorageRecordType.REMOTE_LOG_SEGMENT_METADATA_RECORD: {
       const record = decodeRemoteLogSegmentMetadataRecord(reader, version);

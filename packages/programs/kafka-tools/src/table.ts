@@ -19,6 +19,7 @@ export function printTable<const Header extends string>(
     }
     return;
   }
+
   const lines = [headers, ...rows.map((row) => headers.map((name) => String(row[name] ?? 'None')))];
   const widths = headers.map((_, column) => Math.max(...lines.map((line) => line[column]!.length)));
   for (const line of lines)

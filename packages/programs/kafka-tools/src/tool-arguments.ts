@@ -111,15 +111,19 @@ export function parseToolArguments<Name extends string>(
   const known = new Map<string, ToolOption>(Object.entries(options));
   const values = new Map<string, string[]>();
   const sequence: string[] = [];
+
   for (let at = 0; at < args.length && args[at] !== '--'; at++) {
     const [, dashes, name = '', attached] = /^(--?)([^=]+)(?:=([\s\S]*))?$/.exec(args[at]!) ?? [];
     if (dashes === undefined) continue;
+
     const option = known.get(name);
     // Name only the first letter after a single dash, because Kafka's parser would read the word as a series of one-letter options.
     if (option === undefined) throw new UsageError(`${dashes === '-' ? name[0] : name} is not a recognized option`);
+
     const given = getOrInsert(values, name, () => []);
     sequence.push(name);
     if (option.value === undefined) continue;
+
     if (attached !== undefined) given.push(attached);
     else if (!option.isOptional) {
       const next = args[++at];
@@ -128,11 +132,13 @@ export function parseToolArguments<Name extends string>(
     } else if (args[at + 1]?.startsWith('-') === false || (option.bits && /^-\d+$/.test(args[at + 1] ?? '')))
       given.push(args[++at]!);
   }
+
   const unavailable = [...values.keys()].find(
     (name) => known.get(name)?.availableIf?.every((other) => !values.has(other)) === true,
   );
   if (unavailable !== undefined)
     throw new UsageError(`Option(s) ${shown(unavailable)} are unavailable given other options on the command line`);
+
   const missing = Object.keys(options).filter((name) => known.get(name)?.required && !values.has(name));
   if (missing.length > 0 && !values.has('help') && !values.has('version'))
     throw new UsageError(`Missing required option(s) ${missing.map(shown).join(', ')}`);

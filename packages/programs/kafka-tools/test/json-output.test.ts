@@ -49,6 +49,7 @@ test('tools print JSON for programs', async (t) => {
   const plan = join(directory, 'plan.json');
   writeFileSync(plan, '{"version": 1, "partitions": [{"topic": "orders", "partition": 0, "replicas": [1]}]}');
   await broker.produce('orders', ['a', 'b']);
+
   const run = async (line: string) => {
     const [name = '', ...args] = line.replace('FILE', file).replace('PLAN', plan).split(' ');
     const server = ['--bootstrap-server', broker.bootstrapServers];
@@ -58,6 +59,7 @@ test('tools print JSON for programs', async (t) => {
     assert.equal(code, 0, `${line}: ${stdout}${stderr}`);
     return stdout;
   };
+
   await run('kafka-client-metrics --alter --name java --interval 1000');
   await run('kafka-consumer-groups --reset-offsets --group readers --topic orders --to-earliest --execute');
   await run(
@@ -84,26 +86,31 @@ test('tools print JSON for programs', async (t) => {
 test('tools for files print JSON for programs', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'json-output-'));
   t.after(() => rmSync(directory, { recursive: true }));
+
   const run = async (name: string, line: string) => {
     const { code, stdout } = await runProgram(toolScript(await KAFKA_TOOLS[name]!()), line.split(' '));
     return { code, stdout };
   };
+
   const [config, data] = [join(directory, 'server.properties'), join(directory, 'data')];
   const node = ['process.roles=controller', 'node.id=1', 'controller.listener.names=CONTROLLER', `log.dirs=${data}`];
   writeFileSync(
     config,
     [...node, 'listeners=CONTROLLER://:9093', 'controller.quorum.voters=1@localhost:9093'].join('\n'),
   );
+
   const missing = { directories: [], metadata: null, problems: [`${data} does not exist`] };
   assert.deepEqual(await run('kafka-storage', `info -c ${config} --json`), {
     code: 1,
     stdout: `${JSON.stringify(missing)}\n`,
   });
+
   const objects = async (name: string, line: string) =>
     (await run(name, line)).stdout
       .trimEnd()
       .split('\n')
       .map((line) => JSON.parse(line));
+
   const [{ uuid }] = await objects('kafka-storage', 'random-uuid --json');
   const [formatted] = await objects('kafka-storage', `format -c ${config} --cluster-id=${uuid} --json`);
   assert.deepEqual([formatted.clusterId, formatted.directories], [uuid, [data]]);

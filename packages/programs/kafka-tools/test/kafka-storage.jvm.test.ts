@@ -79,6 +79,7 @@ function writeConfigs(directory: string): void {
     'controller.listener.names=CONTROLLER',
   ];
   const dynamic = [...combined, 'controller.quorum.bootstrap.servers=127.0.0.1:19093'];
+
   const configs: Record<string, readonly string[]> = {
     one: [...dynamic, `log.dirs=${directory}/one`],
     two: [...dynamic, `log.dirs=${directory}/one,${directory}/two`, `metadata.log.dir=${directory}/meta`],
@@ -96,6 +97,7 @@ function writeConfigs(directory: string): void {
     wrong: [...dynamic, 'num.partitions=x'],
     file: [...dynamic, `log.dirs=${directory}/file,${directory}/unformatted`],
   };
+
   for (const [name, lines] of Object.entries(configs))
     writeFileSync(join(directory, `${name}.properties`), `${lines.join('\n')}\n`);
   writeFileSync(join(directory, 'file'), '');
@@ -125,22 +127,26 @@ function essence(text: string, directory: string): string {
 test('the storage tool prints what the JVM’s prints', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
+
   const tools = jvm.toolServer();
   t.after(() => tools.close());
   const directories = await Promise.all(['jvm', 'ours'].map((name) => mkdtemp(join(tmpdir(), `storage-${name}-`))));
   t.after(() => Promise.all(directories.map((directory) => rm(directory, { recursive: true }))));
   for (const directory of directories) writeConfigs(directory);
   const [theirDirectory = '', ourDirectory = ''] = directories;
+
   for (const call of calls) {
     const words = (directory: string) => call.replaceAll('DIRECTORY', directory).split(' ').filter(Boolean);
     const theirs = await tools.tool('storage', words(theirDirectory));
     const ours = await runProgram(storage, words(ourDirectory));
+
     const shape = (outcome: typeof theirs, directory: string) => ({
       call,
       code: outcome.code,
       stdout: essence(outcome.stdout, directory),
       stderr: essence(outcome.stderr, directory),
     });
+
     await t.test(call === '' ? 'no arguments' : call, () =>
       assert.deepEqual(shape(ours, ourDirectory), shape(theirs, theirDirectory)),
     );

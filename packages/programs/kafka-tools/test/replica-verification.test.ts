@@ -12,10 +12,12 @@ test('reads all replicas, compares them and reports the lag', async (t) => {
   await cluster.produce('orders', ['a', 'b', 'c']);
   const end = Promise.withResolvers<string>();
   let printed = '';
+
   const write = (text: string | Buffer): void => {
     printed += text;
     if (/ at offset 3 /.test(printed)) end.resolve('SIGTERM');
   };
+
   const code = await toolScript(replicaVerificationTool)({
     args: `--broker-list ${cluster.bootstrapServers} --time -2 --topics-include ord.* --report-interval-ms 0 --max-wait-ms 10`.split(
       ' ',

@@ -51,10 +51,12 @@ export async function* loadCluster(options: ClusterLoadOptions): AsyncGenerator<
   const { partitions, size } = options;
   const name = `skarab-load-${randomUuid(systemRandom.bytes).replaceAll('_', '-')}`;
   const client = await connectToAny(options);
+
   try {
     // Keep the producer's compression, because the fetched batches must have the size that was sent.
     const configs = { 'compression.type': 'producer', 'max.message.bytes': String(Math.max(size, 1 << 20)) };
     await createTopic(client, name, partitions, options.replicationFactor, configs);
+
     try {
       const topic = await awaitLeaders(client, name, partitions, POLL_MS);
       const load = { ...options, topic, leaders: await leadersOf(client, topic, options.security) };

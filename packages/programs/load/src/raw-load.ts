@@ -112,19 +112,23 @@ async function replay(
   let left = options.requests;
   let deadline = 0;
   const control = { latencies, tryStart: () => left > 0 && now() < deadline && signal?.aborted !== true && left-- > 0 };
+
   const slotsOf = ({ partitions }: Leader, connection: number): Slot[] =>
     Array.from({ length: window }, (_, slot) => {
       const partition = partitions[(connection * window + slot) % partitions.length]!;
       return slotOf({ topic, partition, version, correlationId: slot });
     });
   const pipelines: Pipeline[] = [];
+
   try {
     for (const leader of leaders)
       for (let i = 0; i < connections; i++)
         pipelines.push(await Pipeline.connect(leader.address, security, slotsOf(leader, i), control));
+
     marks.onBegin();
     const start = now();
     deadline = start + options.seconds * 1000;
+
     const watch = watchForStall(pipelines);
     await Promise.all(pipelines.map((pipeline) => pipeline.run())).finally(() => clearInterval(watch));
     const seconds = (now() - start) / 1000;

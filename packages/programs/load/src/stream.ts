@@ -59,6 +59,7 @@ async function takeOverConnection(address: Address, security: Security, events: 
   };
   const connection = await connect(address, { dialer, sasl: security.sasl });
   isDiverted = true;
+
   const pieces: Uint8Array[] = [];
   return {
     cork: () => {},

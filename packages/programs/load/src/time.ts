@@ -31,6 +31,7 @@ export async function retry<T>(
     }
     await pause(pauseMs);
   }
+
   throw new Error(`timed out after ${timeoutMs} ms waiting for ${what}${failure === '' ? '' : ` (${failure})`}`);
 }
 

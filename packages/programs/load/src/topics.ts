@@ -53,6 +53,7 @@ export async function createTopic(
     replicationFactor,
     configs: Object.entries(configs).map(([key, value]) => newCreatableTopicConfig({ name: key, value })),
   });
+
   const { topics } = await client.send(
     createTopicsApi,
     newCreateTopicsRequest({ topics: [topic], timeoutMs: SERVER_TIMEOUT_MS }),
@@ -86,6 +87,7 @@ export async function awaitLeaders(
     return led.length === numPartitions && isComplete ? { name, topicId: found.topicId } : undefined;
   });
   if (brokers > 1) return topic;
+
   await awaitFetches(
     client,
     topic,

@@ -25,15 +25,18 @@ async function runAll({
   const total: Total = { passed: 0, failed: 0, events: 0, virtualMs: 0, acknowledged: 0 };
   const endMs = performance.now() + seconds * 1000;
   const progress = new Progress(process.stderr);
+
   const print = (line: string): void => {
     progress.clear();
     console.log(line);
   };
+
   for (let seed = firstSeed; performance.now() <= endMs && seed < firstSeed + seeds; seed++) {
     for (const scenario of scenarios) {
       if (performance.now() > endMs) break;
       progress.update('Runs', total.passed + total.failed, seeds * scenarios.length);
       const { name } = scenario;
+
       try {
         const result = await run(scenario, seed, printsNodeLogs);
         total.passed++;
@@ -49,6 +52,7 @@ async function runAll({
       }
     }
   }
+
   progress.clear();
   return total;
 }

@@ -54,6 +54,7 @@ export function parseOptions(args: readonly string[]): SimOptions {
       help: { type: 'boolean', short: 'h', default: false },
     },
   });
+
   return {
     scenarios: values.scenario === undefined ? scenarios : [scenarioNamed(values.scenario)],
     firstSeed: parseInteger('--seed', values.seed, 0),

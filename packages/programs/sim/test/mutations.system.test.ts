@@ -27,6 +27,7 @@ function endWithAnyEpoch(): () => void {
       askedEpoch = undefined;
     },
   );
+
   const undoToo = patch(TransactionStore.prototype, 'get', function (this: TransactionStore, id: string) {
     const view = get.call(this, id);
     if (view === undefined || askedEpoch === undefined) return view;

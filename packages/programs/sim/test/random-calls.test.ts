@@ -16,16 +16,19 @@ testSeeds('every record of a producer is written or reported', async (world) => 
   const producers: { producer: Producer; stop: AbortController }[] = [];
   const [accepted, reported] = [new Set<string>(), new Set<string>()];
   let serial = 0;
+
   const open = (): void => {
     const stop = new AbortController();
     producers.push({ producer: kafka.producer({ signal: stop.signal }), stop });
   };
+
   const report = (error: unknown): void => {
     if (!(error instanceof WriteError)) throw error;
     for (const { value } of error.failures.flatMap((failed) => failed.records()))
       reported.add(Buffer.from(value!).toString());
   };
   const some = () => calls.recent(producers)!;
+
   const write = async (isAwaited: boolean): Promise<void> => {
     const record = { topic, partition: 0, value: String(serial++) };
     if (isAwaited) await some().producer.send(record);
@@ -33,6 +36,7 @@ testSeeds('every record of a producer is written or reported', async (world) => 
     accepted.add(record.value);
   };
   open();
+
   await calls.run(CALLS, {
     open: [2, open],
     send: [6, () => write(true)],
@@ -48,6 +52,7 @@ testSeeds('every record of a producer is written or reported', async (world) => 
           .catch(report),
     ],
   });
+
   for (const { producer } of producers) calls.start('close', () => producer.close().catch(report));
   await calls.settled();
   const values = await readAll(world);
@@ -65,6 +70,7 @@ testSeeds('exactly the records of whole, committed transactions become visible',
   const expected: string[] = [];
   let producer = kafka.producer({ transactionalId: topic });
   let serial = 0;
+
   const write = (isValid: boolean): void => {
     const one = calls.recent(begun);
     if (one === undefined) return;
@@ -73,6 +79,7 @@ testSeeds('exactly the records of whole, committed transactions become visible',
     one.handle.write({ topic, partition: 0, value: isValid ? value : (undefined as never) });
     one.values.push(value);
   };
+
   const end = async (isCommit: boolean): Promise<void> => {
     const one = calls.recent(begun);
     if (one === undefined) return;
@@ -81,11 +88,13 @@ testSeeds('exactly the records of whole, committed transactions become visible',
     assert.ok(one.isWhole || !isCommit, 'a transaction with a refused record was committed');
     if (isCommit) expected.push(...one.values);
   };
+
   const replace = async (): Promise<void> => {
     const closing = producer;
     await closing.close();
     if (producer === closing) producer = kafka.producer({ transactionalId: topic });
   };
+
   await calls.run(CALLS, {
     begin: [
       8,
@@ -101,6 +110,7 @@ testSeeds('exactly the records of whole, committed transactions become visible',
     abort: [3, () => end(false)],
     close: [1, replace],
   });
+
   await calls.settled();
   calls.start('close', () => producer.close());
   await calls.settled();
@@ -124,6 +134,7 @@ function applicationOf({ calls, client, chance }: World) {
     if (chance(0.1)) record.valueBytes!.fill(0);
     return name;
   };
+
   const handlerWith =
     (failures: number) =>
     async (record: ConsumerRecord<Buffer, string>): Promise<void> => {
@@ -132,6 +143,7 @@ function applicationOf({ calls, client, chance }: World) {
       if (chance(failures)) throw HANDLER_ERROR;
       handled.add(name);
     };
+
   const next = async (loop = calls.recent(loops)): Promise<void> => {
     if (loop === undefined) return;
     const nowMs = calls.simulation.clock.monotonicMs();
@@ -145,14 +157,17 @@ function applicationOf({ calls, client, chance }: World) {
     });
     if (!done) loop.inHand = ((value as { records?: unknown[] }).records ?? [value]).map(receive as never);
   };
+
   const leave = (loop = calls.recent(loops)): unknown => {
     loop?.inHand.splice(0);
     return loop?.iterator.return?.();
   };
+
   const begin = (iterator: AsyncIterator<unknown>): Promise<void> => {
     loops.push({ iterator, inHand: [] });
     return next(loops.at(-1));
   };
+
   return {
     handled,
     handle: handlerWith(0.2),
@@ -169,6 +184,7 @@ testSeeds('a consumer group commits only handled records, and gets all of them u
   await fill(world);
   const { handled, handle, handleAll, begin, next, leave, leaveAll } = applicationOf(world);
   const groupProtocol = chance(0.5) ? 'classic' : 'consumer';
+
   const open = () =>
     kafka.consumer({
       groupId: 'g',
@@ -179,20 +195,24 @@ testSeeds('a consumer group commits only handled records, and gets all of them u
       autoCommitIntervalMs: 200,
       groupProtocol,
     });
+
   const consumers = [open()];
   const some = () => calls.recent(consumers)!;
   const selection = () => (chance(0.5) ? undefined : partitions.slice(chance(0.5) ? 0 : 1));
   const observer = kafka.consumer({ groupId: 'g' });
+
   const checkCommits = async (): Promise<void> => {
     for (const { partition, offset } of await observer.committed(partitions))
       for (let i = 0; i < offset; i++)
         assert.ok(handled.has(`${partition}-${i}`), `${partition}-${i} was committed, but not handled`);
   };
+
   const replace = (): Promise<void> => {
     const closed = some().close({ timeoutMs: 4000 });
     if (chance(0.8)) consumers.push(open());
     return closed;
   };
+
   await calls.run(CALLS, {
     records: [3, () => begin(some()[Symbol.asyncIterator]())],
     batches: [3, () => begin(some().batches())],
@@ -209,6 +229,7 @@ testSeeds('a consumer group commits only handled records, and gets all of them u
     close: [1, replace],
   });
   leaveAll();
+
   // The newest consumer goes on, so that a partition that one of its loops has kept would show.
   if (
     await wait(
@@ -221,6 +242,7 @@ testSeeds('a consumer group commits only handled records, and gets all of them u
     )
   )
     consumers.push(open());
+
   const last = consumers.pop()!;
   for (const consumer of consumers) calls.start('close', () => consumer.close());
   last.resume();
@@ -241,15 +263,18 @@ testSeeds('a share group accepts only handled records, and the admin client ends
   const consumers = [open()];
   const acquired: [(typeof consumers)[0], ShareRecord<Buffer, string>][] = [];
   const some = () => calls.recent(consumers)!;
+
   const acquire = async (consumer = some()): Promise<void> => {
     for (const record of await consumer.acquire({ max: 2, timeoutMs: 500 })) acquired.push([consumer, record]);
   };
+
   const settle = async (): Promise<void> => {
     const [consumer, record] = calls.recent(acquired) ?? [];
     const isHandled = chance(0.7);
     if (record !== undefined && isHandled) handled.add(`${record.partition}-${record.offset}`);
     await consumer?.settle(record!, isHandled ? 'accept' : 'release');
   };
+
   await calls.run(CALLS, {
     records: [4, () => begin(some()[Symbol.asyncIterator]())],
     next: [12, next],
@@ -262,6 +287,7 @@ testSeeds('a share group accepts only handled records, and the admin client ends
     describeShareGroups: [1, () => calls.recent(admins)!.describeShareGroups('s')],
     closeAdmin: [1, () => Promise.all([calls.recent(admins)!.close(), admins.push(kafka.admin())])],
   });
+
   leaveAll();
   for (const consumer of consumers) calls.start('close', () => consumer.close());
   await calls.settled();

@@ -19,16 +19,19 @@ testSeeds('exactly the resolved sends are written, and the last of connect and d
   const sent: string[] = [];
   let serial = 0;
   let isWanted = false;
+
   const send = async (): Promise<void> => {
     const [value, wasWanted] = [String(serial++), isWanted];
     await producer.send(recordOf(value));
     assert.ok(wasWanted, 'a send has succeeded after disconnect');
     sent.push(value);
   };
+
   const setConnected = (isConnected: boolean): Promise<void> => {
     isWanted = isConnected;
     return isConnected ? producer.connect() : producer.disconnect();
   };
+
   await calls.run(CALLS, {
     connect: [3, () => setConnected(true)],
     disconnect: [2, () => setConnected(false)],
@@ -47,6 +50,7 @@ testSeeds('exactly the messages of whole, committed transactions become visible'
   const begun: { handle: Transaction; values: string[]; isWhole: boolean }[] = [];
   const expected: string[] = [];
   let serial = 0;
+
   const send = async (isValid: boolean): Promise<void> => {
     const one = calls.recent(begun);
     const value = String(serial++);
@@ -56,12 +60,14 @@ testSeeds('exactly the messages of whole, committed transactions become visible'
     });
     one?.values.push(value);
   };
+
   const commit = async (one = calls.recent(begun)): Promise<void> => {
     if (one === undefined) return;
     await one.handle.commit();
     assert.ok(one.isWhole, 'a transaction with a refused message was committed');
     expected.push(...one.values);
   };
+
   const offsets = { consumerGroupId: 'g', topics: [{ topic, partitions: [{ partition: 0, offset: '0' }] }] };
   await wait(producer.connect());
   await calls.run(CALLS, {
@@ -74,6 +80,7 @@ testSeeds('exactly the messages of whole, committed transactions become visible'
     connect: [3, () => producer.connect()],
     disconnect: [1, () => producer.disconnect()],
   });
+
   await calls.settled();
   await wait(producer.disconnect());
   assert.deepEqual(await readAll(world), expected);
@@ -88,6 +95,7 @@ testSeeds('a consumer commits only handled messages, and gets all of them unchan
   const handled = new Set<string>();
   const resumes: (() => void)[] = [];
   let handlers = 0;
+
   const handle = async (partition: number, message: KafkaMessage, pause: () => () => void, faults: number) => {
     const name = `${partition}-${message.offset}`;
     assert.equal(String(message.value), name);
@@ -100,11 +108,13 @@ testSeeds('a consumer commits only handled messages, and gets all of them unchan
     if (chance(faults)) throw HANDLER_ERROR;
     handled.add(name);
   };
+
   /** The adapter retries whatever a handler throws, so a failed assertion must be reported past it. */
   const checked = (work: Promise<void>): Promise<void> => {
     calls.start('handler', () => work);
     return work;
   };
+
   const configOf = (faults: number): ConsumerRunConfig => ({
     partitionsConsumedConcurrently: chance(0.5) ? 1 : 2,
     ...(chance(0.5)
@@ -118,25 +128,30 @@ testSeeds('a consumer commits only handled messages, and gets all of them unchan
           },
         }),
   });
+
   let runs = 0;
   const run = (): Promise<void> => {
     runs++;
     return consumer.run(configOf(0.1));
   };
+
   const end = async (call: () => Promise<void>): Promise<void> => {
     const runsBefore = runs;
     await call();
     assert.ok(handlers === 0 || runs > runsBefore, 'the consumer has stopped before its handler');
   };
+
   const observer = kafka.consumer({ groupId: 'g' });
   const checkCommits = async (): Promise<void> => {
     for (const { partition, offset } of await observer.committed(partitions))
       for (let i = 0; i < offset; i++)
         assert.ok(handled.has(`${partition}-${i}`), `${partition}-${i} was committed, but not handled`);
   };
+
   const partition = () => (chance(0.5) ? 0 : 1);
   const selection = () => [chance(0.5) ? { topic } : { topic, partitions: [partition()] }];
   await consumer.subscribe({ topic, fromBeginning: true });
+
   await calls.run(CALLS, {
     run: [8, run],
     stop: [1, () => end(consumer.stop)],
@@ -154,6 +169,7 @@ testSeeds('a consumer commits only handled messages, and gets all of them unchan
     disconnectAdmin: [1, () => admin.disconnect()],
     committed: [4, checkCommits],
   });
+
   // The same consumer goes on, so that a pause or a partition that one of its runs has kept would show.
   await wait(consumer.stop());
   await wait(consumer.run(configOf(0)));

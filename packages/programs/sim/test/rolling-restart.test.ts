@@ -16,16 +16,19 @@ async function longestWriteMs(t: TestContext, ids: number[], properties: Record<
   t.after(() => simulation.close());
   const { clock, nodes } = simulation;
   const client = new SimClient(simulation, 100);
+
   const probe = async (): Promise<void> => {
     while (nodes.some(({ kafka }) => kafka === undefined || kafka.reasonNotReady !== undefined))
       await client.pause(500);
   };
+
   await simulation.run('a new cluster is ready at once', probe(), 2000);
   const kafka = client.kafka();
   await simulation.run('the topic exists', kafka.admin().createTopics([{ name: 't', partitions: 3 }]), 10_000);
   const producer = kafka.producer({ value: text });
   let isRolling = true;
   let longestMs = 0;
+
   const writers = PARTITIONS.map(async (partition) => {
     while (isRolling) {
       await client.pause(1000);
@@ -34,6 +37,7 @@ async function longestWriteMs(t: TestContext, ids: number[], properties: Record<
       longestMs = Math.max(longestMs, clock.monotonicMs() - startMs);
     }
   });
+
   // With this delay, an election after 30 s comes while the first restarted node cannot be reached.
   await simulation.pass(10_000);
   for (const id of ids) {
@@ -41,6 +45,7 @@ async function longestWriteMs(t: TestContext, ids: number[], properties: Record<
     simulation.node(id).start();
     await simulation.run(`node ${id} is ready`, probe(), 90_000);
   }
+
   isRolling = false;
   await simulation.run('the writes end', Promise.all(writers), 120_000);
   return longestMs;

@@ -11,6 +11,7 @@ export function testSweeps(choose: (steps: number, share: number) => number[]): 
   for (const [i, sweep] of sweeps.entries()) {
     let counting: ReturnType<typeof countSteps> | undefined;
     const faults = SWEEP_FAULTS.filter((fault) => fault !== 'kill-database' || sweep.hasOtherSystems !== false);
+
     for (const [j, fault] of faults.entries())
       test(`${sweep.name} loses no record after ${fault}`, { timeout: LONG_TIMEOUT_MS }, async (t) => {
         counting ??= countSteps(sweep, SEED);

@@ -101,6 +101,7 @@ export class TestCluster extends Inspector implements AsyncDisposable {
       image: () => cluster.controller.image,
       brokers: () => serversOf(cluster),
     });
+
     const cluster: BrokerCluster = await BrokerCluster.start({
       brokers,
       properties: {
@@ -114,6 +115,7 @@ export class TestCluster extends Inspector implements AsyncDisposable {
       topicsOnDemand,
       logger,
     });
+
     const test = new TestCluster(cluster, conditions, topics);
     try {
       await test.#createTopics();
@@ -122,6 +124,7 @@ export class TestCluster extends Inspector implements AsyncDisposable {
       await test.close();
       throw error;
     }
+
     return test;
   }
 

@@ -79,6 +79,7 @@ test('removes a lost member of the consumer protocol (KIP-848) and keeps the con
     topics: [{ topic: 'orders', partitions: 2 }],
     config: Object.fromEntries(intervals.map((name) => [name, 100])),
   });
+
   const start = async (clientId: string): Promise<PlatformaticConsumer> => {
     const consumer = new PlatformaticConsumer({
       clientId,
@@ -90,10 +91,12 @@ test('removes a lost member of the consumer protocol (KIP-848) and keeps the con
     await consumer.consume({ topics: ['orders'] });
     return consumer;
   };
+
   const alive = await start('alive');
   const untilAssigned = async (partitions: number): Promise<void> => {
     await until(() => alive.assignments?.[0]?.partitions.length === partitions);
   };
+
   await start('lost');
   await untilAssigned(1);
   const { memberId } = alive;

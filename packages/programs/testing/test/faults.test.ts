@@ -57,14 +57,17 @@ test('fails only requests with the client ID, the group and the content that a t
     .fail('Produce', 'TOPIC_AUTHORIZATION_FAILED', { clientId: 'intruder' })
     .fail('Produce', 'MESSAGE_TOO_LARGE', { when: ({ acks }) => acks === 1 })
     .fail('OffsetFetch', 'GROUP_AUTHORIZATION_FAILED', { groupId: 'billing' });
+
   const send = async (clientId: string, acks: number): Promise<void> => {
     const producer = kafkaOf(broker, { clientId }).producer();
     await producer.connect();
     await producer.send({ topic: 'orders', acks, messages: [{ value: 'one' }] }).finally(() => producer.disconnect());
   };
+
   await send('shop', -1);
   await rejectsWith(send('intruder', -1), 'TOPIC_AUTHORIZATION_FAILED');
   await rejectsWith(send('shop', 1), 'MESSAGE_TOO_LARGE');
+
   const admin = kafkaOf(broker, { retry: { initialRetryTime: 10 } }).admin();
   await admin.connect();
   const fetchOffsets = (groupId: string) => admin.fetchOffsets({ groupId, topics: ['orders'] });
@@ -81,11 +84,13 @@ test('finds the topic in requests that use topic IDs', async () => {
   await producer.connect();
   for (const topic of ['orders', 'events']) await producer.send({ topic, messages: [{ value: topic }] });
   broker.faults.fail('Fetch', 'NOT_LEADER_OR_FOLLOWER', { topic: 'orders', times: 2 });
+
   const consumer = new Consumer({
     groupId: 'billing',
     clientId: 'billing',
     bootstrapBrokers: [broker.bootstrapServers],
   });
+
   const stream = await consumer.consume({ topics: ['orders', 'events'], mode: MessagesStreamModes.EARLIEST });
   const received = new Set<string>();
   for await (const { value } of stream) {

@@ -74,11 +74,14 @@ test('members get the configured heartbeat intervals, and limits apply', async (
       'group.coordinator.rebalance.protocols': 'classic,streams',
     },
   });
+
   const { call } = await connect(t, broker);
   const anna = await call(ApiKey.SHARE_GROUP_HEARTBEAT, 1, shareHeartbeat(ANNA));
   assert.deepEqual([anna.errorCode, anna.heartbeatIntervalMs], [0, 6000]);
+
   const bert = await call(ApiKey.SHARE_GROUP_HEARTBEAT, 1, shareHeartbeat(BERT));
   assert.equal(errorName(bert.errorCode), 'GROUP_MAX_SIZE_REACHED');
+
   const streams = await call(ApiKey.STREAMS_GROUP_HEARTBEAT, 0, streamsHeartbeat);
   assert.deepEqual([streams.errorCode, streams.heartbeatIntervalMs], [0, 7000]);
   for (const sessionTimeoutMs of [6900, 8100]) {
@@ -86,6 +89,7 @@ test('members get the configured heartbeat intervals, and limits apply', async (
     const join = newJoinGroupRequest({ groupId: 'classic', sessionTimeoutMs, protocolType: 'consumer', protocols });
     assert.equal(errorName((await call(ApiKey.JOIN_GROUP, 9, join)).errorCode), 'INVALID_SESSION_TIMEOUT');
   }
+
   const heartbeat = newConsumerGroupHeartbeatRequest({ groupId: 'consumers', memberId: ANNA });
   const consumer = await call(ApiKey.CONSUMER_GROUP_HEARTBEAT, 1, heartbeat);
   assert.equal(errorName(consumer.errorCode), 'UNSUPPORTED_VERSION');
@@ -101,6 +105,7 @@ test('members are removed after the configured session timeouts', async (t) => {
   await lost.call(ApiKey.STREAMS_GROUP_HEARTBEAT, 0, streamsHeartbeat);
   lost.client.close();
   const { client } = await connect(t, broker);
+
   const members = async (): Promise<number[]> => {
     const requests = [
       [ApiKey.SHARE_GROUP_DESCRIBE, 1, newShareGroupDescribeRequest({ groupIds: ['shared'] })],
@@ -113,11 +118,13 @@ test('members are removed after the configured session timeouts', async (t) => {
       }),
     );
   };
+
   const counts: number[][] = [];
   for (const duration of ['48s', '4s', '5s'] as const) {
     await broker.clock.advance(duration);
     counts.push(await members());
   }
+
   assert.deepEqual(counts, [
     [1, 1],
     [0, 1],

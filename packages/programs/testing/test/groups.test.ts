@@ -76,6 +76,7 @@ test('the error of untilConsumed shows the lag', async () => {
   await assert.rejects(broker.untilConsumed('billing', { timeoutMs: 15 }), {
     message: "group 'billing' has not consumed all messages within 15 ms: it does not exist (there are no groups)",
   });
+
   let isBlocked = false;
   const blocked = Promise.withResolvers<void>();
   await using _consumer = await consume(broker, async () => {
@@ -85,6 +86,7 @@ test('the error of untilConsumed shows the lag', async () => {
   await broker.produce('orders', { partition: 1, value: 'a' });
   await broker.untilConsumed('billing');
   isBlocked = true;
+
   await broker.produce('orders', [
     { partition: 0, value: 'b' },
     { partition: 1, value: 'c' },
@@ -94,6 +96,7 @@ test('the error of untilConsumed shows the lag', async () => {
     message:
       /^group 'billing' has not consumed all messages within 15 ms:\n {2}orders-0: lag 1, no committed offset\n {2}orders-1: lag 2, committed offset 1\n {2}its state is Stable, and it has 1 member\n/,
   });
+
   blocked.resolve();
   await broker.untilConsumed('billing');
 });
@@ -125,12 +128,14 @@ for (const groupProtocol of ['classic', 'consumer'] as const) {
       deserializers: stringDeserializers,
       groupProtocol: groupProtocol as 'consumer',
     });
+
     const stream = await consumer.consume({ topics: ['orders'], mode: 'latest', autocommit: 20 });
     await broker.untilGroupStable('readers', { members: 1 });
     await broker.produce(
       'orders',
       [0, 1].map((partition) => ({ partition, value: 'x' })),
     );
+
     const received: string[] = [];
     stream.on('data', ({ value }) => received.push(value));
     await broker.untilConsumed('readers');

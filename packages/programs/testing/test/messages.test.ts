@@ -28,6 +28,7 @@ test('messages are decoded: text, JSON, bytes, tombstones and headers', async (t
     positions,
     [0, 1, 2, 3, 4].map((offset) => ({ partition: 0, offset })),
   );
+
   const messages = await broker.messages('orders');
   assert.deepEqual(
     messages.map(({ key, value }) => [key, value]),
@@ -39,6 +40,7 @@ test('messages are decoded: text, JSON, bytes, tombstones and headers', async (t
       [null, '[1,2]'],
     ],
   );
+
   const [text, order] = messages;
   assert.deepEqual(
     { ...order },
@@ -52,6 +54,7 @@ test('messages are decoded: text, JSON, bytes, tombstones and headers', async (t
       headers: { source: 'test', trace: Buffer.of(0, 255) },
     },
   );
+
   assert.deepEqual(order?.json<{ id: number }>(), { id: 1 });
   assert.deepEqual(order?.valueBytes, Buffer.from('{"id":1}'));
   assert.throws(() => text?.json(), {
@@ -132,6 +135,7 @@ test('shows only committed messages unless asked for all', async (t) => {
     await transaction.send({ topic: 'orders', messages: [{ value: outcome }] });
     await transaction[outcome]();
   }
+
   const open = await producer.transaction();
   await open.send({ topic: 'orders', messages: [{ value: 'open' }] });
   const valuesOf = async (isolationLevel?: 'read_uncommitted'): Promise<unknown[]> =>
@@ -145,6 +149,7 @@ test('shows only committed messages unless asked for all', async (t) => {
       "  orders-0 offset 4: value 'commit'\n" +
       '  1 message in or after open transactions',
   });
+
   await open.abort();
   await producer.disconnect();
 });
@@ -153,11 +158,13 @@ test('reads all codecs, and skips deleted records', async (t) => {
   const codecs = ['gzip', 'snappy', 'lz4', 'zstd'];
   const topics = codecs.map((codec) => ({ topic: codec, configs: { 'compression.type': codec } }));
   const broker = await brokerFor(t, { topics });
+
   for (const codec of codecs) {
     await broker.produce(codec, ['a'.repeat(1000), 'b', 'c']);
     const admin = kafkaOf(broker).admin();
     await admin.connect();
     await admin.fetchTopicMetadata({ topics: [codec] });
+
     await admin.deleteTopicRecords({ topic: codec, partitions: [{ partition: 0, offset: '1' }] });
     await admin.disconnect();
     assert.deepEqual(
@@ -174,6 +181,7 @@ test('waits for messages of a client, while timers are mocked and the broker is 
   const broker = await brokerFor(t, {});
   const producer = kafkaOf(broker).producer();
   await producer.connect();
+
   const waiting = broker.waitForMessages('later', 2);
   const matching = broker.waitForMessages('later', ({ key }) => key === 'b');
   await producer.send({ topic: 'later', messages: [{ value: '1' }] });
@@ -186,6 +194,7 @@ test('waits for messages of a client, while timers are mocked and the broker is 
     (await matching).map(({ value }) => value),
     ['2'],
   );
+
   await producer.disconnect();
   broker.pause();
   t.mock.timers.enable();
@@ -203,17 +212,20 @@ test('the error after a timeout shows what is there', async (t) => {
       () => 'resolved',
       ({ message }) => message,
     );
+
   assert.equal(await messageOf(1), "expected 1 message in topic 'orders' within 15 ms, but found none");
   assert.equal(
     await messageOf(1, 'order'),
     "expected 1 message in topic 'order' within 15 ms, but topic 'order' does not exist; did you mean 'orders'? (topics: events, orders)",
   );
+
   await broker.produce('orders', { key: 'a', value: 'x'.repeat(100), headers: { source: 'test' } });
   const first = `\n  orders-0 offset 0: key 'a', value '${'x'.repeat(80)}…', headers {"source":"test"}`;
   assert.equal(
     await messageOf(() => false),
     `expected a message that satisfies () => false in topic 'orders' within 15 ms, but found 1:${first}`,
   );
+
   await broker.produce('orders', Array(11).fill('y'));
   const others = Array.from({ length: 9 }, (_, i) => `\n  orders-0 offset ${i + 1}: value 'y'`).join('');
   assert.equal(

@@ -17,6 +17,7 @@ test('kafkajs clients go on with empty topics', async () => {
   await consumer.subscribe({ topic: 'orders', fromBeginning: true });
   const received: string[] = [];
   await consumer.run({ eachMessage: async ({ message }) => void received.push(`${message.offset}: ${message.value}`) });
+
   for (let round = 1; round <= 3; round++) {
     for (const [i, client] of [producer, idempotent].entries()) {
       const messages = [{ value: `${round}-${i}`, partition: 0 }];
@@ -27,6 +28,7 @@ test('kafkajs clients go on with empty topics', async () => {
     await broker.reset();
     assert.deepEqual(await broker.messages('orders'), []);
   }
+
   assert.deepEqual(received, ['0: 1-0', '1: 1-1', '0: 2-0', '1: 2-1', '0: 3-0', '1: 3-1']);
   await Promise.all([producer.disconnect(), idempotent.disconnect(), consumer.disconnect()]);
 });
@@ -42,6 +44,7 @@ test('@platformatic/kafka clients go on with empty topics', async () => {
     bootstrapBrokers,
     deserializers: stringDeserializers,
   });
+
   const stream = await consumer.consume({
     topics: ['orders'],
     mode: 'earliest',
@@ -52,12 +55,14 @@ test('@platformatic/kafka clients go on with empty topics', async () => {
   });
   const received: string[] = [];
   stream.on('data', ({ offset, value }) => received.push(`${offset}: ${value}`));
+
   for (let round = 1; round <= 3; round++) {
     await producer.send({ messages: [{ topic: 'orders', value: String(round), partition: 0 }] });
     await broker.untilConsumed('readers');
     await broker.reset();
     assert.deepEqual(await broker.messages('orders'), []);
   }
+
   assert.deepEqual(received, ['0: 1', '0: 2', '0: 3']);
   await stream.close();
   await Promise.all([consumer.close(true), producer.close()]);
@@ -73,6 +78,7 @@ test('everything that clients have created is gone', async () => {
   const admin = kafka.admin();
   const producer = kafka.producer({ transactionalId: 'tx', idempotent: true, maxInFlightRequests: 1 });
   await Promise.all([admin.connect(), producer.connect()]);
+
   // READ on the topic for User:anna.
   const acl = {
     resourceType: 2,
@@ -83,6 +89,7 @@ test('everything that clients have created is gone', async () => {
     operation: 3,
     permissionType: 3,
   };
+
   const settingsOf = async (): Promise<unknown> => {
     const { resources } = await admin.describeConfigs({
       includeSynonyms: false,
@@ -93,10 +100,12 @@ test('everything that clients have created is gone', async () => {
     });
     return resources.map(({ configEntries }) => configEntries.map(({ configValue }) => configValue));
   };
+
   const before = await settingsOf();
   await admin.createTopics({ topics: [{ topic: 'other' }] });
   await admin.createPartitions({ topicPartitions: [{ topic: 'orders', count: 5 }] });
   await broker.produce('orders', 'consumed');
+
   const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
   await consumer.connect();
   await consumer.subscribe({ topic: 'orders', fromBeginning: true });
@@ -108,10 +117,12 @@ test('everything that clients have created is gone', async () => {
     validateOnly: false,
     resources: [{ type: 2, name: 'orders', configEntries: [{ name: 'segment.bytes', value: '2000000' }] }],
   });
+
   await admin.alterConfigs({
     validateOnly: false,
     resources: [{ type: 4, name: '1', configEntries: [{ name: 'log.cleaner.threads', value: '2' }] }],
   });
+
   const transaction = await producer.transaction();
   await transaction.send({ topic: 'orders', messages: [{ value: 'open' }] });
   broker.faults.fail('Produce', 'NOT_LEADER_OR_FOLLOWER');

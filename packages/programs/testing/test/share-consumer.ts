@@ -69,6 +69,7 @@ export class ShareConsumer {
     };
     const acknowledgementBatches = acknowledged ? [newShareFetchRequestAcknowledgementBatch(acknowledged)] : [];
     const partitions = [newShareFetchRequestFetchPartition({ partitionIndex: 0, acknowledgementBatches })];
+
     const response: ShareFetchResponse = await this.#channel.send(
       shareFetchApi,
       newShareFetchRequest({

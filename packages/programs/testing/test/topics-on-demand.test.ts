@@ -29,6 +29,7 @@ for (const [name, start] of Object.entries(starters)) {
     const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
     await consumer.connect();
     await consumer.subscribe({ topics: ['orders', 'payments'], fromBeginning: true });
+
     const values: string[] = [];
     const received = new Promise<void>((resolve) => {
       const eachMessage = async ({ message }: { message: { value: Buffer | null } }): Promise<void> => {
@@ -36,6 +37,7 @@ for (const [name, start] of Object.entries(starters)) {
       };
       void consumer.run({ eachMessage });
     });
+
     const producer = kafka.producer();
     await producer.connect();
     for (const topic of ['orders', 'invoices', 'payments'])
@@ -58,6 +60,7 @@ test('a @platformatic/kafka consumer of the new protocol (KIP-848) is assigned a
     bootstrapBrokers,
     deserializers: stringDeserializers,
   });
+
   const stream = await consumer.consume({ topics: ['orders'], mode: 'earliest' });
   const producer = new Producer({ clientId: 'p', bootstrapBrokers, serializers: stringSerializers });
   await producer.send({ messages: [{ topic: 'orders', value: 'one' }] });
@@ -65,6 +68,7 @@ test('a @platformatic/kafka consumer of the new protocol (KIP-848) is assigned a
     assert.equal(message.value, 'one');
     break;
   }
+
   await stream.close();
   await Promise.all([consumer.close(true), producer.close()]);
 });

@@ -17,11 +17,13 @@ test('responds as JVM Kafka', async (t) => {
   for (const script of scripts) {
     await t.test(script.name, async () => expectAsJvm(script, await transcribe(script, broker, called)));
   }
+
   const advertised = await advertisedApis(broker.port);
   await t.test('advertises the same APIs and versions as JVM Kafka, on both listeners', async () => {
     assert.deepEqual(advertised.map(showRange), recordedApis('broker'));
     assert.deepEqual((await advertisedApis(broker.controllerPort)).map(showRange), recordedApis('controller'));
   });
+
   await t.test('has a script for every advertised version', () => {
     const versions = advertised.flatMap(({ name, min, max }) =>
       Array.from({ length: max - min + 1 }, (_, i) => `${name} v${min + i}`),

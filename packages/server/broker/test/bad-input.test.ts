@@ -107,6 +107,7 @@ test('closes a connection that sends garbage, with one log line', needsLinux, as
   t.diagnostic(`SEED=${SEED}`);
   const random = seededRandom(SEED);
   const before = residentBytes();
+
   for (let round = 0; round < 20; round++) {
     const garbage = await Promise.all(
       Array.from({ length: 10 }, async () => {
@@ -118,11 +119,13 @@ test('closes a connection that sends garbage, with one log line', needsLinux, as
         return plain;
       }),
     );
+
     for (const plain of garbage) assert(await endsWithin(plain, 5_000), 'not closed');
     if (round > 0) continue;
     await expectServed();
     for (const { localPort } of garbage) await expectOneLogLine(localPort);
   }
+
   const grown = (residentBytes() - before) / MEGABYTE;
   assert(grown < 40, `200 connections with garbage leaked ${grown.toFixed(1)} MB`);
 });
@@ -219,6 +222,7 @@ test('uses little memory for 1,000 idle connections, and releases it when they c
     await Promise.all(clients.map(({ closed }) => closed));
     return resident;
   };
+
   const before = residentBytes();
   const after: number[] = [];
   for (let i = 0; i < 6; i++) after.push(await crowd());
@@ -235,12 +239,14 @@ test('buffers no responses for clients that do not read', needsLinux, async (t) 
   const create = newMetadataRequest({ topics: [newMetadataRequestTopic({ name: 'lazy' })] });
   await client.call(ApiKey.METADATA, 12, create);
   await waitForTopics(client, { lazy: 1 });
+
   const value = Buffer.alloc(100_000, 1);
   for (let i = 0; i < 80; i++) {
     const records = buildBatch({ records: [{ timestamp: Date.now(), key: null, value }] });
     const { responses } = await client.call<ProduceResponse>(ApiKey.PRODUCE, 12, produce({ topic: 'lazy', records }));
     assert.equal(responses[0]?.partitionResponses[0]?.errorCode, 0);
   }
+
   const before = residentBytes();
   const request = fetch({ topic: 'lazy', maxBytes: 8 * MEGABYTE, partition: { partitionMaxBytes: 8 * MEGABYTE } });
   const lazy = await Promise.all(
@@ -252,11 +258,13 @@ test('buffers no responses for clients that do not read', needsLinux, async (t) 
     }),
   );
   await quietPeriod(1_000);
+
   const grown = (residentBytes() - before) / MEGABYTE;
   t.diagnostic(`20 readers with 400 responses of 8 MB in flight: ${grown.toFixed(1)} MB`);
   const started = performance.now();
   const { responses } = await client.call<FetchResponse>(ApiKey.FETCH, 12, fetch({ topic: 'lazy', maxBytes: 1 }));
   assert.equal(responses[0]?.partitions[0]?.errorCode, 0);
+
   assertFasterThan(2_000, performance.now() - started, 'the request of another client');
   for (const reader of lazy) reader.close();
   client.close();

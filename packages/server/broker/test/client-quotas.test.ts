@@ -105,6 +105,7 @@ test('throttles a member of a share group, which gets at most what the quota all
   await admin.setQuota({ user: null }, 'consumer_byte_rate', QUOTA);
   const responses = [0, 1].map((epoch) => () => shareFetch(recorder, topicId, epoch, 10));
   const found: [records: number, isThrottled: boolean][] = [];
+
   for (const fetch of responses) {
     const { responses: topics, throttleTimeMs } = await fetch();
     const acquired = topics[0]?.partitions[0]?.acquiredRecords ?? [];
@@ -114,6 +115,7 @@ test('throttles a member of a share group, which gets at most what the quota all
     );
     found.push([records, throttleTimeMs > 0]);
   }
+
   // Records that the member has acquired are sent, although they exceed the quota.
   assert.deepEqual(found, [
     [3, false],

@@ -29,6 +29,7 @@ export async function startInMemoryNode(
 ): Promise<InMemoryNode> {
   const [port, controllerPort] = [await freePort(), await freePort()];
   const listeners = `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`;
+
   const config = BrokerConfig.fromProperties(
     new Map(
       Object.entries({
@@ -50,6 +51,7 @@ export async function startInMemoryNode(
       }),
     ),
   );
+
   const environment = { storage, clock: systemClock, random: systemRandom };
   const request = {
     directories: config.logDirs,
@@ -66,6 +68,7 @@ export async function startInMemoryNode(
     unstableFeatureVersionsEnabled: false,
   };
   await formatDirectories(environment, request, () => {});
+
   const node = await KafkaNode.start({
     config,
     storage,

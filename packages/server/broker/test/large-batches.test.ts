@@ -40,6 +40,7 @@ before(async () => {
       configs: [newCreatableTopicConfig({ name: 'compression.type', value: 'gzip' })],
     }),
   ];
+
   const request = newCreateTopicsRequest({ topics, timeoutMs: 10_000 });
   const { topics: created } = await client.call<CreateTopicsResponse>(ApiKey.CREATE_TOPICS, 7, request);
   assert.deepEqual(
@@ -100,6 +101,7 @@ test('serves other clients while a timestamp is looked up in a large batch', asy
   const records = [timestamp, timestamp + 5].map((at) => ({ key: null, value: LARGE, timestamp: at }));
   const [written] = await produce(client, [[6, buildBatch({ compression: 'zstd', records })]]);
   assert.equal(written?.errorCode, 0);
+
   const order: string[] = [];
   const partitions = [newListOffsetsPartition({ partitionIndex: 6, timestamp: BigInt(timestamp + 1) })];
   const request = newListOffsetsRequest({ replicaId: -1, topics: [{ name: 'plain', partitions }] });
@@ -111,6 +113,7 @@ test('serves other clients while a timestamp is looked up in a large batch', asy
     await other.call(ApiKey.API_VERSIONS, 0, newApiVersionsRequest({}));
     order.push('served');
   }
+
   const { errorCode, offset } = await found;
   assert.deepEqual([errorCode, offset], [0, written!.baseOffset + 1n]);
   assert.deepEqual(order, ['served', 'served', 'served', 'found']);

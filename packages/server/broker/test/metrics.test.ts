@@ -13,12 +13,14 @@ test('updates the metrics of topics and of the controller', async (t) => {
   t.after(() => node.stop());
   const recorder = new Recorder(node, new Normaliser([]));
   t.after(() => recorder.close());
+
   const value = (series: string): string | undefined =>
     [...renderPrometheus(node.metrics, () => 0)]
       .join('')
       .split('\n')
       .find((line) => line.startsWith(`${series} `))
       ?.slice(series.length + 1);
+
   const traffic = 'kafka_server_brokertopicmetrics_';
   const controller = 'kafka_controller_kafkacontroller_';
   assert.equal(value(`${controller}activecontrollercount`), '1');
@@ -57,17 +59,20 @@ test('measures phases and errors of requests from the first scrape on', async (t
   t.after(() => node.stop());
   const recorder = new Recorder(node, new Normaliser([]));
   t.after(() => recorder.close());
+
   const render = (): string => [...renderPrometheus(node.metrics, () => 0)].join('');
   const produceTo = (topic: string) =>
     recorder.call('produce', ApiKey.PRODUCE, 9, produce({ topic, records: batch(['a']) }));
   await makeTopic(recorder, 'metered');
   await produceTo('metered');
   assert.doesNotMatch(render(), /kafka_network_requestmetrics/);
+
   await node.metrics.prepare();
   await produceTo('metered');
   await produceTo('missing');
   const rendered = render();
   const prefix = 'kafka_network_requestmetrics_';
+
   for (const line of [
     `${prefix}requests_total{request="Produce",version="9"} 2`,
     `${prefix}requestspersec{request="Produce",version="9"} 2`,

@@ -26,6 +26,7 @@ async function start(t: TestContext, cores: number) {
   const { cert, key } = ca.issue('broker');
   const [port, controllerPort, securePort] = [await freePort(), await freePort(), await freePort()];
   const listeners = `PLAINTEXT://127.0.0.1:${port},SSL://127.0.0.1:${securePort},CONTROLLER://127.0.0.1:${controllerPort}`;
+
   const properties = {
     'log.dirs': '/data',
     listeners,
@@ -43,6 +44,7 @@ async function start(t: TestContext, cores: number) {
     'super.users': 'User:admin',
     'delegation.token.secret.key': 'secret',
   };
+
   const node = await startInMemoryNode('/data', properties, { cores });
   t.after(() => node.stop());
 

@@ -16,6 +16,7 @@ test('responds as JVM Kafka to random requests', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   t.diagnostic(`SEED=${SEED}`);
+
   const [theirs, ours] = await Promise.all(
     [jvm, skarab].map(async (distribution) => {
       const dataDir = await scratchDirectory(t);
@@ -30,6 +31,7 @@ test('responds as JVM Kafka to random requests', async (t) => {
       return broker;
     }),
   );
+
   for (let seed = SEED; seed < SEED + SCRIPTS; seed++) {
     await t.test(`seed ${seed}`, async () => {
       const script = randomScript(seed, STEPS);

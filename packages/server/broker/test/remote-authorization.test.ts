@@ -70,6 +70,7 @@ test('requests whose authorization takes time', async (t) => {
     await waitForTopics(admin, { fast: 1, [SLOW_TOPIC]: 1 });
     const producer = await users.client('broker', userOf('WRITE TOPIC'));
     const records = buildBatch({ records: [{ key: null, value: Buffer.from('x'), timestamp: Date.now() }] });
+
     const produce = async (...names: string[]): Promise<bigint> => {
       const partitionData = [newPartitionProduceData({ index: 0, records })];
       const topicData = names.map((name) => newTopicProduceData({ name, partitionData }));
@@ -77,6 +78,7 @@ test('requests whose authorization takes time', async (t) => {
       const { responses } = await producer.call<ProduceResponse>(ApiKey.PRODUCE, 12, request);
       return responses[0]!.partitionResponses[0]!.baseOffset;
     };
+
     // The second request needs only a decision that arrives earlier.
     assert.deepEqual(await Promise.all([produce('fast', SLOW_TOPIC), produce('fast'), produce('fast')]), [0n, 1n, 2n]);
   });

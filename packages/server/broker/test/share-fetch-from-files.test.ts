@@ -39,9 +39,11 @@ test('acquires records that are only in files', async (t) => {
     await after.stop();
     await rm(directory, { recursive: true, force: true });
   });
+
   const recorder = new Recorder(after, new Normaliser([]));
   t.after(() => recorder.close());
   await initializeShareGroup(recorder, topicId);
+
   for (const [epoch, values] of BATCHES.entries()) {
     const response = await shareFetch(recorder, topicId, epoch, 3);
     const [partition] = response.responses[0]?.partitions ?? [];

@@ -28,6 +28,7 @@ async function start(t: TestContext, cores: number, properties: Record<string, s
   const { cert, key } = ca.issue('broker');
   const [port, controllerPort, securePort] = [await freePort(), await freePort(), await freePort()];
   const listeners = `PLAINTEXT://127.0.0.1:${port},SSL://127.0.0.1:${securePort},CONTROLLER://127.0.0.1:${controllerPort}`;
+
   const own = {
     'log.dirs': '/data',
     listeners,
@@ -40,10 +41,12 @@ async function start(t: TestContext, cores: number, properties: Record<string, s
   };
   const node = await startInMemoryNode('/data', { ...own, ...properties }, { cores });
   t.after(() => node.stop());
+
   const client = await connectTo(t, port);
   const topics = [newCreatableTopic({ name: 't', numPartitions: 1, replicationFactor: 1 })];
   await client.call(ApiKey.CREATE_TOPICS, 7, newCreateTopicsRequest({ topics, timeoutMs: 60_000 }));
   await waitForTopics(client, { t: 1 });
+
   const connectSecurely = async (): Promise<void> => {
     const socket = connect({ port: securePort, host: '127.0.0.1', rejectUnauthorized: false });
     t.after(() => socket.destroy());

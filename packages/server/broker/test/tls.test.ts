@@ -19,6 +19,7 @@ test('a client produces and fetches over TLS', async (t) => {
     listen: (options) => new Listener(options.name === 'PLAINTEXT' ? { ...options, transport } : options),
   });
   t.after(() => node.stop());
+
   const kafka = new Kafka({
     brokers: [`127.0.0.1:${node.port}`],
     ssl: { ca: testCa.cert, checkServerIdentity: () => undefined },
@@ -26,12 +27,14 @@ test('a client produces and fetches over TLS', async (t) => {
   });
   const producer = kafka.producer();
   await producer.connect();
+
   const value = 'x'.repeat(500_000);
   for (let i = 0; i < 4; i++) await producer.send({ topic: 'secret', messages: [{ value }] });
   await producer.disconnect();
   const consumer = kafka.consumer({ groupId: 'readers' });
   await consumer.connect();
   await consumer.subscribe({ topic: 'secret', fromBeginning: true });
+
   const { promise: received, resolve } = Promise.withResolvers<void>();
   let count = 0;
   await consumer.run({

@@ -112,6 +112,7 @@ async function script(s: Session): Promise<void> {
   await s.start('kept', { enable2Pc: true, keepPreparedTxn: true });
   await s.start('kept', { keepPreparedTxn: true });
   await s.write(patient, 'patient');
+
   // A transaction that times out, and a transactional ID that expires.
   const late = await s.start('late', { transactionTimeoutMs: 500 });
   await s.write(late, 'late');
@@ -122,6 +123,7 @@ async function script(s: Session): Promise<void> {
       (state) => state.includes('CompleteAbort'),
     ),
   );
+
   await s.write(late, 'too late');
   await s.end(late, true);
   s.note(
@@ -130,6 +132,7 @@ async function script(s: Session): Promise<void> {
       (state) => state.includes('NOT_FOUND'),
     ),
   );
+
   s.note(
     await s.until(
       () => s.state('late'),
@@ -138,6 +141,7 @@ async function script(s: Session): Promise<void> {
   );
   s.note(await s.state('patient'));
   await s.end(patient, true);
+
   const read = fetch({ topic: 'limits', isolationLevel: READ_COMMITTED });
   const stable = await s.until(
     () => s.call<FetchResponse>(ApiKey.FETCH, 12, read),

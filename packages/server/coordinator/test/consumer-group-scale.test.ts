@@ -26,6 +26,7 @@ test('balances four thousand partitions over a thousand members without slow hea
   for (let index = 0; index < 1000; index++)
     host.ask('consumerGroupHeartbeat', join(`member-${index}`, { subscribedTopicNames: topics }), { apiVersion: 1 });
   host.steps.length = 0;
+
   // Every member sends heartbeats while the assignment interval passes.
   for (let pass = 0; pass < 2; pass++) {
     host.advance(30_000);
@@ -39,6 +40,7 @@ test('balances four thousand partitions over a thousand members without slow hea
       assert.ok(tookMs < 2000, `heartbeat ${index} took ${tookMs} ms`);
     }
   }
+
   const described = host.ask('consumerGroupDescribe', newConsumerGroupDescribeRequest({ groupIds: ['g'] }));
   const counts = described.groups[0]!.members.map(({ targetAssignment }) =>
     targetAssignment.topicPartitions.reduce((sum, { partitions }) => sum + partitions.length, 0),
@@ -55,12 +57,15 @@ test('serves other requests while a regular expression is resolved over ten thou
     apiVersion: 1,
   });
   host.advance(5);
+
   // The resolution is half done; other requests are served.
   const other = host.ask('heartbeat', newHeartbeatRequest({ groupId: 'other' }));
   assert.equal(other.errorCode, ErrorCode.UNKNOWN_MEMBER_ID);
+
   const before = host.log().logEndOffset;
   host.advance(1000);
   assert.equal(host.log().logEndOffset, before + 2);
+
   const beat = newConsumerGroupHeartbeatRequest({ groupId: 'g', memberId: 'm', memberEpoch: 1 });
   host.ask('consumerGroupHeartbeat', beat, { apiVersion: 1 });
   host.advance(1000);

@@ -53,6 +53,7 @@ test('combines the results of several partitions for requests about several grou
     groupsNames.map((groupId) => host.coordinator.partitionFor(groupId)),
     [1, 2, 0, 1],
   );
+
   for (const groupId of groupsNames) {
     const partitions = [newOffsetCommitRequestPartition({ committedOffset: 1n })];
     host.ask(
@@ -60,8 +61,10 @@ test('combines the results of several partitions for requests about several grou
       newOffsetCommitRequest({ groupId, topics: [newOffsetCommitRequestTopic({ partitions })] }),
     );
   }
+
   const listed = host.ask('listGroups', newListGroupsRequest());
   assert.deepEqual(listed.groups.map(({ groupId }) => groupId).sort(), ['a', 'c', 'd']);
+
   const described = host.ask('describeGroups', newDescribeGroupsRequest({ groups: groupsNames }), { apiVersion: 6 });
   assert.deepEqual(
     described.groups.map(({ groupId, groupState, errorCode }) => [groupId, groupState, errorName(errorCode)]),
@@ -72,6 +75,7 @@ test('combines the results of several partitions for requests about several grou
       ['d', 'Empty', 'NONE'],
     ],
   );
+
   const deleted = host.ask('deleteGroups', newDeleteGroupsRequest({ groupsNames: ['d', 'b', 'x', 'd', 'a'] }));
   assert.deepEqual(
     deleted.results.map(({ groupId, errorCode }) => [groupId, errorName(errorCode)]),
@@ -116,6 +120,7 @@ test('accepts offset commits only in the current generation', () => {
   const host = new GroupHost({ config: { initialRebalanceDelayMs: 0 } });
   host.elect();
   const groupId = 'g';
+
   const join = (memberId: string, metadata: string) => {
     const request = newJoinGroupRequest({
       groupId,
@@ -129,11 +134,13 @@ test('accepts offset commits only in the current generation', () => {
     host.advance(1);
     return host.response('joinGroup', token)!;
   };
+
   const { memberId } = join('', 'first');
   // Changed metadata of the leader starts a new generation.
   const { generationId } = join(memberId, 'second');
   assert.equal(generationId, 2);
   host.ask('syncGroup', newSyncGroupRequest({ groupId, memberId, generationId }), { apiVersion: 3 });
+
   const commit = (generation: number, committedOffset: bigint): string[] => {
     const fields = { groupId, memberId, generationId: generation };
     const partitions = [newOffsetCommitRequestPartition({ committedOffset })];
@@ -145,10 +152,12 @@ test('accepts offset commits only in the current generation', () => {
       host.ask('txnOffsetCommit', { commit: transactional, verificationGuard: null }),
     ].map((response) => errorName(response.topics[0]!.partitions[0]!.errorCode));
   };
+
   assert.deepEqual(commit(2, 20n), ['NONE', 'NONE']);
   for (const other of [0, 1, 3]) {
     assert.deepEqual(commit(other, 10n), ['ILLEGAL_GENERATION', 'ILLEGAL_GENERATION'], `generation ${other}`);
   }
+
   const group = newOffsetFetchRequestGroup({ groupId, topics: null });
   const { topics } = host.ask('offsetFetch', { group, requireStable: false });
   assert.equal(topics[0]?.partitions[0]?.committedOffset, 20n);
@@ -200,9 +209,11 @@ test('every response can be encoded in every version of its request', () => {
     const groupInstanceId = apiVersion >= 5 ? 'i' : null;
     const first = host.send('joinGroup', newJoinGroupRequest({ ...base, groupInstanceId }), { apiVersion });
     host.advance(0);
+
     const joined = host.response('joinGroup', first)!;
     encode('joinGroup', joined, apiVersion);
     if (joined.errorCode === ErrorCode.MEMBER_ID_REQUIRED) continue;
+
     const { memberId } = joined;
     const sync = newSyncGroupRequest({ groupId: 'g', memberId, groupInstanceId, generationId: 1 });
     host.ask('syncGroup', sync, { apiVersion: 4 });
@@ -212,6 +223,7 @@ test('every response can be encoded in every version of its request', () => {
         host.ask('joinGroup', newJoinGroupRequest({ ...base, groupInstanceId }), { apiVersion }),
         apiVersion,
       );
+
     encode('joinGroup', host.ask('joinGroup', newJoinGroupRequest({ groupId: 'g' }), { apiVersion }), apiVersion);
   }
 
@@ -224,12 +236,14 @@ test('every response can be encoded in every version of its request', () => {
       partitions: [newOffsetCommitRequestPartition()],
     }),
   ];
+
   for (const apiVersion of versionsOf('offsetCommit'))
     encode(
       'offsetCommit',
       host.ask('offsetCommit', newOffsetCommitRequest({ groupId: 'g', topics }), { apiVersion }),
       apiVersion,
     );
+
   for (const apiVersion of versionsOf('offsetFetch')) {
     const topicsOfV1 = apiVersion === 1 ? [] : null;
     const groups = [newOffsetFetchRequestGroup({ groupId: 'g', topics: null })];
@@ -237,6 +251,7 @@ test('every response can be encoded in every version of its request', () => {
     for (const group of offsetFetchGroups(request, apiVersion))
       encode('offsetFetch', host.ask('offsetFetch', { group, requireStable: false }, { apiVersion }), apiVersion);
   }
+
   for (const apiVersion of versionsOf('describeGroups')) {
     const groups = ['g', 'missing'];
     encode(
@@ -245,6 +260,7 @@ test('every response can be encoded in every version of its request', () => {
       apiVersion,
     );
   }
+
   for (const apiVersion of versionsOf('listGroups'))
     encode('listGroups', host.ask('listGroups', newListGroupsRequest(), { apiVersion }), apiVersion);
   for (const apiVersion of versionsOf('leaveGroup')) {
@@ -263,6 +279,7 @@ test('error responses can be encoded in every version, with null or empty fields
     topics: [newOffsetFetchRequestTopics({ name: 't', partitionIndexes: [0] })],
   });
   const topics = [newOffsetCommitRequestTopic({ name: 't', partitions: [newOffsetCommitRequestPartition()] })];
+
   const errors: { [K in GroupRequestKind]: (apiVersion: number) => GroupResponse<K> } = {
     joinGroup: (version) => errorResponse('joinGroup', newJoinGroupRequest(), error, version),
     syncGroup: (version) => errorResponse('syncGroup', newSyncGroupRequest(), error, version),
@@ -296,6 +313,7 @@ test('error responses can be encoded in every version, with null or empty fields
     deleteGroups: (version) =>
       errorResponse('deleteGroups', newDeleteGroupsRequest({ groupsNames: ['g'] }), error, version),
   };
+
   for (const kind of Object.keys(errors) as GroupRequestKind[])
     for (const apiVersion of versionsOf(kind)) encode(kind, errors[kind](apiVersion), apiVersion);
   assert.deepEqual([errors.joinGroup(6).protocolName, errors.joinGroup(7).protocolName], ['', null]);

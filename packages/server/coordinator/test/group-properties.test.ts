@@ -45,6 +45,7 @@ function check(world: World, context: string): void {
 test('a reloaded coordinator has the same state, and every request gets one response', () => {
   const runs = seeds(40);
   let stableCount = 0;
+
   for (const seed of runs) {
     const random = seededRandom(seed + 1_000_000);
     const world = new World(seed, { partitionCount, appendLingerMs: -1, random, isHarsh: true });
@@ -54,12 +55,14 @@ test('a reloaded coordinator has the same state, and every request gets one resp
       const listed = world.host.ask('listGroups', newListGroupsRequest({ statesFilter: ['stable'] }));
       stableCount += listed.groups.length;
     }
+
     world.release();
     check(world, `seed ${seed} at the end`);
     world.host.shutdown();
     const unanswered = world.tokens.filter((token) => !world.host.responses.has(token));
     assert.deepEqual(unanswered, [], `seed ${seed}`);
   }
+
   // Despite the random requests, groups must regularly become stable.
   assert.ok(stableCount > runs.length * 20, `groups were stable only ${stableCount} times`);
 });

@@ -107,6 +107,7 @@ export class GroupScript {
 
   #execute(command: Arguments): string[] {
     const host = this.#host;
+
     switch (command.verb) {
       case 'start':
         this.#host = new GroupHost({ config: configOf(command.named) });
@@ -173,6 +174,7 @@ export class GroupScript {
       clientHost: '/127.0.0.1',
     };
     const host = this.#host;
+
     switch (command.verb) {
       case 'join':
         host.send(
@@ -234,6 +236,7 @@ export class GroupScript {
   ): void {
     const host = this.#host;
     const partitions = command.words.slice(1);
+
     switch (command.verb) {
       case 'commit': {
         const topics = partitions.map((word) => {
@@ -252,6 +255,7 @@ export class GroupScript {
             ],
           });
         });
+
         const request = newOffsetCommitRequest({
           groupId,
           memberId: command.member(),
@@ -270,6 +274,7 @@ export class GroupScript {
           const committedMetadata = command.optional('metadata');
           return { name, partitions: [newTxnOffsetCommitRequestPartition({ ...of, committedMetadata })] };
         });
+
         const commit = newTxnOffsetCommitRequest({
           transactionalId: 'txn',
           groupId,

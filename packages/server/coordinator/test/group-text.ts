@@ -40,6 +40,7 @@ function describeRecord({ key, value }: SimpleRecord): string {
     return JSON.stringify(record, (_, field) => (typeof field === 'bigint' ? String(field) : field));
   if (isStreamsGroupRecord(record)) return describeStreamsRecord(record);
   if (record.type !== 'offsetCommit' && record.type !== 'groupMetadata') return shorten(describeConsumerRecord(record));
+
   const version = value === null ? '' : ` v${record.valueVersion}`;
   if (record.type === 'offsetCommit') {
     const { group, topic, partition } = record.key;
@@ -53,8 +54,10 @@ function describeRecord({ key, value }: SimpleRecord): string {
     if (topicId !== ZERO_UUID) parts.push(`id ${topicId === topicIdOf(topic) ? 'of topic' : topicId}`);
     return parts.join(' ') + version;
   }
+
   const { group } = record.key;
   if (record.value === null) return `group ${group} deleted`;
+
   const { generation, protocolType, protocol, leader, members, currentStateTimestamp } = record.value;
   const people = members.map((member) => {
     const instance = member.groupInstanceId === null ? '' : `/${member.groupInstanceId}`;
@@ -158,6 +161,7 @@ function describeConsumerRecord(record: ConsumerGroupRecord): string {
   const { groupId } = record.key;
   const who = 'memberId' in record.key ? ` member ${record.key.memberId}` : '';
   const what = `${record.type} ${groupId}${who}`;
+
   switch (record.type) {
     case 'consumerGroupMetadata':
       return record.value === null

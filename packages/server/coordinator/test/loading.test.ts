@@ -84,15 +84,18 @@ test('transactional offsets are pending until their marker', () => {
   const host = new GroupHost();
   append(host, commitRecord('g', 't', 0, 1n), commitRecord('g', 't', 1, 1n));
   const transactional = { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true };
+
   const inTransaction = (producerId: number, ...records: SimpleRecord[]): void => {
     const baseOffset = host.log().logEndOffset;
     host.appendBatch(buildBatch({ records, ...transactional, producerId, baseOffset }));
   };
+
   const end = (producerId: number, type: 0 | 1): void => {
     const baseOffset = host.log().logEndOffset;
     const options = { baseOffset, timestamp: 1, coordinatorEpoch: 0, producerId, producerEpoch: 0, type };
     host.appendBatch(buildEndTransactionMarkerBatch(options));
   };
+
   inTransaction(7, commitRecord('g', 't', 0, 10n));
   inTransaction(8, commitRecord('g', 't', 1, 10n));
   inTransaction(9, commitRecord('g', 't', 0, 20n), commitRecord('only', 't', 5, 50n));
@@ -100,12 +103,14 @@ test('transactional offsets are pending until their marker', () => {
   host.elect();
   assert.deepEqual(offsetsOf(host, 'g'), ['t:0 = 1', 't:1 = 1']);
   assert.deepEqual(offsetsOf(host, 'g', true), ['t:0 UNSTABLE_OFFSET_COMMIT', 't:1 UNSTABLE_OFFSET_COMMIT']);
+
   const topics = [newOffsetFetchRequestTopics({ name: 't', partitionIndexes: [5, 6] })];
   const some = { group: newOffsetFetchRequestGroup({ groupId: 'only', topics }), requireStable: true };
   assert.deepEqual(
     host.ask('offsetFetch', some).topics[0]!.partitions.map(({ errorCode }) => errorName(errorCode)),
     ['UNSTABLE_OFFSET_COMMIT', 'NONE'],
   );
+
   // A pending offset prevents its group from expiring.
   host.advance(host.config.offsetsRetentionCheckIntervalMs);
   const listed = host.ask('listGroups', newListGroupsRequest());
@@ -169,12 +174,14 @@ test('a loaded group that exceeds group.max.size starts a rebalance', () => {
     subscription: Uint8Array.of(1),
     assignment: Uint8Array.of(2),
   }));
+
   const host = new GroupHost({ config: { maxSize: 2 } });
   const group = { groupId: 'g', protocolType: 'connect', protocolName: 'range', generationId: 4, leaderId: 'm1' };
   append(host, recordOf(groupMetadataRecord({ ...group, currentStateTimestampMs: 9, members })));
   host.elect();
   const described = host.ask('describeGroups', newDescribeGroupsRequest({ groups: ['g'] })).groups[0]!;
   assert.deepEqual([described.groupState, described.members.length], ['PreparingRebalance', 3]);
+
   const protocols = [newJoinGroupRequestProtocol({ name: 'range' })];
   const tokens = ['m2', 'm3', 'm1'].map((memberId) =>
     host.send(
@@ -183,6 +190,7 @@ test('a loaded group that exceeds group.max.size starts a rebalance', () => {
     ),
   );
   host.advance(5000);
+
   const responses = tokens.map((token) => host.response('joinGroup', token)!);
   assert.deepEqual(
     responses.map((response) => `${errorName(response.errorCode)} ${response.generationId} ${response.leader}`),

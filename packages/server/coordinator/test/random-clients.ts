@@ -110,11 +110,13 @@ export class World {
   join(): void {
     const groupId = pick(this.random, groupIds);
     if (!this.#isHarsh && this.host.pendingFailureCount > 0 && !this.#exists(groupId)) return;
+
     const someone = this.#memberOrStranger(groupId);
     const isNew = this.random.int(2) === 0;
     const given = isNew || this.random.int(2) === 0 ? undefined : this.#given.get(groupId)?.pop();
     const instance = this.random.int(3) === 0 ? pick(this.random, ['i1', 'i2']) : null;
     const names = pick(this.random, [['range'], ['range', 'sticky'], ['sticky', 'range'], ['sticky']]);
+
     const request = newJoinGroupRequest({
       groupId,
       memberId: isNew ? '' : (given ?? someone.memberId),
@@ -129,6 +131,7 @@ export class World {
         }),
       ),
     });
+
     const token = this.host.send('joinGroup', request, {
       apiVersion: this.random.int(10),
       clientId: pick(this.random, ['x', 'y']),
@@ -180,6 +183,7 @@ export class World {
       this.host.endTransaction(end, this.random.int(this.options.partitionCount ?? 1));
       return;
     }
+
     const groupId = pick(this.random, groupIds);
     const { memberId, groupInstanceId, generationId } = this.#memberOrStranger(groupId);
     const origin = this.random.int(2) === 0 ? { memberId, groupInstanceId, generationId } : {};
@@ -187,6 +191,7 @@ export class World {
     const topics = [
       { name: pick(this.random, ['t1', 't2']), partitions: [newTxnOffsetCommitRequestPartition(offset)] },
     ];
+
     const commit = newTxnOffsetCommitRequest({
       transactionalId: 'txn',
       groupId,
@@ -254,6 +259,7 @@ export class World {
       const groupId = this.#joins.get(effect.token)!;
       this.#given.set(groupId, [...(this.#given.get(groupId) ?? []), effect.response.memberId]);
     }
+
     if (effect.type !== 'append') return;
     const isFailed = this.host.failed.has(effect.appendId);
     for (const { key, value } of effect.records) {

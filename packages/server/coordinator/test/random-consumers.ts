@@ -62,6 +62,7 @@ export class ConsumerWorld {
   constructor(seed: number, { random, hasMigrations, assignors = ['uniform', 'range'] }: ConsumerWorldOptions) {
     this.random = seededRandom(seed);
     this.#hasMigrations = hasMigrations;
+
     const config = {
       initialRebalanceDelayMs: 500,
       maxSize: 4,
@@ -74,6 +75,7 @@ export class ConsumerWorld {
       consumerMigrationPolicy: hasMigrations ? this.#pick(['bidirectional', 'bidirectional', 'upgrade']) : 'disabled',
       offsetsRetentionCheckIntervalMs: 30_000,
     };
+
     this.host = new GroupHost({ config, random });
     this.host.elect();
     this.#changeTopics();
@@ -134,9 +136,11 @@ export class ConsumerWorld {
     const isJoining = epoch === 0;
     const isChanging = isJoining || this.random.int(8) === 0;
     if (isChanging && this.random.int(3) === 0) client.topics = this.#some(topicNames);
+
     const usesRegex = isChanging && this.random.int(4) === 0;
     const owned = client.owned.map((topic) => newConsumerGroupHeartbeatRequestTopicPartitions(copyOf(topic)));
     const isFull = this.random.int(3) > 0;
+
     const request = newConsumerGroupHeartbeatRequest({
       groupId,
       memberId,
@@ -149,6 +153,7 @@ export class ConsumerWorld {
       serverAssignor: this.random.int(6) === 0 ? this.#pick([...this.host.config.consumerAssignors]) : null,
       topicPartitions: isJoining ? [] : isFull ? owned : null,
     });
+
     const token = this.host.send('consumerGroupHeartbeat', request, { clientId: this.#pick(['x', 'x', 'y']) });
     this.tokens.push(token);
     const response = this.host.response('consumerGroupHeartbeat', token);
@@ -158,6 +163,7 @@ export class ConsumerWorld {
       client.owned = [];
       return;
     }
+
     client.epoch = response.memberEpoch;
     if (response.assignment !== null) client.owned = response.assignment.topicPartitions;
     if (client.owned.length > 0) this.assignedCount++;
@@ -183,6 +189,7 @@ export class ConsumerWorld {
     if (client.memberId !== '' && this.#isEmptyConsumerGroup(groupId)) client.memberId = '';
     const names = this.#pick([['range'], ['range', 'sticky'], ['sticky', 'range']]);
     const metadata = this.#subscription(client);
+
     const request = newJoinGroupRequest({
       groupId,
       memberId: client.memberId,
@@ -194,6 +201,7 @@ export class ConsumerWorld {
     });
     const token = this.host.send('joinGroup', request, { apiVersion: this.#pick([3, 9]), clientId: 'k' });
     this.tokens.push(token);
+
     const response = this.host.response('joinGroup', token);
     if (response === null) {
       this.host.advance(this.random.int(4000));

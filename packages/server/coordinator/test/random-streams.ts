@@ -68,6 +68,7 @@ export class StreamsWorld {
         streamsAssignmentIntervalMs: this.random.int(3) * 1000,
       },
     });
+
     this.host.elect();
     this.#topologies = groupIds.map(() => this.#pick(topologies));
     for (const name of ['t1', 't2', 'c1', 'c2', 'r1', 'r2'])
@@ -123,6 +124,7 @@ export class StreamsWorld {
     const hasTasks = isJoining || this.random.int(3) > 0;
     const owned = (tasks: readonly TaskIds[]) =>
       isJoining ? [] : tasks.map((taskIds) => newStreamsGroupHeartbeatRequestTaskIds(taskIds));
+
     const { response } = this.host.ask(
       'streamsGroupHeartbeat',
       newStreamsGroupHeartbeatRequest({
@@ -142,6 +144,7 @@ export class StreamsWorld {
       }),
       { clientId: this.#pick(['x', 'x', 'x', 'y']) },
     );
+
     if (response.errorCode === ErrorCode.NONE) {
       client.epoch = memberEpoch === -1 ? 0 : response.memberEpoch;
       client.endpointEpoch = response.endpointInformationEpoch;
@@ -149,6 +152,7 @@ export class StreamsWorld {
       client.standby = response.standbyTasks ?? client.standby;
       if ((response.activeTasks ?? []).length > 0) this.assignedCount++;
     }
+
     const isLost = response.errorCode !== ErrorCode.NONE || memberEpoch === -1;
     if (isLost) Object.assign(client, { epoch: 0, active: [], standby: [] });
   }

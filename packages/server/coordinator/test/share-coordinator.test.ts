@@ -15,6 +15,7 @@ const initialize = (startOffset = -1n, stateEpoch = 1, topicId = TOPIC) => ({
 
 const write = (fields: { firstOffset: bigint; lastOffset: bigint; deliveryCount: number; leaderEpoch?: number }) => {
   const { leaderEpoch = 0, ...batch } = fields;
+
   return {
     groupId: 'g',
     topics: [
@@ -45,6 +46,7 @@ test('written state can be read, before and after the log is reloaded', () => {
   host.request('initialize', initialize(5n));
   host.request('write', write({ firstOffset: 5n, lastOffset: 9n, deliveryCount: 1 }));
   host.request('write', write({ firstOffset: 8n, lastOffset: 12n, deliveryCount: 2 }));
+
   const expected = {
     results: [
       {
@@ -65,6 +67,7 @@ test('written state can be read, before and after the log is reloaded', () => {
       },
     ],
   };
+
   assert.deepEqual(host.request('read', read()), expected);
   assert.deepEqual(new ShareHost({}, host.log).request('read', read()), expected);
 });

@@ -59,6 +59,7 @@ function randomRequest(random: Random, kind: ShareStateRequestKind): ShareStateR
     };
   });
   const startOffset = random.int(3) === 0 ? BigInt(random.int(30)) : -1n;
+
   const partition = {
     partition: random.int(12) === 0 ? random.int(6) - 2 : random.int(2),
     stateEpoch: random.int(4) - 1,
@@ -78,6 +79,7 @@ function world(seed: number): Step[] {
   const updates = random.int(5);
   const host = new ShareHost({ snapshotUpdateRecordsPerSnapshot: updates });
   const steps: Step[] = [{ command: `new ${updates} ${COLD_MS}`, expected: [] }];
+
   for (let step = 0; step < 200; step++) {
     host.nowMs += random.int(100);
     const before = host.log.length;
@@ -92,6 +94,7 @@ function world(seed: number): Step[] {
     });
     steps.push({ command: 'redundant', expected: [`redundant ${host.redundantOffset() ?? -1}`] });
   }
+
   return steps;
 }
 
@@ -100,6 +103,7 @@ function coldWorld(seed: number): Step[] {
   const random = seededRandom(seed);
   const host = new ShareHost({ snapshotUpdateRecordsPerSnapshot: 3, coldPartitionSnapshotIntervalMs: COLD_MS });
   const steps: Step[] = [{ command: `new 3 ${COLD_MS}`, expected: [] }];
+
   for (let step = 0; step < 60; step++) {
     const kind = random.int(8) === 0 ? 'initialize' : 'write';
     const request = {
@@ -107,17 +111,20 @@ function coldWorld(seed: number): Step[] {
       topics: randomRequest(random, kind).topics.map((topic) => ({ ...topic, topicId: topicIds[0]! })),
     };
     for (const topic of request.topics) for (const partition of topic.partitions) partition.partition = 0;
+
     const before = host.log.length;
     const { max } = apiInfo(apiKeys[kind])!.validVersions;
     const command = `${kind} ${host.nowMs} ${max} ${encoded(kind, 'request', request)}`;
     const response = host.request(kind, request as never)!;
     steps.push({ command, expected: [...host.recordsFrom(before), `response ${encoded(kind, 'response', response)}`] });
     if (random.int(3) !== 0) continue;
+
     const next = host.nextDeadlineMs()!;
     const length = host.log.length;
     host.advanceTo(next);
     steps.push({ command: `cold ${next}`, expected: host.recordsFrom(length) });
   }
+
   return steps;
 }
 

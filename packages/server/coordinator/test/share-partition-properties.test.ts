@@ -80,6 +80,7 @@ const everything = { movesLogStart: false, failsWrites: true, hasHoles: true };
 
 test('records have one owner and exact delivery counts, completed ones are not redelivered, and a reload restores the state', () => {
   let deliveryCount = 0;
+
   for (const seed of seeds(300)) {
     const watcher = new Watcher();
     const isOrderly = seed % 2 === 0;
@@ -90,11 +91,13 @@ test('records have one owner and exact delivery counts, completed ones are not r
       firstOffset: BigInt(batch.firstOffset),
       lastOffset: BigInt(batch.lastOffset),
     }));
+
     for (let step = 0; step < 200; step++) world.step();
     world.settle();
     deliveryCount += watcher.deliveryCount;
     // Not persisted: records that are archived because of gaps in the log, and changes that were reverted.
     if (!isOrderly) continue;
+
     const loaded = new SharePartition({ settings: () => world.settings, resetOffset: () => 0 });
     loaded.initialize();
     const stateBatches = watcher.batches.map((batch) => ({
@@ -105,9 +108,11 @@ test('records have one owner and exact delivery counts, completed ones are not r
     assert.equal(loaded.onRead({ startOffset: Number(watcher.startOffset), stateEpoch: 3, stateBatches }), null);
     // Gaps between loaded batches can hold the start offset back until they are fetched; the reloaded partition has no gaps.
     assert.ok(loaded.startOffset >= world.partition.startOffset, `start of seed ${seed}`);
+
     const { startOffset } = loaded;
     assert.deepEqual(pictureOf(loaded, startOffset), pictureOf(world.partition, startOffset), `seed ${seed}`);
   }
+
   assert.ok(deliveryCount > 1000);
 });
 
@@ -123,15 +128,18 @@ test('rejects acknowledgements by members that have not acquired the records', (
   });
   partition.initialize();
   assert.equal(partition.onRead({ startOffset: 0, stateEpoch: 3, stateBatches: [] }), null);
+
   const bytes = buildBatch({ records: Array.from({ length: 4 }, () => ({ timestamp: 0, key: null, value: null })) });
   const batch = { baseOffset: 0, lastOffset: 3, producerId: -1, isTransactional: false, isAbortMarker: false, bytes };
   const wanted = { memberId: 'alice', isRecordLimit: false, batchSize: 4, maxRecords: 4, fetchOffset: 0 };
   assert.equal(partition.acquire(wanted, { batches: [batch], abortedTransactions: [] }, 0).count, 4);
+
   const rejections: (string | undefined)[] = [];
   const acknowledge = (memberId: string, firstOffset: number, lastOffset: number): void => {
     const acknowledged = { firstOffset, lastOffset, acknowledgeTypes: [AcknowledgeType.ACCEPT] };
     partition.acknowledge(memberId, [acknowledged], (problem) => rejections.push(problem?.message), 1);
   };
+
   acknowledge('bob', 0, 3);
   // This splits the batch: from here on, records are checked one by one.
   acknowledge('alice', 0, 0);

@@ -88,9 +88,11 @@ export class SharePartitionWorld {
     const { random } = this;
     let offset = 0;
     let openFrom: number | null = null;
+
     for (let index = 0; index < 40; index++) {
       // Gaps between batches, as left by compaction.
       if (this.#options.hasHoles && random.int(6) === 0) offset += 1 + random.int(4);
+
       if (openFrom !== null && random.int(3) === 0) {
         const isAbort = random.int(2) === 0;
         const marker = { type: isAbort ? ControlRecordType.ABORT : ControlRecordType.COMMIT, producerEpoch: 0 };
@@ -103,6 +105,7 @@ export class SharePartitionWorld {
         });
         if (isAbort) this.aborted.push({ producerId: 7, firstOffset: openFrom });
         openFrom = null;
+
         this.log.push({
           baseOffset: offset,
           lastOffset: offset,
@@ -114,12 +117,14 @@ export class SharePartitionWorld {
         offset++;
         continue;
       }
+
       const isTransactional = this.#options.hasHoles && random.int(4) === 0;
       if (isTransactional) openFrom ??= offset;
       const records = Array.from({ length: 1 + random.int(8) }, () => ({ timestamp: 0, key: null, value: null }));
       const producer = isTransactional ? { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional } : {};
       const bytes = buildBatch({ records, baseOffset: offset, ...producer });
       const lastOffset = offset + records.length - 1;
+
       this.log.push({
         baseOffset: offset,
         lastOffset,
@@ -137,6 +142,7 @@ export class SharePartitionWorld {
     const startOffset = random.int(20);
     const stateBatches: PersistedBatch[] = [];
     let offset = startOffset;
+
     for (let count = random.int(3) === 0 ? 1 + random.int(5) : 0; count > 0; count--) {
       if (random.int(3) === 0) offset += 1 + random.int(5);
       const lastOffset = offset + random.int(6);
@@ -144,6 +150,7 @@ export class SharePartitionWorld {
       stateBatches.push({ firstOffset: offset, lastOffset, deliveryState, deliveryCount: 1 + random.int(2) });
       offset = lastOffset + 1;
     }
+
     const texts = stateBatches.map(
       (one) => `${one.firstOffset}-${one.lastOffset}/${one.deliveryState}/${one.deliveryCount}`,
     );
@@ -157,6 +164,7 @@ export class SharePartitionWorld {
 
   step(): void {
     const { random } = this;
+
     switch (random.int(10)) {
       case 0:
       case 1:
@@ -191,11 +199,13 @@ export class SharePartitionWorld {
     const fetchOffset = partition.nextFetchOffset();
     const from = this.log.findIndex(({ lastOffset }) => lastOffset >= fetchOffset);
     if (from < 0) return;
+
     const batches = this.log.slice(from, from + 1 + random.int(5));
     const memberId = members[random.int(members.length)]!;
     const isRecordLimit = random.int(3) === 0;
     const batchSize = 1 + random.int(10);
     const maxRecords = 1 + random.int(20);
+
     const first = batches[0]!.baseOffset;
     const last = batches.at(-1)!.lastOffset;
     const aborted = this.aborted.filter(({ firstOffset }) => firstOffset <= last && firstOffset >= first - 20);
@@ -205,6 +215,7 @@ export class SharePartitionWorld {
       this.nowMs,
     );
     this.#observer?.onAcquired(memberId, records, this.nowMs);
+
     const texts = records.map((one) => ` ${one.firstOffset}-${one.lastOffset}/${one.deliveryCount}`);
     this.#lines.push(`acquired ${count}${texts.join('')}`);
     const hex = batches.map(({ bytes }) => Buffer.from(bytes).toString('hex')).join('');
@@ -219,6 +230,7 @@ export class SharePartitionWorld {
     const acquired = [...partition.inFlight()].filter(({ deliveryState }) => deliveryState === 1);
     const target = acquired[random.int(Math.max(1, acquired.length))];
     if (target === undefined) return;
+
     const memberId = random.int(10) === 0 ? members[random.int(members.length)]! : target.memberId;
     let first = Number(target.firstOffset);
     let last = Number(target.lastOffset);
@@ -227,11 +239,13 @@ export class SharePartitionWorld {
     if (random.int(3) === 0) first += random.int(last - first + 1);
     if (random.int(3) === 0) last -= random.int(last - first + 1);
     if (random.int(15) === 0) last += random.int(8);
+
     const typeOf = (): number => (random.int(40) === 0 ? 5 : [1, 1, 1, 2, 3, 4, 0][random.int(7)]!);
     const types = Array.from({ length: random.int(2) === 0 ? 1 : last - first + 1 }, typeOf);
     const token = ++this.#token;
     const askedMs = this.nowMs;
     const each = Array.from({ length: last - first + 1 }, (_, index) => types[index] ?? types[0]!);
+
     partition.acknowledge(
       memberId,
       [{ firstOffset: first, lastOffset: last, acknowledgeTypes: types }],
@@ -303,6 +317,7 @@ export class SharePartitionWorld {
       );
       written.push(`write ${writeId} ${startOffset} ${deliveryCompleteCount} ${stateEpoch}${texts.join('')}`);
     }
+
     const { startOffset, endOffset, deliveryCompleteCount } = partition;
     const next = partition.nextFetchOffset();
     const records = [...partition.inFlight()].map(

@@ -14,6 +14,7 @@ import { SharePartitionWorld } from './share-partition-world.ts';
 test('random members match the JVM', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
+
   const worlds = seeds(60).map((seed) => {
     const world = new SharePartitionWorld(seed);
     for (let step = 0; step < 200; step++) world.step();
@@ -24,6 +25,7 @@ test('random members match the JVM', async (t) => {
   const outputs = await runOracle(jvm, 'kafka.server.share.SharePartitionOracle', commands, 240_000);
   const broken = new Set<number>();
   let comparedCount = 0;
+
   for (const [index, { command, lines, seed }] of steps.entries()) {
     // The JVM threw an exception in the middle of an update, so its state is not comparable from here on.
     if (outputs[index]!.some((line) => line.startsWith('exception '))) broken.add(seed);
@@ -31,6 +33,7 @@ test('random members match the JVM', async (t) => {
     assert.deepEqual(lines, outputs[index], `seed ${seed}, step ${index}: ${command.slice(0, 300)}`);
     comparedCount++;
   }
+
   t.diagnostic(`${comparedCount} steps compared; the JVM failed in ${broken.size} of ${worlds.length} random tests`);
   assert.ok(comparedCount > steps.length / 2);
 });

@@ -39,6 +39,7 @@ export function streamsBeatOf(command: Named, groupId: string): StreamsGroupHear
   const owned = command.optional('owned');
   const standby = command.optional('standby');
   const hasTasks = isJoining || owned !== null || standby !== null;
+
   return newStreamsGroupHeartbeatRequest({
     groupId,
     memberId,
@@ -92,6 +93,7 @@ function subtopologyOf(text: string): StreamsGroupHeartbeatRequestSubtopology {
   const copartitioned = list('co');
   const indexes = (topics: readonly string[]): number[] =>
     copartitioned.filter((topic) => topics.includes(topic)).map((topic) => topics.indexOf(topic));
+
   return newStreamsGroupHeartbeatRequestSubtopology({
     subtopologyId,
     sourceTopics,

@@ -25,6 +25,7 @@ export function describeStreamsRecord(record: StreamsGroupRecord): string {
   const who = 'memberId' in record.key ? ` member ${record.key.memberId}` : '';
   const what = `${record.type} ${groupId}${who}`;
   if (record.value === null) return `${what} deleted`;
+
   switch (record.type) {
     case 'streamsGroupMetadata': {
       const { epoch, metadataHash, validatedTopologyEpoch, lastAssignmentConfigs } = record.value;
@@ -59,6 +60,7 @@ export function describeStreamsRecord(record: StreamsGroupRecord): string {
 export function streamsBeatText({ response, topicsToCreate }: GroupResponse<'streamsGroupHeartbeat'>): string {
   const { errorCode, errorMessage, memberId, memberEpoch, heartbeatIntervalMs, status } = response;
   if (errorCode !== 0) return `${errorName(errorCode)} '${errorMessage}'`;
+
   const { activeTasks, standbyTasks, warmupTasks, endpointInformationEpoch, partitionsByUserEndpoint } = response;
   const has = activeTasks === null ? '' : ` has ${[activeTasks, standbyTasks, warmupTasks].map(tasksText).join(' ')}`;
   const head = `${memberId} epoch ${memberEpoch} every ${heartbeatIntervalMs}${has} endpoints ${endpointInformationEpoch}`;
@@ -68,6 +70,7 @@ export function streamsBeatText({ response, topicsToCreate }: GroupResponse<'str
     ({ userEndpoint, activePartitions, standbyPartitions }) =>
       `${userEndpoint.host}:${userEndpoint.port} [${topicText(activePartitions)}] [${topicText(standbyPartitions)}]`,
   );
+
   return [
     head,
     ...(status ?? []).map(({ statusCode, statusDetail }) => `status ${statusCode} '${statusDetail}'`),

@@ -39,6 +39,7 @@ class World {
   step(): void {
     const random = this.#random;
     const { host } = this;
+
     switch (random.int(24)) {
       case 0:
         host.failNext.push(writeErrors[random.int(writeErrors.length)]!);
@@ -77,6 +78,7 @@ class World {
     const transactionalId = ids[random.int(ids.length)]!;
     const newest = this.#clients.findLast((client) => client.transactionalId === transactionalId);
     const client = random.int(4) > 0 ? newest : this.#clients[random.int(this.#clients.length + 1)];
+
     if (client === undefined || random.int(8) === 0) {
       const call = {
         transactionalId,
@@ -100,6 +102,7 @@ class World {
         this.#clients.push({ transactionalId: client.transactionalId, producerId, producerEpoch });
       });
     }
+
     if (this.#clients.length > 8) this.#clients.shift();
   }
 
@@ -151,6 +154,7 @@ for (const version of [2, 1]) {
   test(`a reloaded coordinator has the same state at transaction version ${version}`, () => {
     const runs = seeds(60);
     let committed = 0;
+
     for (const seed of runs) {
       const world = new World(seed, version);
       const { host } = world;
@@ -163,6 +167,7 @@ for (const version of [2, 1]) {
         const open = describe(host, version).filter(({ transactionState }) => transactionState.startsWith('Prepare'));
         assert.deepEqual(open, [], `seed ${seed} step ${step}`);
       }
+
       checkMarkers(world, version, seed);
       committed += [...world.acknowledged.values()].filter((isCommit) => isCommit).length;
       host.coordinator.shutdown(host.nowMs);
@@ -170,6 +175,7 @@ for (const version of [2, 1]) {
       const unanswered = world.tokens.filter((token) => !host.responses.has(token));
       assert.deepEqual(unanswered, [], `seed ${seed}`);
     }
+
     assert(version < 2 || committed > runs.length, `only ${committed} commits`);
   });
 }

@@ -17,10 +17,12 @@ function fixture(options: TransactionHostOptions = {}) {
   host.elect();
   const show = ({ errorCode, producerId, producerEpoch }: ProducerResult): string =>
     `${errorName(errorCode)} ${producerId}/${producerEpoch}`;
+
   const producer = (text: string): ProducerIdAndEpoch => {
     const [producerId = 0, producerEpoch = 0] = text.split('/').map(Number);
     return { producerId, producerEpoch };
   };
+
   const init = (
     expected: string | null = null,
     fields: { timeoutMs?: number; twoPhase?: boolean; keep?: boolean } = {},
@@ -34,6 +36,7 @@ function fixture(options: TransactionHostOptions = {}) {
         keepPreparedTransaction: fields.keep ?? false,
       }),
     );
+
   const at = (partition: number) => ({ topic: 't', partition });
   const add = (as: string, partitions = [0], transactionVersion = 2): string =>
     errorName(
@@ -44,18 +47,21 @@ function fixture(options: TransactionHostOptions = {}) {
         transactionVersion,
       }),
     );
+
   const verify = (as: string, partitions = [0]): string[] =>
     host
       .ask('verifyPartitions', { transactionalId: ID, ...producer(as), partitions: partitions.map(at) })
       .map(errorName);
   const end = (as: string, isCommit: boolean, transactionVersion = 2): string =>
     show(host.ask('endTransaction', { transactionalId: ID, ...producer(as), isCommit, transactionVersion }));
+
   const state = (): string => {
     const { errorCode, transactionState, producerId, producerEpoch, topics } = host.ask('describeTransaction', ID);
     if (errorCode !== ErrorCode.NONE) return errorName(errorCode);
     const partitions = topics.flatMap((topic) => topic.partitions).join(',');
     return `${transactionState} ${producerId}/${producerEpoch} [${partitions}]`;
   };
+
   const markers = (): string[] =>
     host.markers.splice(0).map(({ end: { isCommit, producerId, producerEpoch, transactionVersion }, partitions }) => {
       const where = partitions.map(({ partition }) => partition).join(',');
@@ -161,6 +167,7 @@ test('the transactional ID is pending while a change is uncommitted', () => {
   const { host, init, add, verify, end, state } = fixture();
   init();
   host.isHoldingCommits = true;
+
   const token = host.send('addPartitions', {
     transactionalId: ID,
     producerId: 100,
@@ -168,6 +175,7 @@ test('the transactional ID is pending while a change is uncommitted', () => {
     partitions: [{ topic: 't', partition: 0 }],
     transactionVersion: 2,
   });
+
   assert.deepEqual(
     [init(), add('100/0'), end('100/0', true), end('100/0', true, 0), end('100/7', true, 0)],
     [
@@ -210,11 +218,13 @@ test('ignores late marker results after the coordinator moved away and back', ()
   end('100/0', true);
   const [late] = host.heldMarkers;
   host.resign();
+
   // Another broker ends the transaction and begins the next one.
   const other = host.reloaded();
   other.releaseMarkers();
   const producer = { transactionalId: ID, producerId: 100, producerEpoch: 1, transactionVersion: 2 };
   assert.equal(other.ask('addPartitions', { ...producer, partitions: [{ topic: 't', partition: 0 }] }), ErrorCode.NONE);
+
   other.isHoldingMarkers = true;
   other.send('endTransaction', { ...producer, isCommit: true });
   for (const [partition, log] of other.logs) host.logs.set(partition, log);

@@ -93,17 +93,20 @@ async function manyPartitions(count: number): Promise<void> {
       logDirs: [join(root, 'many')],
       configFor: () => defaultLogConfig,
     });
+
   const timed = async <Result>(name: string, run: () => Promise<Result>): Promise<Result> => {
     const start = performance.now();
     const result = await run();
     console.log(`${name.padEnd(46)} ${(performance.now() - start).toFixed(0).padStart(6)} ms`);
     return result;
   };
+
   let manager = await open();
   const batch = batchOf(1000);
   await timed(`create ${count} partitions`, async () => {
     for (let i = 0; i < count; i++) manager.getOrCreate({ topic: 'many', partition: i });
   });
+
   await timed(`append one batch to each of ${count}`, async () => {
     for (const log of manager.logs()) log.appendAsLeader(Buffer.from(batch), { leaderEpoch: 1 });
     manager.host.writer.flushStaged();

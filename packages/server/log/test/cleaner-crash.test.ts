@@ -58,12 +58,15 @@ async function failAt(operation: StorageOperation, n: number, seed: number): Pro
   const context = `${operation} ${n}, seed ${seed}`;
   assert.equal(loaded.logEndOffset, logEndOffset, context);
   assert.deepEqual(stateOf(readCommitted(loaded, 10_000)), expected, context);
+
   const named = (pattern: RegExp) => namesIn(storage, loaded.directory).filter((name) => pattern.test(name));
   assert.deepEqual(named(/(cleaned|swap|(?<!snapshot\.)deleted)$/), [], context);
+
   // Recovery deletes the producer snapshots that it has replaced after the usual delay.
   after.clock.advance(loaded.state.config.fileDeleteDelayMs);
   await after.settle();
   assert.deepEqual(named(/deleted$/), [], context);
+
   for (const segment of loaded.state.segments.all()) assert.ok(loaded.read(readAt(segment.baseOffset)));
   const cleaner = cleanerOf(after, [loaded]);
   await cleaner.cleanDirtiest();

@@ -85,6 +85,7 @@ test('cleans a log, keeps its offsets and file times, and does not clean it agai
   const fixture = new LogFixture({ config: compacted });
   const log = fixture.open();
   fill(fixture, log);
+
   const [, second] = log.state.segments.all();
   fixture.storage.setModifiedMs(second!.log.path, 1_600_000_000_000);
   const cleaner = cleanerOf(fixture, [log]);
@@ -94,9 +95,11 @@ test('cleans a log, keeps its offsets and file times, and does not clean it agai
   assert.deepEqual(log.segmentBaseOffsets, [0, 4]);
   assert.equal(log.state.segments.first!.modifiedMs, 1_600_000_000_000);
   assert.equal(cleaner.firstDirtyOffset(log), 4);
+
   await cleaner.stop();
   assert.equal(checkpointText(fixture), '0\n1\nt 0 4\n');
   assert.equal(await cleaner.cleanDirtiest(), false);
+
   fixture.clock.advance(log.config.fileDeleteDelayMs);
   await fixture.settle();
   assert.deepEqual(
@@ -197,6 +200,7 @@ test('does not change a log that is truncated, moved, closed or loses segments w
       log.deleteOldSegments();
     },
   ];
+
   for (const change of changes) {
     const { fixture, log, runner, cleaner, cleaning } = await cleanUntilCommit();
     change(fixture, log);
@@ -251,6 +255,7 @@ test('marks a log with damaged data as uncleanable and logs an error', async () 
   const bytes = new Uint8Array(1);
   file.read(bytes, 70);
   file.write([bytes.map((byte) => byte ^ 1)], 70);
+
   const lines: string[] = [];
   const note = (_fields: LogFields, message: string): void => void lines.push(message);
   const logger: Logger = { ...silentLogger, error: note, child: () => logger };
@@ -286,6 +291,7 @@ test('after start, cleans dirty logs, waits, applies retention, and stops', asyn
   for (const log of logs) fill(fixture, log);
   const plain = fixture.open({ config: { compact: false } }, 'plain-0');
   fill(fixture, plain);
+
   const cleaner = cleanerOf(fixture, [...logs, plain], { settings: { threads: 2, backoffMs: 1000 } });
   cleaner.start();
   fixture.clock.advance(0);
@@ -296,11 +302,13 @@ test('after start, cleans dirty logs, waits, applies retention, and stops', asyn
     [...logs, plain].map((log) => cleaner.firstDirtyOffset(log)),
     [4, 4, null],
   );
+
   const [first] = logs as [PartitionLog];
   first.maybeIncrementLogStartOffset(5);
   fixture.clock.advance(1000);
   await fixture.settle();
   assert.deepEqual(first.segmentBaseOffsets, [4]);
+
   await cleaner.stop();
   first.roll();
   appendValues(fixture, first, ['z']);
@@ -314,9 +322,11 @@ test('throttles input and output, and stops waiting when the cleaning is cancell
   const fixture = new LogFixture({ config: compacted });
   const log = fixture.open();
   fill(fixture, log);
+
   // Each call of the clock advances it by 100 ms.
   let calls = 0;
   const waits: number[] = [];
+
   const clock: Clock = {
     nowMs: () => fixture.clock.nowMs(),
     monotonicMs: () => 100 * calls++,
@@ -326,6 +336,7 @@ test('throttles input and output, and stops waiting when the cleaning is cancell
       return fixture.clock.after(delayMs, callback);
     },
   };
+
   const runner = new LoopRunner(fixture.storage, clock);
   const cleaner = cleanerOf(fixture, [log], { settings: { ioMaxBytesPerSecond: 100 }, runner });
   const first = cleaner.cleanDirtiest();

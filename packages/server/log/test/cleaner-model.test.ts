@@ -56,10 +56,12 @@ class Model {
       const { status: _, ...written } = byOffset.get(record.offset)!;
       assert.deepEqual(record, written);
     }
+
     assert.deepEqual(
       after.map(({ offset }) => offset),
       [...kept.keys()].sort((a, b) => a - b),
     );
+
     const last = this.#lastOffsets(endOffset);
     for (const { offset } of before) {
       const isKept = kept.has(offset);
@@ -103,6 +105,7 @@ async function runOne(seed: number): Promise<void> {
   const { host, clock, storage } = fixture;
   const log = fixture.open();
   const logs = [log];
+
   const cleaner = new LogCleaner(
     {
       clock,
@@ -114,18 +117,21 @@ async function runOne(seed: number): Promise<void> {
     },
     { settings: randomSettings(random), random, runner: new LoopRunner(storage, clock) },
   );
+
   const writer = new RandomLog(random, log, {
     keyCount: 1 + random.int(20),
     nowMs: () => clock.nowMs(),
     endTurn: () => fixture.endTurn(),
   });
   const model = new Model(log, writer.records);
+
   for (let round = 0; round < 6; round++) {
     writer.write(random.int(120));
     if (random.int(2) === 0) writer.endAll();
     if (random.int(3) === 0) log.roll();
     log.updateHighWatermark(Math.max(log.highWatermark, log.logEndOffset - random.int(10)));
     clock.advance(random.int(15_000));
+
     const before = recordsOf(batchesOf(log));
     const stateBefore = stateOf(readCommitted(log, 1 + random.int(10_000)));
     const endOffset = log.logEndOffset;
@@ -137,6 +143,7 @@ async function runOne(seed: number): Promise<void> {
     assert.equal(log.logEndOffset, endOffset);
     assert.deepEqual(cleaner.uncleanableLogs(), []);
   }
+
   checkReload(fixture, log);
 }
 
@@ -154,6 +161,7 @@ function checkReload(fixture: LogFixture, log: PartitionLog): void {
         currentTxnStartOffset,
       }))
       .sort((a, b) => a.producerId - b.producerId);
+
   const [producersBefore, endOffset] = [producers(log), log.logEndOffset];
   log.updateHighWatermark(endOffset);
   const seen = readCommitted(log, 10_000);
@@ -161,6 +169,7 @@ function checkReload(fixture: LogFixture, log: PartitionLog): void {
   for (const { name } of fixture.storage.list(log.directory)) {
     if (name.endsWith('.snapshot')) fixture.storage.delete(`${log.directory}/${name}`);
   }
+
   const loaded = fixture.open({ isClean: false });
   assert.equal(loaded.logEndOffset, endOffset);
   loaded.updateHighWatermark(endOffset);

@@ -90,6 +90,7 @@ export class RandomLog {
     const { producerId, epoch, sequence, isTransactional, open } = producer;
     const count = 1 + this.#random.int(6);
     const records = Array.from({ length: count }, () => this.#record());
+
     const bytes = buildBatch({
       producerId,
       producerEpoch: epoch,
@@ -104,6 +105,7 @@ export class RandomLog {
     });
     const { firstOffset, logAppendTimeMs } = this.#appendBytes(bytes);
     producer.sequence += count;
+
     records.forEach(({ key, value, timestamp }, i) => {
       const written: WrittenRecord = {
         offset: firstOffset + i,

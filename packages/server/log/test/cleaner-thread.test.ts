@@ -73,12 +73,14 @@ function threadRunner(t: TestContext, options: Partial<ThreadRunnerOptions> = {}
 test('a thread produces the same log as the event loop, and can clean another log afterwards', async (t) => {
   const runner = threadRunner(t);
   const seen: unknown[] = [];
+
   for (const by of [runner, runner, new LoopRunner(new DiskStorage(), systemClock)]) {
     const made = await logOnDisk();
     const { log, logDir } = made;
     for (const segment of log.state.segments.all()) utimesSync(segment.log.path, 1_600_000_000, 1_600_000_000);
     const cleaner = cleanerOf(made, by);
     assert.equal(await cleaner.cleanDirtiest(), true);
+
     const records = recordsOf(batchesOf(log)).map(({ offset, key, value }) => [offset, key, value]);
     const first = log.state.segments.first!;
     seen.push([records, log.segmentBaseOffsets, first.size, first.offsetIndex.sizeInBytes]);
@@ -89,6 +91,7 @@ test('a thread produces the same log as the event loop, and can clean another lo
     );
     await cleaner.stop();
   }
+
   assert.deepEqual(seen[0], seen[2]);
   assert.deepEqual(seen[1], seen[2]);
 });
@@ -106,6 +109,7 @@ test('a thread stops when its cleaning is cancelled', async (t) => {
     },
     close: () => runner.close(),
   };
+
   const cleaner = cleanerOf(made, stopping);
   const before = made.log.segmentBaseOffsets;
   assert.equal(await cleaner.cleanDirtiest(), false);
@@ -118,6 +122,7 @@ test('a thread stops when its cleaning is cancelled', async (t) => {
 
 test('errors in a thread keep their type and details', async (t) => {
   const runner = threadRunner(t);
+
   const failureOf = async (spoil: (log: PartitionLog) => void, wrap?: CommitCleaned): Promise<unknown> => {
     const made = await logOnDisk();
     let failure: unknown;
@@ -134,10 +139,12 @@ test('errors in a thread keep their type and details', async (t) => {
     assert.equal(await cleanerOf(made, spoiled).cleanDirtiest(), false);
     return failure;
   };
+
   const missing = await failureOf((log) => rmSync(log.state.segments.first!.log.path));
   assert.ok(missing instanceof StorageError && missing.errno === 'ENOENT');
   const damaged = await failureOf(({ state }) => state.segments.first!.log.write([Buffer.from('damage')], 100));
   assert.match(String(damaged), /CorruptDataError: Record is corrupt/);
+
   const rejected = await failureOf(
     () => {},
     () => Promise.reject(new StorageError('/data', 'EROFS', 'read only')),
@@ -166,6 +173,7 @@ test('cleans a small log in a thread if one of its batches would block the event
   host.writer.flushStaged();
   log.roll();
   log.updateHighWatermark(log.logEndOffset);
+
   const sizes: number[] = [];
   const storage = new LoopRunner(host.storage, systemClock);
   const loop: CleaningRunner = {
@@ -175,6 +183,7 @@ test('cleans a small log in a thread if one of its batches would block the event
     },
     close: async () => {},
   };
+
   const cleaner = cleanerOf(made, threadRunner(t, { loop, minBytes: 10_000_000 }));
   assert.equal(await cleaner.cleanDirtiest(), true);
   assert.deepEqual(sizes, [2 * 1024 * 1024], 'the event loop has tried it within its limit');

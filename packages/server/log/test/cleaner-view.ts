@@ -46,11 +46,13 @@ export function recordsOf(batches: readonly RecordBatch[]): SeenRecord[] {
 export function readCommitted(log: PartitionLog, maxBytes: number): SeenRecord[] {
   const seen: SeenRecord[] = [];
   let startOffset = log.logStartOffset;
+
   for (;;) {
     const result = log.read({ startOffset, maxBytes, minOneMessage: true, upperBound: 'lastStable' });
     const bytes = toBytes(result.records);
     const batches = [...iterateBatches(bytes)];
     if (batches.length === 0) return seen;
+
     const upcoming = [...result.abortedTransactions!].sort((a, b) => a.firstOffset - b.firstOffset);
     const aborted = new Set<number>();
     for (const batch of batches) {
@@ -63,6 +65,7 @@ export function readCommitted(log: PartitionLog, maxBytes: number): SeenRecord[]
         seen.push(...recordsOf([batch]).filter(({ offset }) => offset >= startOffset));
       }
     }
+
     startOffset = batches.at(-1)!.nextOffset;
   }
 }

@@ -81,6 +81,7 @@ class TwinLog {
     const open = () => openPartitionLog(host, `${this.ours}/t-0`, { config });
     const log = await open();
     log.updateHighWatermark(log.logEndOffset);
+
     this.#writer ??= new RandomLog(random, log, {
       keyCount: 1 + random.int(20),
       compressions: this.#compressions,
@@ -89,6 +90,7 @@ class TwinLog {
       nowMs: () => clock.nowMs(),
       endTurn: () => clock.runSoon(),
     });
+
     const writer = this.#writer;
     writer.log = log;
     writer.write(40 + random.int(80));
@@ -100,6 +102,7 @@ class TwinLog {
     const reopened = await open();
     const highWatermark = Math.max(0, reopened.logEndOffset - random.int(30));
     reopened.updateHighWatermark(highWatermark);
+
     this.task = {
       dir: this.theirs,
       nowMs: clock.nowMs(),
@@ -108,6 +111,7 @@ class TwinLog {
       dedupeBufferSize: this.#dedupeBufferSize,
       ioBufferSize: this.#ioBufferSize,
     };
+
     const cleaner = new LogCleaner(
       {
         clock,
@@ -125,6 +129,7 @@ class TwinLog {
         },
       },
     );
+
     const from = cleaner.firstDirtyOffset(reopened) ?? 0;
     const isCleaned = await cleaner.cleanDirtiest();
     await cleaner.stop();
@@ -162,6 +167,7 @@ function describeBatches(bytes: Uint8Array): unknown[] {
     batch.ensureValid();
     const { baseOffset, lastOffset, attributes, baseTimestamp, maxTimestamp, producerId, producerEpoch } = batch;
     const { baseSequence, recordCount, partitionLeaderEpoch } = batch;
+
     return {
       baseOffset,
       lastOffset,
@@ -215,16 +221,19 @@ async function checkByDump(jvm: KafkaJvm, twins: readonly TwinLog[]): Promise<vo
 async function compare(t: TestContext, compressions: readonly CompressionType[]): Promise<void> {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
+
   const root = mkdtempSync(join(tmpdir(), 'skarab-cleaner-jvm-'));
   t.after(() => rmSync(root, { recursive: true, force: true }));
   t.diagnostic(`SEED=${SEED}`);
   const twins = Array.from({ length: 8 }, (_, i) => new TwinLog(root, SEED + i, compressions));
   const results: string[] = [];
+
   for (let round = 0; round < 4; round++) {
     for (const twin of twins) {
       rmSync(twin.theirs, { recursive: true, force: true });
       await twin.round();
     }
+
     const theirs = await cleanByKafka(
       jvm,
       root,
@@ -234,13 +243,16 @@ async function compare(t: TestContext, compressions: readonly CompressionType[])
       twins.map((twin) => twin.result),
       theirs,
     );
+
     for (const twin of twins)
       assertSame(
         twin,
         compressions.some((compression) => compression !== 'none'),
       );
+
     results.push(...theirs);
   }
+
   assert.ok(results.filter((result) => result !== 'nothing').length > results.length / 3, results.join('\n'));
   await checkByDump(jvm, twins);
 }
@@ -268,12 +280,14 @@ function writeLegacyLog(logDir: string, segments: readonly (readonly Buffer[])[]
 test('both cleaners convert messages of older formats to the same batches', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
+
   const root = mkdtempSync(join(tmpdir(), 'skarab-cleaner-jvm-'));
   t.after(() => rmSync(root, { recursive: true, force: true }));
   const [ours, theirs] = [join(root, 'ours'), join(root, 'theirs')];
   const v0 = (offset: number, key: string, value: string | null) => legacyMessage({ magic: 0, offset, key, value });
   const v1 = (offset: number, key: string, value: string | null, timestamp = START_MS + offset) =>
     legacyMessage({ magic: 1, offset, key, value, timestamp });
+
   const inner = [v1(0, 'a', '7'), v1(1, 'e', null), v1(2, 'f', '9')];
   const segments = [
     [v0(0, 'a', '0'), v0(1, 'b', null), v0(2, 'c', '2'), v1(3, 'a', '3'), v1(4, 'd', null), v1(9, 'g', 'x')],
@@ -283,12 +297,14 @@ test('both cleaners convert messages of older formats to the same batches', asyn
     writeLegacyLog(logDir, segments, 20);
     writeFileSync(join(logDir, CHECKPOINT), '0\n1\nt 0 10\n');
   }
+
   const clock = new ManualClock(START_MS + 100_000);
   const configs = { 'cleanup.policy': 'compact', 'delete.retention.ms': '5000', 'min.cleanable.dirty.ratio': '0' };
   const storage = new DiskStorage();
   const host = new LogHost({ storage, clock });
   const log = await openPartitionLog(host, `${ours}/t-0`, { config: parseLogConfig(configs) });
   log.updateHighWatermark(20);
+
   const cleaner = new LogCleaner(
     {
       clock,
@@ -301,12 +317,14 @@ test('both cleaners convert messages of older formats to the same batches', asyn
     { settings: defaultCleanerSettings },
   );
   assert.equal(await cleaner.cleanDirtiest(), true);
+
   await cleaner.stop();
   await closePartitionLog(host, log);
   const lines = await cleanByKafka(jvm, root, [
     { dir: theirs, nowMs: clock.nowMs(), highWatermark: 20, configs, dedupeBufferSize: 10_000, ioBufferSize: 4096 },
   ]);
   assert.deepEqual(lines, ['cleaned 10 20']);
+
   const [a, b] = [ours, theirs].map((logDir) =>
     describeBatches(readFileSync(join(logDir, 't-0', `${'0'.repeat(20)}.log`))),
   );

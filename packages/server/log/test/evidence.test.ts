@@ -67,6 +67,7 @@ describe('retention by time', () => {
     'has a wrong last timestamp': (storage) =>
       storage.file(fileOf('.timeindex')).write([Buffer.alloc(4)], storage.status(fileOf('.timeindex'))!.size - 12),
   };
+
   const logs = {
     'at the end': [...rising(OLD, 10), ...rising(FRESH, 10)],
     'in the middle': [OLD, ...rising(OLD - 1000, 99), FRESH, ...rising(OLD - 1000, 100)],

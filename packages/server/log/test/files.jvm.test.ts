@@ -40,10 +40,12 @@ function manyBatches(count: number): Uint8Array[] {
   const compressions: CompressionType[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
   let offset = 0;
   let epoch = 0;
+
   const add = (batch: Uint8Array): void => {
     batches.push(batch);
     offset = new RecordBatch(batch).nextOffset;
   };
+
   for (let i = 0; i < count; i++) {
     if (random.int(12) === 0) epoch += 1 + random.int(2);
     const base = { baseOffset: offset, partitionLeaderEpoch: epoch };
@@ -57,12 +59,14 @@ function manyBatches(count: number): Uint8Array[] {
       open.delete(producerId);
       continue;
     }
+
     const records = Array.from({ length: 1 + random.int(6) }, (_, j) => ({
       timestamp: timestamp + j,
       key: Buffer.from(`key ${random.int(20)}`),
       value: random.int(5) === 0 ? null : Buffer.alloc(random.int(120), 97 + j),
     }));
     let options: BatchOptions = { ...base, compression: compressions[random.int(5)]! };
+
     if (producerId < 5) {
       const baseSequence = sequences.get(producerId) ?? 0;
       sequences.set(producerId, baseSequence + records.length);
@@ -70,8 +74,10 @@ function manyBatches(count: number): Uint8Array[] {
       if (isTransactional) open.add(producerId);
       options = { ...options, producerId, producerEpoch: 1, baseSequence, isTransactional };
     }
+
     add(buildBatch({ ...options, records }));
   }
+
   return batches;
 }
 
@@ -155,6 +161,7 @@ const timestampLines = times.map((wanted) => `timestamp ${wanted}`);
 test('the same batches produce identical files', async (t) => {
   const java = await oracle(t);
   if (java === undefined) return;
+
   const batches = manyBatches(150);
   const [ours, theirs] = [join(root, 'ours', 't-0'), join(root, 'theirs', 't-0')];
   await writeOurs(ours, batches);
@@ -162,6 +169,7 @@ test('the same batches produce identical files', async (t) => {
   await java.run(theirs, [...configLines, `open true 0 ${TOPIC_ID}`, ...appends, 'close']);
   const names = readdirSync(theirs).sort();
   assert.deepEqual(readdirSync(ours).sort(), names);
+
   for (const name of names) {
     assert.equal(
       readFileSync(join(ours, name)).toString('hex'),
@@ -169,6 +177,7 @@ test('the same batches produce identical files', async (t) => {
       name,
     );
   }
+
   const kinds = new Set(names.map((name) => name.replace(/^\d+/, '')));
   assert.deepEqual([...kinds].sort(), [
     '.index',
@@ -184,12 +193,14 @@ test('the same batches produce identical files', async (t) => {
 test('each implementation reads the same state from the files of the other, after a clean and an unclean shutdown', async (t) => {
   const java = await oracle(t);
   if (java === undefined) return;
+
   const batches = manyBatches(120);
   const appends = batches.map((batch) => `append ${Buffer.from(batch).toString('base64')}`);
   const [ours, theirs] = [join(root, 'a', 't-0'), join(root, 'b', 't-0')];
   await writeOurs(ours, batches);
   await java.run(theirs, [...configLines, `open true 0 ${TOPIC_ID}`, ...appends, 'close']);
   const highWatermark = `highwatermark ${new RecordBatch(batches.at(-1)!).nextOffset}`;
+
   for (const isClean of [true, false]) {
     const seenByThem = await java.run(ours, [
       ...configLines,
@@ -208,10 +219,12 @@ test('each implementation reads the same state from the files of the other, afte
 test('a truncated log has the same state as in Kafka after further appends', async (t) => {
   const java = await oracle(t);
   if (java === undefined) return;
+
   const batches = manyBatches(100);
   const cut = new RecordBatch(batches[60]!).baseOffset;
   const [ours, theirs] = [join(root, 'c', 't-0'), join(root, 'd', 't-0')];
   const lines = batches.map((batch) => `append ${Buffer.from(batch).toString('base64')}`);
+
   const seenByThem = await java.run(theirs, [
     ...configLines,
     `open true 0 ${TOPIC_ID}`,
@@ -225,17 +238,20 @@ test('a truncated log has the same state as in Kafka after further appends', asy
     'close',
   ]);
   const { host, log } = await openOurs(ours);
+
   const append = (part: readonly Uint8Array[]): void => {
     for (const batch of part) {
       assert.equal(log.appendAsFollower(batch, { leaderEpoch: 1000 }).errorCode, 0);
       host.writer.flushStaged();
     }
   };
+
   append(batches);
   log.truncateTo(cut);
   append(batches.slice(60, 80));
   log.updateHighWatermark(log.logEndOffset);
   log.maybeIncrementLogStartOffset(40);
+
   // Our log flushes in the background when it rolls; in the JVM, this is disabled.
   const withoutRecovery = (line: string): string => line.replace(/recovery \d+/, '');
   assert.deepEqual([...stateOf(log), ...timestampsOf(log)].map(withoutRecovery), seenByThem.map(withoutRecovery));
@@ -246,6 +262,7 @@ test('splits a segment with offsets out of range for its indexes like Kafka', as
   const java = await oracle(t);
   const jvm = await requireKafkaJvm(t);
   if (java === undefined || jvm === undefined) return;
+
   const batches = manyBatches(90).map((batch, i) => {
     const view = new RecordBatch(batch);
     view.setLastOffset(view.lastOffset + Math.floor(i / 30) * 2 ** 31);
@@ -256,6 +273,7 @@ test('splits a segment with offsets out of range for its indexes like Kafka', as
     mkdirSync(directory, { recursive: true });
     writeFileSync(join(directory, '00000000000000000000.log'), Buffer.concat(batches));
   }
+
   const highWatermark = `highwatermark ${new RecordBatch(batches.at(-1)!).nextOffset}`;
   // Only compaction leaves such segments.
   const compact = [...configLines, 'config cleanup.policy compact'];
@@ -265,16 +283,20 @@ test('splits a segment with offsets out of range for its indexes like Kafka', as
   assert.equal(log.segmentBaseOffsets.length, 3);
   assert.deepEqual([...stateOf(log), ...timestampsOf(log)], seenByThem);
   await closePartitionLog(host, log);
+
   const filesIn = (directory: string): string[] =>
     readdirSync(directory)
       .filter((name) => !name.endsWith('.deleted'))
       .sort();
   assert.deepEqual(filesIn(ours), filesIn(theirs));
+
   for (const name of filesIn(ours)) {
     assert.equal(readFileSync(join(ours, name), 'hex'), readFileSync(join(theirs, name), 'hex'), name);
   }
+
   const seenOfOurs = await java.run(ours, [...compact, 'open true 0', highWatermark, 'state', 'close']);
   assert.deepEqual(seenOfOurs.slice(1), seenByThem.slice(1, 5));
+
   const files = filesIn(ours).filter((name) => /\.(log|index|timeindex|txnindex)$/.test(name));
   const { code, stdout, stderr } = await jvm.run('dump-log', [
     '--files',
@@ -287,10 +309,12 @@ test('splits a segment with offsets out of range for its indexes like Kafka', as
 test("Kafka's dump tool finds no errors in our files", async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
+
   const directory = join(root, 'dump', 't-0');
   await writeOurs(directory, manyBatches(150));
   const names = readdirSync(directory).filter((name) => /\.(log|index|timeindex|txnindex|snapshot)$/.test(name));
   const files = names.map((name) => join(directory, name)).join(',');
+
   const { code, stdout, stderr } = await jvm.run('dump-log', [
     '--deep-iteration',
     '--print-data-log',
@@ -299,12 +323,14 @@ test("Kafka's dump tool finds no errors in our files", async (t) => {
   ]);
   assert.equal(code, 0, stderr);
   assert.doesNotMatch(stdout, /isvalid: false|Mismatches|not found|Found timestamp|corrupt|Out of order/i);
+
   const offsets = [...stdout.matchAll(/^\| offset: (\d+)/gm)].map((match) => Number(match[1]));
   const { host, log } = await openOurs(directory);
   assert.deepEqual(
     offsets,
     Array.from({ length: log.logEndOffset }, (_, i) => i),
   );
+
   await closePartitionLog(host, log);
   const verified = names.filter((name) => name.endsWith('index') && !name.endsWith('txnindex'));
   const verify = await jvm.run('dump-log', [
@@ -319,6 +345,7 @@ test("Kafka's dump tool finds no errors in our files", async (t) => {
 test('reads and writes the other files of a log directory like Kafka', async (t) => {
   const java = await oracle(t);
   if (java === undefined) return;
+
   const directory = mkdtempSync(join(root, 'dir-'));
   const at = (name: string): string => join(directory, name);
   writeFileSync(
@@ -328,10 +355,12 @@ test('reads and writes the other files of a log directory like Kafka', async (t)
       { topic: 'b-c', partition: 12, offset: 77 },
     ]),
   );
+
   writeFileSync(
     at('ours.meta'),
     encodeMetaProperties({ version: 1, clusterId: 'c-1', nodeId: 3, directoryId: TOPIC_ID }, 'now'),
   );
+
   const seen = await java.run(directory, [
     `offsets ${at('theirs')} a 0 5`,
     `offsets ${at('ours')}`,
@@ -343,13 +372,16 @@ test('reads and writes the other files of a log directory like Kafka', async (t)
     'offsets {a-0=5, b-c-12=77}',
     `MetaProperties(version=1, clusterId=c-1, nodeId=3, directoryId=${TOPIC_ID})`,
   ]);
+
   const entry = { topic: 'a', partition: 0, offset: 5 };
   assert.deepEqual(readFileSync(at('theirs')), Buffer.from(encodeOffsets([entry])));
   assert.deepEqual([...decodeOffsets(readFileSync(at('theirs')), 'f')], [['a-0', entry]]);
   assert.deepEqual(readFileSync(at('.kafka_cleanshutdown')), Buffer.from(encodeCleanShutdown(42)));
+
   const theirs = readFileSync(at('theirs.meta'));
   const meta = { version: 1, clusterId: 'c-1', nodeId: 3, directoryId: TOPIC_ID };
   assert.deepEqual(decodeMetaProperties(theirs, 'f'), meta);
+
   const comment = theirs.toString().split('\n')[1]!.slice(1);
   assert.equal(Buffer.from(encodeMetaProperties(meta, comment)).toString(), theirs.toString());
 });

@@ -82,6 +82,7 @@ class RandomRun {
       () => this.crash(),
       () => this.breakStorage(),
     ];
+
     try {
       await steps[this.random.int(steps.length)]!();
     } catch (error) {
@@ -169,6 +170,7 @@ class RandomRun {
     const offset = this.entries[this.random.int(this.entries.length)]!.offset;
     // Truncation removes whole batches, so the target must be the start of the batch that contains the offset.
     this.fixture.endTurn();
+
     const { offset: cut } = this.log.read({
       startOffset: offset,
       maxBytes: 1,
@@ -179,6 +181,7 @@ class RandomRun {
     this.#truncationTarget = end;
     this.log.truncateTo(end);
     assert.equal(this.log.logEndOffset, end);
+
     await this.flush();
     this.#truncationTarget = Number.POSITIVE_INFINITY;
     this.entries = this.entries.filter((entry) => entry.offset < end);
@@ -254,6 +257,7 @@ class RandomRun {
     const { log } = this;
     const visible = this.entries.filter(({ offset }) => offset >= log.logStartOffset && offset < log.logEndOffset);
     const found: string[] = [];
+
     for (let offset = log.logStartOffset; offset < log.logEndOffset; ) {
       const { records, errorCode } = log.read({
         startOffset: offset,
@@ -267,6 +271,7 @@ class RandomRun {
       found.push(...values.filter((value) => Number(value.split(':')[0]) >= offset));
       offset = Number(values.at(-1)!.split(':')[0]) + 1;
     }
+
     assert.deepEqual(
       found,
       visible.map((entry) => `${entry.offset}:${entry.value}`),
@@ -274,6 +279,7 @@ class RandomRun {
     assert.ok(log.logStartOffset <= log.lastStableOffset && log.lastStableOffset <= log.highWatermark);
     assert.ok(log.highWatermark <= log.logEndOffset && log.recoveryPoint <= this.endOffset);
     assert.equal(log.logStartOffset, this.logStartOffset);
+
     const epochs = log.epochEntries.map((entry) => entry.startOffset);
     assert.deepEqual(
       epochs,

@@ -285,6 +285,7 @@ class RandomMoves extends Host {
   async run(): Promise<void> {
     this.config = { ...this.config, flushMessages: this.#random.int(2) === 0 ? 1 : Number.POSITIVE_INFINITY };
     await this.open();
+
     for (let i = 0; i < STEPS; i++) {
       await this.#pick([
         ...Array.from({ length: 6 }, () => () => this.#append()),
@@ -301,6 +302,7 @@ class RandomMoves extends Host {
         () => this.#crashProcess(),
         () => this.#losePower(),
       ])();
+
       this.#check();
     }
   }

@@ -22,6 +22,7 @@ test('deleting records does not advance the recovery point', () => {
 test('a start corrects the checkpointed recovery point of a log that was truncated just before a crash', async () => {
   const storage = new MemoryStorage();
   const clock = new ManualClock(START_MS);
+
   const open = (): Promise<LogManager> =>
     LogManager.open({
       storage: storage.openForProcess(),
@@ -30,6 +31,7 @@ test('a start corrects the checkpointed recovery point of a log that was truncat
       tailCacheBytes: 0,
       configFor: () => defaultLogConfig,
     });
+
   const manager = await open();
   const log = manager.getOrCreate({ topic: 't', partition: 0 });
   for (const value of ['a', 'b', 'c']) log.appendAsLeader(batchOf([value]), { leaderEpoch: 0 });

@@ -27,6 +27,7 @@ test('recovers a log of 16 KiB batches with at least half a gigabyte per second'
     log.set(batch, i * batch.length);
     new RecordBatch(log, i * batch.length).setLastOffset((i + 1) * records.length - 1);
   }
+
   let best = Number.POSITIVE_INFINITY;
   for (let round = 0; round < 3; round++) {
     const directory = join(root, `t-${round}`);
@@ -40,6 +41,7 @@ test('recovers a log of 16 KiB batches with at least half a gigabyte per second'
     await closePartitionLog(host, opened);
     rmSync(directory, { recursive: true });
   }
+
   const secondsPerGb = (best / log.length) * 1e6;
   t.diagnostic(`${secondsPerGb.toFixed(2)} s/GB`);
   assertFasterThan(MAX_MS_PER_GB, secondsPerGb * 1000, 'the recovery of a gigabyte');

@@ -122,6 +122,7 @@ describe('recovery', () => {
         const storage = newStorage(n);
         await writeSegment(storage, offsets);
         storage.fail({ operation, errno: 'EIO', after: n });
+
         const hasFailed = await open(new LogFixture({ storage })).then(
           () => false,
           () => true,

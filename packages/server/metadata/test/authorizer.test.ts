@@ -42,10 +42,12 @@ test('decides like Kafka’s StandardAuthorizer', async (t) => {
 
   const lines: string[][] = [];
   const ours: string[] = [];
+
   for (let world = 0; world < WORLDS; world++) {
     const allowsWithoutAcl = oneOf([true, false]);
     lines.push(['config', 'User:root', String(allowsWithoutAcl)]);
     let acls = PersistentMap.empty<StandardAcl>();
+
     for (let i = random.int(9); i > 0; i--) {
       const acl = randomAcl();
       const id = Object.values(acl).join();
@@ -55,13 +57,16 @@ test('decides like Kafka’s StandardAuthorizer', async (t) => {
       const resource = [RESOURCE_TYPES[resourceType]!, resourceName, PATTERN_TYPES[patternType]!];
       lines.push(['acl', ...resource, principal, host, OPERATIONS[operation]!, PERMISSION_TYPES[permissionType]!]);
     }
+
     const image = { acls };
     const superUsers = new Set(['User:root']);
     const authorizer = new StandardAuthorizer({ acls: () => image, superUsers, allowsWithoutAcl });
+
     for (let i = 0; i < ACTIONS; i++) {
       const [resourceType, resourceName, operation] = [oneOf(types), oneOf(names), oneOf(operations)];
       const [name, host] = [oneOf(['alice', 'alice', 'bob', 'carol', 'root']), oneOf(hosts)];
       lines.push(['action', resourceType, resourceName, operation, name, host]);
+
       const action = {
         principal: { type: 'User', name },
         host,

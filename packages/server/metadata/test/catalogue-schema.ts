@@ -23,6 +23,7 @@ export function catalogueSchema(properties: ReadonlyMap<string, string>): Config
     clusterConfigs: cluster,
     brokerConfigs: node,
   });
+
   return {
     validate: ({ type, name }, configs, existing) => {
       if (type === ConfigResourceType.TOPIC && name === '') {

@@ -52,17 +52,20 @@ for (const seed of seeds(10)) {
     await format(storage, '/data');
     const client = new Client(random);
     let epoch = 0;
+
     for (let life = 0; life < 4; life++) {
       const options = { storage: storage.attach(), random, snapshots: { maxBytes: 4000 }, fileDeleteDelayMs: 0 };
       const running = await startNode({ ...options, retention: { maxBytes: 6000 } });
       const { node, faults } = running;
       assert.ok(node.leader.epoch > epoch, 'the same epoch has two leaders');
+
       epoch = node.leader.epoch;
       const topics = node.image.topics.byName;
       for (const name of client.created) assert.ok(topics.has(name), `${name} was created`);
       for (const name of client.deleted) assert.equal(topics.has(name), false, `${name} was deleted`);
       if (life === 0) await joinBroker(running);
       assert.deepEqual(faults, []);
+
       await client.run(running, random.int(120));
       storage.crash();
       // The old process is detached from the storage, so closing it has no effect there.

@@ -79,6 +79,7 @@ async function writeMetadata(logDir: string): Promise<void> {
   const running = await start(logDir);
   const { node } = running;
   await joinBroker(running, 1, DIRECTORY_ID);
+
   const topics = ['gone', 'ours'].map((name) =>
     newCreatableTopic({
       name,
@@ -88,9 +89,11 @@ async function writeMetadata(logDir: string): Promise<void> {
     }),
   );
   await node.controller.createTopics(v(7), newCreateTopicsRequest({ topics }), access);
+
   const entity = [{ entityType: 'user', entityName: 'alice' }];
   const ops = [{ key: 'producer_byte_rate', value: 1024, remove: false }];
   await node.controller.alterClientQuotas(v(1), newAlterClientQuotasRequest({ entries: [{ entity, ops }] }));
+
   const saltedPassword = new Uint8Array(32).fill(7);
   const salt = new Uint8Array(8).fill(3);
   await node.controller.alterUserScramCredentials(
@@ -101,6 +104,7 @@ async function writeMetadata(logDir: string): Promise<void> {
   );
   const dropped = newCreatableTopic({ name: 'dropped', numPartitions: 40, replicationFactor: 1 });
   await node.controller.createTopics(v(7), newCreateTopicsRequest({ topics: [dropped] }), access);
+
   // A shutdown aborts a snapshot that is being written.
   const isSnapshot = (name: string): boolean => /^0*[1-9]\d*-\d+\.checkpoint$/.test(name);
   await until(async () => (await readdir(raftLogDirectory(logDir))).some(isSnapshot), 'a snapshot');
@@ -116,6 +120,7 @@ async function writeMetadata(logDir: string): Promise<void> {
 async function walkFiles(jvm: KafkaJvm, directory: string): Promise<void> {
   const names = (await readdir(directory)).filter((name) => /^0+\.log$|[1-9]-\d+\.checkpoint$/.test(name));
   assert.ok(names.length >= 2, `expected a log and a snapshot: ${names}`);
+
   for (const name of names) {
     const shell = spawn(jvm.bin('metadata-shell'), ['--snapshot', join(directory, name)]);
     const closed = once(shell, 'close');
@@ -124,6 +129,7 @@ async function walkFiles(jvm: KafkaJvm, directory: string): Promise<void> {
       output.on('data', (chunk: Buffer) => {
         shown += chunk;
       });
+
     const look = (wanted: RegExp, command: string): Promise<boolean> => {
       const isShown = (): boolean => {
         assert.equal(shell.exitCode, null, shown);
@@ -147,12 +153,14 @@ async function walkFiles(jvm: KafkaJvm, directory: string): Promise<void> {
 async function dumpFiles(jvm: KafkaJvm, directory: string): Promise<void> {
   const names = (await readdir(directory)).filter((name) => /^0+\.log$|\.checkpoint$/.test(name));
   assert.ok(names.length >= 3, `expected a log and two snapshots: ${names}`);
+
   for (const name of names) {
     const args = ['--cluster-metadata-decoder', '--files', join(directory, name)];
     const { stdout, stderr, code } = await jvm.run('dump-log', args);
     assert.equal(code, 0, stderr);
     assert.match(stdout, /isvalid: true/);
     assert.doesNotMatch(stdout, /isvalid: false|Exception|Error|Invalid/i);
+
     if (name.endsWith('.log')) {
       assert.match(stdout, /"type":"REGISTER_BROKER_RECORD".*"incarnationId"/);
       assert.match(stdout, /"type":"REMOVE_TOPIC_RECORD"/);

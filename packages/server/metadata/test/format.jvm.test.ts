@@ -84,6 +84,7 @@ test('formats like the storage tool', async (t) => {
   if (jvm === undefined) return;
   const root = await mkdtemp(join(tmpdir(), 'skarab-format-'));
   using tools = jvm.toolServer();
+
   try {
     for (const [index, { name, properties, args, request }] of cases.entries()) {
       await t.test(name, async () => {
@@ -93,12 +94,14 @@ test('formats like the storage tool', async (t) => {
         await writeFile(config, [...serverProperties(theirs), ...properties, ''].join('\n'));
         const result = await tools.tool('storage', ['format', '-t', CLUSTER_ID, '-c', config, ...args]);
         assert.equal(result.code, 0, result.stdout + result.stderr);
+
         const lines: string[] = [];
         await formatDirectories(
           { storage: new DiskStorage(), clock: systemClock, random: systemRandom },
           requestOf(ours, request),
           (line) => lines.push(line),
         );
+
         // The JVM writes the directories in the order of a hash table.
         const theirLines = result.stdout
           .trim()
@@ -106,6 +109,7 @@ test('formats like the storage tool', async (t) => {
           .map((line) => line.replaceAll(theirs, ours))
           .sort();
         assert.deepEqual([...lines].sort(), theirLines);
+
         for (const directory of ['a', 'b']) {
           assert.deepEqual(await filesOf(join(ours, directory)), await filesOf(join(theirs, directory)));
         }

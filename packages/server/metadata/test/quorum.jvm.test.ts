@@ -40,6 +40,7 @@ async function startOurs(id: number, bootstrapPorts: readonly number[]): Promise
   const random = seededRandom(id);
   await format(storage, '/data', { nodeId: id, initialControllers: [] });
   const log = await openRaftLog(new LogHost({ storage, clock: systemClock, random }), '/data');
+
   const node = await startNode({
     nodeId: id,
     directoryId: directoryIdOf(id),
@@ -55,6 +56,7 @@ async function startOurs(id: number, bootstrapPorts: readonly number[]): Promise
       listener.node = created;
     },
   });
+
   return { ...node, id, listener, log };
 }
 
@@ -151,9 +153,11 @@ test('JVM and Skarab controllers form a quorum', async (t) => {
       },
     });
     t.after(() => late.kill());
+
     const active = leader()!;
     assert.ok(active.listener.receivedApis.has(ApiKey.FETCH_SNAPSHOT));
     const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }];
+
     const isCaughtUp = async (): Promise<boolean> => {
       const { highWatermark, controller } = active.node;
       const described = await controller.describeQuorum({ requestVersion: 2 }, { topics });
@@ -177,6 +181,7 @@ test('JVM and Skarab controllers form a quorum', async (t) => {
       },
     });
     t.after(() => back.kill());
+
     const hasUpdatedVoter = () => ours.some(({ listener }) => listener.receivedApis.has(ApiKey.UPDATE_RAFT_VOTER));
     await until(hasUpdatedVoter, 'the JVM has sent its new port');
     const active = leader()!;
@@ -186,16 +191,19 @@ test('JVM and Skarab controllers form a quorum', async (t) => {
       const context = { listener: 'CONTROLLER', apiVersion: 0 };
       await changeVoter(() => active.node.handleRaft(ApiKey.REMOVE_RAFT_VOTER, request, context));
     }
+
     await until(() => ours.every(({ node }) => node.leader.leaderId === 1), 'the JVM leads');
     const controller = ['--bootstrap-controller', `127.0.0.1:${port}`];
     const { stdout } = await jvm.run('metadata-quorum', [...controller, 'describe', '--status']);
     assert.match(stdout, /LeaderId:\s+1\n/);
+
     const topic = ['--entity-type', 'topics', '--entity-name', 'ours', '--alter', '--add-config', 'retention.ms=1234'];
     await jvm.run('configs', [...controller, ...topic]);
     const retention = ({ node }: Ours) => node.image.configs.get(ConfigResourceType.TOPIC, 'ours').get('retention.ms');
     await until(() => ours.every((our) => retention(our) === '1234'), 'the change is replicated');
     await back.stop();
   });
+
   assert.deepEqual(
     ours.flatMap(({ faults }) => faults),
     [],

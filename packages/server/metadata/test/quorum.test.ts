@@ -33,6 +33,7 @@ async function untilEqual(nodes: readonly QuorumNode[], offset: number): Promise
 
 test('all nodes have the same image, even after the leader is disconnected', async () => {
   const quorum = new TestQuorum([1, 2, 3]);
+
   try {
     const controllers = await Promise.all([1, 2, 3].map((id) => quorum.start(id)));
     const broker = await quorum.start(4);
@@ -59,12 +60,15 @@ test('all nodes have the same image, even after the leader is disconnected', asy
     });
     const others = controllers.filter(({ id }) => id !== leader.id);
     await until(() => leaderOf(others) !== undefined, 'another node leads');
+
     const next = leaderOf(others)!;
     assert.ok(next.node.leader.epoch > leader.node.leader.epoch);
     assert.ok(next.node.image.topics.byName.has('first'));
+
     await createTopic(next, 'second');
     await rejected;
     assert.equal(leader.node.image.topics.byName.has('lost'), false);
+
     await untilEqual([...others, broker], next.node.logEndOffset - 1);
     assert.ok(broker.node.image.topics.byName.has('second'));
     assert.deepEqual(
@@ -78,6 +82,7 @@ test('all nodes have the same image, even after the leader is disconnected', asy
 
 test('a late node fetches a snapshot, and a leader hands over when it stops', async () => {
   const quorum = new TestQuorum([1, 2, 3], { snapshots: { maxBytes: 1, maxIntervalMs: 0 } });
+
   try {
     const early = await Promise.all([1, 2].map((id) => quorum.start(id)));
     const leader = leaderOf(early)!;

@@ -59,6 +59,7 @@ export interface TestNodeOptions extends Partial<MetadataNodeOptions> {
 export async function startNode(options: TestNodeOptions = {}): Promise<TestNode> {
   const { storage = new MemoryStorage(), logDir = '/data', clock = systemClock, random = seededRandom(1) } = options;
   const faults: Error[] = [];
+
   const node = new MetadataNode({
     nodeId: 1,
     clusterId: CLUSTER_ID,
@@ -80,6 +81,7 @@ export async function startNode(options: TestNodeOptions = {}): Promise<TestNode
     random,
     times: { ...QUIET, ...options.times },
   });
+
   options.onCreated?.(node);
   await node.start();
   return { node, storage, faults };

@@ -57,7 +57,9 @@ export class TestQuorum {
       }));
       await format(storage, '/data', { nodeId: id, initialControllers });
     }
+
     const log = await openRaftLog(new LogHost({ storage, clock: systemClock, random: seededRandom(id) }), '/data');
+
     const node = await startNode({
       ...this.#options,
       nodeId: id,
@@ -75,6 +77,7 @@ export class TestQuorum {
       clock: systemClock,
       onCreated: (created) => this.#reachable.set(id, created),
     });
+
     const running = { ...node, id, log };
     this.#running.push(running);
     return running;

@@ -36,6 +36,7 @@ export class CoreScript {
     const [command = '', ...words] = line.split(' ');
     const args = new Arguments(words);
     this.#nowMs += args.number('after', 0);
+
     switch (command) {
       case 'quorum':
         return this.#quorum(args);
@@ -85,12 +86,14 @@ export class CoreScript {
         .split(',')
         .map((id) => voter(Number(id), port)),
     );
+
     const staticVoters = [...voters].map(({ key }) => ({ id: key.id, host: 'localhost', port }));
     this.#history = new ControlHistory(kraft === '0' ? VoterSet.static(LISTENER, staticVoters) : new VoterSet());
     if (kraft === '1') {
       this.#history.replay(offset, { type: 'KraftVersion', version: 1 });
       this.#history.replay(offset, { type: 'Voters', voters });
     }
+
     this.#log = new ScriptLog();
     this.#sent.clear();
     this.#core = this.#newCore(args);

@@ -45,6 +45,7 @@ export function parseRequest(command: string, args: Arguments): RaftRequest | nu
   const clusterId = args.text('cluster', 'cluster');
   const epoch = args.number('epoch');
   const topicName = args.text('topic', TOPIC);
+
   switch (command) {
     case 'vote': {
       const last = args.place('last');
@@ -67,6 +68,7 @@ export function parseRequest(command: string, args: Arguments): RaftRequest | nu
         leaderEpoch: epoch,
         voterDirectoryId: args.text('directory', ZERO_UUID),
       });
+
       const message = newBeginQuorumEpochRequest({
         clusterId,
         voterId: args.number('to'),
@@ -94,6 +96,7 @@ export function parseRequest(command: string, args: Arguments): RaftRequest | nu
         replicaDirectoryId: args.text('directory', directoryOf(id)),
         highWatermark: BigInt(args.text('committed', '9223372036854775807')),
       });
+
       const message = newFetchRequest({
         clusterId,
         replicaState: { replicaId: id, replicaEpoch: -1n },
@@ -125,6 +128,7 @@ function parseVoterRequest(command: string, args: Arguments, clusterId: string):
   const voterDirectoryId = args.text('directory', directoryOf(voterId));
   const [endpoint] = endpointsOf(voterId, args.number('port', 9093));
   const listeners = [{ ...endpoint!, name: args.text('listener', LISTENER) }];
+
   switch (command) {
     case 'add': {
       const ackWhenCommitted = args.text('ack', 'committed') === 'committed';
@@ -158,6 +162,7 @@ export function parseResponse(apiKey: RaftApiKey, args: Arguments, records: Uint
   const leaderId = args.number('leader');
   const leaderEpoch = args.number('epoch');
   const nodeEndpoints = leaderId < 0 ? [] : [{ nodeId: leaderId, host: `host${leaderId}`, port: 9093 }];
+
   switch (apiKey) {
     case ApiKey.VOTE: {
       const voteGranted = args.text('granted') === 'true';
@@ -186,10 +191,12 @@ export function parseResponse(apiKey: RaftApiKey, args: Arguments, records: Uint
         const { offset, epoch } = args.place('diverging');
         data.divergingEpoch = { epoch, endOffset: BigInt(offset) };
       }
+
       if (args.has('snapshot')) {
         const { offset, epoch } = args.place('snapshot');
         data.snapshotId = { epoch, endOffset: BigInt(offset) };
       }
+
       const message = newFetchResponse({
         responses: [{ topic: TOPIC, topicId: METADATA_TOPIC_ID, partitions: [data] }],
         nodeEndpoints: nodeEndpoints.map((node) => newFetchResponseNodeEndpoint(node)),

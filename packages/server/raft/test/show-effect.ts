@@ -85,6 +85,7 @@ function showLimit(maxBytes: number): string {
 
 function showResponse({ apiKey, message }: RaftResponse): string {
   const error = message.errorCode === 0 ? '' : ` ${errorName(message.errorCode)}`;
+
   switch (apiKey) {
     case ApiKey.VOTE:
     case ApiKey.BEGIN_QUORUM_EPOCH:

@@ -151,6 +151,7 @@ export function findProblems({ settings: values, properties }: ConnectorContext<
       setting: 'http.headers.authorization',
       message: 'It is used only with http.authorization.type=static',
     });
+
   const headers = values['http.headers.additional'];
   const names = new Set(headers.map((header) => header.split(':')[0]!.toLowerCase()));
   if (names.size < headers.length || headers.some((header) => !HEADER.test(header) || RESERVED.test(header))) {
@@ -158,6 +159,7 @@ export function findProblems({ settings: values, properties }: ConnectorContext<
       'Each header must be name:value in ASCII and occur once. Authorization and Content-Type have their own settings.';
     problems.push({ setting: 'http.headers.additional', message });
   }
+
   if (properties['http.proxy.host'])
     problems.push({ setting: 'http.proxy.host', message: 'Proxies are not supported. Remove the setting.' });
   return problems;

@@ -44,17 +44,20 @@ async function endpoint(t: TestContext, respond: Respond = () => 204, tls?: Serv
     if (status === 0) request.socket.destroy();
     else response.writeHead(status, headers).end(body);
   };
+
   const server = tls === undefined ? createServer(listener) : createSecureServer(tls, listener);
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close());
   const url = `http${tls ? 's' : ''}://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const waits: number[] = [];
   const nowMs = (): number => waits.reduce((sum, wait) => sum + wait, 0);
+
   const after: Clock['after'] = (delayMs, callback) => {
     waits.push(delayMs);
     setImmediate(callback);
     return { cancel() {} };
   };
+
   const clock = { nowMs, monotonicMs: nowMs, after, soon: setImmediate };
   const start = (properties: Properties = {}) =>
     SinkRun.start(httpSink, { 'http.url': `${url}/hook?key=secret`, ...properties }, { clock });
@@ -73,6 +76,7 @@ test('each record is posted with the headers: a string or bytes as they are, and
     'http.headers.additional': 'X-Origin: http://a,X-Two:2',
     'decimal.format': 'NUMERIC',
   });
+
   const struct = {
     topic: 't',
     valueSchema: schemaOf.struct({ price: schemaOf.decimal(2) }),
@@ -80,6 +84,7 @@ test('each record is posted with the headers: a string or bytes as they are, and
   };
   await run.put([...records('tea', Buffer.from('ü'), { id: 2n ** 60n }), struct]);
   assert.deepEqual(bodies(), ['tea', 'ü', '{"id":1152921504606846976}', '{"price":1.50}']);
+
   const { path, headers } = received[0]!;
   assert.deepEqual(
     [path, headers.authorization, headers['content-type'], headers['x-origin']],
@@ -174,6 +179,7 @@ test('a token is kept until it is rejected or about to expire', async (t) => {
       return { status: 200, body: JSON.stringify({ access_token: `t${++tokens}`, expires_in: 100 }) };
     return body === 'c' && headers.authorization === 'Bearer t1' ? 401 : 200;
   });
+
   const oauth = {
     'http.authorization.type': 'oauth2',
     'oauth2.access.token.url': `${url}/token`,
@@ -184,11 +190,13 @@ test('a token is kept until it is rejected or about to expire', async (t) => {
   await run.put(records('a', 'b', 'c'));
   waits.push(80_000);
   await run.put(records('d'));
+
   const login = `grant_type=client_credentials&scope=write Basic ${btoa('id:s&')}`;
   assert.deepEqual(
     received.map(({ body, headers }) => `${body} ${headers.authorization}`),
     [login, 'a Bearer t1', 'b Bearer t1', 'c Bearer t1', login, 'c Bearer t2', login, 'd Bearer t3'],
   );
+
   await using inForm = await start({ ...oauth, 'oauth2.client.authorization.mode': 'url' });
   await inForm.put(records('e'));
   assert.equal(received.at(-2)!.body, 'grant_type=client_credentials&client_id=id&client_secret=s%26');
@@ -204,6 +212,7 @@ test('with TLS, the endpoint must be trusted, and the sink shows the certificate
   });
   await using untrusting = await start({ 'max.retries': '0' });
   await assert.rejects(untrusting.put(records('a')), /certificate/);
+
   await using trusting = await start({
     'http.ssl.truststore.location': join(stores, 'trust.jks'),
     'http.ssl.truststore.password': 'secret1',
@@ -211,6 +220,7 @@ test('with TLS, the endpoint must be trusted, and the sink shows the certificate
     'http.ssl.keystore.password': 'secret1',
   });
   await trusting.put(records('b'));
+
   await using careless = await start({ 'http.ssl.trust.all.certs': 'true' });
   await careless.put(records('c'));
   assert.deepEqual(bodies(), ['b', 'c']);
@@ -237,6 +247,7 @@ test('validation names each setting that cannot work, and quotes no header', asy
     [{ 'http.ssl.truststore.location': '/no/such/file' }, ['http.ssl.truststore.location']],
     [{ 'http.proxy.host': 'proxy' }, ['http.proxy.host']],
   ];
+
   for (const [properties, expected] of cases) {
     const problems = await validateConnector(httpSink, { 'http.url': 'https://example.com', ...properties });
     assert.deepEqual(

@@ -22,6 +22,7 @@ test('rejects a bad setting with its name and what is allowed', async () => {
     )
       .map(({ setting, message }) => `${setting}: ${message}`)
       .join();
+
   assert.equal(await problemsOf({}), '');
   assert.match(
     await problemsOf({ 'replication.policy.class': 'com.example.Mine' }),

@@ -59,9 +59,11 @@ export class PartitionCursor implements AsyncDisposable {
     const { clock } = this.#options;
     const slice = new TimeSlice(clock);
     if (this.#offset === undefined) await this.#rewind();
+
     while (this.#offset! < end) {
       if (!(await withDeadline(clock, STALL_MS, this.#reader.ready(), () => false)))
         throw new TransportError('TIMEOUT', `no records of ${this.#partition.topic} arrive`, { retriable: true });
+
       for (const fetched of this.#reader.take()) {
         if (fetched.kind !== 'batches') {
           await this.#rewind();

@@ -19,11 +19,13 @@ export async function* generateTaskConfigs(
 ): AsyncGenerator<Properties[]> {
   const { clock, signal, properties } = context;
   let published: string | undefined;
+
   while (!signal.aborted) {
     const found = await work
       .find()
       .catch((error: unknown) => warn(context, 'cannot refresh the partitions or groups of the tasks', error));
     const names = found?.names.toSorted();
+
     if (names !== undefined && names.join() !== published) {
       published = names.join();
       const length = Math.min(work.maxTasks, names.length);
@@ -33,6 +35,7 @@ export async function* generateTaskConfigs(
         'task.index': String(task),
       }));
     }
+
     const delayMs = found?.isComplete === true ? work.intervalMs : Math.min(work.intervalMs, RETRY_MS);
     if (!Number.isFinite(delayMs)) return;
     await sleep(clock, delayMs, signal);

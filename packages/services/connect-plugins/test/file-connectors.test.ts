@@ -26,6 +26,7 @@ test('lines and their positions are the same wherever the chunks end', () => {
     ['€', 15],
     ['', 16],
   ];
+
   for (let size = 1; size <= bytes.length; size++) {
     const splitter = new LineSplitter(0);
     const starts = Array.from({ length: Math.ceil(bytes.length / size) }, (_, index) => index * size);

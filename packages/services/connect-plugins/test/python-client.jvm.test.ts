@@ -25,6 +25,7 @@ const COLUMNS: Readonly<Record<Format, Readonly<Record<string, string>>>> = {
 test("Debezium's envelope passes through Confluent's Python client in all three formats", async (t) => {
   const software = await requireThirdParty(t, 'python');
   if (software === undefined) return;
+
   await using broker = await startBroker();
   await using server = await SchemaRegistryServer.start({ kafka: await broker.client(), port: 0 });
   const cases = (Object.keys(COLUMNS) as Format[]).map((format) => ({
@@ -36,9 +37,11 @@ test("Debezium's envelope passes through Confluent's Python client in all three 
     lines.push(
       JSON.stringify({ format, topic: format, bytes: Buffer.from((await encode(format, envelope))!).toString('hex') }),
     );
+
   const { stdout, stderr } = await runProgram(software.python, [program, server.url], { input: lines.join('\n') });
   const results = stdout.split('\n').filter(Boolean);
   assert.equal(results.length, cases.length, stderr);
+
   for (const [index, { format, decode }] of cases.entries()) {
     const { after, bytes } = JSON.parse(results[index]!);
     assert.deepEqual(after, { ...after, large: '-9223372036854775808', tags: "['ü😀', '']", ...COLUMNS[format] });

@@ -67,6 +67,7 @@ for (const format of ['Avro', 'JsonSchema'] as const) {
       'ignore.default.for.nullables': 'true',
       'scrub.invalid.names': 'true',
     });
+
     for (let index = 0; index < 40; index++) {
       // Avro allows one definition for each name, and only ASCII in names.
       const json = random
@@ -126,6 +127,7 @@ test('each format returns primitives and tombstones, and rejects bytes in anothe
         'a known schema needs no wait',
       );
     }
+
     assert.deepEqual(await roundTrip('t', { schema: envelope.schema, value: null }), { value: null });
     for (const bytes of [Buffer.from('{}'), Buffer.of(0, 0, 0, 9, 9, 0)])
       await assert.rejects(decode('t', bytes), DataError);
@@ -194,6 +196,7 @@ test('with the latest schema of the subject, missing fields get their defaults, 
     'auto.register.schemas': 'false',
     'use.latest.version': 'true',
   });
+
   const id = schemaOf.int32();
   assert.deepEqual((await roundTrip('latest', { schema: schemaOf.struct({ id }), value: { id: 1 } })).value, {
     added: 'new',
@@ -215,6 +218,7 @@ test('JSON Schema reads the references, unions and enums of other writers, and v
     count: { type: 'integer' },
   };
   const { decode, roundTrip } = registryConverter('JsonSchema', url, { 'use.optional.for.nonrequired': 'true' });
+
   const bytes = await foreignBytes(
     jsonSchema({ registry, schema: { type: 'object', definitions, properties } }),
     'foreign-json',
@@ -227,6 +231,7 @@ test('JSON Schema reads the references, unions and enums of other writers, and v
   };
   assert.deepEqual(data.value, { payment, size: 'L', note: null, count: null });
   assert.deepEqual((await roundTrip('foreign-json-copy', data)).value, data.value);
+
   const open = await foreignBytes(jsonSchema({ registry, schema: { type: 'object' } }), 'open-json', { a: 1 });
   assert.deepEqual(await decode('open-json', open), { schema: undefined, value: { a: 1 } });
 });
@@ -267,6 +272,7 @@ test('the converter authenticates with a password, a token, or a token from a pr
     'client.secret': 'b',
     scope: 'schemas',
   };
+
   const cases = [
     [{ 'basic.auth.credentials.source': 'USER_INFO', 'basic.auth.user.info': 'ann:a:b' }, `Basic ${btoa('ann:a:b')}`],
     [{ 'bearer.auth.token': 'abc' }, 'Bearer abc'],

@@ -20,6 +20,7 @@ export function registryConverter(
   );
   const encode = async (topic: string, data: Data) => (await converter.encode(topic, data)) as Uint8Array | null;
   const decode = async (topic: string, bytes: Uint8Array | null) => converter.decode(topic, bytes, () => undefined);
+
   return {
     converter,
     encode,

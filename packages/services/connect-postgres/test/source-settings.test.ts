@@ -47,6 +47,7 @@ test("settings as users of Debezium write them are accepted, also those of forme
       'column.mask.hash.SHA-1.with.salt.c': '.*',
     },
   ];
+
   for (const settings of found) captureWith(settings);
 });
 
@@ -62,6 +63,7 @@ test('a bad setting is rejected with its name and what is allowed', async () => 
     ['converters', 'isbn', /Java classes/],
     ['column.mask.with.many.chars', '.*', /column.mask.with.N.chars/],
   ];
+
   for (const [name, value, reason] of cases) {
     const problems = await validateConnector(postgresSource, { ...REQUIRED, [name]: value });
     assert.deepEqual(
@@ -70,12 +72,14 @@ test('a bad setting is rejected with its name and what is allowed', async () => 
     );
     assert.match(problems[0]!.message, reason);
   }
+
   const both = await validateConnector(postgresSource, {
     ...REQUIRED,
     'table.include.list': 'a',
     'table.exclude.list': 'b',
   });
   assert.match(both[0]!.message, /only one/);
+
   const hash = await validateConnector(postgresSource, {
     ...REQUIRED,
     'column.mask.hash.ROT13.with.salt.pepper': '.*',

@@ -259,6 +259,7 @@ export type S3Settings = SettingsOf<typeof s3Settings>;
 export function findProblems(settings: S3Settings): Problem[] {
   const partitioner = partitionerNameOf(settings['partitioner.class']);
   const isSelfCompressed = ['avro', 'parquet'].includes(formatNameOf(settings['format.class']));
+
   const rules: [isBroken: boolean, setting: keyof S3Settings, message: string][] = [
     [
       partitioner === 'field' && settings['partition.field.name'].length === 0,
@@ -291,5 +292,6 @@ export function findProblems(settings: S3Settings): Problem[] {
       'Set both the access key and the secret key, or neither.',
     ],
   ];
+
   return rules.filter(([isBroken]) => isBroken).map(([, setting, message]) => ({ setting, message }));
 }

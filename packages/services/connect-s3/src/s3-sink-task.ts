@@ -45,6 +45,7 @@ export class S3SinkTask implements SinkTask {
     this.#context = context;
     this.#layout = layout;
     this.#release = release;
+
     this.#uploads = {
       store,
       settings,
@@ -62,6 +63,7 @@ export class S3SinkTask implements SinkTask {
         context.requestCommit();
       },
     };
+
     metrics.counter('s3_sink_uploaded_files_total', 'Files that were uploaded.', () => fileCount);
     metrics.counter('s3_sink_uploaded_bytes_total', 'Bytes of the files that were uploaded.', () => byteCount);
     metrics.gauge('s3_sink_buffered_bytes', 'Memory of the files that are not uploaded yet.', () => this.#size());

@@ -14,6 +14,7 @@ export function objectSink(openStore: OpenStore): SinkConnector<typeof s3Setting
     const store = await openStore(context);
     return use(store).finally(() => store.close());
   };
+
   return defineSink({
     className: 'io.confluent.connect.s3.S3SinkConnector',
     taskClass: 'io.confluent.connect.s3.S3SinkTask',
@@ -60,6 +61,7 @@ export const s3Sink = objectSink(async ({ settings, clock }) => {
   const { 'aws.access.key.id': accessKeyId, 'aws.secret.access.key': secretAccessKey } = settings;
   const customerKey = settings['s3.sse.customer.key'] || undefined;
   const tags = settings['s3.object.tagging'] ? settings['s3.object.tagging.key.value.pairs'] : [];
+
   return new S3Store({
     bucket: settings['s3.bucket.name'],
     clock,

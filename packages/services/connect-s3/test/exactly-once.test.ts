@@ -57,11 +57,14 @@ async function survive(sink: MemorySink, seed: number, count: number): Promise<v
     if (outcome <= 2) throw new ObjectStoreError('UNAVAILABLE', 'no response');
     return apply();
   };
+
   const runs: SinkRun[] = [await sink.start()];
   let [position, committed] = [0, 0];
+
   while (committed < count) {
     const [run, step] = [runs.at(-1)!, random.int(10)];
     sink.clock.advance(random.int(1500));
+
     if (step < 5 && position < count) {
       const end = Math.min(count, position + 1 + random.int(8));
       await ticking(sink, run.put(recordsOf(position, end)));
@@ -79,8 +82,10 @@ async function survive(sink: MemorySink, seed: number, count: number): Promise<v
       runs.push(await sink.start());
       position = committed;
     } else await Promise.allSettled(late.splice(0).map(async (apply) => apply()));
+
     await nextTurn();
   }
+
   await Promise.allSettled(late.map(async (apply) => apply()));
   await Promise.all(runs.map((run) => run.close()));
 }
@@ -106,6 +111,7 @@ test('a thousand partitions stay within one limit on memory, also while the stor
   const sink = new MemorySink({ 'flush.size': '1000000', 's3.buffer.max.bytes': String(limit) });
   await using run = await sink.start();
   const buffered = run.metrics.get('s3_sink_buffered_bytes') as () => number;
+
   const put = (round: number): Promise<void> =>
     ticking(
       sink,
@@ -113,11 +119,13 @@ test('a thousand partitions stay within one limit on memory, also while the stor
         range(0, 100).map((index) => ({ topic: 't', partition: (100 * round + index) % 1000, value: 'x'.repeat(400) })),
       ),
     );
+
   let round = 0;
   for (; round < 40; round++) {
     await put(round);
     assert.ok(buffered() < 1.2 * limit);
   }
+
   assert.ok(sink.values().length > 2000);
   sink.store.onPut = () => Promise.reject(new ObjectStoreError('UNAVAILABLE', 'away'));
   await assert.rejects(async () => {

@@ -95,6 +95,7 @@ test('keys, headers and tombstones go to files of their own', async () => {
     's3.compression.type': 'gzip',
     'json.decimal.format': 'NUMERIC',
   };
+
   const price = { valueSchema: schemaOf.decimal(2), value: Decimal.parse('1.50') };
   const given = [
     { topic: 't', key: 'a', ...price, headers: [{ name: 'h', value: 7 }] },

@@ -171,12 +171,14 @@ class ConnectLogic implements ServiceLogic {
     const dependencies = { worker: () => this.worker(), scheme: schemeOf(http), security, clock, logger };
     const renderError = ({ status, message }: HttpError) => errorResponse(status, STATUS_MESSAGES[status] ?? message);
     if (isAdmin) return { routes: loggerRoutes(dependencies), renderError };
+
     const health: Route = {
       method: 'GET',
       path: '/health',
       summary: 'Returns whether the worker is ready',
       handle: () => this.#health(),
     };
+
     const described = [
       ...pluginRoutes(dependencies),
       health,
@@ -186,6 +188,7 @@ class ConnectLogic implements ServiceLogic {
       ...(servesLoggers ? loggerRoutes(dependencies) : []),
     ];
     const about = { title: 'Skarab Connect', description: 'The REST API of Kafka Connect.', error: ERROR };
+
     return {
       routes: [
         ...described,
@@ -213,6 +216,7 @@ class ConnectLogic implements ServiceLogic {
         { host },
         'the worker listens only on loopback, but advertises another host: set listeners=http://0.0.0.0:8083',
       );
+
     for (const listener of options.listeners ?? []) await this.#listen(listener);
     const worker = await ConnectWorker.start({
       ...options,
@@ -221,6 +225,7 @@ class ConnectLogic implements ServiceLogic {
       metrics,
       leaderPort: httpLeaderPort(this.#outgoing),
     });
+
     this.#worker = worker;
     worker.failed.catch((error: Error) => {
       this.#failure = error;
@@ -246,6 +251,7 @@ class ConnectLogic implements ServiceLogic {
     const { tracing, keepsProcessAlive } = this.#options;
     const api = this.#createApi(listener);
     const routes = [...(isAdmin ? [] : healthRoutes), ...api.routes];
+
     const server = new HttpServer({
       ...api,
       ...http,
@@ -259,6 +265,7 @@ class ConnectLogic implements ServiceLogic {
       clock,
       logger,
     });
+
     await server.start();
     this.#servers.push(server);
     logger.info({ scheme: schemeOf(http), host, port: server.port, isAdmin }, 'Listening on an additional address');

@@ -118,6 +118,7 @@ export class ConnectWorker implements AsyncDisposable {
       options.offsetFile === undefined
         ? new WorkerGroup({ kafka, clock, logger, settings, stores, url, settle, onRebalanced })
         : standaloneMembership(stores.config);
+
     const workerId = options.workerId ?? url.replace(/^\w+:\/\/|\/$/g, '');
     const dependencies = { kafka, clock, random, logger, settings, workerId, stores, hosts, membership };
     this.failed = failed;
@@ -126,6 +127,7 @@ export class ConnectWorker implements AsyncDisposable {
     this.#stores = stores;
     this.#membership = membership;
     this.#leader = new Leader(dependencies);
+
     const linkDependencies = { ...dependencies, requests: new LeaderRequests(dependencies, this.#leader, leaderPort) };
     this.#supervisor = new Supervisor(linkDependencies);
     this.herder = new Herder(linkDependencies, this.#leader, this.#supervisor);
@@ -236,6 +238,7 @@ async function openResources(options: ConnectWorkerOptions): Promise<WorkerResou
   const allowedPaths = [...settings.allowedPaths, ...(options.ownPaths ?? [])];
   const profile: WorkerProfile = { settings: { ...settings, allowedPaths }, properties, cluster };
   checkProfile(profile, settings);
+
   // As on the JVM, the file connectors are not available by default. A `plugin.path` that names the JVM's file connectors enables them.
   const hasFileConnectors =
     settings.hasFileConnectors ??
@@ -245,6 +248,7 @@ async function openResources(options: ConnectWorkerOptions): Promise<WorkerResou
     ...builtInPlugins(options.plugins).filter(({ className }) => hasFileConnectors || !isFileConnector(className)),
     ...(await discoverPlugins(settings.pluginPath, clock, logger)),
   ]);
+
   for (const role of CONVERTER_ROLES) {
     const { setting, className, type } = converterUse(role, {}, profile);
     const { version } = plugins.require(setting, className, [type]);
@@ -252,6 +256,7 @@ async function openResources(options: ConnectWorkerOptions): Promise<WorkerResou
     if (!hasVersion(version, required))
       throw new ConfigError(`${setting}.plugin.version`, required, `the plugin has the version ${version}`);
   }
+
   const workerContext = { plugins, clock, random, logger, kafka, clients } satisfies WorkerContext;
   const hosts = new PluginHosts(
     workerContext,
@@ -260,6 +265,7 @@ async function openResources(options: ConnectWorkerOptions): Promise<WorkerResou
   );
   const { promise: failed, reject: fail } = Promise.withResolvers<never>();
   failed.catch(() => {});
+
   const cipher = cluster && new ConfigCipher(settings.secretKeys, hosts.secrets, random);
   const stores = new WorkerStores({ ...workerContext, cipher, settings, properties, offsetFile, fail });
   await stores.open().catch(async (error: unknown) => {
@@ -277,24 +283,29 @@ function checkProfile({ properties, cluster }: WorkerProfile, settings: WorkerSe
       '',
       'pluginPath needs bootstrap.servers in the option properties, because threads cannot share `kafka`',
     );
+
   if (settings.overrideAllowlist.length > 0 && settings.overridePolicy !== 'Allowlist')
     throw withoutEffect(
       taskSettings.overrideAllowlist.kafkaName,
       `it needs ${taskSettings.overridePolicy.kafkaName}=Allowlist`,
     );
+
   const [rejected] = CLIENT_KINDS.flatMap((kind) =>
     clientErrors(kind, `${kind}.`, withoutPrefix(properties, `${kind}.`)),
   );
   if (rejected !== undefined) throw rejected;
+
   for (const name of ['configTopic', 'offsetTopic', 'statusTopic'] as const) {
     const reason = reasonInvalidTopicName(settings[name]);
     if (reason !== null) throw new ConfigError(clusterSettings[name].kafkaName, settings[name], reason);
   }
+
   const { configTopic, offsetTopic, statusTopic } = settings;
   if (cluster !== undefined && new Set([configTopic, offsetTopic, statusTopic]).size < 3) {
     const text = 'config.storage.topic, offset.storage.topic and status.storage.topic must name three different topics';
     throw new ConfigError('config.storage.topic', null, text, text);
   }
+
   if (cluster?.groupId === '') throw new ConfigError('group.id', '', 'must not be empty');
   if (cluster === undefined && settings.exactlyOnce !== 'disabled')
     throw new ConfigError(

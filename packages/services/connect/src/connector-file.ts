@@ -18,6 +18,7 @@ export function readConnectorFile(path: string): InitialConnector {
   const fileError = ({ message }: { message: string }): Error =>
     new ConfigError(path, null, '', `Connector configuration at '${path}' ${message}`);
   let content: unknown;
+
   try {
     const text = readFileSync(path, 'utf8');
     content = text.trimStart().startsWith('{') ? parseConfigJson(text) : Object.fromEntries(parseProperties(text));
@@ -26,6 +27,7 @@ export function readConnectorFile(path: string): InitialConnector {
       message: error instanceof SyntaxError ? 'is not valid JSON' : `cannot be read: ${codeOf(error)}`,
     });
   }
+
   const invalidError = ({ message }: { message: string }): Error => fileError({ message: `is invalid: ${message}` });
   const isRequest = typeof (content as { config?: unknown }).config === 'object';
   const request = check(
@@ -35,6 +37,7 @@ export function readConnectorFile(path: string): InitialConnector {
   );
   const name = request.name ?? request.config['name'];
   if (name == null) throw fileError({ message: "is missing the mandatory 'name' configuration" });
+
   return {
     name,
     config: withoutNulls(request.config),

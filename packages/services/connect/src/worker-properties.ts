@@ -63,16 +63,19 @@ export function toHttpProperties(given: Properties, tlsPrefix = HTTPS): Map<stri
   // If any prefixed TLS property is set, the unprefixed `ssl.*` properties apply only to Kafka connections.
   const properties = new Map([...given].filter(([name]) => prefixed.length === 0 || !name.startsWith('ssl.')));
   for (const [name, value] of prefixed) properties.set(name.slice(tlsPrefix.length), value);
+
   const clientAuth = properties.get('ssl.client.auth');
   if (clientAuth !== undefined && /^(none|requested|required)$/i.test(clientAuth.trim())) {
     properties.delete('ssl.client.auth');
     properties.set('ssl.client.authentication', clientAuth);
   }
+
   const listener = properties.get('listeners')?.trim();
   if (listener !== undefined) properties.set('listeners', listener.replace('://:', '://0.0.0.0:'));
   const unsupported = extensions.find((name) => name !== BASIC_AUTH);
   if (unsupported !== undefined)
     throw withoutEffect('rest.extension.classes', `Java classes cannot be loaded, such as ${unsupported}`);
+
   if (extensions.length > 0)
     properties.set('authentication.method', 'BASIC').set('authentication.realm', 'KafkaConnect');
   return properties;
@@ -93,6 +96,7 @@ function parseListeners(given: Properties, environment: ServiceEnvironment) {
     });
   const [urls, adminUrls] = [urlsIn('listeners'), urlsIn('admin.listeners')];
   const isSecure = (url = ''): boolean => /^https/i.test(url);
+
   const optionsOf = (url: string | undefined, isAdmin = false) => {
     const properties = toHttpProperties(
       url === undefined ? given : new Map([...given, ['listeners', url]]),
@@ -107,11 +111,13 @@ function parseListeners(given: Properties, environment: ServiceEnvironment) {
     const { http, ...address } = catalogue.commonOptions(properties, environment);
     return { ...address, http: { ...http, headers } };
   };
+
   const advertised = urls.find((url) => isSecure(url) === (settings.advertisedScheme === 'https')) ?? urls[0];
   const further = (url: string, isAdmin: boolean): Listener => {
     const { host, port, http } = optionsOf(url, isAdmin);
     return { host: host!, port: port!, http, isAdmin };
   };
+
   const others = urls.filter((_, index) => index !== urls.indexOf(advertised!));
   const listeners = [...others.map((url) => further(url, false)), ...adminUrls.map((url) => further(url, true))];
   return { ...optionsOf(advertised), listeners };
@@ -130,6 +136,7 @@ function parseServerOptions(
     given,
   );
   const { operands = [] } = environment;
+
   const runsStandalone = isStandalone ?? (operands.length > 0 || (offsetFile !== undefined && !given.has('group.id')));
   const { kafkaName } = addressSettings.offsetFile;
   if (runsStandalone && offsetFile === undefined)
@@ -139,6 +146,7 @@ function parseServerOptions(
       '',
       `Missing required configuration "${kafkaName}" which has no default value.`,
     );
+
   const common = parseListeners(given, environment);
   const worker = parseWorkerOptions(given, environment.clients);
   if (common.http.authentication !== undefined && worker.protocol !== 'sessioned')
@@ -147,6 +155,7 @@ function parseServerOptions(
       worker.protocol ?? null,
       'must be sessioned with authentication, because requests between workers are authenticated only by their signatures',
     );
+
   const system = systemProperties(environment.env);
   return {
     ...common,

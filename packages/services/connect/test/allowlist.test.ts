@@ -80,12 +80,14 @@ test('a token endpoint must be listed, and other addresses once there is a list'
   const token = 'producer.override.sasl.oauthbearer.token.endpoint.url';
   await using open = await startServer();
   await assert.rejects(open.herder.validate({ ...HTTP, [token]: 'http://a/' }), /connector.allowed.oauthbearer.urls/);
+
   await using server = await startServer({
     'connector.allowed.urls': 'https://api.example/v1,broker:9092,https://s3.amazonaws.com/lake',
     'connector.allowed.oauthbearer.urls': 'https://login.example/token',
   });
   const allowed = { ...HTTP, 'http.url': 'https://api.example/v1/a', [token]: 'https://login.example/token' };
   await server.herder.validate({ ...allowed, 'a.bootstrap.servers': 'broker:9092' });
+
   for (const [name, value] of [
     ['http.url', 'https://api.example/v10'],
     ['http.url', 'https://api.example/v1/../admin'],
@@ -134,6 +136,7 @@ test('by default, providers read any file for the worker, and none for a connect
     'config.providers.own.param.allowed.paths': KEYS,
     'task.restart.backoff.ms': `$\{file:${root}/worker:ms}`,
   };
+
   await using server = await startServer(providers);
   for (const placeholder of [`file:${root}/worker:ms`, `file:${root}/absent:ms`, `dir:${KEYS}:count`])
     await assert.rejects(
@@ -282,6 +285,7 @@ test('a filter that its plugin would ignore is rejected', async () => {
     transforms: 'r',
     'transforms.r.type': 'org.apache.kafka.connect.transforms.ReplaceField$Value',
   };
+
   for (const [config, name, isRefused] of [
     [postgres, 'column.blacklist', true],
     [postgres, 'columns.exclude.list', true],

@@ -73,11 +73,13 @@ test('a sink that buffers gets every record, through a rebalance and a restart o
       onRevoked: () => void buffer.splice(0),
     };
   });
+
   const workers = new Workers(t, broker, { plugins: [countingSource(limit), buffering] });
   const topic = `${workers.id}-out`;
   await broker.createTopic({ topic, partitions: 2 });
   const { herder } = await workers.start('a');
   await herder.put('s', { 'connector.class': 'Counter', topic });
+
   const heartbeats = { 'consumer.override.heartbeat.interval.ms': '50' };
   await herder.put(workers.id, { 'connector.class': 'test.Sink', topics: topic, 'tasks.max': '2', ...heartbeats });
   await until(() => durable.size === 12);
@@ -203,6 +205,7 @@ test("forwards changes over HTTP with the caller's credentials, and accepts only
     jaas,
     `KafkaConnect { org.apache.kafka.connect.rest.basic.auth.extension.PropertyFileLoginModule required file="${users}"; };`,
   );
+
   const properties = {
     ...workerProperties(broker.bootstrapServers, 'http'),
     'heartbeat.interval.ms': '50',
@@ -212,6 +215,7 @@ test("forwards changes over HTTP with the caller's credentials, and accepts only
   const start = () => ConnectServer.start({ ...options, port: 0, plugins: [countingSource({ n: 0 })] });
   await using leader = await start();
   await using follower = await start();
+
   const call = async (
     url: string,
     method: string,
@@ -227,10 +231,12 @@ test("forwards changes over HTTP with the caller's credentials, and accepts only
     await response.arrayBuffer();
     return response.status;
   };
+
   const config = { 'connector.class': 'Counter' };
   assert.equal(await call(follower.url, 'PUT', '/connectors/a/config', config, {}), 401);
   for (const [login, status] of Object.entries({ 'bob:with': 401, 'bob:with,comma': 200 }))
     assert.equal(await call(leader.url, 'GET', '/', undefined, { authorization: `Basic ${btoa(login)}` }), status);
+
   for (const name of ['a', 'b%2F%C3%A4']) {
     assert.equal(await call(follower.url, 'PUT', `/connectors/${name}/config`, config), 201);
     assert.equal(await call(follower.url, 'GET', `/connectors/${name}`), 200);
@@ -238,12 +244,14 @@ test("forwards changes over HTTP with the caller's credentials, and accepts only
     for (const { url } of [leader, follower])
       assert.equal(await call(url, 'POST', `/connectors/${name}/tasks/0/restart`), 204);
   }
+
   const forged = {
     'x-connect-authorization': btoa('x'.repeat(32)),
     'x-connect-request-signature-algorithm': 'HmacSHA256',
   };
   assert.equal(await call(leader.url, 'POST', '/connectors/a/tasks', [{}], {}), 400);
   assert.equal(await call(leader.url, 'POST', '/connectors/a/tasks', [{}], forged), 403);
+
   assert.equal(
     await call(
       leader.url,
@@ -290,6 +298,7 @@ test('workers reach each other over TLS, with the certificates of their listener
 
 test('forwards to a leader whose certificate lacks its address only if ssl.endpoint.identification.algorithm is empty', async () => {
   const tls = mutualTls();
+
   const start = async (algorithm: string) => {
     const port = await freePort();
     const options = optionsOf({
@@ -303,6 +312,7 @@ test('forwards to a leader whose certificate lacks its address only if ssl.endpo
     const server = await ConnectServer.start(options);
     return Object.assign(server, { client: new ConnectClient(`http://127.0.0.1:${port}`) });
   };
+
   await using _leader = await start('https');
   await using lenient = await start('');
   await using strict = await start('https');
@@ -313,6 +323,7 @@ test('forwards to a leader whose certificate lacks its address only if ssl.endpo
 
 test('serves http, https and an admin listener together, advertises the chosen one, and forwards from each', async () => {
   const tls = mutualTls();
+
   const start = async () => {
     const [plain, secure, admin] = [await freePort(), await freePort(), await freePort()];
     const options = optionsOf({
@@ -328,16 +339,19 @@ test('serves http, https and an admin listener together, advertises the chosen o
     const clientOf = (port: number) => new ConnectClient(`http://127.0.0.1:${port}`);
     return Object.assign(server, { secure, plain: clientOf(plain), admin: clientOf(admin) });
   };
+
   await using leader = await start();
   await using follower = await start();
   await follower.plain.run('a', { 'connector.class': 'Counter' });
   const { connector } = await follower.plain.call('GET', '/connectors/a/status');
   assert.ok([leader, follower].some(({ secure }) => connector.worker_id === `localhost:${secure}`));
+
   const deletion = request(`https://localhost:${follower.secure}/connectors/a`, {
     method: 'DELETE',
     ...tls.client,
   });
   assert.equal((await once(deletion.end(), 'response'))[0].resume().statusCode, 204);
+
   const statuses = [leader.plain, leader.admin].flatMap((client) =>
     ['/connectors', '/admin/loggers'].map(async (path) => (await client.request('GET', path)).status),
   );
@@ -355,6 +369,7 @@ test('a standalone worker creates the connectors of its files, and continues fro
       initial_state: 'STOPPED',
     }),
   );
+
   const operands = [file('a.properties'), file('b.json')];
   const properties = {
     'bootstrap.servers': broker.bootstrapServers,
@@ -363,6 +378,7 @@ test('a standalone worker creates the connectors of its files, and continues fro
     'offset.storage.file.filename': file('offsets'),
   };
   await broker.createTopic({ topic: 'alone' });
+
   for (const count of [1, 2]) {
     await writeFile(file('in'), `${count}\n`, { flag: 'a' });
     await using server = await ConnectServer.start(optionsOf(properties, {}, operands));
@@ -379,6 +395,7 @@ test("reads the JVM's properties and the variables of its images, and rejects re
     CONNECT_VALUE_CONVERTER_SCHEMAS_ENABLE: 'false',
     CONNECT_TIMEOUT: '1',
   };
+
   const options = optionsOf({
     ...Object.fromEntries(serviceCode.catalogue.variablesIn(variables)),
     listeners: 'HTTP://:8084',
@@ -387,6 +404,7 @@ test("reads the JVM's properties and the variables of its images, and rejects re
     'connector.client.config.override.policy':
       'org.apache.kafka.connect.connector.policy.NoneConnectorClientConfigOverridePolicy',
   });
+
   const { groupId, host, port, advertisedHost, servesLoggers, overridePolicy, properties = {} } = options;
   assert.deepEqual(
     [groupId, host, port, advertisedHost, servesLoggers, overridePolicy],
@@ -396,6 +414,7 @@ test("reads the JVM's properties and the variables of its images, and rejects re
     [properties['producer.linger.ms'], properties['value.converter.schemas.enable'], properties['timeout']],
     ['7', 'false', undefined],
   );
+
   assert.throws(
     () => optionsOf({ 'rest.extension.classes': 'com.example.Auth' }),
     /Java classes cannot be loaded, such as com.example.Auth/,

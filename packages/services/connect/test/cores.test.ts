@@ -37,12 +37,14 @@ test('every prefix of a config topic, however far it is compacted, has the tasks
   ];
   history.push(connector('z'), ...generation('z', 1), ...generation('w', 2), connector('v'));
   let committed: unknown[] | undefined;
+
   for (const [last, [key, value]] of history.entries()) {
     if (key === 'connector-a-1') committed = value === null ? undefined : (committed ?? []);
     if (key === 'commit-a-1')
       committed = Array(JSON.parse(value!).tasks).fill(JSON.parse(history[last - 1]![1]!).properties);
     const prefix = history.slice(0, last + 1);
     assert.deepEqual(replay(prefix).get('a-1')?.tasks, committed);
+
     for (let cleaned = 1; cleaned <= prefix.length; cleaned++) {
       const kept = prefix.filter(
         ([name], i) => i >= cleaned || prefix.slice(0, cleaned).findLastIndex(([other]) => other === name) === i,
@@ -94,6 +96,7 @@ test('an offset is ready when all earlier records of its partition are done, in 
   }));
   const all = [...open];
   const stored = new Map<unknown, unknown>();
+
   while (open.length > 0) {
     progress.done(open.splice(random.int(Math.min(open.length, 20)), 1)[0]!.ticket);
     const ready = progress.ready();
@@ -119,6 +122,7 @@ test('no job has two owners, and two rebalances balance the workers after any ch
   const random = seededRandom(3);
   let members: Member[] = [];
   let previous: Plan | undefined;
+
   for (let step = 0; step < 200; step++) {
     const present = ['a', 'b', 'c', 'd'].filter((url) => url === 'a' || random.int(4) > 0);
     members = present.map((url) => members.find((member) => member.url === url) ?? { id: url, url, jobs: [] });
@@ -129,6 +133,7 @@ test('no job has two owners, and two rebalances balance the workers after any ch
       assert.equal(new Set(held).size, held.length);
       members = previous.assignments.map(({ member, kept, added }) => ({ ...member, jobs: [...kept, ...added] }));
     }
+
     const loads = members.map(({ jobs }) => jobs.length);
     assert.equal(
       loads.reduce((a, b) => a + b),

@@ -27,10 +27,12 @@ test('a connector with too many tasks fails, keeps its previous ones, and can be
     herder.status('s').connector.trace!,
     /greater than 1, the maximum number of tasks it is configured to create/,
   );
+
   for (const target of ['STOPPED', 'STOPPED', 'PAUSED'] as const) {
     await herder.setTarget('s', target);
     await reaches(target);
   }
+
   await herder.patch('s', { 'tasks.max.enforce': 'false' });
   await herder.setTarget('s', 'STARTED');
   await reaches('RUNNING RUNNING RUNNING');
@@ -45,12 +47,14 @@ test('a restart concerns exactly the tasks that its parameters select, on any wo
       return source.start(context);
     },
   });
+
   const workers = new Workers(t, broker, { plugins: [plugin] });
   const { herder } = await workers.start('a');
   await workers.start('b');
   await herder.put('s', { ...SOURCE, 'tasks.max': '2' });
   await until(() => statesOf(herder, 's') === 'RUNNING RUNNING FAILED');
   for (const onlyFailed of [true, false]) await herder.restart('s', { includeTasks: false, onlyFailed });
+
   for (const [onlyFailed, expected] of [
     [true, '1,2'],
     [false, '2,3'],
@@ -68,6 +72,7 @@ test('reads, alters and resets the offsets of connectors that use another cluste
   const far = Object.fromEntries(
     ['producer', 'consumer', 'admin'].map((kind) => [`${kind}.override.bootstrap.servers`, other.bootstrapServers]),
   );
+
   for (const [name, config, offset] of [
     ['in', SOURCE, { n: 7 }],
     ['out', { ...SINK, topics: 'far', 'consumer.override.group.id': 'own' }, { kafka_offset: 0 }],
@@ -109,6 +114,7 @@ for (const assignor of ['RoundRobinAssignor', 'CooperativeStickyAssignor'])
     const workers = new Workers(t, broker, { plugins: [plugin] });
     const { herder } = await workers.start();
     const topics = [`${workers.id}-1`, `${workers.id}-2`];
+
     await herder.put('s', {
       ...SINK,
       topics: topics.join(),
@@ -118,10 +124,12 @@ for (const assignor of ['RoundRobinAssignor', 'CooperativeStickyAssignor'])
       'consumer.override.metadata.max.age.ms': '50',
       'consumer.override.heartbeat.interval.ms': '50',
     });
+
     for (const topic of topics) {
       await broker.produce(topic, { value: topic });
       await until(() => values.includes(topic));
     }
+
     await using admin = (await broker.client()).admin();
     await admin.deleteTopics([topics[0]!]);
     await until(() => String([...assigned]) === topics[1]);
@@ -142,6 +150,7 @@ test('plugins that hang in their start or their stop keep neither other connecto
   const never = new Promise<never>(() => {});
   let hanging = 0;
   const hang = (at: string, properties: Record<string, string>) => properties['at'] === at && ++hanging > 0 && never;
+
   const plugin = scriptedSource([], {
     async *tasks({ properties }) {
       await hang('connector', properties);
@@ -152,6 +161,7 @@ test('plugins that hang in their start or their stop keep neither other connecto
       return { async *batches() {}, close: async () => void (await hang('stop', properties)) };
     },
   });
+
   const worker = await new Workers(t, broker, { plugins: [plugin], stopTimeoutMs: 50 }).start();
   const { herder } = worker;
   for (const at of ['connector', 'start', 'stop']) await herder.put(at, { ...SOURCE, at });
@@ -210,6 +220,7 @@ test('is unhealthy while it cannot reach Kafka', async () => {
 test('serves the requests of Strimzi and kcctl, with the headers of their HTTP clients', async () => {
   await using server = await serversOf(broker)({}, { plugins: [scriptedSource([])] });
   const upgrade = { connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c', 'http2-settings': '' };
+
   for (const [line, status, body] of [
     ['PUT /connectors/s/config', 201, { ...SOURCE, 'tasks.max': 1 }],
     ['GET /connectors/', 200],

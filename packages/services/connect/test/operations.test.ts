@@ -65,6 +65,7 @@ test('a sink whose target takes nothing shows the reason, and fetches no more th
   const [count, value] = [400, 'x'.repeat(100_000)];
   const taken: unknown[] = [];
   let [attempts, isUnavailable] = [0, true];
+
   const plugin = sinkOf(() => ({
     async put(records) {
       attempts++;
@@ -75,6 +76,7 @@ test('a sink whose target takes nothing shows the reason, and fetches no more th
   const workers = new Workers(t, broker, { plugins: [plugin] });
   const topic = `${workers.id}-large`;
   await broker.createTopic({ topic });
+
   await using producer = (await broker.client()).producer();
   for (let i = 0; i < count; i++) if (!producer.write({ topic, value })) await producer.drained();
   await producer.flush();
@@ -82,6 +84,7 @@ test('a sink whose target takes nothing shows the reason, and fetches no more th
   await herder.put('s', { ...SINK, topics: topic });
   await until(() => attempts >= 4 && statesOf(herder, 's') === 'RUNNING RUNNING');
   await until(() => herder.status('s').tasks[0]!.trace?.includes('the target is unavailable'));
+
   // Once the topic is empty, the task can receive only those records that the worker has in its memory.
   await using admin = (await broker.client()).admin();
   await admin.deleteRecords([{ topic, partition: 0, before: count }]);
@@ -164,6 +167,7 @@ test('warns of the settings of a converter that the connector does not name, and
     'producer.override.lingr.ms',
     'producer.override.interceptor.classes',
   ];
+
   const used = {
     'key.converter': 'JsonConverter',
     'key.converter.schemas.enable': 'false',

@@ -78,11 +78,13 @@ test('a plugin that blocks, throws from a timer or exits harms only its own task
     );
     await writeFile(join(path, name, 'main.js'), code);
   }
+
   const worker = await start(t, 'threads', { 'plugin.path': path, 'task.shutdown.graceful.timeout.ms': '500' });
   const { rest } = worker;
   assert.ok(
     (await rest.call('GET', '/connector-plugins')).some((plugin: { version: string }) => plugin.version === '1.2.3'),
   );
+
   await rest.run('u', { 'connector.class': 'Unruly', misdeed: 'block' });
   assert.match(await (await fetch(`${rest.url}/metrics`)).text(), /^kafka_connect_worker_task_count 1$/m);
   for (const [misdeed, trace] of [
@@ -92,6 +94,7 @@ test('a plugin that blocks, throws from a timer or exits harms only its own task
     await rest.call('PATCH', '/connectors/u/config', { misdeed });
     await until(async () => trace.test((await rest.call('GET', '/connectors/u/status')).tasks[0]?.trace));
   }
+
   assert.match(worker.log(), /has not stopped within task.shutdown.graceful.timeout.ms/);
   await rest.call('PATCH', '/connectors/u/config', { misdeed: 'none', transforms: 's', 'transforms.s.type': 'Shout' });
   await broker.waitForMessages('unruly', ({ value }) => value === 'NONE', { timeoutMs: 120_000 });
@@ -114,16 +117,19 @@ test(
     const [first, second] = [await start(t, 'kills', properties), await start(t, 'kills', properties)];
     const files = ['a', 'b'].map((name) => ({ name, file: join(directory, name) }));
     const lines: string[] = [];
+
     const append = async (): Promise<void> => {
       const added = Array.from({ length: 50 }, (_, i) => String(lines.length + i));
       lines.push(...added);
       for (const { file } of files) await writeFile(file, `${added.join('\n')}\n`, { flag: 'a' });
     };
+
     const arrived = async (): Promise<void> => {
       await append();
       for (const { name } of files)
         await broker.waitForMessages(name, ({ value }) => value === lines.at(-1), { timeoutMs: 120_000 });
     };
+
     await append();
     for (const { name, file } of files)
       await second.rest.run(name, { 'connector.class': 'FileStreamSource', file, topic: name, 'batch.size': '3' });
@@ -131,6 +137,7 @@ test(
     process.kill(first.pid, 'SIGSTOP');
     await arrived();
     process.kill(first.pid, 'SIGCONT');
+
     await arrived();
     await append();
     await second.stop('SIGKILL');
@@ -182,6 +189,7 @@ test('a literal secret appears in no topic, response, log, metric or trace', LIM
   await mkdir(path);
   await writeFile(join(path, 'package.json'), JSON.stringify({ version: '1.0.0', type: 'module', main: 'main.js' }));
   await writeFile(join(path, 'main.js'), LEAKY);
+
   let spans = '';
   await using collector = createServer(async (request, response) => {
     const body = await buffer(request);
@@ -189,6 +197,7 @@ test('a literal secret appears in no topic, response, log, metric or trace', LIM
     response.end();
   });
   await once(collector.listen(0, '127.0.0.1'), 'listening');
+
   const worker = await start(
     t,
     'secrets',
@@ -197,6 +206,7 @@ test('a literal secret appears in no topic, response, log, metric or trace', LIM
       OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${(collector.address() as AddressInfo).port}`,
     },
   );
+
   const config = {
     'connector.class': 'com.example.LeakyConnector',
     name: 's',
@@ -212,23 +222,27 @@ test('a literal secret appears in no topic, response, log, metric or trace', LIM
     'errors.deadletterqueue.topic.replication.factor': '1',
     'errors.deadletterqueue.context.headers.enable': 'true',
   };
+
   const seen: unknown[] = [];
   const headers = { 'content-type': 'application/json', traceparent: `00-${'1'.repeat(32)}-${'2'.repeat(16)}-01` };
   const call = async (method: string, path: string, body?: object) =>
     seen.push(
       await (await fetch(worker.rest.url + path, { method, headers, body: body ? JSON.stringify(body) : null })).text(),
     );
+
   await call('PUT', '/admin/loggers/root', { level: 'TRACE' });
   await broker.produce('leaks', [
     { value: 'bad', headers },
     { value: 'good', headers },
   ]);
+
   await call('PUT', '/connector-plugins/Leaky/config/validate', { ...config, bad: 'yes' });
   await call('PUT', '/connectors/s/config', { ...config, bad: 'yes' });
   await call('POST', '/connectors', { name: 's', config });
   await until(
     async () => (await worker.rest.request('GET', '/connectors/s/status')).body.tasks?.[0]?.state === 'FAILED',
   );
+
   for (const part of ['?expand=info&expand=status', '/s', '/s/config', '/s/tasks', '/s/tasks/0/status'])
     await call('GET', `/connectors${part}`);
   await call('PATCH', '/connectors/s/config', { more: '1' });
@@ -237,6 +251,7 @@ test('a literal secret appears in no topic, response, log, metric or trace', LIM
   await worker.stop();
   for (const topic of ['secrets-configs', 'secrets-offsets', 'secrets-status', 'leaks-dead'])
     seen.push(await broker.messages(topic));
+
   const everything = inspect([seen, worker.log(), spans], { depth: null, maxStringLength: null, maxArrayLength: null });
   for (const proof of [/the login is \[hidden\]/, /exception.message': '\[hidden\]/, /skarab-encrypted:/])
     assert.match(everything, proof);

@@ -70,6 +70,7 @@ test('validation rejects a bad setting with its name and what is allowed', async
   const { herder } = await new Workers(t, broker).start();
   const source = { 'connector.class': 'FileStreamSource', name: 'f', topic: 't' };
   const sink = { 'connector.class': 'FileStreamSink', name: 'f', topics: 't' };
+
   for (const [config, name, value, reason] of [
     [source, 'topic', 'a b', 'ASCII alphanumerics'],
     [source, 'offsets.storage.topic', '..', 'not allowed'],

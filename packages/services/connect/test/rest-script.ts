@@ -71,6 +71,7 @@ class Script {
       '/admin/loggers/nothing',
     ])
       await this.#call('GET', path);
+
     for (const part of [
       '',
       '/config',
@@ -82,11 +83,13 @@ class Script {
       '/offsets',
     ])
       await this.#call('GET', `/connectors/none${part}`);
+
     for (const part of ['pause', 'resume', 'stop', 'topics/reset']) await this.#call('PUT', `/connectors/none/${part}`);
     for (const part of ['restart', 'restart?includeTasks=true', 'tasks/0/restart'])
       await this.#call('POST', `/connectors/none/${part}`);
     for (const part of ['', '/offsets']) await this.#call('DELETE', `/connectors/none${part}`);
     await this.#call('PATCH', '/connectors/none/config', {});
+
     await this.#call('DELETE', '/connectors');
     await this.#call('POST', '/connectors/none/tasks', []);
     await this.#call('PUT', '/connectors/none/fence');
@@ -103,6 +106,7 @@ class Script {
     const sink = { ...this.#sink, name: 'a' };
     await this.#validate('a source', source, true);
     await this.#validate('a sink', sink, true);
+
     const route = {
       'transforms.r.type': `${TRANSFORMS}.RegexRouter`,
       'transforms.r.regex': '.*',
@@ -114,6 +118,7 @@ class Script {
     };
     await this.#validate('stages', { ...source, transforms: 'r', predicates: 'p', ...route, ...predicate }, true);
     await this.#validate('missing settings', { 'connector.class': SOURCE });
+
     await this.#validate('bad values', {
       ...source,
       'tasks.max': '0',
@@ -121,11 +126,13 @@ class Script {
       'errors.log.enable': 'x',
       'batch.size': 'x',
     });
+
     await this.#validate('exactly once', {
       ...source,
       'exactly.once.support': 'required',
       'transaction.boundary': 'connector',
     });
+
     await this.#validate('no type', { ...source, transforms: 'r' });
     await this.#validate('no topics', { ...sink, topics: '' });
     await this.#validate('topics twice', { ...sink, 'topics.regex': 'a.*' });
@@ -149,6 +156,7 @@ class Script {
     await this.#call('GET', '/connectors/out/status');
     await this.#call('PUT', '/connectors/out/resume');
     await rest.reaches('out', 'RUNNING');
+
     for (const name of ['in', 'out']) {
       await this.#until(`/connectors/${name}/offsets`, (body) => body.offsets?.length > 0);
       for (const part of [
@@ -163,10 +171,12 @@ class Script {
       ])
         await this.#call('GET', `/connectors/${name}${part}`);
     }
+
     this.responses['the output'] = await readFile(this.#sink['file']!, 'utf8');
     await this.#call('GET', '/connectors?expand=status&expand=info');
     await this.#call('PUT', '/connectors/in/topics/reset');
     await this.#until('/connectors/in/topics', (body) => body.in.topics.length === 0);
+
     for (const part of [
       'restart',
       'tasks/0/restart',
@@ -177,6 +187,7 @@ class Script {
       await rest.reaches('in', 'RUNNING');
       await this.#call('POST', `/connectors/in/${part}`);
     }
+
     await this.#call('PATCH', '/connectors/in/config', { 'tasks.max': null, 'batch.size': '7' });
     await this.#until('/connectors/in/tasks', (body) => body[0]?.config['batch.size'] === '7');
     await this.#call('PUT', '/connectors/in/pause');
@@ -190,11 +201,13 @@ class Script {
       in: { partition: { filename: this.#source['file'] }, offset: { position: 4 } },
       out: { partition: { kafka_topic: 'lines', kafka_partition: 0 }, offset: { kafka_offset: 1 } },
     };
+
     for (const [name, change] of Object.entries(changes)) {
       const path = `/connectors/${name}/offsets`;
       await this.#call('DELETE', path);
       await this.#call('PUT', `/connectors/${name}/stop`);
       await this.#rest.reaches(name, 'STOPPED', 0);
+
       for (const part of ['', '/status', '/tasks']) await this.#call('GET', `/connectors/${name}${part}`);
       await this.#call('PATCH', path, { offsets: [] });
       await this.#call('PATCH', path, { offsets: [{ partition: { other: 1 }, offset: { other: 1 } }] });
@@ -205,6 +218,7 @@ class Script {
       await this.#call('DELETE', `/connectors/${name}`);
       await this.#until(`/connectors/${name}/status`, (body) => body.error_code === 404);
     }
+
     await this.#call('GET', '/connectors');
   }
 

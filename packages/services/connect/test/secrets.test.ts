@@ -43,15 +43,18 @@ test('responses hide literal secrets, also through a follower, and a mask that i
       { 'group.id': 'masks', 'heartbeat.interval.ms': '50', ...more },
       { plugins: pluginsInto(started) },
     );
+
   // This leader shows secrets, as a JVM worker does.
   await using leader = await start({ 'connector.secrets.show': 'true' });
   await using follower = await start();
   const rest = new ConnectClient(follower.url);
   assert.deepEqual((await rest.call('POST', '/connectors', { name: 's', config: CONFIG })).config, SHOWN);
+
   await rest.reaches('s', 'RUNNING');
   assert.deepEqual(leader.herder.info('s').config, CONFIG);
   assert.deepEqual((await rest.call('GET', '/connectors?expand=info')).s.info.config, SHOWN);
   assert.doesNotMatch(JSON.stringify(await rest.call('GET', '/connectors/s/tasks')), /hunter/);
+
   const validation = await rest.call('PUT', '/connector-plugins/test.Source/config/validate', SHOWN);
   assert.deepEqual([validation.error_count, /hunter/.test(JSON.stringify(validation))], [0, false]);
   await rest.call('PUT', '/connectors/s/config', { ...(await rest.call('GET', '/connectors/s/config')), a: '1' });

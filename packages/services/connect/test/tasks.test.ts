@@ -118,12 +118,14 @@ test('creates topics by their group, applies a transform where its predicate say
       decode: () => ({ value: null }),
     }),
   });
+
   const batches: SourceItem[][] = [];
   const metrics = new MetricsRegistry();
   const workers = new Workers(t, broker, { plugins: [scriptedSource(batches), late], metrics });
   const [kept, moved] = [`${workers.id}-kept`, `${workers.id}-moved`];
   batches.push([numbered(kept, 1), numbered('other', 2)]);
   const { herder } = await workers.start();
+
   await herder.put('s', {
     ...SOURCE,
     'value.converter': 'Late',
@@ -144,12 +146,14 @@ test('creates topics by their group, applies a transform where its predicate say
     'topic.creation.wide.include': '.*-moved',
     'topic.creation.wide.partitions': '3',
   });
+
   await until(async () => (await storedOf(herder, 's')) === '2' && herder.topics('s').length === 2);
   assert.deepEqual([await workers.values(kept), await workers.values(moved)], [['<1>'], ['<2>']]);
   assert.deepEqual(
     (await admin.describeTopics([kept, moved])).map(({ partitions }) => partitions.length),
     [2, 3],
   );
+
   await metrics.prepare();
   const page = [...renderPrometheus(metrics, () => 0)].join('');
   assert.match(page, /^kafka_connect_task_error_retries_total\{connector="s",task="0"\} 2$/m);
@@ -169,6 +173,7 @@ test('a sink commits the offset from before the transforms, and only what its fl
   const workers = new Workers(t, broker, { plugins: [sink] });
   const [name, topics] = [workers.id, `${workers.id}-in`];
   await broker.produce(topics, ['a', 'b', 'c']);
+
   const worker = await workers.start();
   const route = {
     transforms: 'r',
@@ -179,6 +184,7 @@ test('a sink commits the offset from before the transforms, and only what its fl
   await worker.herder.put(name, { ...SINK, topics, ...route });
   await until(async () => (await storedOf(worker.herder, name)) === '1');
   assert.equal((await worker.herder.offsets(name))[0]!.partition['kafka_topic'], topics);
+
   // A task cannot vouch for records that it has not received.
   durable = 7;
   await worker.close();
@@ -190,6 +196,7 @@ test('a sink commits the offset from before the transforms, and only what its fl
 test('repeats the records since the last commit when a flush fails, and flushes once more before it stops', async (t) => {
   const calls: string[] = [];
   let commit!: () => void;
+
   const sink = sinkOf(({ requestCommit, signal }) => {
     commit = requestCommit;
     return {
@@ -204,9 +211,11 @@ test('repeats the records since the last commit when a flush fails, and flushes 
       close: () => void calls.push('closed'),
     };
   });
+
   const workers = new Workers(t, broker, { plugins: [sink], commitIntervalMs: 600_000 });
   const [name, topics] = [workers.id, `${workers.id}-in`];
   await broker.produce(topics, ['a', 'b', 'c']);
+
   const worker = await workers.start();
   await worker.herder.put(name, { ...SINK, topics });
   await until(() => calls.length === 2);
@@ -227,6 +236,7 @@ test('commits the offset of a bad record only when the dead letter queue has it'
   const [name, topics, dead] = [workers.id, `${workers.id}-in`, `${workers.id}-dead`];
   await broker.produce(topics, ['{', '2', '3']);
   broker.faults.fail('Produce', 'TOPIC_AUTHORIZATION_FAILED', { topic: dead, times: Number.MAX_SAFE_INTEGER });
+
   const { herder } = await workers.start();
   await herder.put(name, {
     ...SINK,
@@ -240,6 +250,7 @@ test('commits the offset of a bad record only when the dead letter queue has it'
   });
   await until(() => statesOf(herder, name) === 'RUNNING FAILED');
   assert.equal(await storedOf(herder, name), '');
+
   broker.faults.clear();
   await herder.restart(name, { includeTasks: true, onlyFailed: true });
   await until(async () => (await storedOf(herder, name)) === '3');
@@ -261,11 +272,13 @@ test('restarts a failed task if asked, shows it as FAILED meanwhile, and respect
   await herder.put('s', { ...SOURCE, 'task.restart.enable': 'true' });
   await until(() => starts > 3 && statesOf(herder, 's') === 'RUNNING FAILED');
   assert.match(herder.status('s').tasks[0]!.trace!, /the database is unavailable/);
+
   await herder.setTarget('s', 'PAUSED');
   await until(() => statesOf(herder, 's') === 'PAUSED PAUSED');
   [starts, error] = [0, undefined];
   await quietPeriod(30);
   assert.equal(starts, 0);
+
   await herder.setTarget('s', 'STARTED');
   await until(() => statesOf(herder, 's') === 'RUNNING RUNNING');
   [starts, error] = [0, new PermanentError('the slot is lost')];
@@ -299,6 +312,7 @@ test('the value of a placeholder appears in no topic, response or log', async (t
   const write = (fields: object, message: string): void =>
     void lines.push(`${message} ${Object.values(fields).map(stackOf)}`);
   const logger: Logger = { debug: write, info: write, warn: write, error: write, child: () => logger };
+
   const leaky = defineSource({
     className: 'test.Source',
     settings: { login: setting.string('A login.'), port: setting.int('A port.', { default: 1 }) },
@@ -308,11 +322,13 @@ test('the value of a placeholder appears in no topic, response or log', async (t
       throw new Error(`cannot reach ${properties['url']}, whose length is ${properties['url']!.length}`);
     },
   });
+
   const properties = {
     'config.providers': 'env',
     'config.providers.env.class': 'org.apache.kafka.common.config.provider.EnvVarConfigProvider',
     'config.providers.env.param.allowlist.pattern': 'LOGIN',
   };
+
   const workers = new Workers(t, broker, {
     plugins: [leaky],
     logger,
@@ -325,12 +341,14 @@ test('the value of a placeholder appears in no topic, response or log', async (t
   const responses: unknown[] = [await herder.put('s', config), await herder.validate({ ...config, port: placeholder })];
   await until(() => statesOf(herder, 's') === 'RUNNING FAILED');
   assert.ok(herder.status('s').tasks[0]!.trace!.includes(`cannot reach db://${placeholder}@host, whose length is 21`));
+
   responses.push(
     herder.status('s'),
     herder.info('s'),
     herder.tasks('s'),
     await herder.patch('s', { port: placeholder }).catch(String),
   );
+
   const topics = await Promise.all(
     ['configs', 'status', 'offsets'].map((name) => workers.values(`${workers.id}-${name}`)),
   );
@@ -348,6 +366,7 @@ test('rejects what the policy for overrides, the clients or the plugins do not a
   const refused = (config: object, message: RegExp) =>
     assert.rejects(herder.put('s', { ...SOURCE, ...config }), { status: 400, message });
   await refused({ 'producer.override.linger.ms': '1' }, /The 'Allowlist' policy does not allow 'linger.ms'/);
+
   await refused({ 'producer.override.acks': 'some' }, /acks: must be all, -1, 1, 0/);
   await refused(
     { 'connector.class': 'Nothing' },
@@ -357,6 +376,7 @@ test('rejects what the policy for overrides, the clients or the plugins do not a
     { 'value.converter': 'Nothing' },
     /value.converter: Class Nothing could not be found. Available are: .*JsonConverter/,
   );
+
   await refused({ 'connector.plugin.version': '[9,)' }, /not found that matches the version range/);
   await refused({ 'topic.creation.default.partitions': '1' }, /topic.creation.default.replication.factor/);
   await refused(

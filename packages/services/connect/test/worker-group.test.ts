@@ -25,11 +25,13 @@ test('a worker that drops its jobs while its JoinGroup request claims them joins
   const settings = { ...resolveSettings(taskSettings, {}), ...resolveSettings(clusterSettings, {}) };
   const config = { offset: 0, jobsOffset: 0, jobs: () => [connectorJob('c')] };
   let whileJoining: (() => void) | undefined;
+
   const reachesConfig = async (): Promise<boolean> => {
     whileJoining?.();
     whileJoining = undefined;
     return true;
   };
+
   const jobCounts: number[] = [];
   const group: WorkerGroup = new CutOffGroup({
     kafka: await broker.client(),

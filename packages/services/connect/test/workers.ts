@@ -80,6 +80,7 @@ export class Workers {
       stopTimeoutMs: 120_000,
       restartBackoffMs: 5,
     };
+
     return {
       ...STRINGS,
       ...topics,

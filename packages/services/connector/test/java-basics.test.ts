@@ -33,6 +33,7 @@ test("decimals have BigDecimal's texts, scales and bytes", async (t) => {
   const edges = [7n, 8n, 15n, 63n, 64n].flatMap((bits) =>
     [-1n, 0n, 1n].flatMap((step) => [`${2n ** bits + step}`, `${-(2n ** bits) + step}`]),
   );
+
   const cases = [
     ...'0 -0 0.00 0E+3 0E-7 0.000001 0.0000001 1. .1 . 1e e1 --1 1_0 0x10 NaN'.split(' '),
     ' 1',
@@ -40,6 +41,7 @@ test("decimals have BigDecimal's texts, scales and bytes", async (t) => {
     ...edges,
     ...generated,
   ];
+
   await compare(
     t,
     cases.map((text) => [text]),

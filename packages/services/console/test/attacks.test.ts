@@ -135,6 +135,7 @@ test('a live view ends with an error when its broker no longer responds, but not
   reading.next().catch((error: unknown) => {
     failure = error;
   });
+
   let fetches = 0;
   own.faults.delay('Fetch', 1, { when: () => ++fetches < 0 });
   for (let round = 0; round < 3; round++) {
@@ -143,6 +144,7 @@ test('a live view ends with an error when its broker no longer responds, but not
     await until(() => fetches >= wanted);
     clock.advance(15_000);
   }
+
   await quietPeriod(5);
   assert.equal(failure, undefined);
   own.pause();

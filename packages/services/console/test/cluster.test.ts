@@ -23,6 +23,7 @@ test('the first page names a broker that is down, and offline and under-replicat
     { name: 'single', assignment: [[lost]] },
     { name: 'triple', assignment: [[1, 2, 3]] },
   ]);
+
   await using server = await startConsole(cluster.bootstrapServers);
   const visitor = new Visitor(server);
   for (const check of ['brokers', 'partitions', 'quorum', 'groups', 'transactions'])
@@ -31,6 +32,7 @@ test('the first page names a broker that is down, and offline and under-replicat
   await visitor.until<CheckResult>('health/brokers', (result) =>
     assert.match(textsOf(result), new RegExp(`^Broker ${lost} .* is down`)),
   );
+
   await visitor.until<CheckResult>('health/partitions', (result) =>
     assert.match(
       textsOf(result),
@@ -39,6 +41,7 @@ test('the first page names a broker that is down, and offline and under-replicat
       ),
     ),
   );
+
   await visitor.until<Page<TopicRow>>('topics', ({ rows }) =>
     assert.deepEqual(
       rows.map((row) => [row.name, row.offlineCount, row.underReplicatedCount, row.estimatedRecords]),
@@ -50,6 +53,7 @@ test('the first page names a broker that is down, and offline and under-replicat
   );
   assert.match(await visitor.outcome('GET', 'topics/single/records'), /^503/);
   assert.match(await visitor.outcome('GET', `brokers/${lost}/configs`), /^503.*is down/);
+
   await visitor.until<Brokers>('brokers', ({ brokers }) =>
     assert.deepEqual(
       brokers.filter(({ disks }) => disks === undefined).map(({ id }) => id),
@@ -69,6 +73,7 @@ test('a group is behind in records and in time, a marker is no lag, and a reset 
       await transaction.send({ topic: 'orders', partition: 0, value: 'x', timestamp: hourAgoMs + n });
     await transaction.send({ topic: 'payments', value: 'x' });
   });
+
   await admin.alterGroupOffsets('slow', { topic: 'orders', partition: 0, offset: 4 });
   await admin.alterGroupOffsets('finished', { topic: 'payments', partition: 0, offset: 1 });
   await using server = await startConsole(broker.bootstrapServers, WRITABLE);
@@ -77,12 +82,14 @@ test('a group is behind in records and in time, a marker is no lag, and a reset 
     assert.deepEqual([finished!.lag, finished!.lagMs, slow!.lag, slow!.topics], [0, 0, 7, ['orders']]);
     assert.ok(slow!.lagMs! >= 3_599_000);
   });
+
   await visitor.until<GroupDetails>('groups/finished', ({ offsets: [one] }) =>
     assert.deepEqual([one!.offset, one!.endOffset, one!.lag], [1, 2, 0]),
   );
   await visitor.until<CheckResult>('health/groups', (result) =>
     assert.match(textsOf(result), /^The group slow has no members, and is 6\d minutes behind[^\n]*$/),
   );
+
   await visitor.until<MetricsSample>('activity', ({ topics, groups, samples }) =>
     assert.deepEqual([topics, groups, samples.at(-1)!.lag], [2, 2, 7]),
   );
@@ -118,6 +125,7 @@ test('groups of each protocol show their members, and one with members refuses a
   await using consumer = kafka.consumer({ groupId: 'consumer', topics: 'orders', groupProtocol: 'consumer' });
   await using share = kafka.shareConsumer({ groupId: 'share', topics: 'orders' });
   for (const one of [classic, consumer, share]) void one.forEach(() => {}).catch(() => {});
+
   await using server = await startConsole(broker.bootstrapServers, WRITABLE);
   const visitor = new Visitor(server);
   for (const [groupId, kind] of [
@@ -128,6 +136,7 @@ test('groups of each protocol show their members, and one with members refuses a
     await visitor.until<GroupDetails>(`groups/${groupId}`, (group) =>
       assert.deepEqual([group.kind, group.members.map(({ assignment }) => assignment)], [kind, [['orders 0']]]),
     );
+
   for (const groupId of ['consumer', 'share'])
     assert.match(
       await visitor.outcome('PUT', `groups/${groupId}/offsets`, { rows: [{ topic: 'orders', partition: 0, to: 0 }] }),
@@ -163,10 +172,12 @@ test('topics, users and quotas are created, changed and deleted, subjects are sh
   const visitor = new Visitor(server);
   await visitor.call('POST', 'topics', { name: 'orders', partitions: 2, configs: { 'retention.ms': '1000' } });
   assert.match(await visitor.outcome('POST', 'topics', { name: 'orders' }), /^409/);
+
   await visitor.call('PATCH', 'topics/orders', {
     partitions: 3,
     configs: { 'retention.ms': null, 'cleanup.policy': 'compact' },
   });
+
   await visitor.until<TopicDetails>('topics/orders', ({ partitions, configs }) => {
     const own = configs!.filter(({ source }) => source === 'DYNAMIC_TOPIC_CONFIG').map(({ name }) => name);
     assert.deepEqual([partitions.length, own], [3, ['cleanup.policy']]);
@@ -220,6 +231,7 @@ test('a page sends few requests to Kafka, however many topics and groups there a
   await admin.createTopics(names.map((name) => ({ name, partitions: 1 })));
   await Promise.all(names.map((topic) => admin.alterGroupOffsets(topic, { topic, partition: 0, offset: 0 })));
   const requests: string[] = [];
+
   const apis = [
     'Metadata',
     'DescribeTopicPartitions',
@@ -231,12 +243,15 @@ test('a page sends few requests to Kafka, however many topics and groups there a
     'ConsumerGroupDescribe',
     'Fetch',
   ] as const;
+
   for (const api of apis)
     broker.faults.delay(api, 1, {
       clientId: 'console',
       when: (request) => requests.push(inspect(request, { depth: 9, maxArrayLength: null })) < 0,
     });
+
   await using server = await startConsole(broker.bootstrapServers);
+
   for (const path of [
     'topics?limit=5',
     'topics/n1',

@@ -40,6 +40,7 @@ let address: string;
 
 before(async () => {
   const users = ['root', 'alice'].map((name) => `user_${name}="${name}-secret"`).join(' ');
+
   broker = await startBroker({
     topics: ['orders', 'salaries', 'visible'],
     listeners: { LOGIN: {} },
@@ -57,6 +58,7 @@ before(async () => {
       'super.users': 'User:ANONYMOUS;User:root',
     },
   });
+
   address = broker.addressOf('LOGIN');
   await using admin = (await broker.client()).admin();
   const acl = { resourceType: 'TOPIC', principal: 'User:alice' } as const;
@@ -125,6 +127,7 @@ test('the ACLs of the user decide what is shown and done, also in Connect, the r
       ['orders', 'visible'],
     ],
   );
+
   await alice.search('orders');
   const record = { key: { format: 'null', text: '' }, value: { format: 'schema', text: '1' }, headers: [] };
   const forbidden: [string, string, object?][] = [
@@ -209,6 +212,7 @@ test('each change is in the audit log without its secrets, and none is made whil
   await alice.outcome('POST', '/api/session', { username: 'alice', password: 'hunter2' });
   const lines = readFileSync(file, 'utf8');
   assert.doesNotMatch(lines, /hunter2/);
+
   assert.deepEqual(
     lines
       .trim()
@@ -227,6 +231,7 @@ test('each change is in the audit log without its secrets, and none is made whil
       'alice: Logs in  failed',
     ],
   );
+
   rmSync(directory.path, { recursive: true });
   assert.match(await root.outcome('DELETE', 'topics/orders'), /^503.*nothing was changed/);
   assert.ok((await topicsOf(root)).includes('orders'));
@@ -273,6 +278,7 @@ test('a session ends with its password, also in a cluster that never sees it', a
   await setPassword('bob-secret');
   let skippedMs = 0;
   const clock = Object.create(systemClock, { monotonicMs: { value: () => systemClock.monotonicMs() + skippedMs } });
+
   await using server = await ConsoleServer.start({
     kafka: new Kafka({ bootstrapServers: address }),
     settings: { login: 'KAFKA' },
@@ -284,6 +290,7 @@ test('a session ends with its password, also in a cluster that never sees it', a
   const bob = Object.assign(new Visitor(server, 'second'), { cookie: (await loggedIn(server, 'bob')).cookie });
   skippedMs += 10_000;
   assert.match(await bob.outcome('GET', 'topics'), /^200/);
+
   await setPassword(null);
   skippedMs += 10_000;
   assert.match(await bob.outcome('GET', 'topics'), /^401/);
@@ -293,12 +300,14 @@ test('a session ends with its password, also in a cluster that never sees it', a
 async function startIssuer(t: TestContext) {
   const { publicKey, privateKey } = await generateKeyPair('RS256');
   const state = { url: '', challenge: '', isBlocked: false };
+
   const server = createServer(async (request, response) => {
     const send = (body: object, status = 200) =>
       response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
     const { url: issuer } = state;
     if (request.url === '/keys') return send({ keys: [await exportJWK(publicKey)] });
     if (request.url === '/user') return send({ sub: 'alice', email: 'alice@example.com' });
+
     if (request.url !== '/token')
       return send({
         issuer,
@@ -308,15 +317,18 @@ async function startIssuer(t: TestContext) {
         end_session_endpoint: `${issuer}/logout`,
         jwks_uri: `${issuer}/keys`,
       });
+
     const form = new URLSearchParams(await text(request));
     const isKnown = request.headers.authorization === `Basic ${btoa('console:a-b%3Ac')}`;
     if (!isKnown && (form.has('client_secret') || !form.has('client_id')))
       return send({ error: 'invalid_client' }, 400);
+
     const hasProof =
       createHash('sha256')
         .update(form.get('code_verifier') ?? '')
         .digest('base64url') === state.challenge;
     if (form.has('refresh_token') ? state.isBlocked : !hasProof) return send({ error: 'invalid_grant' }, 400);
+
     const claims = new SignJWT({ sub: 'alice', iss: issuer, aud: 'console' }).setIssuedAt().setExpirationTime('1h');
     return send({
       token_type: 'Bearer',
@@ -328,6 +340,7 @@ async function startIssuer(t: TestContext) {
       id_token: await claims.setProtectedHeader({ alg: 'RS256' }).sign(privateKey),
     });
   }).listen(0, '127.0.0.1');
+
   t.after(() => server.close().closeAllConnections());
   await once(server, 'listening');
   state.url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -347,6 +360,7 @@ test('a user of OIDC gets the permissions of their own ACLs, returns to the shar
   const visitor = new Visitor(server);
   const begun = await visitor.send('GET', `/login?return=${encodeURIComponent('#/kafka/topics')}`);
   assert.match(begun.headers.get('set-cookie')!, /; Path=\/kafka; .*HttpOnly; SameSite=Lax; Secure$/);
+
   const query = new URL(begun.headers.get('location')!).searchParams;
   issuer.challenge = query.get('code_challenge')!;
   const callback = `/login/callback?code=c&state=${query.get('state')}`;
@@ -360,6 +374,7 @@ test('a user of OIDC gets the permissions of their own ACLs, returns to the shar
     [(await visitor.get<Session>('/api/session')).user, await topicsOf(visitor)],
     ['alice', ['orders', 'visible']],
   );
+
   issuer.isBlocked = true;
   assert.match(await visitor.outcome('GET', 'topics'), /^401/);
 });
@@ -377,6 +392,7 @@ test('with OAUTHBEARER, the broker gets the newest token of the user, the charts
     'oidc.user.claim': 'email',
     'public.url': 'https://example.com',
   });
+
   const visitor = new Visitor(server);
   const query = new URL((await visitor.send('GET', '/login')).headers.get('location')!).searchParams;
   issuer.challenge = query.get('code_challenge')!;
@@ -385,10 +401,12 @@ test('with OAUTHBEARER, the broker gets the newest token of the user, the charts
     [query.get('prompt'), (await visitor.get<Session>('/api/session')).user, await topicsOf(visitor)],
     ['consent', 'alice@example.com', ['orders', 'visible']],
   );
+
   await visitor.search('orders');
   assert.match(await visitor.outcome('GET', 'topics/visible/records'), /^403/);
   const firstSample = async () => (await visitor.get<MetricsSample>('activity')).samples[0];
   assert.deepEqual(await firstSample(), await firstSample());
+
   const { cookie } = visitor;
   const { location } = await visitor.call<Logout>('DELETE', '/api/session');
   assert.ok(location!.startsWith(`${issuer.url}/logout?id_token_hint=ey`), location!);

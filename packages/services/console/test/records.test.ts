@@ -54,6 +54,7 @@ test('a long number, repeated headers, null and empty, and bytes are shown, foun
     Buffer.from([0xff, 0, 1]),
     Buffer.from('7fffffffffffffff', 'hex'),
   ]);
+
   const headers = [
     ['a', '1'],
     ['a', null],
@@ -61,6 +62,7 @@ test('a long number, repeated headers, null and empty, and bytes are shown, foun
     ['b', Buffer.from([0xc3])],
   ] as const;
   await producer.send({ topic: 'exact', key: '', value: '<b>x</b>', headers });
+
   const { records } = await visitor.search('exact', { from: 'oldest' });
   assert.deepEqual(
     records.map(({ key, value }) => `${key.format} ${value.format} ${value.text}`),
@@ -74,6 +76,7 @@ test('a long number, repeated headers, null and empty, and bytes are shown, foun
       'text text <b>x</b>',
     ],
   );
+
   assert.deepEqual(
     records[6]!.headers.map(({ name, value }) => `${name} ${value.format} ${value.text}`),
     ['a text 1', 'a null ', 'a text ', 'b bytes c3'],
@@ -81,6 +84,7 @@ test('a long number, repeated headers, null and empty, and bytes are shown, foun
   assert.deepEqual(await valuesOf('exact', { cel: `value.id == ${LONG}` }), [`{"id": ${LONG}}`]);
   assert.deepEqual(await valuesOf('exact', { text: LONG }), [LONG, `{"id": ${LONG}}`]);
   assert.deepEqual(await valuesOf('exact', { cel: 'value == null' }), ['']);
+
   for (const { offset } of records) {
     const copy = await visitor.call<Produced>('POST', `topics/exact/records/0/${offset}/resend`);
     const [a, b] = await Promise.all(
@@ -99,6 +103,7 @@ test('the pages of a search have every match once, in both directions, although 
       producer.send({ topic: 'pages', partition: (n * n) % 11, value: `{"n":${n}}`, timestamp: (n * 7919) % 1000 }),
     ),
   );
+
   for (const from of ['newest', 'oldest'] as const) {
     const seen: ShownRecord[] = [];
     for (let cursor: string | undefined; ; ) {
@@ -120,6 +125,7 @@ test('a search begins at the newest record, the oldest, an offset or a time, and
     Array.from({ length: 3000 }, (_, n) => `n${n}`),
     2,
   );
+
   const newest = await visitor.search('numbers', { limit: 3 });
   assert.deepEqual(
     [newest.records.map(({ value }) => value.text), newest.scanned, newest.total],
@@ -128,6 +134,7 @@ test('a search begins at the newest record, the oldest, an offset or a time, and
   assert.deepEqual(await valuesOf('numbers', { from: 'oldest', limit: 2 }), ['n0', 'n1']);
   assert.deepEqual(await valuesOf('numbers', { from: 'offset', at: 5, partition: 1, limit: 2 }), ['n11', 'n13']);
   assert.deepEqual(await valuesOf('numbers', { from: 'time', at: 3998 }), ['n2998', 'n2999']);
+
   assert.deepEqual(await valuesOf('numbers', { from: 'time', at: 9999 }), []);
   assert.deepEqual(await valuesOf('numbers', { text: 'n299', limit: 11 }), [
     ...Array.from({ length: 10 }, (_, n) => `n${2999 - n}`),
@@ -193,6 +200,7 @@ test('records are decoded and produced through the registry, and an unknown sche
     body: { schema: JSON.stringify(schema) },
   });
   await fill('counts', [Buffer.from([0, 0, 0, 9, 9, 2])]);
+
   const record = (text: string) => ({
     key: { format: 'null', text: '' },
     value: { format: 'schema', text },
@@ -200,6 +208,7 @@ test('records are decoded and produced through the registry, and an unknown sche
   });
   await visitor.call('POST', 'topics/counts/records', record(`{"count":${LONG}}`));
   assert.match(await visitor.outcome('POST', 'topics/counts/records', record('{"count":"x"}')), /^400.*does not fit/);
+
   const [decoded, unknown] = (await visitor.search('counts')).records;
   assert.deepEqual(
     [decoded!.value.format, decoded!.value.text, unknown!.value.format],
@@ -217,16 +226,19 @@ test('a masked field is in no response, matches no filter, and cannot be copied 
     `{"email":"${secret}"`,
   ]);
   await producer.send({ topic: 'people', key: `{"email":"${secret}"}`, value: null, headers: { token: secret } });
+
   const schema = { type: 'record', name: 'Person', fields: [{ name: 'email', type: ['null', 'string'] }] };
   await using typed = kafka.producer({
     value: avro({ registry: new SchemaRegistry({ url: broker.schemaRegistryUrl }), schema }),
   });
   await typed.send({ topic: 'people', value: { email: secret } });
+
   const { records } = await visitor.search('people', { from: 'oldest' });
   assert.deepEqual(
     records.map(({ value }) => value.format),
     ['json', 'hidden', 'hidden', 'null', 'schema'],
   );
+
   const singles = await Promise.all(records.map(({ offset }) => visitor.get(`topics/people/records/0/${offset}`)));
   assert.doesNotMatch(JSON.stringify([records, singles]), /example|base64/);
   for (const query of [
@@ -235,6 +247,7 @@ test('a masked field is in no response, matches no filter, and cannot be copied 
     { cel: 'headers.token.contains("@")' },
   ])
     assert.deepEqual(await valuesOf('people', query), []);
+
   assert.equal((await valuesOf('people', { text: 'Ada' })).length, 1);
   await admin.createTopics([{ name: 'open' }, { name: 'people-2' }]);
   assert.match(await visitor.outcome('POST', 'topics/people/records/0/0/resend', { to: 'open' }), /^403.*masks/);
@@ -252,13 +265,16 @@ test('dead letters go back to the topics that their headers name, without these 
     value: '1',
     headers: { own: 'x', '__connect.errors.topic': 'first', '__connect.errors.offset': '7' },
   });
+
   await producer.send({ topic: 'dead', value: '2', headers: { 'kafka_dlt-original-topic': 'second' } });
   const targets = ['first', 'second'].map((topic) => ({ topic, count: 1 }));
   assert.deepEqual((await last('GET')).targets, targets);
+
   for (const unconfirmed of [{}, { targets: targets.slice(1) }])
     assert.match(JSON.stringify(await last('POST', unconfirmed)), /failure.*offset 0 of dead-0.*not confirmed/);
   assert.deepEqual(await redrive(), { type: 'end', sent: 2, scanned: 2, total: 2, targets });
   assert.equal((await redrive()).sent, 0);
+
   const { records } = await visitor.search('first');
   assert.deepEqual(
     [records.length, records[0]!.headers.map(({ name }) => name), await valuesOf('second')],
@@ -326,12 +342,14 @@ test('a search passes the gaps of a compacted topic, and fills its page from fur
     topic: 'state',
     configs: { 'cleanup.policy': 'compact', 'segment.ms': 1, 'min.cleanable.dirty.ratio': 0 },
   });
+
   await using writer = (await own.client()).producer();
   await Promise.all(
     Array.from({ length: 500 }, (_, n) =>
       writer.send({ topic: 'state', key: n < 3 ? `once-${n}` : 'often', value: `${n}` }),
     ),
   );
+
   await using ownServer = await startConsole(own.bootstrapServers);
   let values: string[] = [];
   while (values.at(-1) !== '0') {

@@ -120,6 +120,7 @@ test('no route changes anything or calls the registry for a caller without permi
   const { paths } = description as { paths: Record<string, object> };
   const params: Record<string, string> = { cluster: clusterId, topic: 'orders', partition: '0', broker: '1' };
   const before = await state();
+
   for (const [template, operations] of Object.entries(paths)) {
     const path = template.replace(/\{(\w+)\}/g, (_, name: string) => params[name] ?? 'retention.ms');
     for (const method of Object.keys(operations).map((name) => name.toUpperCase())) {
@@ -128,6 +129,7 @@ test('no route changes anything or calls the registry for a caller without permi
       assert.deepEqual(await state(), before, `${method} ${template}`);
     }
   }
+
   const message = { topic: 'orders', name: 'orders', group: 'group', records: [{}], idempotencyKey: 'key' };
   for (const { typeName, methods } of [RecordService, QueueService, AdminService]) {
     for (const { name } of methods.filter(({ methodKind }) => methodKind === 'unary')) {

@@ -36,6 +36,7 @@ before(async () => {
       'super.users': 'User:ANONYMOUS;User:gateway',
     },
   });
+
   await using admin = (await broker.client()).admin();
   await admin.createAcls({
     resourceType: 'TOPIC',
@@ -43,6 +44,7 @@ before(async () => {
     principal: 'User:alice',
     operation: 'WRITE',
   });
+
   kafka = new Kafka({
     bootstrapServers: broker.addressOf('LOGIN'),
     sasl: { mechanism: 'PLAIN', username: 'gateway', password: 'gateway-secret' },
@@ -123,6 +125,7 @@ async function startGateway(t: TestContext, logger: Logger, more: Record<string,
   const users = join(directory, 'users');
   await writeFile(users, 'alice: alice-secret,user\nbob: bob-secret,user\ncarol: carol-secret,user\n');
   const login = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
+
   const properties = {
     listeners: 'http://127.0.0.1:0',
     'bootstrap.servers': broker.addressOf('LOGIN'),
@@ -134,6 +137,7 @@ async function startGateway(t: TestContext, logger: Logger, more: Record<string,
     'confluent.rest.auth.propagate.method': 'SASL',
     ...more,
   };
+
   const environment = { env: {}, clock: systemClock, logger };
   const { consumers, options } = parseGatewayProperties(new Map(Object.entries(properties)), environment);
   const gateway = await GatewayServer.start({ ...options, kafka: Kafka.fromProperties(consumers), logger });
@@ -174,6 +178,7 @@ test('no log line contains a password or token, whatever fails', async (t) => {
   const keys = join(await mkdtemp(join(tmpdir(), 'gateway-')), 'jwks.json');
   t.after(() => rm(dirname(keys), { recursive: true }));
   await writeFile(keys, jwks);
+
   const bearer = {
     'authentication.method': 'BASIC,BEARER',
     'sasl.oauthbearer.jwks.endpoint.url': pathToFileURL(keys).href,
@@ -186,6 +191,7 @@ test('no log line contains a password or token, whatever fails', async (t) => {
   });
   const token = await signed.setIssuedAt().setExpirationTime('5m').sign(privateKey);
   const gateway = await startGateway(t, logger, bearer);
+
   const lost = await startGateway(t, logger, {
     ...bearer,
     'bootstrap.servers': 'localhost:1',
@@ -198,15 +204,19 @@ test('no log line contains a password or token, whatever fails', async (t) => {
   const credentials = [...logins, `Bearer ${token}`, 'Bearer invalid-secret'];
   const statuses = await Promise.all(credentials.map(async (one) => (await write(`${gateway.url}${path}`, one))[0]));
   assert.deepEqual(statuses, [200, 403, 401, 401, 403, 401]);
+
   const { status } = await fetch(`${lost.url}${path}`, { headers: { authorization: logins[0]! } });
   assert.ok(status >= 500, `${status}`);
+
   const socket = connect(Number(new URL(gateway.url).port), '127.0.0.1');
   socket.write(`GET http://alice:url-secret@a/topics/absolute HTTP/1.1\r\nhost: a\r\nconnection: close\r\n\r\n`);
   assert.match(Buffer.concat(await socket.toArray()).toString(), /^HTTP\/1.1 401 /);
+
   await Promise.all([gateway.close(), lost.close()]);
   const text = lines.join('\n');
   assert.match(text, /"path":"\/topics\/absolute"/);
   assert.match(text, /"path":"\/topics\/orders","status":5/);
+
   for (const secret of ['-secret', token, ...logins.map((login) => login.slice('Basic '.length))])
     assert.deepEqual(
       lines.filter((line) => line.includes(secret)),

@@ -124,10 +124,12 @@ async function* stream(requests: AsyncIterable<StreamRequest>, context: HandlerC
   let isFullDuplex: boolean | undefined;
   let received: StreamRequest[] = [];
   let sent = 0;
+
   const next = async (info: Partial<Info> | undefined) => {
     await sleep(definition!.responseDelayMs);
     return { payload: { data: definition!.responseData[sent++]!, ...(info && { requestInfo: info }) } };
   };
+
   for await (const request of requests) {
     received.push(request);
     if (isFullDuplex === undefined) {
@@ -141,6 +143,7 @@ async function* stream(requests: AsyncIterable<StreamRequest>, context: HandlerC
     yield await next(sent === 0 ? info : { requests: info.requests });
     received = [];
   }
+
   if (definition === undefined) return;
   while (sent < definition.responseData.length) yield await next(sent === 0 ? infoOf(context, received) : undefined);
   if (definition.error !== undefined)

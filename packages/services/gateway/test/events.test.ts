@@ -72,9 +72,11 @@ test('streams records, and resumes all partitions after the last event', async (
   const list = [0, 1, 2].flatMap((partition) => [1, 2].map((n) => ({ partition, key: `k${n}`, value: { n } })));
   const { body } = await post('/v1/topics/wide/batch', JSON.stringify(list), JSON_TYPE);
   assert.equal((body as { records: unknown[] }).records.length, 6);
+
   const first = await eventReader(`${gateway.url}/v1/topics/wide/records?from=earliest`);
   const seen = [await first.next(), await first.next(), await first.next()];
   await first.close();
+
   const rest = await eventReader(`${other.url}/v1/topics/wide/records`, { 'last-event-id': seen.at(-1)!.id });
   seen.push(await rest.next(), await rest.next(), await rest.next());
   await post('/v1/topics/wide/records?partition=1', 'last');
@@ -84,6 +86,7 @@ test('streams records, and resumes all partitions after the last event', async (
   assert.deepEqual(places.sort(), ['0-0', '0-1', '1-0', '1-1', '2-0', '2-1']);
   assert.equal(last.id, '2.3.2');
   assert.equal(last.data['text'], 'last');
+
   const filtered = await eventReader(`${gateway.url}/v1/topics/wide/records?from=2.3&key=k2`);
   assert.partialDeepStrictEqual((await filtered.next()).data, { partition: 2, key: 'k2', value: { n: 2 } });
   await filtered.close();
@@ -132,10 +135,12 @@ test('writes a request with an idempotency key once, on any node', async () => {
   assert.deepEqual(new Set(responses.map(({ status }) => status)), new Set([200]));
   for (const { body } of responses) assert.deepEqual(body, responses[0]!.body);
   assert.equal(responses.filter(({ headers }) => headers.get('idempotent-replayed') === 'true').length, 3);
+
   const late = await post('/v1/topics/orders/records', 'paid', key, other);
   assert.deepEqual(late.body, responses[0]!.body);
   assert.equal((await post('/v1/topics/orders/records', 'other', key)).status, 422);
   assert.equal((await post('/v1/topics/none/records', 'x', key)).status, 404);
+
   const reader = await eventReader(`${gateway.url}/v1/topics/orders/records?from=earliest`);
   const texts: unknown[] = [];
   await post('/v1/topics/orders/records', 'end');
@@ -189,6 +194,7 @@ test('honours an idempotency key for an hour, also after a restart', async (t) =
   const kafka = await broker.client();
   let laterMs = 0;
   const clock: Clock = { ...systemClock, nowMs: () => systemClock.nowMs() + laterMs };
+
   const startNode = () => {
     const cluster = { kafka, producers: kafka, admins: kafka };
     const ports = { clock, random: systemRandom, logger };
@@ -202,6 +208,7 @@ test('honours an idempotency key for an hour, also after a restart', async (t) =
     t.after(() => Promise.all([writes, nodes, clients].map((one) => one.close())));
     return write;
   };
+
   const [old, keys] = [startNode(), ['hour-1', 'hour-2']];
   for (const key of keys) assert.equal(await old(key), false);
   laterMs = 3_500_000;
@@ -233,18 +240,21 @@ test('writes nothing twice when a node is cut off, and its requests are repeated
   const send = (i: number, node: GatewayServer) =>
     post('/v1/topics/transfers/records', `${i}`, { 'idempotency-key': `transfer-${i}` }, node);
   await send(0, doomed);
+
   const numbers = Array.from({ length: 40 }, (_, i) => i);
   const first = numbers.map(async (i) => {
     await simulateDelay(2 * i);
     return send(i, doomed);
   });
   await simulateDelay(40);
+
   const outage = broker.network.cut({ clientId: 'doomed' });
   const repeated = await Promise.all(numbers.map((i) => send(i, other)));
   outage.heal();
   for (const [i, { status, body }] of (await Promise.all(first)).entries())
     if (status === 200) assert.deepEqual(body, repeated[i]!.body);
   await post('/v1/topics/transfers/records', 'end');
+
   const reader = await eventReader(`${other.url}/v1/topics/transfers/records?from=earliest`);
   const seen: unknown[] = [];
   for (let { data } = await reader.next(); data['text'] !== 'end'; { data } = await reader.next())
@@ -287,18 +297,22 @@ test('accepts and returns CloudEvents in both modes', async () => {
   const path = '/v1/topics/events/records';
   const binary = { ...JSON_TYPE, 'ce-specversion': '1.0', 'ce-id': '1', 'ce-source': '/shop', 'ce-type': 'order.paid' };
   assert.equal((await post(path, '{"amount":7}', binary)).status, 200);
+
   const structured = { 'content-type': 'application/cloudevents+json' };
   assert.equal((await post(path, JSON.stringify({ ...event, data: 8 }), structured)).status, 200);
   assert.equal((await post(path, JSON.stringify({ ...event, type: '' }), structured)).status, 400);
+
   const batch = { 'content-type': 'application/cloudevents-batch+json' };
   const [ninth, tenth] = [9, 10].map((data) => ({ ...event, id: `${data}`, data }));
   assert.equal((await post(path, JSON.stringify([ninth, { ...tenth, id: '' }]), batch)).status, 400);
+
   const sent = await post(path, JSON.stringify([ninth, tenth]), batch);
   assert.partialDeepStrictEqual(sent, { status: 200, body: { records: [{ offset: 2 }, { offset: 3 }] } });
   await post(path, 'plain');
   const reader = await eventReader(`${gateway.url}${path}?from=earliest&format=cloudevents`);
   const first = { ...event, datacontenttype: 'application/json', data: { amount: 7 } };
   assert.deepEqual((await reader.next()).data, first);
+
   for (const expected of [{ ...event, data: 8 }, ninth, tenth]) assert.deepEqual((await reader.next()).data, expected);
   assert.partialDeepStrictEqual((await reader.next()).data, { type: 'kafka.record', data: 'plain', id: '0-4' });
   await reader.close();

@@ -26,6 +26,7 @@ export async function exchange(baseUrl: string, expected: Exchange): Promise<unk
     body: text,
   });
   assert.equal(received.status, status, `${call}: ${received.text}`);
+
   await compareWithDescription({
     method,
     url,
@@ -35,6 +36,7 @@ export async function exchange(baseUrl: string, expected: Exchange): Promise<unk
     response: received.text,
   });
   if (response instanceof RegExp) assert.match(received.text, response, call);
+
   const value: unknown = received.text === '' ? undefined : JSON.parse(received.text);
   if (response !== undefined && !(response instanceof RegExp)) assert.deepEqual(value, response, call);
   return value;
@@ -47,6 +49,7 @@ async function send(
   { headers, body }: { readonly headers: Record<string, string>; readonly body: string },
 ): Promise<{ readonly status: number; readonly text: string }> {
   const { request } = await import('node:http');
+
   return new Promise((resolve, reject) => {
     const outgoing = request(
       url,

@@ -57,22 +57,28 @@ test('a record acquired at one node is acknowledged at another', async () => {
     'jobs',
     ['a', 'b', 'c'].map((value) => ({ value })),
   );
+
   const [first] = await acquire(one, 'jobs/queues/workers', 1);
   const rest = await acquire(other, 'jobs/queues/workers', 2);
   assert.deepEqual(
     [first, ...rest].map((job) => job?.text),
     ['a', 'b', 'c'],
   );
+
   const [second, third] = rest.map(({ receipt }) => receipt);
   assert.equal((await post(other, '/v1/receipts/renew', [first?.receipt])).status, 200);
+
   const done = { status: 200, body: { done: 2, expired: [] } };
   assert.deepEqual(await post(one, '/v1/receipts/acknowledge', [first?.receipt, second]), done);
   assert.deepEqual(await post(other, '/v1/receipts/release', [third]), { ...done, body: { done: 1, expired: [] } });
+
   const again = await acquire(one, 'jobs/queues/workers', 1);
   assert.partialDeepStrictEqual(again, [{ text: 'c', deliveryCount: 2 }]);
+
   const expired = await post(other, '/v1/receipts/acknowledge', [third, again[0]?.receipt]);
   assert.deepEqual(expired, { status: 410, body: { done: 1, expired: [third] } });
   assert.equal((await post(one, '/v1/topics/none/queues/workers/acquire?wait=0')).status, 404);
+
   for (const max of ['0', '1.5'])
     assert.equal((await post(one, `/v1/topics/jobs/queues/workers/acquire?wait=0&max=${max}`)).status, 400);
   assert.equal((await post(one, '/v1/receipts/acknowledge', ['x'])).status, 400);

@@ -18,6 +18,7 @@ test('the curl lines of the documentation work', async () => {
   const blocks = readFileSync(recipes, 'utf8').matchAll(/^```sh\n(.*?)^```/gms);
   const commands = [...blocks].flatMap(([, block]) => block!.replaceAll('\\\n', '').match(/^curl .*$/gm) ?? []);
   assert.ok(commands.length > 8);
+
   for (const command of commands) {
     const isStream = command.startsWith('curl -N');
     const line = command

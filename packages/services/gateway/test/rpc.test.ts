@@ -139,12 +139,15 @@ test('a released record is delivered again, and an accepted one is not', async (
       if (acquired[0] !== undefined) return acquired[0];
     }
   };
+
   await records.produce({ topic: 'jobs', records: [{ value: bytes('a') }] });
   const { receipt: first } = await acquire();
   assert.deepEqual((await queues.acknowledge({ receipts: [first], type: AcknowledgeType.RELEASE })).expired, []);
+
   const { record, deliveryCount, receipt: second } = await acquire();
   assert.deepEqual([text(record?.value), deliveryCount], ['a', 2]);
   assert.deepEqual((await queues.acknowledge({ receipts: [first, second] })).expired, [first]);
+
   const none = await queues.acquire({ ...queue, wait: { seconds: 0n, nanos: 100_000_000 } });
   assert.deepEqual(none.records, []);
   const { code } = await failureOf(queues.acquire({ ...queue, maxRecords: 1000 }));
@@ -160,6 +163,7 @@ test('topics, configurations and groups are administered', async () => {
     partitions.map(({ partition, latestOffset }) => [partition, latestOffset]),
     [0, 1, 2].map((partition) => [partition, 0n]),
   );
+
   const resource = { type: ResourceType.TOPIC, name };
   await admin.alterConfigs({ ...resource, set: { 'cleanup.policy': 'compact' }, delete: ['retention.ms'] });
   const { configs } = await admin.describeConfigs(resource);
@@ -192,9 +196,11 @@ test('reflection describes the services', async () => {
     yield { messageRequest: { case: 'fileContainingSymbol' as const, value: 'skarab.v1.RecordService.Produce' } };
     yield { messageRequest: { case: 'fileByFilename' as const, value: 'unknown.proto' } };
   }
+
   const responses = [];
   for await (const { messageResponse } of createClient(ServerReflection, grpc).serverReflectionInfo(requests()))
     responses.push(messageResponse);
+
   const [services, files, unknown] = responses;
   assert.ok(services?.case === 'listServicesResponse' && files?.case === 'fileDescriptorResponse');
   assert.deepEqual(
@@ -206,6 +212,7 @@ test('reflection describes the services', async () => {
       'grpc.reflection.v1.ServerReflection',
     ],
   );
+
   const names = files.value.fileDescriptorProto.map((file) => fromBinary(FileDescriptorProtoSchema, file).name);
   assert.deepEqual(names, [
     'skarab/v1/skarab.proto',

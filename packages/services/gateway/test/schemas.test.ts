@@ -66,6 +66,7 @@ test('the same ID in two contexts is read with the schema of its own, also with 
   const readers = [{ ...options, subject }, { subject }, {}].map((own) => avro({ registry: newRegistry(), ...own }));
   for (const topic of ['refunds', 'transfers'])
     for (const reader of readers) assert.deepEqual(await roundTrip<unknown>(writer, reader, value, topic), value);
+
   await using producer = kafka.producer({ value: writer });
   await producer.send({ topic: 'transfers', value });
   await using byGuid = kafka.producer({ value: avro({ registry, ...options, subject, schemaIn: 'header' }) });
@@ -149,11 +150,13 @@ test('JSON is written with the schemas of its topic, and decimals are text in bo
     (await call('/v1/topics/invoices/batch', '[{"value":{"total":12345678901234567.89,"note":"x"}}]')).status,
     200,
   );
+
   for (const body of ['{"total":"12.505"}', '{"total":1,"nots":"x"}', '{}', 'text']) {
     const { status, body: error } = await call('/v1/topics/invoices/records', body);
     assert.equal(status, 422, body);
     assert.match(String(error['message']), /does not fit the schema of the subject invoices-value/);
   }
+
   assert.equal(
     (await call('/v1/topics/invoices/batch', '[{"value":{"total":1}},{"key":"x","value":null}]')).status,
     422,
@@ -272,14 +275,17 @@ test('gRPC writes JSON with the schema of the topic, and refuses what does not f
   const client = createClient(RecordService, createGrpcTransport({ baseUrl: gateway.url }));
   const request = (json: string) => ({ topic: 'calls', records: [{ value: Buffer.from(json) }] });
   await assert.rejects(client.produce(request('{"seconds":"many"}')), { code: Code.InvalidArgument });
+
   async function* requests() {
     yield* [request('{"minutes":1}'), request('{"seconds":7}')];
   }
+
   const responses = await Array.fromAsync(client.produceStream(requests()));
   assert.deepEqual(
     responses.map(({ outcome }) => outcome.case),
     ['failure', 'written'],
   );
+
   for await (const { records } of client.subscribe({ topic: 'calls', start: { case: 'fromBeginning', value: true } })) {
     if (records.length === 0) continue;
     assert.deepEqual(

@@ -36,6 +36,7 @@ before(async () => {
   const { port } = endpoint.address() as AddressInfo;
   url = `http://127.0.0.1:${port}/hook`;
   broker = await startBroker({ topics: ['orders', 'paid', 'secret'] });
+
   const webhooks = {
     incoming: { shop: { topic: 'paid', signature: 'standard', secret: { env: 'SHOP_SECRET' } } },
     outgoing: {
@@ -96,6 +97,7 @@ test('pauses longer after each failure', async (t) => {
   };
   const [timesMs, count] = [[] as number[], 7];
   const { promise: delivered, resolve } = Promise.withResolvers<void>();
+
   const failing = createServer((request, response) => {
     request.resume();
     const isLast = timesMs.push(clock.monotonicMs()) === count;
@@ -106,6 +108,7 @@ test('pauses longer after each failure', async (t) => {
   await broker.produce('down', { value: 'x' });
   const webhook = { topic: 'down', url: `http://127.0.0.1:${(failing.address() as AddressInfo).port}` } as const;
   const metrics = new MetricsRegistry();
+
   const sender = new OutgoingWebhookSender({
     name: 'down',
     kafka: await broker.client(),
@@ -116,9 +119,11 @@ test('pauses longer after each failure', async (t) => {
     metrics,
     webhook: { ...webhook, from: 'earliest', allowPrivateNetworks: true },
   });
+
   await delivered;
   await sender.close();
   assert.equal(metrics.counter('gateway_webhook_failures_total', '', { webhook: 'down' }).value, count - 1);
+
   const pausesMs = timesMs.slice(1).map((timeMs, i) => timeMs - timesMs[i]!);
   for (const [i, pauseMs] of pausesMs.entries()) assert.ok(pauseMs >= 500 * 2 ** i, `${pausesMs}`);
   assert.ok(pausesMs[0]! < pausesMs.at(-1)!, `${pausesMs}`);
@@ -139,17 +144,21 @@ test('partitions that fail at the same time share one producer of dead letters',
   await admin.createTopics({ name: 'wide', partitions: partitions.length });
   await using producer = kafka.producer();
   await Promise.all(partitions.map((partition) => producer.send({ topic: 'wide', partition, value: 'x' })));
+
   // No partition gets past the check of the topic before all have begun it.
   const allFailed = Promise.withResolvers<void>();
   const allBuried = Promise.withResolvers<void>();
   const counts = { checks: 0, producers: 0, letters: 0 };
+
   const ensureTopic = (): Promise<void> => {
     if (++counts.checks === partitions.length) allFailed.resolve();
     return allFailed.promise;
   };
+
   const send = async (): Promise<void> => {
     if (++counts.letters === partitions.length) allBuried.resolve();
   };
+
   const watched = {
     consumer: kafka.consumer.bind(kafka),
     admin: () => ({ ensureTopic, [Symbol.asyncDispose]: async () => {} }),
@@ -158,6 +167,7 @@ test('partitions that fail at the same time share one producer of dead letters',
       return { send, close: async () => {} };
     },
   };
+
   const sender = new OutgoingWebhookSender({
     name: 'wide',
     kafka: watched as unknown as typeof kafka,
@@ -168,6 +178,7 @@ test('partitions that fail at the same time share one producer of dead letters',
     metrics: new MetricsRegistry(),
     webhook: { topic: 'wide', url, from: 'earliest', retryMs: 0 },
   });
+
   await allBuried.promise;
   await sender.close();
   assert.deepEqual(counts, { checks: 4, producers: 1, letters: 4 });

@@ -39,6 +39,7 @@ export function operatorRbacRules(): Record<'namespaced' | 'lease' | 'nodes', Rb
     ...watches.map((watched) => rbacRule(watched.kind, READ)),
     ...permissions.map((permission) => rbacRule(permission.kind, permission.verbs, permission.subresource)),
   ]);
+
   const all = [
     ...rules,
     rbacRule(EVENT, ['create']),

@@ -60,6 +60,7 @@ export class Operator implements AsyncDisposable {
     const { promise, reject } = Promise.withResolvers<never>();
     promise.catch(() => {});
     this.failed = promise;
+
     const base = { api, clock, logger, signal: this.#stop.signal };
     const context = {
       ...base,
@@ -69,10 +70,12 @@ export class Operator implements AsyncDisposable {
       request: options.request ?? new HttpClient({ timeoutMs: 30_000, maxResponseBytes: 4 << 20 }).request,
       pki: new Pki(clock, random, options.keyType),
     };
+
     const metrics = new MetricsRegistry();
     metrics.gauge('skarab_operator_leader', 'Whether this replica is the elected leader.', () =>
       Number(this.#state !== 'waiting'),
     );
+
     const onReconciled = (kind: string, hasFailed: boolean): void =>
       metrics
         .counter('skarab_operator_reconciliations_total', 'Reconciliations of custom resources, by kind and result.', {
@@ -80,6 +83,7 @@ export class Operator implements AsyncDisposable {
           result: hasFailed ? 'failure' : 'success',
         })
         .add(1);
+
     this.#connections = connect(context);
     this.#manager = new ControllerManager(controllers, { ...context, connections: this.#connections, onReconciled });
     const routes = healthRoutes(
@@ -88,6 +92,7 @@ export class Operator implements AsyncDisposable {
       clock,
     );
     this.#http = address && new HttpServer({ ...address, routes, metrics, clock, logger });
+
     const work = (): void => {
       logger.info({}, 'Elected as leader; starting to reconcile resources');
       this.#state = 'listing';
@@ -95,10 +100,12 @@ export class Operator implements AsyncDisposable {
         this.#state = 'working';
       });
     };
+
     const lose = (): void => {
       this.#stop.abort();
       reject(new Error('The leader election Lease could not be renewed, so another replica may have taken over'));
     };
+
     const identity = `${name}_${Buffer.from(random.bytes(4)).toString('hex')}`;
     this.#lease =
       name === undefined

@@ -52,9 +52,11 @@ test('a new key of the clients CA signs only after all nodes trust it, and the o
   world.annotate(SECRET, 'c-clients-ca', 'strimzi.io/force-replace');
   await world.run(10);
   assert.equal(textOf(world, 'c-clients-ca', 'ca.key'), key);
+
   world.kubelets.crashing.clear();
   await world.untilReady();
   assert.notEqual(textOf(world, 'c-clients-ca', 'ca.key'), key);
+
   for (const [days, count] of [
     [29, 2],
     [2, 1],
@@ -72,11 +74,13 @@ test('certificates are renewed with the same key, in a maintenance window or on 
     clientsCa: { validityDays: 340 },
   });
   const [cluster, clients] = [bundleOf(world)[0]!, bundleOf(world, 'clients')[0]!];
+
   const renewals = async (days: number): Promise<boolean[]> => {
     await world.skip(days);
     await world.untilReady();
     return [!bundleOf(world)[0]!.raw.equals(cluster.raw), !bundleOf(world, 'clients')[0]!.raw.equals(clients.raw)];
   };
+
   assert.deepEqual(await renewals(339.5), [false, true]);
   assert.deepEqual(await renewals(1.5), [false, true]);
   assert.deepEqual(await renewals(1), [true, true]);

@@ -72,6 +72,7 @@ test('what is wrong, or would weaken security if it were dropped, is refused wit
     [/should be hard\.goals/, {}, {}, { cruiseControl: { config: { 'hard.goal': 'RackAwareGoal' } } }],
     [/disk\.capacity\.threshold/, {}, {}, { cruiseControl: { config: { 'disk.capacity.threshold': 2 } } }],
   ];
+
   for (const [message, ...fields] of cases)
     assert.throws(
       () => specOf(...fields),
@@ -116,6 +117,7 @@ test("OPA's authorizer, Aiven's tiered storage and the settings of Cruise Contro
     {},
     { cruiseControl: { config: { 'disk.capacity.threshold': 0.9 } } },
   );
+
   assert.equal(
     configuration.fixed['super.users'],
     'User:CN=c-kafka,O=io.strimzi;User:CN=cluster-operator,O=io.strimzi;User:root',

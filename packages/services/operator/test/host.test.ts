@@ -28,6 +28,7 @@ function setUp(t: TestContext, watches: NonNullable<Controller['watches']> = [])
   const clock = new ManualClock(0);
   const api = new MemoryApi(clock);
   const seen: string[] = [];
+
   const start = async (name?: string): Promise<Operator> => {
     const reconcile = async ({ metadata, spec }: Resource<{ value: number }>) => {
       seen.push(`${name ?? metadata.name} ${spec?.value}`);
@@ -45,6 +46,7 @@ function setUp(t: TestContext, watches: NonNullable<Controller['watches']> = [])
     t.after(() => operator.close());
     return operator;
   };
+
   const run = async (seconds: number): Promise<void> => {
     for (let second = 0; second <= seconds; second++) {
       await nextTurn();
@@ -52,6 +54,7 @@ function setUp(t: TestContext, watches: NonNullable<Controller['watches']> = [])
     }
     await nextTurn();
   };
+
   const put = (value: number, metadata: object = {}) =>
     api.put({ ...THING, metadata: { namespace: 'ns', name: 'a', ...metadata }, spec: { value } });
   return { api, seen, start, run, put };
@@ -104,6 +107,7 @@ test('only the holder of the lease works, and it stops before the other begins',
   const { api, seen, start, run, put } = setUp(t);
   const first = await start('first');
   await run(1);
+
   const second = await start('second');
   put(1);
   await run(30);
@@ -112,10 +116,12 @@ test('only the holder of the lease works, and it stops before the other begins',
   };
   await run(11);
   await assert.rejects(first.failed, /Lease/);
+
   api.onRequest = () => {};
   put(2);
   await run(1);
   assert.deepEqual(seen, ['first 1']);
+
   await run(8);
   await start('third');
   await second.close();
@@ -183,16 +189,19 @@ test('the adapter authenticates, reads all pages, and turns the errors of reques
       });
     else send(request.method === 'GET' ? 404 : 409, { message: 'modified' });
   }).listen(0, '127.0.0.1');
+
   let connections = 0;
   server.on('connection', () => connections++);
   t.after(() => server.close().closeAllConnections());
   await once(server, 'listening');
+
   using directory = mkdtempDisposableSync(join(tmpdir(), 'kubeconfig-'));
   const cluster = {
     server: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     'insecure-skip-tls-verify': true,
   };
   const contexts = [{ name: 'a', context: { cluster: 'a', user: 'a', namespace: 'mine' } }];
+
   writeFileSync(
     join(directory.path, 'config'),
     JSON.stringify({
@@ -202,6 +211,7 @@ test('the adapter authenticates, reads all pages, and turns the errors of reques
       'current-context': 'a',
     }),
   );
+
   const api = new HttpApi(systemClock, join(directory.path, 'config'));
   const { items } = await api.list(POD, { namespace: api.namespace });
   assert.deepEqual(
@@ -213,6 +223,7 @@ test('the adapter authenticates, reads all pages, and turns the errors of reques
     ['mine', undefined, false],
   );
   await assert.rejects(api.replace(POD, items[0]!), { status: 409, message: 'modified' });
+
   const names: string[] = [];
   await assert.rejects(
     api.watch(POD, { namespace: undefined }, '7', ({ object }) => names.push(object.metadata.name), t.signal),

@@ -34,6 +34,7 @@ test('each type of listener gets its objects, its addresses and its names in the
     for (const name of namesOf(world, SERVICE).filter((one) => one.includes('-np-')))
       world.put(SERVICE, name, { spec: { ports: [{ nodePort: 30_000 + name.length }] } });
   };
+
   const listeners = [
     { ...PLAIN, networkPolicyPeers: [{ podSelector: {} }], configuration: { useServiceDnsDomain: true } },
     listener('ip', 9093, 'cluster-ip', { advertisedPortTemplate: '9000 + {nodeId} * 2 - 1' }),
@@ -43,6 +44,7 @@ test('each type of listener gets its objects, its addresses and its names in the
     listener('route', 9097, 'route'),
     listener('gw', 9098, 'tlsroute', { ...hosts('gw'), parentRefs: [{ name: 'gateway' }] }),
   ];
+
   world.applyKafka({ kafka: { listeners, rack: { topologyKey: 'zone' } } });
   world.applyPool('a', ONE, { 'strimzi.io/next-node-ids': '[4]' });
   await world.untilState(/Addresses: .* c-a-4/);
@@ -51,9 +53,11 @@ test('each type of listener gets its objects, its addresses and its names in the
     ['c-kafka-external-bootstrap', '1.1.1.1'],
   ] as const)
     world.put(SERVICE, name, { status: { loadBalancer: { ingress: [{ ip }] } } });
+
   for (const name of namesOf(world, ROUTE)) world.put(ROUTE, name, { status: { ingress: [{ host: `${name}.apps` }] } });
   await world.untilReady();
   await world.run(1);
+
   const { config, files } = world.kafka.processes.get(4)!;
   const advertised = config.get('advertised.listeners')!.replace(/\$\{.*address\.np\}/, 'placed');
   assert.deepEqual(advertised.split(',').slice(2), [
@@ -65,11 +69,13 @@ test('each type of listener gets its objects, its addresses and its names in the
     'ROUTE-9097://c-a-route-4.apps:443',
     'GW-9098://c-a-4.gw.example:443',
   ]);
+
   BrokerConfig.fromProperties(new Map([...config, ['advertised.listeners', advertised]]));
   assert.equal(
     world.pods[0]!.metadata.annotations?.['skarab.io/placement'],
     'placed=true\naddress.np=192.168.0.1\nrack=zone-1\n',
   );
+
   const addresses = world.find(KAFKA, 'c')!.status!.listeners!.map(({ addresses: [first] }) => first!.host);
   assert.deepEqual(addresses.slice(1), [
     'c-kafka-ip-bootstrap.ns.svc',
@@ -79,6 +85,7 @@ test('each type of listener gets its objects, its addresses and its names in the
     'c-kafka-route-bootstrap.apps',
     'gw.example',
   ]);
+
   const certificate = new X509Certificate(files.chain);
   for (const host of [...addresses, '1.1.1.4', 'c-a-4.gw.example', 'c-a-route-4.apps'])
     assert.ok(/^\d/.test(host) ? certificate.checkIP(host) : certificate.checkHost(host), host);
@@ -86,6 +93,7 @@ test('each type of listener gets its objects, its addresses and its names in the
     JSON.stringify(world.find(NETWORK_POLICY, 'c-network-policy-kafka')),
     /\{"ports":\[\{"port":9092,"protocol":"TCP"\}\],"from":\[\{"podSelector":\{\}\}\]\}/,
   );
+
   assert.deepEqual(
     [namesOf(world, INGRESS), namesOf(world, TLS_ROUTE)],
     [
@@ -109,6 +117,7 @@ test("a listener's own certificate is replaced without a restart", async (t) => 
   world.applyKafka({ kafka: { listeners: [listener('tls', 9093, 'internal', own)] } });
   world.applyPool('a', ONE);
   await world.untilState(/MissingSecret: The listener tls needs the Secret own/);
+
   for (const commonName of ['first', 'second']) {
     const { key, pem } = await new Pki(world.clock, seededRandom(2), 'ec').newSigner(
       { commonName, organization: 'us' },
@@ -119,6 +128,7 @@ test("a listener's own certificate is replaced without a restart", async (t) => 
       () => world.state === 'Ready' && secretText(world.find(SECRET, 'c-a-0'), 'listener-tls.pem')!.endsWith(pem),
     );
   }
+
   assert.match(
     world.kafka.processes.get(0)!.config.get('listener.name.tls-9093.ssl.keystore.location')!,
     /listener-tls\.pem$/,
@@ -143,6 +153,7 @@ test('a certificate has the Kubernetes nodes of all brokers, and an old name for
       ],
     },
   });
+
   const world = new World(t, { killsOperator: false });
   world.onChange = () => {
     for (const name of namesOf(world, SERVICE)) world.put(SERVICE, name, { spec: { ports: [{ nodePort: 30_000 }] } });
@@ -151,6 +162,7 @@ test('a certificate has the Kubernetes nodes of all brokers, and an old name for
         new X509Certificate(files.chain).checkHost(/TLS-9093:..([^:]+)/.exec(config.get('advertised.listeners')!)![1]!),
       );
   };
+
   for (const host of ['old.example', 'new.example']) {
     world.applyKafka(named(host));
     world.applyPool('a', { replicas: 2 });

@@ -65,6 +65,7 @@ test('a throttled move keeps its throttles and a Ready topic, survives a restart
   for (let i = 0; i < 30; i++) await cluster.produce('large', [randomBytes(20_000)]);
   view.put(TOPIC, 'large', { replicas: 1 });
   await view.reaches(TOPIC, 'large');
+
   const spec = { mode: 'remove-brokers', brokers: [3], replicationThrottle: 100 };
   const isMoving = async () =>
     (await replicasOf(view, 'large')).length === 2 && (await configsOf(view, 'large')).length === 2;
@@ -77,6 +78,7 @@ test('a throttled move keeps its throttles and a Ready topic, survives a restart
   await view.reconcile(TOPIC, 'large');
   assert.equal((await view.reaches(TOPIC, 'large')).status?.replicasChange, undefined);
   assert.equal((await configsOf(view, 'large')).length, 2);
+
   view.annotate(REBALANCE, 'r', { [COMMAND]: 'stop' });
   await view.reaches(REBALANCE, 'r', /^Stopped/);
   await until(isBack, 'the former state');

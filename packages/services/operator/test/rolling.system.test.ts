@@ -29,6 +29,7 @@ test('a roll waits for slow replicas and voters, ends with the active controller
   world.kafka.leaderId = 0;
   world.kafka.lagging.add(0);
   await world.run(1);
+
   const { elections } = world.kafka;
   // Several changes at once cost one roll.
   world.applyKafka({ kafka: { image: 'skarab:2', config: { 'auto.create.topics.enable': false } } });
@@ -36,6 +37,7 @@ test('a roll waits for slow replicas and voters, ends with the active controller
   await world.untilState(
     /Availability: c-a-. needs a restart, but the partition orders-\d has only 2 replicas in sync/,
   );
+
   world.kafka.lagging.clear();
   await world.untilState(/Leaders: Waiting for c-a-1 to catch up/);
   await world.untilState(/only 1 of the other controllers have caught up/);
@@ -167,6 +169,7 @@ test('dynamic configurations and quotas are set, changed and removed without a r
   const { kafka } = world;
   kafka.config['leader.replication.throttled.rate'] = '5';
   kafka.brokers.get(1)!['log.retention.ms'] = '7';
+
   for (const value of [2, 3, null]) {
     world.applyKafka({
       kafka: {
@@ -175,6 +178,7 @@ test('dynamic configurations and quotas are set, changed and removed without a r
       },
     });
     await world.untilReady();
+
     const wanted =
       value === null
         ? { 'min.insync.replicas': '1' }
@@ -182,6 +186,7 @@ test('dynamic configurations and quotas are set, changed and removed without a r
     assert.deepEqual(kafka.config, { ...wanted, 'leader.replication.throttled.rate': '5' });
     assert.deepEqual([kafka.brokers.get(1), kafka.quotas], [{}, value === null ? {} : { producer_byte_rate: value }]);
   }
+
   assert.deepEqual(world.kubelets.rounds, []);
 });
 

@@ -22,6 +22,7 @@ test('new brokers get replicas, and leave empty and unregistered although topics
   await world.until(() => holdersOf(world).length === 5);
   await world.untilReady();
   assert.deepEqual(holdersOf(world), [0, 1, 2, 7, 8]);
+
   world.onChange = () => world.kafka.createTopic(`topic-${world.kafka.partitions.length}`, 1, 3, 2);
   world.applyPool('b', { replicas: 1 }, { 'strimzi.io/remove-node-ids': '[7]' });
   await world.untilReady();
@@ -33,6 +34,7 @@ test('new brokers get replicas, and leave empty and unregistered although topics
     ],
   );
   assert.deepEqual([world.find(SECRET, 'c-b-7'), world.find(PVC, 'data-c-b-7')?.kind], [undefined, PVC.kind]);
+
   world.api.remove(world.find(POOL, 'b')!);
   await world.untilReady();
   assert.deepEqual(
@@ -71,6 +73,7 @@ test('controllers go from three to five and back, and one that loses its volume 
   world.applyPool('b', { replicas: 2, roles: ['controller'] });
   await world.untilReady();
   assert.deepEqual(votersOf(world), [0, 1, 2, 3, 4]);
+
   world.kafka.leaderId = 3;
   world.applyPool('b', { replicas: 0 });
   await world.untilReady();
@@ -81,6 +84,7 @@ test('controllers go from three to five and back, and one that loses its volume 
       [0, 1, 2],
     ],
   );
+
   const before = world.kafka.voters[1]!;
   world.annotate(POD, 'c-a-1', 'strimzi.io/delete-pod-and-pvc');
   await world.until(() => world.kafka.voters.length === 3 && !world.kafka.voters.includes(before));
@@ -115,6 +119,7 @@ test('a volume of JBOD is added, grows, and is removed only when it is empty', a
   world.applyPool('a', jbod(0, 2));
   await world.untilState(/VolumeNotEmpty: c-a-2 keeps the volume data-1/);
   assert.equal(world.kafka.brokers.get(2)!['cordoned.log.dirs'], directory);
+
   world.kafka.replicaCounts[directory] = 0;
   await world.untilReady();
   assert.equal(
@@ -122,6 +127,7 @@ test('a volume of JBOD is added, grows, and is removed only when it is empty', a
     '/var/lib/kafka/data-0/kafka-log2,/var/lib/kafka/data-2/kafka-log2',
   );
   assert.deepEqual([world.find(PVC, 'data-1-c-a-2'), world.kafka.brokers.get(2)], [undefined, {}]);
+
   const { uids } = world;
   world.applyPool('a', {
     storage: { volumes: jbod(0, 2).storage.volumes.map((volume) => ({ ...volume, size: '2Gi' })) },
@@ -158,11 +164,13 @@ test('a dangerous change changes nothing, and says what to do', async (t) => {
     [{ storage: { type: 'ephemeral' } }, /cannot change its type/],
     [jbod(0), /metadata log of the pool a must stay on the volume data/],
   ];
+
   const count = world.api.writes.length;
   for (const [change, message] of changes) {
     world.applyPool('a', { ...spec, ...change });
     await world.untilState(message);
   }
+
   world.api.remove(world.find(POOL, 'a')!);
   await world.untilState(/needs a KafkaNodePool/);
   assert.deepEqual(

@@ -61,6 +61,7 @@ test('plan says what to do about files that the API server has not checked', asy
   const kafka = of('Kafka', { kafka: { listeners: [PLAIN], version: null, config: null } });
   const build = { plugins: [{ name: 'mine', artifacts: [{ url: 'https://a/mine.jar' }] }] };
   const tls = { trustedCertificates: [{ secretName: 'a', certificate: 'a' }] };
+
   for (const [expected, ...resources] of [
     [/^0 Create c-c-0/, kafka, of('KafkaNodePool', pool), of('Kafka', {}, 'other.example/v1')],
     [
@@ -89,6 +90,7 @@ async function runUnderStrimzi(world: World): Promise<string> {
   const pki = new Pki(world.clock, seededRandom(2), 'ec');
   const signer = await pki.newSigner({ commonName: 'cluster-ca v0', organization: 'io.strimzi' }, 1e11);
   world.api.missingKinds.delete(POD_SET.kind);
+
   world.applyKafka({ kafka: { config: { 'log.retention.ms': -1 } } });
   world.applyPool('a');
   world.put(KAFKA, 'c', { status: { clusterId: CLUSTER_ID } });
@@ -99,6 +101,7 @@ async function runUnderStrimzi(world: World): Promise<string> {
     world.put(SECRET, names.ca(which).key, { data: secretData({ 'ca.key': signer.key }) }, { labels });
     world.put(SECRET, names.ca(which).certificate, { data: secretData({ 'ca.crt': signer.pem }) }, { labels });
   }
+
   for (const id of [3, 4, 5]) {
     const name = `c-a-${id}`;
     const own = { ...labels, 'strimzi.io/pool-name': 'a' };
@@ -108,6 +111,7 @@ async function runUnderStrimzi(world: World): Promise<string> {
       containers: [{ image: 'strimzi' }],
       volumes: [{ persistentVolumeClaim: { claimName: `data-${name}` } }],
     };
+
     world.put(
       POD,
       name,
@@ -119,6 +123,7 @@ async function runUnderStrimzi(world: World): Promise<string> {
     );
     world.kafka.voters.push({ id, directoryId: '' });
   }
+
   await world.run(3);
   world.kafka.createTopic('orders', 3, 3, 2);
   return signer.pem;
@@ -134,6 +139,7 @@ test('a cluster of Strimzi is left alone until it has the label, and then keeps 
     (await planned(world, world.find(KAFKA, 'c')!))[1],
     /^Take the cluster MkU3\S+ over.*\nRestart c-a-3, because Strimzi has started it/,
   );
+
   world.onChange = () =>
     assert.ok(world.kubelets.rounds.length === 0 || world.kafka.config['log.retention.ms'] === '-1');
   world.applyKafka({}, { labels: { 'skarab.io/operator': 'true' } });
@@ -148,6 +154,7 @@ test('a cluster of Strimzi is left alone until it has the label, and then keeps 
     world.kafka.processes.get(3)!.config.get('controller.quorum.voters')!,
     /^3@c-a-3\.c-kafka-brokers\.ns\.svc\.cluster\.local:9090,4@.*,5@/,
   );
+
   world.applyPool('a', { replicas: 5 });
   await world.untilState(/static quorum.*nodes 3, 4, 5/);
 });

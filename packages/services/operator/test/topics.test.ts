@@ -25,9 +25,11 @@ test('a topic follows its resource from creation to deletion, and a reconciliati
     replicas: 1,
     config: { 'retention.ms': 1000, 'cleanup.policy': ['compact', 'delete'] },
   });
+
   const { status } = await view.reaches(TOPIC, 'life');
   await becomes(() => exists(view, 'life'), true);
   assert.deepEqual([status?.topicName, status?.topicId], ['life', (await view.admin.describeTopics('life')).topicId]);
+
   view.put(TOPIC, 'life', { partitions: 2, config: { 'retention.ms': null, 'flush.ms': 2 ** 63 } });
   await view.reaches(TOPIC, 'life');
   const configs = { 'cleanup.policy': 'compact,delete', 'flush.ms': '9223372036854775807' };
@@ -121,6 +123,7 @@ test('exported resources have valid names, and applying them changes no topic', 
     names.map((name) => ({ name, partitions: 2, configs: { 'retention.bytes': '9007199254740993' } })),
   );
   await becomes(() => exists(view, 'no'), true);
+
   const before = await Promise.all(names.map((name) => read(view, name)));
   const lines: string[] = [];
   const client = new Map([['bootstrap.servers', broker.bootstrapServers]]);
@@ -128,6 +131,7 @@ test('exported resources have valid names, and applying them changes no topic', 
   await exportTopics({ ...context, operands: ['c', ...names], print: (line) => lines.push(line) });
   const resources = parseAllDocuments(lines.join('\n'), { version: '1.1' }).map((document) => document.toJS());
   assert.equal(new Set(resources.map(({ metadata }) => metadata.name)).size, 3);
+
   for (const { metadata, spec } of resources) {
     assert.match(metadata.name, /^[a-z][-a-z0-9]+$/);
     view.put(TOPIC, metadata.name, spec, metadata);

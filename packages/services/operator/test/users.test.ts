@@ -62,13 +62,16 @@ test('a user gets a password, ACLs and quotas, loses what is no longer listed, a
     authorization: { type: 'simple', acls },
     quotas: { producerByteRate: 1000, requestPercentage: 50 },
   });
+
   const { status } = await view.reaches(USER, 'ann');
   assert.deepEqual([status?.username, status?.secret], ['ann', 'ann']);
+
   const password = secretText(view.find(SECRET, 'ann'), 'password')!;
   assert.match(
     secretText(view.find(SECRET, 'ann'), 'sasl.jaas.config')!,
     new RegExp(`username="ann" password="${password}";$`),
   );
+
   await becomes(() => permissionsOf(view, 'ann'), {
     acls: [
       'ALLOW DESCRIBE_CONFIGS CLUSTER LITERAL kafka-cluster',
@@ -78,6 +81,7 @@ test('a user gets a password, ACLs and quotas, loses what is no longer listed, a
     quotas: { producer_byte_rate: 1000, request_percentage: 50 },
     hasPassword: true,
   });
+
   view.put(USER, 'ann', { authorization: { acls: [READ] }, quotas: { requestPercentage: null } });
   await view.reaches(USER, 'ann');
   await becomes(() => permissionsOf(view, 'ann'), {
@@ -86,6 +90,7 @@ test('a user gets a password, ACLs and quotas, loses what is no longer listed, a
     hasPassword: true,
   });
   assert.equal(secretText(view.find(SECRET, 'ann'), 'password'), password);
+
   await view.stop();
   view.api.remove(view.find(USER, 'ann')!);
   await view.start();
@@ -128,6 +133,7 @@ test('a certificate stays until the CA changes, a renewal is forced, or it is ab
     { labels: { 'strimzi.io/cluster': 'c', team: 'a', 'argocd.argoproj.io/instance': 'x' } },
   );
   await view.reaches(USER, 'cat');
+
   const secret = () => view.find(SECRET, 'cat')!;
   const certificate = () => new X509Certificate(secretText(secret(), 'user.crt')!);
   assert.deepEqual(Object.keys(secret().data!).sort(), ['ca.crt', 'user.crt', 'user.key', 'user.p12', 'user.password']);
@@ -135,13 +141,16 @@ test('a certificate stays until the CA changes, a renewal is forced, or it is ab
     [secret().metadata.labels?.['team'], secret().metadata.labels?.['argocd.argoproj.io/instance']],
     ['a', undefined],
   );
+
   createSecureContext({
     pfx: Buffer.from(secret().data!['user.p12']!, 'base64'),
     passphrase: secretText(secret(), 'user.password')!,
   });
+
   const writes = view.api.writes.length;
   await view.reconcile(USER, 'cat');
   assert.deepEqual(view.api.writes.slice(writes), []);
+
   const signer = await newSigner();
   const causes = [
     () => {
@@ -151,6 +160,7 @@ test('a certificate stays until the CA changes, a renewal is forced, or it is ab
     () => view.annotate(SECRET, 'cat', { 'strimzi.io/force-renew': 'true' }),
     () => view.put(USER, 'cat', { authentication: { validityDays: 100, renewalDays: 50 } }),
   ];
+
   for (const cause of causes) {
     const { serialNumber } = certificate();
     cause();
@@ -186,11 +196,13 @@ test('a password comes only from a Secret of the same namespace that belongs to 
     view.put(USER, 'dan', {
       authentication: { ...SCRAM, password: { valueFrom: { secretKeyRef: { name, key: 'k' } } } },
     });
+
   putSecret(view, 'far', { k: 'far' }, {}, 'other');
   putSecret(view, 'authority', { k: 'key' }, { annotations: { 'skarab.io/owner': 'Kafka/c' } });
   putSecret(view, 'c-cluster-ca', { k: 'a key that a user has brought' });
   putSecret(view, 'eve', { k: 'key' }, { annotations: { 'skarab.io/owner': 'KafkaUser/eve' } });
   putSecret(view, 'own', { k: 'a"b' });
+
   for (const [name, condition] of [
     ['far', /MissingSecret/],
     ['authority', /belongs to a Kafka/],

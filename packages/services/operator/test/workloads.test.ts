@@ -71,6 +71,7 @@ test('a connector is created, stopped, reset, restarted and deleted, and is not 
   t.after(() => rm(directory, { recursive: true }));
   const file = join(directory, 'lines');
   await writeFile(file, 'tea\n');
+
   const build = { output: {}, plugins: [{ name: 'file', artifacts: [{ artifact: 'connect-file' }] }] };
   view.put(CONNECT, 'c', { replicas: 1, build, ...groupOf('connect') });
   view.put(CONNECTOR, 'lines', {
@@ -81,6 +82,7 @@ test('a connector is created, stopped, reset, restarted and deleted, and is not 
   await view.reaches(CONNECTOR, 'lines', /use-connector-resources/);
   await view.reaches(CONNECT, 'c', /The pod c-connect-0 does not exist yet/);
   assert.equal(view.find(NETWORK_POLICY, 'c-connect'), undefined);
+
   const calls = await runWorker(t, view, 'c-connect');
   view.annotate(CONNECT, 'c', { 'strimzi.io/use-connector-resources': 'true' });
   await view.reaches(CONNECTOR, 'lines');
@@ -89,15 +91,18 @@ test('a connector is created, stopped, reset, restarted and deleted, and is not 
   calls.length = 0;
   await view.reconcile(CONNECTOR, 'lines');
   assert.deepEqual(calls, []);
+
   view.put(CONNECTOR, 'lines', { state: 'stopped', config: { 'db.password': 'another' } });
   await view.reaches(CONNECTOR, 'lines');
   assert.match(calls.join(), /PUT \/connectors\/lines\/config/);
+
   const command = async (name: string, value: string) => {
     view.annotate(CONNECTOR, 'lines', { [name]: value });
     await until(() => view.find(CONNECTOR, 'lines')?.metadata.annotations?.[name] === undefined, {
       what: () => `${value}: ${JSON.stringify(view.find(CONNECTOR, 'lines'))}`,
     });
   };
+
   await until(async () => {
     await command('strimzi.io/connector-offsets', 'list');
     return /"position":4/.test(view.find(CONFIG_MAP, 'offsets')!.data!['offsets.json']!);
@@ -118,12 +123,14 @@ test('a mirror copies records unchanged, and its connector goes when the resourc
     'offset-syncs.topic.replication.factor': -1,
     'sync.topic.acls.enabled': false,
   };
+
   const mirror = {
     source: { alias: 'a', bootstrapServers: broker.bootstrapServers },
     sourceConnector: { config },
     topicsPattern: 'orders',
   };
   view.put(MIRROR_MAKER, 'm', { replicas: 1, target: { alias: 'b', ...groupOf('mirror') }, mirrors: [mirror] });
+
   const calls = await runWorker(t, view, 'm-mirrormaker2');
   await view.reaches(MIRROR_MAKER, 'm');
   await broker.waitForMessages('a.orders', 1, { timeoutMs: 60_000 });
@@ -131,6 +138,7 @@ test('a mirror copies records unchanged, and its connector goes when the resourc
     ['orders', 'a.orders'].map(async (topic) => (await broker.messages(topic))[0]!),
   );
   assert.deepEqual([copy!.key, copy!.value, copy!.headers], [original!.key, original!.value, original!.headers]);
+
   view.put(MIRROR_MAKER, 'm', { mirrors: [{ source: mirror.source }] });
   await view.reaches(MIRROR_MAKER, 'm');
   assert.equal(calls.at(-1), 'DELETE /connectors/a-%3Eb.MirrorSourceConnector');
@@ -169,19 +177,23 @@ for (const { kind, suffix, clientPrefix } of [SCHEMA_REGISTRY, GATEWAY]) {
       tls: { trustedCertificates: [{ secretName: 'login', pattern: '*.crt' }] },
       authentication: LOGIN,
     });
+
     await view.reaches(kind, 's', /Waiting for the Secret login/);
     view.api.put(buildAuthenticationConfig('hunter2'));
     await makeReady(view, name);
     await view.reaches(kind, 's');
+
     const properties = propertiesOf(view, name);
     assert.deepEqual(
       ['security.protocol', 'ssl.truststore.certificates'].map((key) => properties.get(clientPrefix + key)),
       ['SASL_SSL', 'CERTIFICATE'],
     );
     assert.doesNotMatch(JSON.stringify(view.find(STATEFUL_SET, name)), /hunter2|"automountServiceAccountToken":true/);
+
     const writes = view.api.writes.length;
     await view.reconcile(kind, 's');
     assert.deepEqual(view.api.writes.slice(writes), []);
+
     view.api.put(buildAuthenticationConfig('changed'));
     await view.reaches(kind, 's', /^NotReady Pods/);
     assert.equal(view.find(STATEFUL_SET, name)?.metadata.generation, 2);

@@ -24,6 +24,7 @@ test('names each permission that the principal lacks, and starts no execution wi
       'super.users': 'User:ANONYMOUS',
     },
   });
+
   const owner = (await broker.client()) as Kafka;
   await using admin = owner.admin();
   const kafka = owner.withProperties({
@@ -34,12 +35,14 @@ test('names each permission that the principal lacks, and starts no execution wi
   });
   await using rebalancer = new Rebalancer({ kafka, settings: QUICK });
   type Acl = Extract<Parameters<typeof admin.createAcls>[0], { operation: unknown }>;
+
   const grant = (resourceName: string, ...operations: Acl['operation'][]) => {
     const resourceType = resourceName === 'kafka-cluster' ? 'CLUSTER' : 'TOPIC';
     return admin.createAcls(
       operations.map((operation): Acl => ({ resourceType, resourceName, principal: 'User:bob', operation })),
     );
   };
+
   const propose = () => rebalancer.propose({ operation: { kind: 'rebalance' } });
   await assert.rejects(propose(), /The principal needs Describe on the cluster/);
   await grant('kafka-cluster', 'DESCRIBE');
@@ -48,6 +51,7 @@ test('names each permission that the principal lacks, and starts no execution wi
 
   const move = { topic: 'orders', from: [1], to: [2], copies: [{ brokerId: 2, path: '/' }] };
   const moving = { ...proposal, moves: [move] } as unknown as Proposal;
+
   const untilRefused = (expected: RegExp) =>
     until(
       () =>
@@ -57,12 +61,14 @@ test('names each permission that the principal lacks, and starts no execution wi
         ),
       `it says ${expected}`,
     );
+
   await untilRefused(/lacks Alter, DescribeConfigs, AlterConfigs on the cluster/);
   await grant('kafka-cluster', 'ALTER', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS');
   await untilRefused(/lacks AlterConfigs on the topic orders/);
   await grant('orders', 'ALTER_CONFIGS');
   await untilRefused(/needs Create, Read, Write and DescribeConfigs on the topic __skarab_rebalancer/);
   assert.equal((await admin.listTopics({ includeInternal: true })).length, 1);
+
   await grant('__skarab_rebalancer', 'CREATE', 'READ', 'WRITE');
   const start = () => rebalancer.execute(proposal, { origin: ORIGIN }).catch(() => undefined);
   assert.equal((await (await until(start, 'it may start')).ended).state, 'succeeded');
@@ -81,6 +87,7 @@ test("does not start with Cruise Control's properties for security, or with a mi
     'default.replication.throtle=1': /should be default.replication.throttle/,
     'hard.goal=RackAwareGoal': /should be hard.goals/,
   };
+
   for (const [line, expected] of Object.entries(rejected)) {
     const launch = {
       file: new Map([line.split('=') as [string, string]]),

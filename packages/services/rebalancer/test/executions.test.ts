@@ -63,6 +63,7 @@ test('a stop takes the moves back, and puts the throttles back as they were', as
   await using rebalancer = new Rebalancer({ kafka: world.kafka, settings: QUICK });
   await using other = new Rebalancer({ kafka: world.kafka, settings: QUICK });
   const { ended } = await startSlowly(rebalancer, world);
+
   await until(async () => {
     const configs = (await dynamicConfigs(world.admin, [1])).join('\n');
     return [
@@ -71,12 +72,14 @@ test('a stop takes the moves back, and puts the throttles back as they were', as
       /follower.*replicas=9:9,\d:3,\d:3$/m,
     ].every((line) => line.test(configs));
   }, 'all levels are throttled');
+
   await assert.rejects(other.execute(await other.propose({ operation: { kind: 'rebalance' } }), { origin: ORIGIN }), {
     code: 'BUSY',
   });
   await assert.rejects(other.executions.resume(), { code: 'BUSY' });
   assert.equal(await other.executions.stop(), true);
   assert.equal((await ended).state, 'stopped');
+
   await until(
     () =>
       isDeepStrictEqual(
@@ -101,12 +104,14 @@ test('another rebalancer continues after a crash, restores the throttles, and th
   const outage = world.cluster.network.cut({ clientId: 'first' });
   const resumed = await until(() => second.executions.resume().catch(() => undefined), 'the lease has ended');
   assert.equal(resumed.status().id, running.status().id);
+
   outage.heal();
   await assert.rejects(running.ended, { code: 'LEASE_LOST' });
   await until(() => resumed.status().throttle === 2, 'it has taken over');
   await letGo(world);
   await world.admin.alterConfigs({ type: 'BROKER', name: '1', set: { 'leader.replication.throttled.rate': 1e9 } });
   assert.equal((await resumed.ended).state, 'succeeded');
+
   await until(() => world.replicasOn(2) === 0, 'broker 2 is empty');
   assert.equal((await world.cluster.messages('orders')).length, 20);
   await untilRestored();

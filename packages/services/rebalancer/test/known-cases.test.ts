@@ -38,6 +38,7 @@ test('gives every broker its minimum of leaders where that is possible, and with
     ['abb', twice('01 01 01 01 01 01 01'), 0, 2],
   ] as const;
   const request = { operation: REBALANCE, goals: ['MinTopicLeadersPerBrokerGoal'], skipsHardGoals: true };
+
   for (const [racks, sketches, minTopicLeaders, least] of cases) {
     const cluster = smallCluster(inRacks(racks), sketches);
     const { moves } = proposeNow(cluster, request, { minLeaderTopics: 't|u', minTopicLeaders });
@@ -45,6 +46,7 @@ test('gives every broker its minimum of leaders where that is possible, and with
       for (const { id } of cluster.brokers)
         assert.ok(topic.partitions.filter(({ leader }) => leader === id).length >= least, `${racks} ${id}`);
   }
+
   assert.throws(() => proposeNow(smallCluster(inRacks('abb'), partitions('01')), request, { minLeaderTopics: 't' }), {
     code: 'IMPOSSIBLE',
   });

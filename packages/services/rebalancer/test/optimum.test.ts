@@ -84,6 +84,7 @@ function searched(model: Tiny): number[] | undefined {
     brokers,
     start.map((replicas, at) => ({ replicas, size: sizes[at]! })),
   );
+
   try {
     const { moves } = proposeNow(snapshot, { operation: { kind: 'rebalance' }, goals: GOALS }, { diskMinGap: 0 });
     const score = scoreOf(

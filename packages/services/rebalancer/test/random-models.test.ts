@@ -25,6 +25,7 @@ function scenario(random: Random) {
     ignoresRacks: random.int(2) === 0,
     fullness: 0.1 + random.next() * 0.5,
   };
+
   const operations: Operation[] = [
     { kind: 'rebalance' },
     { kind: 'rebalance' },
@@ -44,6 +45,7 @@ function checkHardGoals({ brokers, topics }: ClusterSnapshot, leaving: readonly 
       ({ id, rack }) => rack ?? id,
     ).values(),
   ];
+
   for (const { replicas, leader } of partitions) {
     assert.equal(new Set(replicas).size, replicas.length);
     assert.ok(replicas.includes(leader));
@@ -51,6 +53,7 @@ function checkHardGoals({ brokers, topics }: ClusterSnapshot, leaving: readonly 
     const fewestWithRoom = Math.min(...counts.filter((count, rack) => count < racks[rack]!.length));
     assert.ok(Math.max(...counts) <= fewestWithRoom + 1, `${replicas} are spread as ${counts}`);
   }
+
   for (const { id, disks } of brokers) {
     const count = partitions.filter(({ replicas }) => replicas.includes(id)).length;
     assert.ok(count <= (leaving.includes(id) ? 0 : maxReplicas), `broker ${id} has ${count} replicas`);
@@ -75,8 +78,10 @@ function checkEveryStep({ brokers }: ClusterSnapshot, { moves }: Proposal): void
 
 test('on random clusters, hard goals hold, every step fits on its disk, and a second run proposes nothing', (t) => {
   let rejected = 0;
+
   for (const seed of SEEDS) {
     const { snapshot, operation, settings } = scenario(seededRandom(seed));
+
     try {
       const proposal = proposeNow(snapshot, operation, settings);
       const after = afterMoves(snapshot, proposal.moves);
@@ -94,6 +99,7 @@ test('on random clusters, hard goals hold, every step fits on its disk, and a se
       rejected++;
     }
   }
+
   t.diagnostic(`${rejected} of ${SEEDS.length} requests were refused`);
   assert.ok(rejected < SEEDS.length / 4, `${rejected} requests were refused`);
 });

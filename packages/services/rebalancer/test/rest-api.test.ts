@@ -49,12 +49,14 @@ test("serves Strimzi's way from a proposal to its execution, and knows the task 
   assert.deepEqual(body.goalSummary.at(-1).status, 'FIXED');
   assert.ok(body.summary.onDemandBalancednessScoreBefore < body.summary.onDemandBalancednessScoreAfter);
   assert.deepEqual(body.proposals[0].oldReplicas, [1, 2]);
+
   const replicas = (load: { brokers: { Broker: number; Replicas: number }[] }) =>
     load.brokers.map((one) => `${one.Broker}:${one.Replicas}`).join();
   assert.deepEqual(
     [replicas(body.loadBeforeOptimization), replicas(body.loadAfterOptimization)],
     ['1:6,2:6,3:0', '1:4,2:4,3:4'],
   );
+
   for (const key of [
     'Leaders',
     'CpuPct',
@@ -66,6 +68,7 @@ test("serves Strimzi's way from a proposal to its execution, and knows the task 
     'PnwOutRate',
   ])
     assert.equal(typeof body.loadAfterOptimization.brokers[0][key], 'number', key);
+
   assert.equal(replicasOn(3), 0);
 
   const { id } = await call(service, `POST add_broker?${query}&dryrun=false&brokerid=3`);
@@ -113,6 +116,7 @@ test('shows the progress of an execution, refuses a second one until a stop, and
     service,
     'POST remove_broker?brokerid=2&dryrun=false&json=true&replication_throttle=100&reason=shrink',
   );
+
   const state = await until(async () => {
     const { ExecutorState } = (await call(service, 'GET state?verbose=false&json=true')).body;
     return ExecutorState.numInProgressPartitionMovements > 0 && ExecutorState;
@@ -126,12 +130,14 @@ test('shows the progress of an execution, refuses a second one until a stop, and
     /^Cannot start a new execution/,
   );
   assert.equal((await call(service, 'POST stop_proposal_execution?json=true')).status, 200);
+
   // Strimzi refreshes a rebalance in this way, without waiting for the stop.
   const [proposed, next] = await Promise.all([
     call(service, 'POST remove_broker?brokerid=2&json=true'),
     call(service, 'POST add_broker?brokerid=3&dryrun=false&json=true&excluded_topics=orders'),
   ]);
   assert.deepEqual([proposed.body.warnings, next.status], [[], 200]);
+
   const task = await ended(service, id);
   assert.equal(task.Status, 'CompletedWithError');
   assert.match(task.originalResponse, /has stopped/);
@@ -143,10 +149,12 @@ test('describes the cluster, and explains what is wrong with a request', async (
   await using service = await RebalancerServer.start({ kafka: world.kafka, port: 0, settings: QUICK });
   await until(async () => (await fetch(`${service.url}/readyz`)).ok, 'it is ready');
   assert.match((await call(service, 'GET load')).body, /^1 +- +█+ 6 /m);
+
   const [first] = (await call(service, 'GET load?json=true&populate_disk_info=true')).body.brokers;
   assert.equal(Object.values<{ NumLeaderReplicas: number }>(first.DiskState)[0]!.NumLeaderReplicas, 6);
   const { records } = (await call(service, 'GET partition_load?json=true&entries=2&partition=3-5')).body;
   assert.deepEqual([records.length, records[0].partition, records[0].followers], [2, 4, [2]]);
+
   const { KafkaBrokerState, KafkaPartitionState } = (
     await call(service, 'GET kafka_cluster_state?json=true&verbose=true')
   ).body;
@@ -156,12 +164,14 @@ test('describes the cluster, and explains what is wrong with a request', async (
   );
   assert.match((await call(service, 'GET proposals')).body, /partitions would change/);
   assert.equal((await call(service, 'POST fix_offline_replicas?json=true')).body.summary.numReplicaMovements, 0);
+
   for (const request of [
     'GET load?capacity_only=true',
     'GET partition_load?max_load=false&avg_load=true',
     'POST demote_broker?brokerid=1&skip_urp_demotion=true&broker_concurrent_leader_movements=5',
   ])
     assert.equal((await call(service, request)).status, 200, request);
+
   const { AnomalyDetectorState: detector } = (await call(service, 'GET state?json=true')).body;
   assert.deepEqual(
     [
@@ -171,6 +181,7 @@ test('describes the cluster, and explains what is wrong with a request', async (
     ],
     [100, 0, 0],
   );
+
   const { paths } = (await (await fetch(`${service.url}/openapi.json`)).json()) as { paths: object };
   assert.equal(Object.keys(paths).filter((path) => path.startsWith('/kafkacruisecontrol/')).length, 15);
 
@@ -186,11 +197,13 @@ test('describes the cluster, and explains what is wrong with a request', async (
     ['POST rebalance?kafka_assigner=true', 400, /must be false/],
     ['POST remove_broker', 400, /brokerid/],
   ];
+
   for (const [request, status, message] of mistakes) {
     const response = await call(service, request);
     assert.match(response.body.errorMessage, message);
     assert.equal(response.status, status, request);
   }
+
   assert.equal(
     (await call(service, 'POST rebalance?dryrun=false', { headers: { origin: 'https://evil.example' } })).status,
     415,
@@ -203,6 +216,7 @@ test('requires authentication if the properties say so, and lets only admin.user
   t.after(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, 'users'), 'alice: secret\nbob: secret\n');
   await using world = await unevenCluster();
+
   await using service = await startService(
     { ...rebalancerService, load: () => import('../src/index.ts') },
     {
@@ -216,6 +230,7 @@ test('requires authentication if the properties say so, and lets only admin.user
       logger: silentLogger,
     },
   );
+
   const statusFor = async (user: string, request: string) =>
     (await call(service, request, { headers: { authorization: `Basic ${btoa(`${user}:secret`)}` } })).status;
   assert.equal((await call(service, 'GET state')).status, 401);

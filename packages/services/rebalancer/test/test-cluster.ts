@@ -36,6 +36,7 @@ export async function unevenCluster({ brokers = 3, assignment, bytes = 10 }: Opt
       'orders',
       partitions.map((_, partition) => ({ partition, value: 'x'.repeat(Math.min(bytes, 10_000)) })),
     );
+
   const states = () => partitions.map((_, partition) => cluster.partitionState('orders', partition));
   return {
     cluster,

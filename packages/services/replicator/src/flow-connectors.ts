@@ -39,10 +39,12 @@ export class FlowConnectors {
 
   async #configure(herder: Herder): Promise<void> {
     const { clock, logger, signal, fail } = this.#context;
+
     for (const { className } of plugins)
       while (herder.isLeader && !signal.aborted) {
         const name = className.slice(className.lastIndexOf('.') + 1);
         const config = { ...this.#properties, name, 'connector.class': className };
+
         try {
           const stored = herder.connectors().includes(name) ? herder.info(name).config : undefined;
           if (!isDeepStrictEqual({ ...stored }, config)) await herder.put(name, config);

@@ -62,6 +62,7 @@ function createServiceLogic(
 ): ServiceLogic {
   const hasPeers = isTrue(file[INTERNAL_REST]);
   let replicator: Replicator | undefined;
+
   const herderOf = ({ params }: HttpRequest) => {
     const flow = { source: params['source']!, target: params['target']! };
     if (replicator === undefined) throw new ConnectError(503, 'The replicator is still starting up.');
@@ -71,6 +72,7 @@ function createServiceLogic(
   };
   const leaderPortOf = ({ source, target }: Flow) =>
     httpLeaderPort(http, `/${encodeURIComponent(source)}/${encodeURIComponent(target)}`);
+
   return {
     api: { routes: hasPeers ? workerRoutes(herderOf, http, '/:source/:target') : [] },
     async open() {

@@ -115,6 +115,7 @@ export class Replicator implements AsyncDisposable {
     withResolvedFile(options, (file) => {
       for (const name of ignoredProperties(file)) serviceCode.catalogue.checkIgnored(name, file[name]!);
     });
+
     const flows = mapFlows(options, (flow, file, unresolved) => {
       const resolved = connectorProperties(file, flow);
       const plugins = [guardedSource(readSettings(sourceSettings, resolved))];
@@ -126,6 +127,7 @@ export class Replicator implements AsyncDisposable {
         worker: { ...parseWorkerOptions(new Map(Object.entries(properties)), clientsOf(options)), plugins },
       };
     });
+
     try {
       await Promise.race([replicator.failed, replicator.#startFlows(flows, options)]);
       return replicator;
@@ -182,6 +184,7 @@ export class Replicator implements AsyncDisposable {
     const logger = (options.logger ?? silentLogger).child({ flow: name });
     const { signal } = this.#stop;
     const connectors = new FlowConnectors(config, { clock, logger, signal, fail: this.#fail });
+
     const waitFor = async (side: keyof Flow, kafkaOf: () => Kafka): Promise<void> => {
       const health = new KafkaHealth({ admin: () => createHealthProbe(kafkaOf), clock, logger });
       this.#checks.push(() => health.reasonNotReady().then((reason) => reason && `the ${side} of ${name}: ${reason}`));
@@ -194,6 +197,7 @@ export class Replicator implements AsyncDisposable {
         },
       });
     };
+
     // Do not wait for the source cluster: the worker can start without it. Non-retriable errors are reported by the connectors.
     if (source !== undefined)
       waitFor('source', () => Kafka.fromProperties(knownToClients(source), clientsOf(options))).catch(() => {});
@@ -203,6 +207,7 @@ export class Replicator implements AsyncDisposable {
     );
     await reached;
     const id = randomUuid((size) => random.bytes(size));
+
     const worker = await ConnectWorker.start({
       ...given,
       url: peers?.url ?? `NOTUSED/${id}`,
@@ -218,6 +223,7 @@ export class Replicator implements AsyncDisposable {
       clock,
       random,
     });
+
     this.#workers.set(name, worker);
     worker.failed.catch(this.#fail);
     await connectors.configured;

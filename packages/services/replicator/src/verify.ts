@@ -104,12 +104,14 @@ async function findPartitionPairs({ name: flow, settings, source, target }: Side
     .map(({ name }) => name)
     .filter(isCompared)
     .sort();
+
   // Look up the remote end offsets first, so that the remote range has no record beyond the source range.
   const remotes = await fetchOffsetRanges(
     target,
     topics.map((topic) => policy.remote(topic)),
   );
   const copies = new Map(remotes.map((range) => [`${range.topic}-${range.partition}`, range]));
+
   return (await fetchOffsetRanges(source, topics)).map((range) => {
     const [topic, { partition }] = [policy.remote(range.topic), range];
     const copy = copies.get(`${topic}-${partition}`);
@@ -131,11 +133,13 @@ async function fetchOffsetRanges(side: Sides['source'], topics: readonly string[
   const partitions = described.flatMap(({ name, partitions }) =>
     partitions.map(({ partition }) => ({ topic: name, partition })),
   );
+
   const offsetsAt = (at: 'earliest' | 'latest') =>
     admin.listOffsets(
       partitions.map((one) => ({ ...one, at })),
       { isolationLevel },
     );
+
   const [starts, ends] = [await offsetsAt('earliest'), await offsetsAt('latest')];
   return partitions.map((one, i) => ({
     ...one,
@@ -233,6 +237,7 @@ async function* read(
 ): AsyncGenerator<CursorBatch, undefined> {
   const { kafka, topic, partition, isolationLevel, start, end } = range;
   if (start >= end) return;
+
   await using cursor = new PartitionCursor(kafka, { topic, partition }, { clock, isolationLevel });
   let next = start;
   for await (const { records, hasCreateTime } of cursor.readTo(end)) {
@@ -243,5 +248,6 @@ async function* read(
     const kept = survivors === undefined ? wanted : wanted.filter((record) => survivors.has(record));
     if (kept.length > 0) yield { records: kept, hasCreateTime };
   }
+
   onRead(end - next);
 }

@@ -51,6 +51,7 @@ async function oauth(t: TestContext, user: string): Promise<Login> {
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close());
+
   return {
     protocol: 'SASL_PLAINTEXT',
     broker: {

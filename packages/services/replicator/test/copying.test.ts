@@ -26,10 +26,12 @@ async function setUp(t: TestContext, more: Properties = {}) {
   });
   const lines: string[] = [];
   let metrics = new MetricsRegistry();
+
   const start = (changes: Properties = {}) => {
     metrics = new MetricsRegistry();
     return Replicator.start({ properties: { ...properties, ...changes }, logger: recordingLogger(lines), metrics });
   };
+
   const metric = async (name: string): Promise<number> => {
     await metrics.prepare();
     return Number(
@@ -60,17 +62,20 @@ for (const [name, more] of Object.entries({ 'at least once': {}, 'exactly once':
           write({ topic: 't', key: `k${i}`, value: noise(1000), headers: { h: 'v' }, timestamp: Date.now() - i });
       });
     }
+
     await using _ = await start({ 'batch.merge.bytes': '2048' });
     // The marker of a transaction is written after its commit.
     await eventually(async () => assert.equal((await recordsIn(a, 't')).length, 80));
     await eventually(async () => assert.equal((await recordsIn(b, 'A.t')).length, 80));
     assert.deepEqual(withoutOffsets(await recordsIn(b, 'A.t')), withoutOffsets(await recordsIn(a, 't')));
+
     const [originals, copies] = [await batchesIn(a, 't'), await batchesIn(b, 'A.t')];
     assert.deepEqual(
       copies.map(({ recordBytes }) => recordBytes),
       originals.map(({ recordBytes }) => recordBytes),
     );
     assert.ok(copies.every(({ isTransactional }) => isTransactional === (more === EXACTLY_ONCE)));
+
     const { verdict, source, target } = (await verify({ properties }))[0]!;
     assert.deepEqual([verdict, source.count, target], ['equal', 80, source]);
   });
@@ -132,10 +137,12 @@ test('reports what retention took and a recreated topic, both while it was stopp
     await eventually(async () => assert.deepEqual(await valuesIn(b, 'A.t'), values));
     await check();
   };
+
   await produce(a, 't', numbers(0, 5));
   await copyUntil(numbers(0, 5));
   await produce(a, 't', numbers(5, 20));
   await a.admin.deleteRecords({ topic: 't', partition: 0, before: 12 });
+
   {
     await using failing = await start({ 'gap.policy': 'fail' });
     const herder = failing.herderOf({ source: 'A', target: 'B' })!;
@@ -144,16 +151,19 @@ test('reports what retention took and a recreated topic, both while it was stopp
     );
   }
   policy = 'continue';
+
   const before = [...numbers(0, 5), ...numbers(12, 20)];
   await copyUntil(before);
   const { topicId } = await a.admin.describeTopics('t');
   await a.admin.deleteTopics('t');
   await a.admin.createTopics({ name: 't' });
+
   // The new topic is longer than the old one, so that only its ID shows the change.
   await produce(a, 't', numbers(100, 130));
   await copyUntil([...before, ...numbers(100, 130)], async () =>
     assert.equal(await metric('mirror_source_connector_gaps_total'), 1),
   );
+
   const gaps = (await valuesIn(b, 'mm2-gaps.A.internal')).map((value) => ({ ...JSON.parse(value!), timestamp: 0 }));
   const common = { cluster: 'A', topic: 't', partition: 0, topicId, timestamp: 0 };
   assert.deepEqual(gaps[0], { ...common, reason: 'retention', firstOffset: 5, lastOffset: 11 });
@@ -184,6 +194,7 @@ test('over a slow link, merges compressed batches, and has 5 MB of one partition
   await producer.flush();
   b.broker.network.delay(50, { clientId: 'A->B|MirrorSourceConnector|replication-task-target-admin' });
   let mostBytes = 0;
+
   const dialer: Dialer = {
     dial(address, events) {
       /** The sizes of the requests in flight. A response to Produce arrives in one piece. */
@@ -192,6 +203,7 @@ test('over a slow link, merges compressed batches, and has 5 MB of one partition
         sizes.shift();
         events.onBytes(...received);
       };
+
       const { write, close } = tcpDialer.dial(address, { ...events, onBytes });
       return {
         close,
@@ -206,9 +218,11 @@ test('over a slow link, merges compressed batches, and has 5 MB of one partition
       };
     },
   };
+
   b.broker.network.delay(50, { clientId: 'connector-producer-MirrorSourceConnector-0' });
   await using _ = await Replicator.start({ properties, clients: { dialer } });
   await eventually(async () => assert.equal((await b.admin.listOffsets({ topic: 'A.t', partition: 0 })).offset, 650));
+
   const copies = await batchesIn(b, 'A.t');
   assert.ok(
     copies
@@ -234,6 +248,7 @@ test('verifying a compacted copy asks for the latest record of each key, and for
   const { a, b, properties } = await setUp(t);
   await a.admin.createPartitions({ topic: 't', total: 4 });
   await b.admin.createTopics({ name: 'A.t', partitions: 4, configs: { 'cleanup.policy': 'compact' } });
+
   const nowMs = Date.now();
   const records = [
     { key: 'expired', value: null, timestamp: 1 },
@@ -242,6 +257,7 @@ test('verifying a compacted copy asks for the latest record of each key, and for
     { key: 'a', value: 'latest', timestamp: nowMs - 2 },
     { key: 'b', value: null, timestamp: nowMs - 1 },
   ];
+
   for (const [partition, kept] of [[2, 3, 4], [2], [2, 4], [2, 3]].entries()) {
     await a.broker.produce(
       't',
@@ -252,6 +268,7 @@ test('verifying a compacted copy asks for the latest record of each key, and for
       kept.map((index) => ({ ...records[index]!, partition })),
     );
   }
+
   assert.deepEqual(
     (await verify({ properties })).map(({ verdict }) => verdict),
     ['compacted', 'behind', 'different', 'behind'],

@@ -30,6 +30,7 @@ for (const mode of ['disabled', 'enabled'])
     for (const { admin } of [a, b])
       await admin.alterScramCredentials({ user: 'mm', mechanism: 'SCRAM-SHA-512', password: PASSWORD });
     await writeFile(join(directory, 'ca.pem'), ca);
+
     const properties = fileOf(a.broker.addressOf('SECURE'), b.broker.addressOf('SECURE'), {
       'security.protocol': 'SASL_SSL',
       'ssl.truststore.type': 'PEM',
@@ -43,6 +44,7 @@ for (const mode of ['disabled', 'enabled'])
       'B.heartbeat.interval.ms': '200',
       'B.scheduled.rebalance.max.delay.ms': '0',
     });
+
     const file = await writeProperties(join(directory, 'mm2.properties'), properties);
     let count = 0;
     const endOfCopy = () =>
@@ -50,9 +52,11 @@ for (const mode of ['disabled', 'enabled'])
         ({ offset }) => offset,
         () => 0,
       );
+
     await a.admin.alterGroupOffsets('g', { topic: 't', partition: 0, offset: 0 });
     await using producer = a.kafka.producer({ compression: 'lz4' });
     let logs = '';
+
     for (let kill = 0; kill < KILLS; kill++) {
       const [mirror, before] = [startMirrorProcess(skarab, file), await endOfCopy()];
       t.after(() => mirror.stop('SIGKILL'));
@@ -64,6 +68,7 @@ for (const mode of ['disabled', 'enabled'])
       await mirror.stop('SIGKILL');
       logs += mirror.log();
     }
+
     const mirror = startMirrorProcess(skarab, file);
     t.after(() => mirror.stop('SIGKILL'));
     await produce(a, 't', [String(count++)]);
@@ -72,11 +77,13 @@ for (const mode of ['disabled', 'enabled'])
     const copies = await recordsIn(b, 'A.t');
     const values = copies.map(({ value }) => value);
     assert.equal((mode === 'enabled' ? values : [...new Set(values)]).join(), numbers(0, count).join());
+
     await eventually(async () => {
       const { offset } = (await b.admin.listGroupOffsets('g')).offsets[0]!;
       assert.equal(copies.filter((copy) => copy.offset >= offset).length, 1);
     });
     assert.equal(await mirror.stop(), 0);
+
     const stored = await Promise.all(
       ['configs', 'status', 'offsets'].map((name) => valuesIn(b, `mm2-${name}.A.internal`)),
     );

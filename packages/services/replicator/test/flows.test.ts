@@ -39,15 +39,18 @@ test('follows partitions, configurations and ACLs, and then requests no further 
     partitions: 2,
     configs: { 'retention.ms': 5_000_000, 'segment.ms': 7_000_000 },
   });
+
   const acl = { resourceType: 'TOPIC', resourceName: 't' } as const;
   await a.admin.createAcls([
     { ...acl, principal: 'User:owner', operation: 'ALL' },
     { ...acl, principal: 'User:writer', operation: 'WRITE' },
     { ...acl, principal: 'User:banned', operation: 'ALL', permissionType: 'DENY' },
   ]);
+
   const lines: string[] = [];
   const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers);
   await using _ = await Replicator.start({ properties, logger: recordingLogger(lines) });
+
   const stateOfCopy = async () => ({
     partitions: (await b.admin.describeTopics('A.t')).partitions.length,
     configs: (await b.admin.describeConfigs({ type: 'TOPIC', name: 'A.t' })).configs
@@ -59,12 +62,14 @@ test('follows partitions, configurations and ACLs, and then requests no further 
       .map((one) => `${one.resourceName} ${one.principal} ${one.permissionType} ${one.operation}`)
       .sort(),
   });
+
   const acls = ['A.t User:banned DENY ALL', 'A.t User:owner ALLOW READ'];
   const configs = ['retention.ms=5000000', 'segment.ms=7000000'];
   await eventually(async () => assert.deepEqual(await stateOfCopy(), { partitions: 2, configs, acls }));
   await b.admin.alterConfigs({ type: 'TOPIC', name: 'A.t', set: { 'unclean.leader.election.enable': true } });
   await a.admin.alterConfigs({ type: 'TOPIC', name: 't', set: { 'retention.ms': 6_000_000 }, delete: ['segment.ms'] });
   await a.admin.createPartitions({ topic: 't', total: 3 });
+
   const changed = ['retention.ms=6000000', 'unclean.leader.election.enable=true'];
   await eventually(async () => assert.deepEqual(await stateOfCopy(), { partitions: 3, configs: changed, acls }));
   await produce(a, 't', ['new'], 2);
@@ -79,6 +84,7 @@ test('translates offsets exactly across markers, in an empty partition and after
     startSide(t, { topics: ['other'] }),
   ]);
   await using producer = a.kafka.producer({ transactionalId: 'p' });
+
   for (let round = 0; round < 30; round++) {
     const transaction = await producer.beginTransaction();
     await Promise.all(
@@ -86,15 +92,18 @@ test('translates offsets exactly across markers, in an empty partition and after
     );
     await (round % 4 === 1 ? transaction.abort() : transaction.commit());
   }
+
   await eventually(async () => assert.equal((await recordsIn(a, 't')).length, 2200));
   await using member = b.kafka.consumer({ groupId: 'busy', topics: 'other' });
   void member.forEach(() => {});
   await b.broker.untilGroupStable('busy');
+
   const commit = (group: string, offset: number) =>
     a.admin.alterGroupOffsets(group, [
       { topic: 't', partition: 0, offset },
       { topic: 't', partition: 1, offset: 0 },
     ]);
+
   const more = { 'sync.group.offsets.enabled': 'true', 'A.consumer.isolation.level': 'read_committed' };
   const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers, more);
   const expectTranslation = async (offset: number): Promise<void> => {
@@ -102,12 +111,14 @@ test('translates offsets exactly across markers, in an empty partition and after
     const expected = (await recordsIn(a, 't')).filter((record) => record.offset < offset).length;
     await eventually(async () => assert.deepEqual(await fetchGroupOffsets(b, 'g'), { 'A.t-0': expected, 'A.t-1': 0 }));
   };
+
   await commit('busy', 50);
   {
     await using _ = await Replicator.start({ properties });
     // Within a run, within an aborted transaction, and at a marker.
     for (const offset of [37, 150, 302]) await expectTranslation(offset);
   }
+
   await using _ = await Replicator.start({ properties });
   for (const offset of [777, 3030]) await expectTranslation(offset);
   assert.ok(!('A.t-0' in (await fetchGroupOffsets(b, 'busy'))));
@@ -121,6 +132,7 @@ test('copies in both directions without a cycle, keeps topics in their region, a
     startSide(t, { topics: ['t'] }),
   ]);
   await Promise.all([produce(a, 't', ['a']), produce(b, 't', ['b'])]);
+
   const lines: string[] = [];
   const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers, {
     'B->A.enabled': 'true',
@@ -130,6 +142,7 @@ test('copies in both directions without a cycle, keeps topics in their region, a
     'topics.confined': 'eu:customers',
     'A.ssl.key.password': 'top-secret',
   });
+
   await using _ = await Replicator.start({ properties, logger: recordingLogger(lines) });
   await eventually(async () => {
     assert.deepEqual([await valuesIn(a, 'B.t'), await valuesIn(b, 'A.t')], [['b'], ['a']]);
@@ -137,6 +150,7 @@ test('copies in both directions without a cycle, keeps topics in their region, a
   });
   assert.deepEqual(await topicsIn(a), ['B.heartbeats', 'B.t', 'C.customers', 'customers', 'heartbeats', 't']);
   assert.deepEqual(await topicsIn(b), ['A.heartbeats', 'A.t', 'heartbeats', 't']);
+
   const stored = [
     ...(await valuesIn(b, 'mm2-configs.A.internal')),
     ...(await valuesIn(a, 'mm2-configs.B.internal')),
@@ -177,9 +191,11 @@ test('several processes share the tasks, and reach their leader by HTTP', async 
   const start = () => startReplication({ properties, env: {}, clock: systemClock, logger: silentLogger });
   await using first = await start();
   await using second = await start();
+
   // New tasks must have the leader fence their predecessors.
   await a.admin.createPartitions({ topic: 't', total: 5 });
   for (const partition of [0, 1, 2, 3, 4]) await produce(a, 't', numbers(0, 10), partition);
+
   await eventually(async () => {
     for (const partition of [0, 1, 2, 3, 4]) assert.deepEqual(await valuesIn(b, 'A.t', partition), numbers(0, 10));
     let count = 0;
@@ -199,6 +215,7 @@ test('on the way back, copies only new records, and translates no offset from be
   const commit = (group: string, offset: number) =>
     a.admin.alterGroupOffsets(group, { topic: 't', partition: 0, offset });
   await Promise.all([commit('slow', 2), commit('fast', 7)]);
+
   const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers, {
     'replication.policy.class': 'org.apache.kafka.connect.mirror.IdentityReplicationPolicy',
     'A.consumer.auto.offset.reset': 'latest',
@@ -208,6 +225,7 @@ test('on the way back, copies only new records, and translates no offset from be
     await using _ = await Replicator.start({ properties });
     await eventually(async () => assert.deepEqual(await fetchGroupOffsets(b, 'fast'), { 't-0': 10 }));
   }
+
   await produce(a, 't', numbers(10, 15));
   await commit('fast', 9);
   await using _ = await Replicator.start({ properties });
@@ -233,6 +251,7 @@ test('starts the other flows while one cluster is unavailable, says so, and star
   await produce(a, 't', ['1']);
   c.broker.pause();
   const lines: string[] = [];
+
   const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers, {
     clusters: 'A, B, C',
     'C.bootstrap.servers': c.broker.bootstrapServers,
@@ -244,12 +263,14 @@ test('starts the other flows while one cluster is unavailable, says so, and star
     'sync.topic.configs.enabled': 'false',
     'sync.topic.acls.enabled': 'false',
   });
+
   const address = { host: '127.0.0.1', port: 0 };
   const options = { properties, address, env: {}, clock: systemClock, logger: recordingLogger(lines) };
   await using server = await startReplication(options);
   const readiness = async () => (await fetch(`${'url' in server && server.url}/readyz`)).status;
   assert.match(lines.join('\n'), /waits for its target.*"flow":"A->C"/);
   assert.equal(await readiness(), 503);
+
   await eventually(async () => assert.deepEqual(await valuesIn(b, 'A.t'), ['1']));
   await eventually(() => assert.match(lines.join('\n'), /waits for its source.*"flow":"C->B"/));
   c.broker.resume();

@@ -47,6 +47,7 @@ const fileOf = (a: string, b: string): Record<string, string> => ({
 test('each continues where the other has stopped, and the JVM reads our topics', { timeout: 600_000 }, async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
+
   const directory = await mkdtemp(join(tmpdir(), 'mirror-'));
   const [a, broker, classes] = await Promise.all([
     startSide(t, { topics: ['t'], config: newBrokerConfig().config, listeners: LISTENERS }),
@@ -58,11 +59,13 @@ test('each continues where the other has stopped, and the JVM reads our topics',
   t.after(() => Promise.all([b.admin.close(), broker.kill(), rm(directory, { recursive: true })]));
   await b.admin.createTopics({ name: 't', partitions: 1 });
   const file = fileOf(a.broker.addressOf('LOGIN'), broker.bootstrapServers);
+
   const lastCheckpoint = async (): Promise<number[]> => {
     const value = (await batchesIn(b, 'A.checkpoints.internal')).flatMap((batch) => [...batch.records()]).at(-1)!
       .value!;
     return [2, 10].map((position) => Number(Buffer.from(value).readBigInt64BE(position)));
   };
+
   /** Runs one of the two until it has copied another 1,000 records each way, and translated `offset` to `expected`. */
   const run = async (
     distribution: Distribution,
@@ -75,11 +78,13 @@ test('each continues where the other has stopped, and the JVM reads our topics',
       await using producer = side.kafka.producer({ compression: 'gzip' });
       await Promise.all(numbers(from, from + 1000).map((value) => producer.send({ topic: 't', value })));
     }
+
     await a.admin.alterGroupOffsets('g', { topic: 't', partition: 0, offset });
     const mirror = startMirrorProcess(
       distribution,
       await writeProperties(join(directory, 'mm2.properties'), { ...file, ...more }),
     );
+
     try {
       await eventually(async () => {
         for (const [side, topic] of [
@@ -104,12 +109,14 @@ test('each continues where the other has stopped, and the JVM reads our topics',
       await mirror.stop();
     }
   };
+
   const offsetKeys = async () => new Set((await recordsIn(b, 'mm2-offsets.A.internal')).map(({ key }) => key));
 
   await run(jvm, 0, {}, 0, 0);
   const keys = await offsetKeys();
   await run(skarab, 1000, { 'B.exactly.once.source.support': 'enabled' }, 1234, 1234);
   assert.deepEqual(await offsetKeys(), keys);
+
   const { stdout, stderr } = await jvm.runClass(
     'ReadMirrorTopics',
     [a.broker.bootstrapServers, broker.bootstrapServers],
@@ -122,6 +129,7 @@ test('each continues where the other has stopped, and the JVM reads our topics',
     /Checkpoint{consumerGroupId=g, topicPartition=A\.t-0, upstreamOffset=1234, downstreamOffset=1234/,
   );
   assert.match(stdout, /Heartbeat{sourceClusterAlias=A, targetClusterAlias=B, timestamp=\d{13}}\n$/);
+
   // Only our sync knows this offset.
   await run(jvm, 2000, {}, 1999, 1999);
 });

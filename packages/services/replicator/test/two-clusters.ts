@@ -33,6 +33,7 @@ export function fileOf(a: string, b: string, more: Properties = {}): Properties 
     'emit.checkpoints',
     'sync.group.offsets',
   ];
+
   return {
     clusters: 'A, B',
     'A.bootstrap.servers': a,

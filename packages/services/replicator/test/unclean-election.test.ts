@@ -15,12 +15,14 @@ test('reports the offsets that an unclean election has lost, and copies the reco
     'emit.checkpoints.enabled': 'false',
     'offset-syncs.topic.location': 'target',
   });
+
   const copied = (values: string[]) => eventually(async () => assert.deepEqual(await valuesIn(b, 'A.t'), values));
   await produce({ kafka }, 't', numbers(0, 3));
   await a.stop(second);
   await produce({ kafka }, 't', numbers(3, 6));
   await using _ = await Replicator.start({ properties });
   await copied(numbers(0, 6));
+
   // The log is longer than before when the replicator sees it again, so that only its epochs show the loss.
   const unavailable = a.network.silence({ clientId: 'A->B|MirrorSourceConnector|replication-consumer' });
   await a.kill(first);

@@ -48,10 +48,12 @@ test('callers see and change only the associations of their subjects and topics'
   registry.access = (operation, subject) => operation !== 'Delete' && subject.startsWith('own');
   assert.deepEqual(subjectsAt(registry, 'resources/id-other'), []);
   assert.deepEqual(subjectsAt(registry, 'resources/-/other'), []);
+
   registry.call('POST /associations', topic('own', { subject: 'own', lifecycle: 'STRONG' }));
   assert.deepEqual(subjectsAt(registry, 'subjects/own'), ['own']);
   const referencing = { schema: '"R"', references: [{ name: 'R', subject: 'secret', version: 1 }] };
   const ownKey = { subject: 'own-too', associationType: 'key' };
+
   run(registry, [
     ['GET /associations/subjects/secret', /^40301 .*Read on Subject: secret/],
     ['POST /associations', topic('own2', { subject: 'secret' }), /^40301 .*Write on Subject: secret/],

@@ -47,6 +47,7 @@ test('lists only the contexts in which the caller may read', () => {
 
 test('does not start with a restriction that would have no effect', () => {
   const environment = { env: {}, clock: systemClock, logger: silentLogger };
+
   for (const [name, value] of Object.entries({
     'resource.extension.class': 'io.confluent.SecurityExtension',
     'confluent.schema.registry.authorizer.class': 'io.confluent.Authorizer',
@@ -65,6 +66,7 @@ test('does not start with a restriction that would have no effect', () => {
     for (const properties of [new Map([[name, value]]), ...(name === name.toLowerCase() ? [variables] : [])])
       assert.throws(() => parseRegistryProperties(properties, environment), /would have no effect/, name);
   }
+
   const harmless = new Map(
     Object.entries({
       'mode.mutability': 'true',

@@ -86,6 +86,7 @@ test('with validateFields, reserved names cannot be top-level fields, and stay r
   run(registry, [['PUT /config/s', { validateFields: true }, { validateFields: true }]]);
   for (const [schemaType, text] of Object.entries(texts))
     run(registry, [[register, { schemaType, schema: text, metadata }, conflict]]);
+
   run(registry, [
     [register, { schema, metadata }, { id: 1 }],
     [register, { schema, metadata: reserving('a') }, /^40901 .*has reserved field b removed/],

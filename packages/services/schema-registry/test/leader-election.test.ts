@@ -15,6 +15,7 @@ test('a leader stops if its coordinator only responds to heartbeats', async () =
     identity: { scheme: 'http', host: 'localhost', port: 1, isEligible: true },
     onResign: async () => {},
   });
+
   try {
     assert.notEqual((await election.elected(120_000))?.writer, undefined);
     broker.faults.delay('OffsetCommit', 6000);

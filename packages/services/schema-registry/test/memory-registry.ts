@@ -36,6 +36,7 @@ export class MemoryRegistry {
     const clusters = { kafka: 'kafka-id', registry: 'schema-registry' };
     const dependencies = { state: this.#state, parser: this.#parser, clusters };
     const call = new ApiCall(route, { params, query: searchParams, body }, this.#state, this.access);
+
     try {
       checkAccess(route, call);
       const decision = this.#finish(toSteps(route.write?.(dependencies, call)));

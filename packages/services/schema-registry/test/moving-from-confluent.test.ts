@@ -105,11 +105,13 @@ test('rules that no client can run are refused, in schemas and in settings', () 
     { name: 'a b' },
     { onFailure: 'ERROR,NONE' },
   ];
+
   const ruleSets = [
     { domainRules: [rule], encodingRules: [rule] },
     { migrationRules: [rule] },
     ...changes.map((change) => ({ domainRules: [{ ...rule, ...change }] })),
   ];
+
   for (const ruleSet of ruleSets)
     run(takenOver(avro('int')), [
       ['POST /subjects/s/versions', { ...avro('int'), ruleSet }, /^42210/],

@@ -13,6 +13,7 @@ test('returns schemas in the requested format', () => {
   const options = 'syntax = "proto3"; import "google/protobuf/descriptor.proto";';
   const proto = `${options} extend google.protobuf.FieldOptions { string label = 50001; }
     message M { int32 a = 1 [deprecated = true, (label) = "x"]; }`;
+
   const plain = `syntax = "proto3";
 
 import "google/protobuf/descriptor.proto";
@@ -22,6 +23,7 @@ message M {
 }
 `;
   const registry = new MemoryRegistry();
+
   run(registry, [
     ['POST /subjects/r/versions', { schema: one }, { id: 1 }],
     ['POST /subjects/pair/versions', { schema: pair, ...using('R', 'r') }, { id: 2 }],

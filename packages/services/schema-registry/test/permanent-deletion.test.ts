@@ -25,6 +25,7 @@ test('no ID is assigned twice, also after compaction and a restart', () => {
     ...removed('b', [1]),
     ...removed(':.test:a', [1]),
   ]);
+
   const second = restarted(registry);
   run(second, [
     ['GET /subjects?deleted=true', ['a']],

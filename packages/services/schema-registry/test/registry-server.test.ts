@@ -46,13 +46,16 @@ test('responds to others while it compares a schema with many versions', async (
   const headers = { 'content-type': 'application/json' };
   const send = (method: string, path: string, content: object) =>
     request(`${server.url}${path}`, { method, headers, body: JSON.stringify(content) });
+
   const large = (title: number) => {
     const properties = Object.fromEntries(Array.from({ length: 3000 }, (_, i) => [`p${i}`, { type: 'number' }]));
     return { schemaType: 'JSON', schema: JSON.stringify({ type: 'object', title: `${title}`, properties }) };
   };
+
   await send('PUT', '/config/large', { compatibility: 'NONE' });
   for (let i = 0; i < 15; i++) await send('POST', '/subjects/large/versions', large(i));
   await send('PUT', '/config/large', { compatibility: 'BACKWARD_TRANSITIVE' });
+
   let isCompared = false;
   const comparing = send('POST', '/compatibility/subjects/large/versions', large(15)).finally(() => {
     isCompared = true;
@@ -66,6 +69,7 @@ test('responds to others while it compares a schema with many versions', async (
 
 test('every node accepts changes and shows them at once, also after the leader has left', async () => {
   const nodes = [await start(), await start()];
+
   try {
     const clients = nodes.map(({ url }) => new SchemaRegistry({ url, cacheSize: 0 }));
     const ids = new Set<number>();
@@ -75,9 +79,11 @@ test('every node accepts changes and shows them at once, also after the leader h
       ids.add(id);
       for (const any of clients) assert.equal((await any.latest(`s${i}`)).id, id);
     }
+
     assert.equal(ids.size, 6);
     await assert.rejects(clients[0]!.register('s0', { schema: '"int"' }), { code: 'INCOMPATIBLE_SCHEMA' });
     await assert.rejects(clients[1]!.register('s0', { schema: '"int"' }), { code: 'INCOMPATIBLE_SCHEMA' });
+
     await nodes.shift()!.close();
     const { id } = await clients[1]!.register('last', { schema: '"int"' });
     assert(!ids.has(id));
@@ -98,6 +104,7 @@ test('each node shows the changes that the other has acknowledged, in lists, set
     [follower, follower],
     [follower, leader],
   ] as const;
+
   for (const [i, [writer, reader]] of pairs.entries()) {
     const path = `/subjects/s${i}/versions`;
     await send(writer, 'POST', path, { schema: '"int"' });
@@ -111,6 +118,7 @@ test('each node shows the changes that the other has acknowledged, in lists, set
     await send(writer, 'DELETE', `/subjects/s${i}`);
     assert.deepEqual(await send(reader, 'GET', '/subjects'), []);
   }
+
   const deleted = await fetch(`${follower.url}/contexts/.empty`, { method: 'DELETE' });
   assert.deepEqual([deleted.status, await deleted.text()], [204, '']);
 });
@@ -138,6 +146,7 @@ test('no ID is used twice and no acknowledged schema is lost when the leader is 
   const program = join(import.meta.dirname, 'registry-node.ts');
   const leader = spawn(process.execPath, [program, broker.bootstrapServers], { stdio: ['ignore', 'pipe', 'inherit'] });
   const leaderUrl = String(await once(leader.stdout, 'data')).trim();
+
   // The group elects the node with the lowest address, which is 127.0.0.1.
   await using successor = await SchemaRegistryServer.start({ kafka, port: 0, advertisedHost: 'localhost' });
   await using follower = await SchemaRegistryServer.start({ kafka, port: 0, isEligible: false });
@@ -145,10 +154,12 @@ test('no ID is used twice and no acknowledged schema is lost when the leader is 
   const acknowledged = urls.map((): Registration[] => []);
   const stop = new AbortController();
   const clients = urls.map((url, i) => register(url, `Client${i}`, acknowledged[i]!, stop.signal));
+
   const moreFrom = async (registrations: readonly Registration[][]): Promise<void> => {
     const counts = registrations.map(({ length }) => length);
     await until(() => !registrations.some(({ length }, i) => length < counts[i]! + 5));
   };
+
   try {
     await moreFrom(acknowledged);
     leader.kill('SIGKILL');
@@ -200,10 +211,12 @@ test('responds with the content types and errors that clients expect', async () 
   const accept = (value: string): RequestInit => ({ headers: { accept: value } });
   assert.deepEqual(await request(`${server.url}/schemas/types`), [200, type, ['JSON', 'PROTOBUF', 'AVRO']]);
   assert.equal((await request(`${server.url}/`, accept('application/json')))[1], 'application/json');
+
   const unacceptable = { error_code: 406, message: 'HTTP 406 Not Acceptable' };
   assert.deepEqual(await request(`${server.url}/subjects`, accept('text/plain')), [406, type, unacceptable]);
   const notFound = { error_code: 404, message: 'HTTP 404 Not Found' };
   assert.deepEqual(await request(`${server.url}/unknown`), [404, type, notFound]);
+
   const invalid = { error_code: 400, message: 'the request body is not valid JSON' };
   const post = (contentType: string) => {
     const headers = { 'content-type': contentType };
@@ -211,6 +224,7 @@ test('responds with the content types and errors that clients expect', async () 
   };
   assert.deepEqual(await post('application/json; charset=utf-8'), [400, type, invalid]);
   assert.deepEqual((await post('text/plain'))[2], { error_code: 415, message: 'HTTP 415 Unsupported Media Type' });
+
   const noSubject = { error_code: 40401, message: "Subject 'a/b' not found." };
   assert.deepEqual(await request(`${server.url}/subjects/a%2Fb/versions`), [404, type, noSubject]);
 });

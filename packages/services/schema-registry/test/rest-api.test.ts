@@ -19,6 +19,7 @@ const ONE = 'e4d94c3f-c345-bad6-d759-ac6f42ea94f7';
 test('registers schemas once, and finds them by ID, version and content', () => {
   const registry = new MemoryRegistry();
   const first = { version: 1, guid: ONE, schemaType: 'AVRO', schema: one, ts: TIMESTAMP_MS, deleted: false };
+
   run(registry, [
     ['GET /', {}],
     ['GET /subjects', []],
@@ -56,6 +57,7 @@ test('registers schemas once, and finds them by ID, version and content', () => 
     ['GET /subjects/s/versions/3', '40402 Version 3 not found.'],
     ['GET /subjects/s/versions/0', /^42202 The specified version '0' is not a valid version id/],
   ]);
+
   assert.deepEqual(registry.call('POST /subjects/s/versions', { schema: one }), {
     id: 1,
     version: 1,
@@ -63,6 +65,7 @@ test('registers schemas once, and finds them by ID, version and content', () => 
     schemaType: 'AVRO',
     schema: one,
   });
+
   const listed = (query: string) => (registry.call(`GET /schemas?${query}`) as SubjectVersion[]).map(placeOf);
   assert.deepEqual(listed(''), ['other 1', 's 1', 's 2']);
   assert.deepEqual(listed('latestOnly=true'), ['other 1', 's 2']);
@@ -101,6 +104,7 @@ test('deletes softly first, and keeps what other schemas reference', () => {
   const reference = { name: 'Inner', subject: 'inner', version: 1 };
   const isReferenced =
     '42206 One or more references exist to the schema {magic=1,keytype=SCHEMA,subject=inner,version=1}.';
+
   run(new MemoryRegistry(), [
     ['POST /subjects/inner/versions', { schema: inner }, { id: 1 }],
     ['POST /subjects/outer/versions', { schema: outer }, /^42201 /],
@@ -244,6 +248,7 @@ test('each level allows its changes, and transitive ones compare with all versio
     'a default is added, then the field is removed': [[record(a, b), two], record(a)],
   } as const;
   const allowed: Record<string, readonly string[]> = {};
+
   for (const [change, [earlier, latest]] of Object.entries(changes))
     for (const level of COMPATIBILITY_LEVELS) {
       const registry = new MemoryRegistry();
@@ -255,6 +260,7 @@ test('each level allows its changes, and transitive ones compare with all versio
       assert.deepEqual(check, { is_compatible: isAllowed }, `${change}, ${level}`);
       if (isAllowed) allowed[change] = [...(allowed[change] ?? []), level];
     }
+
   const [backward, forward, full] = ['BACKWARD', 'FORWARD', 'FULL'].map((level) => [level, `${level}_TRANSITIVE`]);
   assert.deepEqual(allowed, {
     'a field is added': ['NONE', ...forward!],
@@ -315,6 +321,7 @@ test('adds defaults and overrides to data contracts', () => {
     expr,
     disabled: false,
   });
+
   const settings = {
     defaultMetadata: { properties: { owner: 'none', team: 'a' }, tags: { 'R.a': ['PII'], 'R.b': ['PII'] } },
     overrideMetadata: { properties: { owner: 'us' } },
@@ -322,6 +329,7 @@ test('adds defaults and overrides to data contracts', () => {
   };
   const metadata = { properties: { team: 'b' }, tags: { 'R.a': ['KEY'] } };
   const registry = new MemoryRegistry();
+
   run(registry, [
     ['PUT /config/s', settings, settings],
     [
@@ -338,6 +346,7 @@ test('adds defaults and overrides to data contracts', () => {
     ['PUT /config/other', { alias: 's' }, { alias: 's' }],
     ['GET /subjects/other/versions', [1]],
   ]);
+
   const { metadata: merged, ruleSet } = registry.call('GET /subjects/s/versions/1') as Record<string, unknown>;
   assert.deepEqual(merged, { tags: { 'R.a': ['KEY'], 'R.b': ['PII'] }, properties: { owner: 'us', team: 'b' } });
   assert.deepEqual(ruleSet, { domainRules: [rule('two', 'false'), rule('one', 'true')] });
@@ -357,6 +366,7 @@ test("reads records of older releases of Confluent's registry", () => {
         '{"subject":"s","version":1,"id":5,"md5":"x","schema":"{\\"type\\":\\"int\\"}","references":null,"ruleSet":null,"deleted":false}',
     },
   ]);
+
   run(registry, [
     ['GET /config/s', { compatibilityLevel: 'FULL' }],
     ['GET /config', { compatibilityLevel: 'NONE' }],

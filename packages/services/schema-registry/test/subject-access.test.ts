@@ -40,6 +40,7 @@ test('callers see and change only the subjects that their rules name', () => {
   registry.access = accessOf('orders');
   register('orders-value', '"string"');
   const denied = (operation: string, resource: string) => `40301 User is denied operation ${operation} on ${resource}`;
+
   const calls: Record<string, unknown> = {
     'GET /subjects': ['orders-value', 'public'],
     [`GET /schemas/ids/${shared}/subjects`]: ['orders-value', 'public'],
@@ -54,6 +55,7 @@ test('callers see and change only the subjects that their rules name', () => {
     'GET /config': denied('ReadCompatibility', 'the global settings'),
     'GET /mode': denied('ReadCompatibility', 'the global settings'),
   };
+
   for (const [call, expected] of Object.entries(calls)) assert.deepEqual(registry.call(call), expected, call);
   const posts = {
     'POST /subjects/public/versions': denied('Write', 'Subject: public'),
@@ -89,11 +91,13 @@ test('an alias gives no access to requests that were waiting when it was set', a
   await using server = await SchemaRegistryServer.start({ kafka: await broker.client(), port: 0, accessRules });
   const { hostname, port } = new URL(server.url);
   const socket = connect(Number(port), hostname);
+
   const send = (request: string, body: object): void => {
     const text = JSON.stringify(body);
     const headers = `Host: a\r\nContent-Type: application/json\r\nContent-Length: ${text.length}`;
     socket.write(`${request} HTTP/1.1\r\n${headers}\r\n\r\n${text}`);
   };
+
   socket.cork();
   send('PUT /config/mine', { alias: 'secret' });
   send('POST /subjects/mine/versions', { schema: '"int"' });

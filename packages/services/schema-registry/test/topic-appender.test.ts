@@ -7,12 +7,14 @@ import { TopicAppender } from '../src/host/topic-appender.ts';
 test('a write that has failed is not made later', async () => {
   await using broker = await startBroker({ topics: ['_schemas'] });
   const appender = new TopicAppender(await broker.client(), '_schemas');
+
   try {
     const writer = { producerId: 7, epoch: 1 };
     const [sequence, late] = [new RecordSequence(writer), new RecordSequence(writer)];
     await appender.append(sequence.pendingNoops, 10_000, sequence);
     late.begin(1);
     late.written();
+
     // A request with two records gets no response. It reaches the broker after the next one.
     sequence.begin(2);
     await appender.append(sequence.pendingNoops, 10_000, sequence);

@@ -59,11 +59,13 @@ export async function forwardRequest(
     const message = 'Cannot forward the request of a client with a certificate: set inter.instance.secret';
     throw new ForwardingError('IDENTITY', message);
   }
+
   const headers: Record<string, string> = { ...changes.headers, ...identity };
   for (const name of COPIED_HEADERS) {
     const value = request.headers[name];
     if (value !== undefined) headers[name] = String(value);
   }
+
   const received = await sendToNode(url, { method, path, headers, body }, security);
   const response = text(received.status, received.text(), received.headers['content-type']);
   const { location } = received.headers;

@@ -71,6 +71,7 @@ export class GroupWorker {
     this.#role = role;
     this.#attempts = new Attempts(cluster.settings.retry, { clock, random });
     this.#disconnect = close;
+
     this.#membership = new ClassicMembership(
       options,
       {
@@ -99,6 +100,7 @@ export class GroupWorker {
         forgetCoordinator: () => this.coordinator.forget(),
       },
     );
+
     clock.soon(() => this.#step());
   }
 

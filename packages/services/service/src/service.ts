@@ -130,9 +130,11 @@ export class Service implements AsyncDisposable {
     checkNames([...COMMON_OPTIONS, ...ownOptions], options);
     if (options.kafka == null)
       throw new ConfigError('kafka', null, '', 'The option kafka is missing; pass new Kafka({ bootstrapServers })');
+
     const { host = '127.0.0.1', port = kind.defaultPort, keepsProcessAlive, tracing } = options;
     const { clock = systemClock, random = systemRandom, logger = silentLogger } = options;
     const { promise, reject } = Promise.withResolvers<never>();
+
     // Avoid an unhandled rejection, because callers need not await `failed`.
     promise.catch(() => {});
     this.failed = promise;
@@ -140,11 +142,13 @@ export class Service implements AsyncDisposable {
     this.#title = kind.title;
     this.#host = host;
     this.#scheme = options.http?.certificates === undefined ? 'http' : 'https';
+
     const metrics = new MetricsRegistry();
     const authorizeMetrics = (request: HttpRequest) => this.#logic.authorizeMetrics?.(request);
     const health = healthRoutes(metrics, () => this.#reasonNotReady(), clock, authorizeMetrics);
     const advertisedHost =
       options.advertisedHost?.replace(/^\[(.*)\]$/, '$1') || (WILDCARD.test(host) ? hostname() : host);
+
     this.#logic = createLogic({
       clock,
       random,
@@ -159,8 +163,10 @@ export class Service implements AsyncDisposable {
         reject(error);
       },
     });
+
     const { api } = this.#logic;
     const routes = [...health, ...api.routes];
+
     this.#http = new HttpServer({
       ...api,
       ...options.http,

@@ -144,6 +144,7 @@ export class TopicLog {
   async #read(): Promise<never> {
     const { failsOnLoss, logger } = this.#options;
     const lastOffsets: number[] = [];
+
     try {
       for await (const batch of this.#consumer.batches()) {
         const { partition, firstOffset, lastOffset } = batch;
@@ -159,6 +160,7 @@ export class TopicLog {
         logger.error({ topic: this.topic, error: String(this.#error) }, 'cannot read the topic');
       }
     }
+
     this.#wake();
     throw this.#error;
   }

@@ -28,6 +28,7 @@ function start(t: TestContext, name: string, role: Partial<WorkerRole> = {}) {
     },
   );
   t.after(() => worker.close());
+
   const reached = async (count: number): Promise<string[]> => {
     await until(() => events.length >= count);
     return events;

@@ -7,6 +7,7 @@ test('runs a limited number of operations at a time, in order, and continues aft
   const started: number[] = [];
   let running = 0;
   let most = 0;
+
   const work = (i: number) =>
     limit.run(async () => {
       started.push(i);
@@ -16,6 +17,7 @@ test('runs a limited number of operations at a time, in order, and continues aft
       if (i === 1) throw new Error('one fails');
       return i;
     });
+
   const results = await Promise.allSettled([0, 1, 2, 3, 4].map(work));
   assert.deepEqual(started, [0, 1, 2, 3, 4]);
   assert.equal(most, 2);

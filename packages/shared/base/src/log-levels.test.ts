@@ -26,6 +26,7 @@ test('loggers without a level use that of root, and changes take effect immediat
   levels.set('raft', 'DEBUG');
   partition.debug({}, 'logged');
   root.debug({}, 'dropped');
+
   levels.set('root', 'ERROR');
   root.warn({}, 'dropped');
   raft.debug({}, 'still logged');
@@ -35,6 +36,7 @@ test('loggers without a level use that of root, and changes take effect immediat
   raft.error({}, 'dropped');
   root.error({}, 'logged');
   assert.deepEqual(lines, ['debug logged', 'debug still logged', 'error logged']);
+
   assert.deepEqual(levels.names(), [
     'root',
     'kafka.request.logger',
@@ -46,6 +48,7 @@ test('loggers without a level use that of root, and changes take effect immediat
     'org.apache',
     'org',
   ]);
+
   levels.set('root', undefined);
   assert.equal(levels.levelOf('root'), 'ERROR', 'root keeps its level');
 });

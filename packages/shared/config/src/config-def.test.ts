@@ -42,12 +42,14 @@ test("the error for an invalid value has its name, the value and Kafka's message
     }
     throw new Error('accepted');
   };
+
   assert.deepEqual(errorFor('retention.ms', 'abc'), [
     'CONFIG',
     'retention.ms',
     'abc',
     'Invalid value abc for configuration retention.ms: Not a number of type LONG',
   ]);
+
   assert.deepEqual(errorFor('segment.bytes', '14'), [
     'CONFIG',
     'segment.bytes',
@@ -62,6 +64,7 @@ test('parses all values in order, and uses defaults for missing ones', () => {
     key({ name: 'b', validator: { kind: 'range', min: '0', max: null, text: '' } }),
     key({ name: 'c', type: 'STRING', default: null }),
   ]);
+
   assert.deepEqual(
     def.parse(
       new Map([
@@ -75,9 +78,11 @@ test('parses all values in order, and uses defaults for missing ones', () => {
       ['c', null],
     ]),
   );
+
   assert.throws(() => def.parse(new Map()), {
     message: 'Missing required configuration "a" which has no default value.',
   });
+
   assert.throws(
     () =>
       def.parse(
@@ -88,6 +93,7 @@ test('parses all values in order, and uses defaults for missing ones', () => {
       ),
     { option: 'a' },
   );
+
   assert.throws(
     () =>
       def.parse(

@@ -18,6 +18,7 @@ export type ConfigValue = boolean | number | bigint | string | readonly string[]
  */
 export function parseType(name: string, type: ConfigType, text: string): ConfigValue {
   const trimmed = trimJava(text);
+
   switch (type) {
     case 'BOOLEAN':
       return parseBoolean(name, text, trimmed);

@@ -13,6 +13,7 @@ test('parses a properties file', () => {
     'twice=1',
     'twice 2',
   ].join('\r\n');
+
   assert.deepEqual(
     parseProperties(text),
     new Map([

@@ -45,6 +45,7 @@ test('parses share.auto.offset.reset', () => {
       undefined,
     ],
   );
+
   assert.deepEqual(['P1DT2H3M4.5S', 'PT-1.5S', '-PT-1.5S', 'P', 'PT', 'P1Y'].map(parseDurationMs), [
     93_784_500,
     -1500,

@@ -40,6 +40,7 @@ const compare = (t: Parameters<typeof compareWithJvm>[0], cases: readonly Altera
 
 test('validates topics like the JVM', (t) => {
   const topic = (configs: Configs, broker?: Record<string, string>): Alteration => alter(TOPIC, 't', configs, broker);
+
   return compare(t, [
     topic({}),
     topic({ 'retention.ms': '1000', 'cleanup.policy': 'compact,delete', 'segment.bytes': '1048576' }),
@@ -70,6 +71,7 @@ test('validates topics like the JVM', (t) => {
 
 test('validates groups like the JVM', (t) => {
   const group = (configs: Configs, broker?: Record<string, string>): Alteration => alter(GROUP, 'g', configs, broker);
+
   return compare(t, [
     group({}),
     alter(GROUP, '', {}),
@@ -115,6 +117,7 @@ test('validates groups like the JVM', (t) => {
 
 test('validates client metrics subscriptions like the JVM', (t) => {
   const subscription = (configs: Configs): Alteration => alter(CLIENT_METRICS, 's', configs);
+
   return compare(t, [
     subscription({ metrics: '*', 'interval.ms': '100', match: 'client_id=a.*,client_software_name=x' }),
     alter(CLIENT_METRICS, '', {}),

@@ -37,6 +37,7 @@ test('validates dynamic updates like the JVM', (t) => {
     broker: { ...minimalBroker, ...layers.broker },
   });
   const both = (configs: Record<string, string>): Update[] => [update(false, configs), update(true, configs)];
+
   const cases = [
     ...both({}),
     ...both({ 'log.retention.ms': '5' }),
@@ -67,6 +68,7 @@ test('validates dynamic updates like the JVM', (t) => {
     update(false, { 'log.retention.ms': '0' }, { brokerConfigs: { 'log.retention.ms': '7' } }),
     update(true, { 'log.roll.ms': '4' }, { broker: { 'log.roll.ms': '3' } }),
   ];
+
   return compareWithJvm(t, cases, (one) => {
     const problem = layered(one).validate(mapOf(one.configs), one.perBroker);
     return problem === undefined ? null : { error: problem.message };
@@ -131,11 +133,13 @@ test('describes resources like the JVM', (t) => {
       },
     },
   ];
+
   const topics: Record<string, string>[] = [
     {},
     { 'retention.ms': ' 9 ', 'cleanup.policy': 'delete , compact', 'min.cleanable.dirty.ratio': '.5' },
     { 'internal.segment.bytes': '77', 'min.insync.replicas': '4', 'segment.ms': '5', preallocate: 'TRUE' },
   ];
+
   const cases = layers.flatMap((layer): Description[] => [
     { op: 'describe', type: BROKER, name: '1', ...layer },
     { op: 'describe', type: BROKER, name: '', ...layer },
@@ -157,6 +161,7 @@ test('describes resources like the JVM', (t) => {
       ...layer,
     },
   ]);
+
   const reduce = (outcome: OracleOutcome): unknown =>
     'ok' in outcome ? { ok: sorted(outcome.ok as DescribedConfig[]) } : { error: outcome.error };
   return compareWithJvm(t, cases, (one) => sorted(describeOurs(one)), reduce);

@@ -116,6 +116,7 @@ test('validates listeners like the JVM', (t) =>
 test('validates security protocols like the JVM', (t) => {
   const map = 'listener.security.protocol.map';
   const external = 'EXTERNAL://:9094,PLAINTEXT://:9092,CONTROLLER://:9093';
+
   return compare(t, [
     combined({ [map]: 'PLAINTEXT:PLAINTEXT' }),
     combined({ [map]: 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT' }),

@@ -59,6 +59,7 @@ class FakeNode implements FrameHandler {
       respond(encodeResponseFrame(correlationId, apiKey, version, encodeApiVersionsResponse, message) as Uint8Array[]);
       return;
     }
+
     this.versions.push(apiVersion);
     const message = newListGroupsResponse({
       throttleTimeMs: this.versions.length,
@@ -160,6 +161,7 @@ test('exchange lends the response and then releases its buffer', async (t) => {
   const { held } = frameMemory;
   const ask = <Result>(use: (response: ListGroupsResponse) => Result): Promise<Result> =>
     connection.exchange(listGroupsApi, newListGroupsRequest(), 5000, use);
+
   // Small responses are copied out of the shared receive buffer; most of a large one is received in place.
   for (const size of [1, 20, 20_000, 3000, 30_000]) {
     node.groupIds = Array.from({ length: size }, (_, index) => `group-${index}-of-${size}`);
@@ -167,6 +169,7 @@ test('exchange lends the response and then releases its buffer', async (t) => {
     assert.deepEqual(seen, node.groupIds);
     assert.equal(frameMemory.held, held);
   }
+
   const failure = new Error('cannot use that');
   const failed = ask(() => {
     throw failure;
@@ -174,6 +177,7 @@ test('exchange lends the response and then releases its buffer', async (t) => {
   await assert.rejects(failed, failure);
   assert.equal(frameMemory.held, held);
   assert.equal(await ask(({ groups }) => groups.length), 30_000);
+
   node.groupIds = [];
   await connection.send(listGroupsApi, newListGroupsRequest(), 5000);
   assert.equal(frameMemory.held, held + 1, 'send leaves the buffer to the caller');

@@ -15,17 +15,20 @@ test('takes the login module from the JAAS file of KAFKA_OPTS unless the propert
     if (before === undefined) delete process.env['KAFKA_OPTS'];
     else process.env['KAFKA_OPTS'] = before;
   });
+
   delete process.env['KAFKA_OPTS'];
   assert.throws(() => clientSecurity(properties), {
     message:
       "Could not find a 'KafkaClient' entry in the JAAS configuration. System property 'java.security.auth.login.config' is not set",
   });
+
   const file = join(directory, 'jaas.conf');
   writeFileSync(file, 'KafkaClient { org.x.PlainLoginModule required username="a" password="b"; };');
   for (const location of [file, `=${file}`, `file:${file}`]) {
     process.env['KAFKA_OPTS'] = `-Djava.security.auth.login.config=${location}`;
     assert.equal(clientSecurity(properties).sasl?.mechanism, 'PLAIN');
   }
+
   const own = new Map([...properties, ['sasl.jaas.config', 'org.x.PlainLoginModule required username="a";']]);
   assert.throws(() => clientSecurity(own), /must set username="…" and password="…"/);
 });

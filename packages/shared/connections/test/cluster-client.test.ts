@@ -162,6 +162,7 @@ test('starts again with the bootstrap servers when a broker requires it, or afte
   await client.leaderOf('a', 0);
   fixture.rebootstrap = 1;
   assert.equal((await client.refreshMetadata())?.code, 'REBOOTSTRAP_REQUIRED');
+
   clock.advance(1000);
   await client.refreshMetadata();
   assert.deepEqual(
@@ -169,6 +170,7 @@ test('starts again with the bootstrap servers when a broker requires it, or afte
     [false, true],
   );
   assert.equal(client.isMetadataOld, false);
+
   clock.advance(300_000);
   assert.equal(client.isMetadataOld, true);
   fixture.rebootstrap = 2;

@@ -67,14 +67,17 @@ test('looks for the coordinator once, and again after `forget` or a failed reque
   await fixture.send();
   assert.equal(fixture.searches, 1);
   assert.deepEqual(heartbeats(), ['1 Heartbeat', '1 Heartbeat', '1 Heartbeat']);
+
   fixture.nodeId = 2;
   channel.forget();
   await fixture.send();
   assert.equal(fixture.searches, 2);
   assert.deepEqual(heartbeats(), ['2 Heartbeat']);
+
   network.down.add(2);
   for (const connection of network.open) connection.onClosed('reset');
   await assert.rejects(fixture.send(), { code: 'REFUSED' });
+
   fixture.nodeId = 3;
   await fixture.send();
   assert.equal(fixture.searches, 3);

@@ -48,18 +48,22 @@ test('a failed attempt to connect fails its requests immediately, and the next a
   network.down.add(PORT);
   await assert.rejects(send(), { code: 'REFUSED' });
   assert.ok(channel.reconnectDelayMs >= 40 && channel.reconnectDelayMs <= 60);
+
   const second = assert.rejects(send(), { code: 'REFUSED' });
   clock.advance(39);
   await settle();
   assert.equal(network.dialed.length, 1);
+
   clock.advance(21);
   await second;
   assert.equal(network.dialed.length, 2);
+
   network.down.clear();
   const third = send();
   clock.advance(79);
   await settle();
   assert.equal(network.dialed.length, 2);
+
   clock.advance(41);
   await third;
   assert.equal(network.dialed.length, 3);

@@ -20,6 +20,7 @@ async function serve(t: TestContext, hosts: readonly string[]): Promise<number> 
     handshakeTimeoutMs: 5000,
     clock: systemClock,
   });
+
   const listener = new Listener({
     name: 'SSL',
     host: '127.0.0.1',
@@ -36,6 +37,7 @@ async function serve(t: TestContext, hosts: readonly string[]): Promise<number> 
     clock: systemClock,
     logger: silentLogger,
   });
+
   await listener.bind();
   listener.open();
   t.after(() => listener.stop(0));
@@ -45,13 +47,16 @@ async function serve(t: TestContext, hosts: readonly string[]): Promise<number> 
 /** Opens a connection, sends a request and resolves with the received bytes, the first of which go to a buffer of the caller. */
 function exchange(address: Address, ca: string, isHostVerified = true): Promise<Buffer> {
   const dialer = tlsDialer(() => ({ context: createSecureContext({ ca }), isHostVerified }));
+
   return new Promise((resolve, reject) => {
     const received = Buffer.alloc(LARGE);
     const own = LARGE / 2;
     let length = 0;
+
     const onProgress = (): void => {
       if (length === LARGE) resolve(received);
     };
+
     const socket = dialer.dial(address, {
       onOpen: () => socket.write([REQUEST.subarray(0, 5), REQUEST.subarray(5)]),
       space: () => (length < own ? received.subarray(length, own) : undefined),
@@ -112,6 +117,7 @@ test('closes the connection after a record that cannot be decrypted', async (t) 
       t.after(() => socket.destroy());
     }
   }).listen(0, '127.0.0.1');
+
   t.after(() => damaging.close());
   await once(damaging, 'listening');
   const address = { host: '127.0.0.1', port: (damaging.address() as AddressInfo).port };

@@ -29,11 +29,13 @@ export function exchange(
 ): Promise<RawResponse> {
   // An import of node:http would also load Node's WebSocket client, which delays the start by 50 ms.
   const { request } = process.getBuiltinModule(url.startsWith('https:') ? 'node:https' : 'node:http');
+
   return new Promise((resolve, reject) => {
     const fail = (code: string, message: string): void => {
       reject(Object.assign(new Error(message), { code }));
       sent.destroy();
     };
+
     const sent = request(url, options, (response) => {
       const chunks: Buffer[] = [];
       let size = 0;
@@ -48,10 +50,12 @@ export function exchange(
         resolve({ status: response.statusCode ?? 0, headers: response.headers, body: Buffer.concat(chunks) }),
       );
     });
+
     sent.once('socket', () => {
       const timer = setTimeout(() => fail('TIMEOUT', `no response within ${timeoutMs} ms`), timeoutMs);
       sent.once('close', () => clearTimeout(timer));
     });
+
     // Without this listener, Node would close the connection after the status 101, and report nothing.
     sent.on('upgrade', (_response, socket) => {
       socket.destroy();

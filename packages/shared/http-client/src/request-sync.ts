@@ -36,6 +36,7 @@ export function requestSync(url: URL, request: SyncRequest): { readonly status: 
   const thread = new Worker(`const exchange = ${exchange};${SCRIPT}`, options);
   // Ignore the thread's errors. If it fails, the wait below times out and reports that.
   thread.on('error', () => {}).unref();
+
   const timeoutMs = limits.timeoutMs + 10_000;
   Atomics.wait(done, 0, 0, timeoutMs);
   const outcome = receiveMessageOnPort(port1)?.message as Outcome | undefined;

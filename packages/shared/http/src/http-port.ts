@@ -67,10 +67,12 @@ export class HttpPort {
     const { limits, tls, keepsProcessAlive, onUpgrade } = options;
     this.#options = options;
     this.#table = new ConnectionTable(limits.maxConnections, limits.maxConnectionsPerAddress);
+
     const onRequest = (incoming: IncomingMessage, outgoing: ServerResponse): void => {
       if (incoming.headers['transfer-encoding'] !== undefined) joinSmallChunks(incoming, this.#options.clock);
       options.onRequest(incoming, outgoing);
     };
+
     const settings = {
       headersTimeout: limits.headersMs,
       // Turn off Node's request timeout, because some bodies are endless streams. `HttpRequest.bytes` enforces the time limit for the other bodies.
@@ -81,6 +83,7 @@ export class HttpPort {
       shouldUpgradeCallback: ({ headers }: IncomingMessage) =>
         onUpgrade !== undefined && headers.upgrade?.toLowerCase() === 'websocket',
     };
+
     this.#server =
       tls === undefined
         ? process.getBuiltinModule('node:http').createServer(settings, onRequest)
@@ -91,6 +94,7 @@ export class HttpPort {
               onRequest,
             );
     if (onUpgrade !== undefined) this.#server.on('upgrade', onUpgrade);
+
     const readyEvent = tls === undefined ? 'connection' : 'secureConnection';
     this.#serveHttp1 = this.#server.listeners(readyEvent)[0] as SocketListener;
     this.#server.off(readyEvent, this.#serveHttp1);
@@ -168,6 +172,7 @@ export class HttpPort {
       socket.destroy();
     };
     let received: Buffer = Buffer.alloc(0);
+
     const onReadable = (): void => {
       const chunk = socket.read() as Buffer | null;
       if (chunk === null) return;
@@ -181,6 +186,7 @@ export class HttpPort {
       if (isHttp2) this.#serveHttp2(socket);
       else this.#serveHttp1.call(this.#server, socket);
     };
+
     socket
       .on('readable', onReadable)
       // Never remove this error listener. Without it, Node would go on reading after a TLS error, and keep all further bytes in memory.
@@ -212,6 +218,7 @@ export class HttpPort {
     this.#sessions.add(session);
     session.once('close', () => this.#sessions.delete(session));
     let streams = 0;
+
     session.on('stream', (stream) => {
       streams++;
       if (!stream.endAfterHeaders) joinSmallChunks(stream, this.#options.clock);
@@ -226,6 +233,7 @@ export class HttpPort {
         deadline?.cancel();
       });
     });
+
     session.setTimeout(IDLE_SESSION_MS, () => {
       if (streams === 0) session.close();
     });

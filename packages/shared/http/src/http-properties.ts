@@ -95,14 +95,17 @@ export function parseHttpProperties(
   const isSecure = listener?.protocol === 'https:';
   if (methods.includes('CERTIFICATE') && !isSecure)
     throw new ConfigError('authentication.method', 'CERTIFICATE', 'needs listeners=https://…');
+
   if (methods.length > 0 && !isSecure)
     environment.logger.warn({}, 'passwords and tokens of clients are not encrypted: set listeners=https://…');
   const clientAuth = clientAuthOf(settings);
   if (clientAuth !== 'none' && !isSecure)
     throw withoutEffect('ssl.client.authentication', 'client certificates need listeners=https://…');
+
   for (const [name, method, harmless] of OF_METHOD)
     if (!methods.includes(method) && !harmless.test(properties.get(name)?.trim() ?? ''))
       throw withoutEffect(name, `it needs authentication.method=${method}`);
+
   if (!isRateLimited && properties.has(httpSettings.requestsPerSecond.kafkaName))
     throw withoutEffect(httpSettings.requestsPerSecond.kafkaName, 'it needs dos.filter.enabled=true');
 
@@ -170,6 +173,7 @@ function authenticationOf(
     systemProperties: systemProperties(environment.env),
     original: (name) => properties.get(name),
   });
+
   return new Authentication({
     users: methods.includes('BASIC') ? usersOf(settings, environment) : undefined,
     tokens: methods.includes('BEARER') ? signedTokens(oauth, clock, logger, scopes) : undefined,

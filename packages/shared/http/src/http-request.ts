@@ -72,6 +72,7 @@ export class HttpRequest {
   #collect(): Promise<Uint8Array> {
     const incoming = this.#exchange.incoming as IncomingMessage;
     const parts = this.#newBodyCollector();
+
     return new Promise((resolve, reject) => {
       const onData = (chunk: Uint8Array): void => {
         try {
@@ -81,11 +82,13 @@ export class HttpRequest {
           reject(error);
         }
       };
+
       let hasEnded = false;
       const onGone = (): void => {
         // The `close` event also follows a complete request. Create the error only for an incomplete request, because creating one for each request would be expensive.
         if (!hasEnded) reject(incomplete());
       };
+
       if (incoming.destroyed) onGone();
       incoming
         .on('data', onData)

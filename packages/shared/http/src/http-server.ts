@@ -121,12 +121,14 @@ export class HttpServer {
     const { routes, sockets = [], keepsProcessAlive = true, certificates, clock = systemClock, logger } = options;
     this.#clock = clock;
     this.#options = options;
+
     // The memory limit for all bodies must be at least the size of the largest allowed body, even in a container with little memory.
     const share = memoryShare(1 / 4, defaultHttpLimits.maxTotalBodyBytes);
     const maxTotalBodyBytes = Math.max(share, options.limits?.maxBodyBytes ?? 0);
     this.#limits = { ...defaultHttpLimits, maxTotalBodyBytes, ...options.limits, ...options.connectionLimits };
     this.#memory = new BodyMemory(this.#limits.maxTotalBodyBytes);
     this.#publicMemory = new BodyMemory(Math.max(this.#limits.maxTotalBodyBytes / 4, this.#limits.maxBodyBytes));
+
     const upgrades = sockets.map(({ path }) => ({ method: 'GET', path, handle: requireUpgrade }));
     this.#routes = new RouteTable([...routes, ...upgrades]);
     this.#admission = new Admission(options.authentication, options.callerLimits, clock, (incoming) =>
@@ -137,6 +139,7 @@ export class HttpServer {
     this.#proxies = new TrustedProxies(options.trustedProxies ?? []);
     this.#credentials = new CredentialWatch(clock);
     this.#log = new RequestLog(logger, options.metrics);
+
     if (sockets.length > 0)
       this.#sockets = new SocketServer(sockets, {
         admission: this.#admission,
@@ -149,6 +152,7 @@ export class HttpServer {
         clock,
         onError: (exchange, error) => this.#errorResponse(exchange, error),
       });
+
     this.#port = new HttpPort({
       limits: this.#limits,
       tls: certificates?.options,
@@ -196,6 +200,7 @@ export class HttpServer {
     const span = this.#options.tracing?.(incoming.method ?? '', incoming.headers);
     this.#track(exchange, outgoing, span);
     const respond = (): Promise<HttpResponse | undefined> => this.#respond(exchange, outgoing);
+
     try {
       const response = await (span === undefined ? respond() : span.run(respond));
       if (response === undefined) return;
@@ -219,6 +224,7 @@ export class HttpServer {
       // Check the stream too, because over HTTP/2, `finish` is emitted even if the client has left.
       isSent = !('stream' in outgoing) || (outgoing.stream.writableFinished && !outgoing.stream.aborted);
     });
+
     // Ignore errors. An error closes the connection, and the listener for `close` cleans up.
     outgoing.on('error', () => {});
     outgoing.once('close', () => {
@@ -240,12 +246,14 @@ export class HttpServer {
     for (const [name, value] of Object.entries(common)) outgoing.setHeader(name, value);
     const preflight = this.#cors.preflightHeaders(method, headers);
     if (preflight !== undefined) return { status: 200, headers: preflight, body: '' };
+
     try {
       const nodeRoute = this.#options.nodeRoutes?.find(({ prefix }) => path.startsWith(prefix));
       if (nodeRoute === undefined) {
         const { route, params } = await this.#admittedRoute(exchange, method);
         return await route.handle(new HttpRequest(exchange, params, this.#limits, this.#clock));
       }
+
       exchange.route = nodeRoute.prefix;
       this.#guard.check(incoming);
       await exchange.admit(this.#admission);

@@ -33,12 +33,15 @@ export class RequestLog {
       caller: formatPrincipal(caller.principal),
       address,
     };
+
     // 503 is the readiness probe's normal response while the service starts or stops.
     if (status >= 500 && !(status === 503 && route === READINESS_PATH))
       this.#logger.warn(fields, 'HTTP request served');
     else this.#logger.debug(fields, 'HTTP request served');
+
     const metrics = this.#metrics;
     if (metrics === undefined) return;
+
     // Record the method only if a route matched. Clients can invent any number of methods, and each would create a time series.
     const key = `${status} ${route === '' ? '' : method} ${route}`;
     const durations = getOrInsert(this.#durations, key, () => {

@@ -27,6 +27,7 @@ export async function sendResponse(outgoing: Outgoing, response: HttpResponse, o
   // The responses of HTTP/1.1 and HTTP/2 have the same methods, but TypeScript cannot combine their overloads.
   const target = outgoing as ServerResponse;
   const { status, headers, body } = response;
+
   if (typeof body === 'string' || body instanceof Uint8Array) {
     const length = Buffer.byteLength(body);
     target.writeHead(status, { ...headers, 'content-length': length });
@@ -56,6 +57,7 @@ async function sendPieces(
     await iterator.return?.();
     return;
   }
+
   let onWritable: (() => void) | undefined;
   let hasLeft = false;
   target.on('drain', () => onWritable?.());
@@ -65,6 +67,7 @@ async function sendPieces(
     // Cancel the production of the next piece, if it has begun.
     iterator.return?.()?.catch(() => {});
   });
+
   while (!hasLeft) {
     const next = await iterator.next();
     if (hasLeft) return;
@@ -73,6 +76,7 @@ async function sendPieces(
       return;
     }
     if (target.write(next.value)) continue;
+
     const stalled = clock.after(stallMs, () => target.destroy());
     await new Promise<void>((resolve) => {
       onWritable = resolve;

@@ -66,6 +66,7 @@ export class SocketServer {
     const startMs = clock.monotonicMs();
     let status = SWITCHING_PROTOCOLS;
     this.#exchanges.add(exchange);
+
     // Ignore errors. An error closes the connection, and the listener for `close` cleans up.
     socket.on('error', () => {});
     socket.once('close', () => {
@@ -74,6 +75,7 @@ export class SocketServer {
       exchange.end();
       this.#options.log.add(exchange, status, true, clock.monotonicMs() - startMs);
     });
+
     void this.#accept(exchange, incoming, socket, head)
       .catch((error: unknown) => {
         const response = this.#options.onError(exchange, error);

@@ -46,6 +46,7 @@ test('absurd requests end at most their own connection, and are no errors of the
     ],
     limits: { headersMs: 300, requestMs: 300 },
   });
+
   await Promise.all(
     Object.entries(absurd).map(async ([name, bytes]) => {
       const socket = connect(server.port, '127.0.0.1');

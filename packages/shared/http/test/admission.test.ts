@@ -69,10 +69,12 @@ test('with passwords, nothing but public routes is reachable without one', async
     metrics,
   );
   assert.equal((await fetch(`${url}/healthz`)).status, 200);
+
   for (const path of ['/whoami', '/unknown', '/rpc/a', '/socket']) {
     const { status, headers } = await fetch(`${url}${path}`);
     assert.deepEqual([status, headers.get('www-authenticate')], [401, 'Basic realm="Skarab", charset="UTF-8"'], path);
   }
+
   const logins = ['alice:grüße:1', 'bob:secret', 'carol:secret', 'alice:wrong', 'dave:secret', ':', 'alice'];
   const responses = await Promise.all(logins.map((login) => statusAndBody(`${url}/whoami`, basic(login))));
   assert.deepEqual(responses.slice(0, 2), [
@@ -84,10 +86,12 @@ test('with passwords, nothing but public routes is reachable without one', async
     [401, 401, 401, 401, 401],
   );
   assert.deepEqual(await statusAndBody(`${url}/rpc/a`, basic('alice:grüße:1')), [200, 'alice']);
+
   const socket = new WebSocket(`${url.replace('http', 'ws')}/socket`, { headers: basic('bob:secret') });
   assert.equal(String((await once(socket, 'message'))[0]), 'bob');
   const [refused] = await once(new WebSocket(`${url.replace('http', 'ws')}/socket`), 'error');
   assert.match(String(refused), /401/);
+
   const page = [...renderPrometheus(metrics, () => 0)].join('');
   assert.match(page, /_count\{method="GET",route="\/whoami",status="200"\} 2\n/);
   assert.match(page, /_count\{method="",route="",status="401"\} 1\n/);
@@ -103,6 +107,7 @@ test('checks signature, issuer, audience and scope of tokens', async (t) => {
     'sasl.oauthbearer.expected.issuer': 'https://issuer',
     'sasl.oauthbearer.expected.audience': 'registry',
   });
+
   const request = async (claims: object, key = privateKey) => {
     const token = new SignJWT({ sub: 'alice', iss: 'https://issuer', aud: 'registry', scope: 'a schemas', ...claims });
     const text = await token
@@ -113,6 +118,7 @@ test('checks signature, issuer, audience and scope of tokens', async (t) => {
     const response = await fetch(`${url}/whoami`, { headers: { authorization: `Bearer ${text}` } });
     return [response.status, await response.text()];
   };
+
   assert.deepEqual(await request({}), [200, '["alice","token"]']);
   assert.deepEqual(await request({ scope: 'a' }), [403, 'the token lacks a scope\n']);
   for (const claims of [{ iss: 'https://other' }, { aud: 'other' }]) assert.equal((await request(claims))[0], 401);
@@ -144,6 +150,7 @@ test('serves HTTPS to clients with certificates, and replaces its own', async (t
   const ca = new CertificateAuthority('ca');
   const store = (name: string, { cert, key }: { cert: string; key: string }) => fileWith(name, `${key}${cert}`);
   const keyStore = store('server.pem', ca.issue('first', ['localhost']));
+
   const { server } = await startWith(t, {
     listeners: 'https://127.0.0.1:8081',
     'ssl.keystore.type': 'PEM',
@@ -154,6 +161,7 @@ test('serves HTTPS to clients with certificates, and replaces its own', async (t
     'ssl.principal.mapping.rules': 'RULE:^CN=(.*)$/$1/U',
   });
   const alice = { ca: ca.cert, ...ca.issue('alice') };
+
   const get = async (tls: RequestOptions) => {
     const request = httpsRequest({ host: 'localhost', port: server.port, path: '/whoami', agent: false, ...tls }).end();
     const [response] = await once(request, 'response');
@@ -163,15 +171,18 @@ test('serves HTTPS to clients with certificates, and replaces its own', async (t
   assert.deepEqual(await get(alice), ['first', '["ALICE",null]']);
   await assert.rejects(get({ ca: ca.cert }));
   await assert.rejects(get({ ca: ca.cert, ...new CertificateAuthority('other').issue('alice') }));
+
   const session = connectHttp2(`https://localhost:${server.port}`, alice);
   const stream = session.request({ ':path': '/whoami' });
   assert.equal(Buffer.concat(await stream.toArray()).toString(), '["ALICE",null]');
   session.close();
+
   // A second handshake could bring a certificate that nothing verifies.
   const socket = connectTls({ host: 'localhost', port: server.port, maxVersion: 'TLSv1.2', ...alice });
   await once(socket, 'secureConnect');
   const outcome = new Promise((resolve) => socket.on('error', resolve).resume().renegotiate({}, resolve));
   assert.match(String(await outcome), /no renegotiation/);
+
   socket.destroy();
   store('server.pem', ca.issue('second', ['localhost']));
   await until(async () => (await get(alice))[0] === 'second');
@@ -185,6 +196,7 @@ test('tells browsers which pages may read responses, and accepts WebSockets from
     headers.get('access-control-allow-credentials'),
     headers.get('access-control-allow-methods'),
   ];
+
   const opens = async (url: string, origin: string, headers = {}) => {
     const socket = new WebSocket(`${url.replace('http', 'ws')}/socket`, { origin, headers });
     return once(socket, 'open').then(
@@ -192,6 +204,7 @@ test('tells browsers which pages may read responses, and accepts WebSockets from
       () => false,
     );
   };
+
   const closed = await startWith(t, {});
   assert.deepEqual(allowed(await fetch(`${closed.url}/whoami`, { headers: page })), [null, null, null]);
   assert.equal((await fetch(`${closed.url}/whoami`, { method: 'OPTIONS', headers: preflight })).status, 403);
@@ -237,10 +250,12 @@ test('refuses settings that would be less safe than they look', () => {
     parseHttpProperties(new Map(Object.entries(properties)), { env: {}, clock: systemClock, logger: silentLogger });
   const login = { 'authentication.method': 'BASIC' };
   assert.throws(() => parse(login), /needs authentication.users.file/);
+
   const md5 = fileWith('md5', 'alice: MD5:5ebe2294ecd0e0f08eab7690d2a6ee69');
   assert.throws(() => parse({ ...login, 'authentication.users.file': md5 }), /alice has a password in the form MD5/);
   assert.throws(() => parse({ 'authentication.method': 'DIGEST' }), /must be NONE, or some of BASIC, BEARER/);
   assert.throws(() => parse({ 'authentication.method': 'BEARER' }), /sasl.oauthbearer.jwks.endpoint.url/);
+
   const bearer = { 'authentication.method': 'BEARER', 'sasl.oauthbearer.jwks.endpoint.url': 'file:///keys.json' };
   assert.throws(() => parse({ ...bearer, 'sasl.oauthbearer.expected.audience': 'a' }), /expected\.issuer/);
   assert.throws(() => parse({ ...bearer, 'sasl.oauthbearer.expected.issuer': 'i' }), /expected\.audience/);
@@ -249,9 +264,11 @@ test('refuses settings that would be less safe than they look', () => {
   assert.throws(() => parse({ 'allowed.hosts': 'https://a.example' }), /names without ports/);
   assert.throws(() => parse({ 'authentication.method': 'CERTIFICATE' }), /needs listeners=https/);
   assert.throws(() => parse({ listeners: 'https://localhost:1' }), /ssl.keystore.location is not set/);
+
   const users = fileWith('some-users', 'alice: secret');
   const guessable = { ...login, 'authentication.users.file': users, 'inter.instance.secret': '' };
   assert.throws(() => parse(guessable), /at least 16 characters/);
+
   for (const ineffective of [
     { 'ssl.client.auth': 'True' },
     { 'ssl.client.authentication': 'required' },
@@ -260,6 +277,7 @@ test('refuses settings that would be less safe than they look', () => {
     { ...login, 'authentication.users.file': users, 'authentication.scopes': 'schemas' },
   ])
     assert.throws(() => parse(ineffective), /would have no effect/);
+
   assert.throws(() => parse({ 'dos.filter.enabled': 'yes' }), /must be true or false/);
   assert.equal(parse({ 'dos.filter.enabled': 'TRUE' }).callerLimits?.requestsPerSecond, 25);
   assert.deepEqual(parse({ 'server.connection.limit': '5', 'max.connections.per.ip': '2' }).connectionLimits, {

@@ -80,11 +80,13 @@ test('streams and WebSockets end with their credentials, even if their handlers 
     realm: 'test',
     clock,
   });
+
   const forever = new Promise<void>(() => {});
   async function* lines() {
     yield 'first';
     await forever;
   }
+
   const { url } = await start(t, {
     clock,
     authentication,

@@ -31,6 +31,7 @@ async function serve(t: TestContext) {
     counts.yields++;
     systemClock.soon(callback);
   };
+
   const route = routesIn<HttpRequest>({
     prefix: '/v1',
     clock: { monotonicMs: () => (nowMs += 1000), soon },
@@ -43,11 +44,13 @@ async function serve(t: TestContext) {
       return request.json();
     },
   });
+
   const query = {
     limit: v.optional(noted('How many', orDigits(integer(1, 9))), '5'),
     tag: v.optional(v.array(v.string())),
   };
   const add = { body: object({ users: longList(USER, 100) }), returns: v.array(USER), statuses: [201] };
+
   const routes = [
     route('GET /users', 'Lists users', { query, returns: v.unknown() }, async (_, input) => input.query),
     route('POST /users', 'Adds users', add, async (_, { body }) => (await body()).users),
@@ -59,11 +62,13 @@ async function serve(t: TestContext) {
     route('GET /count', 'Counts users', { returns: COUNT }, async () => 'many'),
     ...healthRoutes(new MetricsRegistry(), () => undefined, systemClock),
   ];
+
   const info = { title: 'Users', description: '', error: v.string(), params: { id: COUNT } };
   const all = [...routes, openApiRoute(info, routes)];
   const server = new HttpServer({ host: '127.0.0.1', port: 0, logger: silentLogger, routes: all });
   await server.start();
   t.after(() => server.stop(0));
+
   const call = async (method: string, path: string, body?: unknown): Promise<string> => {
     const response = await fetch(`http://127.0.0.1:${server.port}${path}`, { method, body: JSON.stringify(body) });
     return `${response.status} ${await response.text()}`.trim();
@@ -127,12 +132,14 @@ test('describes the first route of each method and path from its declaration', a
     description: 'How many',
     schema: { type: 'integer', minimum: 1, maximum: 9 },
   });
+
   assert.deepEqual(post.requestBody.content['application/json'].schema, {
     type: 'object',
     properties: { users },
     required: ['users'],
     additionalProperties: false,
   });
+
   assert.deepEqual(post.responses[201].content['application/json'].schema, users);
   assert.deepEqual(components.schemas.User.required, ['name']);
   assert.partialDeepStrictEqual(paths['/v1/users/{id}'].delete, {

@@ -43,6 +43,7 @@ test('a body in chunks of one byte arrives unchanged, as few objects', async (t)
     ],
   });
   const text = '0123456789'.repeat(10_000);
+
   for (const [path, expected] of [
     ['/chunks', `"${text}"`],
     ['/count', 'done'],
@@ -56,6 +57,7 @@ test('a body in chunks of one byte arrives unchanged, as few objects', async (t)
         .endsWith(expected),
     );
   }
+
   assert.ok(chunks < 1000, `${chunks} chunks`);
   const session = connectHttp2(url);
   t.after(() => session.destroy());
@@ -68,15 +70,18 @@ test('unfinished bodies at a public route keep out neither callers nor small pub
   const limits = { maxBodyBytes: 10_000, maxTotalBodyBytes: 40_000 };
   const route = sizeRoute('/public', true);
   let begun = 0;
+
   const handle: Route['handle'] = (request) => {
     begun++;
     return route.handle(request);
   };
+
   const { server, url } = await start(t, { routes: [{ ...route, handle }, sizeRoute('/private')], limits });
   for (let i = 0; i < 4; i++)
     (await open(t, server.port)).write(
       `POST /public HTTP/1.1\r\nhost: a\r\ncontent-length: 10000\r\n\r\n${'x'.repeat(9999)}`,
     );
+
   await until(() => begun === 4);
   for (const [path, size] of [
     ['/private', 10_000],

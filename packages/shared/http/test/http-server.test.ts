@@ -62,16 +62,19 @@ test('errors become responses in one place, and unexpected ones are logged but n
     ],
     { renderError: ({ status, message }) => json(status, { message }) },
   );
+
   const known = await fetch(`${url}/known`);
   assert.deepEqual(
     [known.status, known.headers.get('retry-after'), await known.json()],
     [409, '1', { message: 'exists' }],
   );
   assert.deepEqual(logged, []);
+
   const unexpected = await fetch(`${url}/unexpected?token=x`);
   assert.deepEqual([unexpected.status, await unexpected.json()], [500, { message: 'internal error' }]);
   assert.equal(logged.length, 1);
   assert.match(logged[0]!, /"path":"\/unexpected".*secret/);
+
   const missing = await fetch(`${url}/missing`);
   assert.deepEqual([missing.status, await missing.json()], [404, { message: 'not found' }]);
   const wrongMethod = await fetch(`${url}/known`, { method: 'PUT' });
@@ -186,12 +189,14 @@ test('a stop waits for requests in flight, but not for idle connections', async 
     }),
   ]);
   await (await fetch(`${url}/idle`)).text();
+
   const silent = connect(server.port, '127.0.0.1');
   await once(silent, 'connect');
   const response = fetch(`${url}/slow`);
   await started;
   const stopped = server.stop(60_000);
   await assert.rejects(fetch(`${url}/idle`));
+
   finish();
   assert.equal(await (await response).text(), 'done');
   assert.equal((await response).headers.get('connection'), 'close');
@@ -220,6 +225,7 @@ test('streams a response in pieces between which other requests are served', asy
     for (let i = 0; !isOtherServed && i < 100_000; i++) yield '.';
     yield isOtherServed ? '\nlast\n' : '\nblocked\n';
   }
+
   const { url, logged } = await start(t, [
     get('/long', () => text(200, pieces())),
     get('/other', () => {
@@ -231,6 +237,7 @@ test('streams a response in pieces between which other requests are served', asy
   await fetch(`${url}/other`);
   assert.equal(long.headers.get('content-encoding'), 'gzip');
   assert.match(await long.text(), /^first\n\.*\nlast\n$/);
+
   const plain = await fetch(`${url}/long`, { headers: { 'accept-encoding': 'identity' } });
   assert.deepEqual([plain.headers.get('content-encoding'), await plain.text()], [null, 'first\n\nlast\n']);
   isOtherServed = false;
@@ -255,12 +262,14 @@ test('bodies of all requests together take limited memory', async (t) => {
       return text(200, 'done');
     },
   };
+
   const { url } = await start(t, [echo, slow], { limits: { maxTotalBodyBytes: 1000 } });
   const post = (path: string): Promise<Response> =>
     fetch(`${url}${path}`, { method: 'POST', body: JSON.stringify('x'.repeat(600)) });
   const first = post('/slow');
   await received;
   assert.equal((await post('/echo')).status, 503);
+
   finish();
   assert.equal(await (await first).text(), 'done');
   assert.equal((await post('/echo')).status, 200);

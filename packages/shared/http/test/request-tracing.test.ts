@@ -17,6 +17,7 @@ test('continues the trace of the client, and handlers continue the span', async 
     api.context.disable();
     api.propagation.disable();
   });
+
   const { server, url } = await start(t, {
     tracing: requestTracing(api),
     routes: [
@@ -32,12 +33,14 @@ test('continues the trace of the client, and handlers continue the span', async 
       },
     ],
   });
+
   const [traceId, spanId] = ['0af7651916cd43dd8448eb211c80319c', 'b7ad6b7169203331'];
   const traceparent = `00-${traceId}-${spanId}-01`;
   await (await fetch(`${url}/topics/a?key=secret`, { headers: { traceparent } })).text();
   await (await fetch(`${url}/topics/missing`)).text();
   await (await fetch(`${url}/other`)).text();
   await server.stop(1000);
+
   const spans = exporter.getFinishedSpans();
   const [inner, first, , failed, unknown] = spans;
   assert.deepEqual(

@@ -24,11 +24,13 @@ test('sends each piece at once, and ends the work when the client leaves', async
     }
     return text(200, pieces(), 'text/event-stream');
   });
+
   const { url, logged } = await start(t, { routes: [events] });
   const abandoned = new AbortController();
   const { headers, body } = await fetch(`${url}/events`, { signal: abandoned.signal });
   const { value } = await body!.getReader().read();
   assert.deepEqual([Buffer.from(value!).toString(), headers.get('content-encoding')], ['data: 1\n\n', null]);
+
   abandoned.abort();
   assert.equal(await ended, 'ended');
   assert.deepEqual(logged, []);
@@ -42,6 +44,7 @@ test('a client that reads nothing stops the production, and is disconnected', as
       yield Buffer.alloc(MIB);
     }
   }
+
   const { server } = await start(t, {
     routes: [route('GET', '/', () => text(200, endless()))],
     limits: { stallMs: 300 },
@@ -52,6 +55,7 @@ test('a client that reads nothing stops the production, and is disconnected', as
   await quietPeriod(150);
   const whileStalled = produced;
   assert(whileStalled < 32 * MIB, `${whileStalled} bytes`);
+
   await server.stop(10_000);
   assert.equal(produced, whileStalled);
   socket.destroy();
@@ -87,11 +91,13 @@ test('HTTP/1.1 and HTTP/2 share a port', async (t) => {
   const handle: Route['handle'] = async (request) => json(200, { sent: await request.json() });
   const { url, server, logged } = await start(t, { routes: [route('POST', '/a', handle)] });
   const session = await http2(t, url);
+
   const exchange = async (path: string, body: string) => {
     const stream = session.request({ ':method': 'POST', ':path': path }).end(body);
     const [headers] = await once(stream, 'response');
     return [headers[':status'], Buffer.concat(await stream.toArray()).toString()];
   };
+
   const responses = await Promise.all([exchange('/a', '1'), exchange('/a', '{'), exchange('/b', '')]);
   assert.deepEqual(responses, [
     [200, '{"sent":1}'],
@@ -99,6 +105,7 @@ test('HTTP/1.1 and HTTP/2 share a port', async (t) => {
     [404, 'not found\n'],
   ]);
   assert.equal(await (await fetch(`${url}/a`, { method: 'POST', body: '2' })).text(), '{"sent":2}');
+
   const closed = once(session, 'close');
   await server.stop(10_000);
   await closed;

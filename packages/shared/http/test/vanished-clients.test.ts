@@ -42,6 +42,7 @@ test('a client that resets its HTTP/2 stream aborts the request', async (t) => {
   });
   const session = await http2(t, url);
   assert.equal(Buffer.concat(await session.request({ ':path': '/' }).toArray()).toString(), 'false');
+
   const stream = session.request({ ':path': '/slow' }).on('error', () => {});
   await arrived!.promise;
   stream.close(constants.NGHTTP2_CANCEL);

@@ -39,6 +39,7 @@ test('exchanges text and bytes, and closes with the server', async (t) => {
 
 test('a client that reads nothing slows down the handler, and one that sends too fast is not read', async (t) => {
   let [sent, read] = [0, 0];
+
   const running = await start(t, {
     sockets: [
       {
@@ -58,6 +59,7 @@ test('a client that reads nothing slows down the handler, and one that sends too
       },
     ],
   });
+
   const reader = await open(t, running, '/endless');
   reader.pause();
   const writer = await open(t, running, '/slow');
@@ -78,6 +80,7 @@ test('refuses unknown paths, other requests and malformed handshakes, and hides 
   const running = await start(t, { sockets: [echo, failing] });
   const { server, url, logged } = running;
   assert.equal((await fetch(`${url}/echo/a`)).status, 426);
+
   const upgrade = async (path: string, key: string) => {
     const socket = connect(server.port, '127.0.0.1');
     socket.write(
@@ -85,10 +88,12 @@ test('refuses unknown paths, other requests and malformed handshakes, and hides 
     );
     return Buffer.concat(await socket.toArray()).toString();
   };
+
   const key = 'sec-websocket-key: dGhlIHNhbXBsZSBub25jZQ==\r\n';
   assert.match(await upgrade('/none', key), /^HTTP\/1.1 404 .*not found\n$/s);
   assert.match(await upgrade('/echo/a', ''), /^HTTP\/1.1 400/);
   assert.deepEqual(logged, []);
+
   const [code, reason] = await once(await open(t, running, '/failing'), 'close');
   assert.deepEqual([code, String(reason), logged.length], [1011, 'internal error', 1]);
 });

@@ -66,19 +66,23 @@ test('the incomplete large request of a client that has closed keeps no memory',
   beginning.writeInt32BE(8 << 20);
   const bytes = Buffer.concat([requestOf(0), requestOf(1), beginning]);
   let unread = bytes.length;
+
   const onBytesIn = (length: number): void => {
     unread -= length;
   };
+
   const options = { budget, probe: { ...silentProbe, onBytesIn }, maxRequestBytes: 8 << 20 };
   const listener = await bindListener(new Handler(), options);
   listener.open();
   t.after(() => listener.stop(0));
+
   const socket = await openSocket(listener);
   socket.write(bytes);
   while (unread > 0) await nextTurn();
   budget.reserve(4 << 20, () => {});
   const freed = Promise.withResolvers<void>();
   assert.equal(budget.reserve(4 << 20, freed.resolve), false);
+
   socket.end();
   await freed.promise;
   assert.equal(budget.queuedRequests, 1);

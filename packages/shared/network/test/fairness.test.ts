@@ -80,6 +80,7 @@ testOnBoth(
     let flooded = 0;
     const floodedBetween: number[] = [];
     const { promise: done, resolve } = Promise.withResolvers<void>();
+
     const handler: FrameHandler = {
       overlaps: () => false,
       handle: (_connection, frame, respond) => {
@@ -97,6 +98,7 @@ testOnBoth(
       },
       onClosed: () => {},
     };
+
     const listener = await bindListener(handler);
     listener.open();
     const worker = new Worker(clients, {
@@ -108,6 +110,7 @@ testOnBoth(
       await listener.stop(0);
     });
     await done;
+
     const median = floodedBetween.toSorted((a, b) => a - b)[PINGS / 2]!;
     t.diagnostic(`${median} large requests between two small ones`);
     assert.ok(median <= 16, `${median} large requests between two small ones`);
@@ -130,6 +133,7 @@ testOnBoth(
     const listener = await bindListener(handler, { clock: { ...systemClock, monotonicMs: () => 0 } });
     listener.open();
     t.after(() => listener.stop(0));
+
     const sockets = await Promise.all(Array.from({ length: BUSY_CONNECTIONS }, () => openSocket(listener)));
     // Small requests make the turns short.
     for (const socket of sockets) socket.write(Buffer.from([0, 0, 0, 1, 7]));

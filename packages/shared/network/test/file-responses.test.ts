@@ -156,6 +156,7 @@ for (const protocol of ['TCP', ...SECURED] as const) {
         released++;
       },
     };
+
     const handler: FrameHandler = {
       overlaps: () => true,
       handle: (_connection, _frame, respond) => respond([source]),
@@ -164,6 +165,7 @@ for (const protocol of ['TCP', ...SECURED] as const) {
     const socket = await open(t, await start(t, handler, protocol), protocol);
     socket.pause().write(REQUEST);
     for (let before = -1; reads === 0 || reads > before; await quietPeriod(50)) before = reads;
+
     const readBefore = reads;
     socket.destroy();
     await until(() => released !== 0);

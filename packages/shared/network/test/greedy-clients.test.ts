@@ -30,6 +30,7 @@ for (const [title, frames] of Object.entries({
         return listener.stop(0);
       });
       listener.open();
+
       const greedy = await openSocket(listener);
       let isClosed = false;
       void closed(greedy).then(() => (isClosed = true));
@@ -37,6 +38,7 @@ for (const [title, frames] of Object.entries({
       await until(() => budget.isUsedUp);
       clock.advance(60_000);
       assert.equal(listener.connectionCount, 1, 'no other client needs the memory');
+
       (await openSocket(listener)).write(frameOf(2 << 20));
       await until(() => budget.isAwaited);
       while (!isClosed) {

@@ -117,6 +117,7 @@ testOnBoth(
       await bindListener(new EchoHandler(), { slots }),
     ];
     for (const listener of listeners) listener.open();
+
     const kept = await Promise.all(listeners.map(openSocket));
     await until(() => !listeners.some(({ connectionCount }) => connectionCount === 0));
     const refused = await openSocket(listeners[0]!);
@@ -125,6 +126,7 @@ testOnBoth(
       listeners.map(({ connectionCount }) => connectionCount),
       [1, 1],
     );
+
     for (const socket of kept) socket.destroy();
     await Promise.all(listeners.map((listener) => listener.stop(1000)));
   },
@@ -138,6 +140,7 @@ testOnBoth('connections above the common limit wait for a free slot', async ({ b
   const handler = new EchoHandler();
   const listener = await bindListener(handler, { slots });
   listener.open();
+
   const first = await openSocket(listener);
   first.write(frameOf('a'));
   await read(first, 5);
@@ -145,6 +148,7 @@ testOnBoth('connections above the common limit wait for a free slot', async ({ b
   second.write(frameOf('b'));
   await quietPeriod(50);
   assert.deepEqual(handler.seen, ['a']);
+
   first.destroy();
   assert.equal(await read(second, 5), frameOf('b').toString());
   second.destroy();
@@ -197,6 +201,7 @@ testOnBoth('a peer that does not read its responses does not delay others', asyn
   const handler = new EchoHandler();
   const listener = await bindListener(handler);
   listener.open();
+
   const [lazy, eager] = [await openSocket(listener), await openSocket(listener)];
   lazy.pause();
   for (let i = 0; i < 40; i++) lazy.write(frameOf(big));
@@ -205,6 +210,7 @@ testOnBoth('a peer that does not read its responses does not delay others', asyn
   assert.ok(handledWhileLazy < 40, `${handledWhileLazy} requests were handled for a peer that does not read`);
   eager.write(frameOf('hello'));
   assert.equal(await read(eager, 9), frameOf('hello').toString('latin1'));
+
   lazy.resume();
   let received = 0;
   lazy.on('data', (chunk) => {
@@ -223,12 +229,14 @@ testOnBoth(
     const delays = [0, 60, 60, 0];
     const listener = await bindListener(new EchoHandler(), { clock, connectionDelayMs: () => delays.shift() ?? 0 });
     listener.open();
+
     const sockets = [];
     for (let i = 0; i < 4; i++) {
       const socket = await openSocket(listener);
       socket.write(frameOf('a'));
       sockets.push(socket);
     }
+
     for (const [served, remaining] of [
       [1, 2],
       [2, 1],
@@ -241,6 +249,7 @@ testOnBoth(
       assert.equal(listener.connectionCount, served);
       clock.advance(1);
     }
+
     for (const socket of sockets) socket.destroy();
     await listener.stop(0);
   },
@@ -258,9 +267,11 @@ testOnBoth(
     busy.write(Buffer.concat(['slow', 'b', 'c', 'd'].map(frameOf)));
     await until(() => handler.seen.length >= 1);
     assert.equal(budget.isUsedUp, true);
+
     busy.write(frameOf('late'));
     other.write(frameOf('x'));
     assert.equal(await read(other, 5), frameOf('x').toString());
+
     handler.held[0]!();
     const expected = Buffer.concat(['slow', 'b', 'c', 'd', 'late'].map(frameOf)).toString();
     assert.equal(await read(busy, expected.length), expected);
@@ -302,10 +313,12 @@ testOnBoth(
     };
     const listener = await bindListener(muting);
     listener.open();
+
     const socket = await openSocket(listener);
     const startMs = performance.now();
     socket.write(Buffer.concat(['a', 'b', 'c'].map(frameOf)));
     assert.equal(await read(socket, 5), frameOf('a').toString(), 'responds immediately');
+
     assertFasterThan(70, performance.now() - startMs, 'the first response');
     assert.ok(handler.seen.length === 1 || performance.now() - startMs >= 79, 'the next request waits');
     assert.equal(await read(socket, 5), frameOf('b').toString());
@@ -380,6 +393,7 @@ testOnBoth(
     const probe = countingProbe();
     const listener = await bindListener(handler, { budget, probe, maxRequestBytes: 10 << 20 });
     listener.open();
+
     const sockets = await Promise.all(Array.from({ length: 4 }, () => openSocket(listener)));
     for (const socket of sockets) socket.resume().write(beginningOf(8 << 20, 7 << 20));
     await until(() => probe.bytesIn >= 10 << 20);
@@ -388,9 +402,11 @@ testOnBoth(
       probe.bytesIn < 12 << 20,
       `received ${probe.bytesIn} bytes of four requests: more than one request and the beginnings of three`,
     );
+
     const other = await openSocket(listener);
     other.write(frameOf('small'));
     assert.equal(await read(other, 9), frameOf('small').toString());
+
     sockets[3]!.destroy();
     for (const socket of sockets) socket.write(Buffer.alloc(1 << 20));
     await until(() => handler.seen.length >= 4);
@@ -416,6 +432,7 @@ testOnBoth(
     const probe = countingProbe();
     const listener = await bindListener(new EchoHandler(), { budget, clock, probe, maxRequestBytes: 10 << 20 });
     listener.open();
+
     const first = await openSocket(listener);
     const send = (socket: Socket): boolean => socket.write(beginningOf(4 << 20, 2 << 20));
     send(first);
@@ -424,10 +441,12 @@ testOnBoth(
     send(second);
     await until(() => budget.isAwaited);
     await quietPeriod(20);
+
     // The bytes so far count as progress for one interval.
     clock.advance(10_000);
     await quietPeriod(20);
     assert.equal(listener.connectionCount, 2);
+
     // The client is throttled, so nothing is read from it.
     for (const connection of listener.connections()) connection.mute(21_000);
     const { bytesIn } = probe;
@@ -436,6 +455,7 @@ testOnBoth(
     clock.advance(20_000);
     await quietPeriod(20);
     assert.equal(listener.connectionCount, 2);
+
     clock.advance(16_000);
     await closed(first);
     second.destroy();
@@ -452,6 +472,7 @@ testOnBoth(
       readInto: () => Promise.reject(new StorageError('/data/t-0/0.log', 'EIO', 'input/output error')),
       release: () => {},
     };
+
     const handler: FrameHandler = {
       overlaps: () => true,
       handle: (_connection, _frame, respond) => respond([source]),
@@ -460,6 +481,7 @@ testOnBoth(
     const logger = { ...silentLogger, warn: ({ reason }: LogFields) => void reasons.push(reason) };
     const listener = await bindListener(handler, { logger });
     listener.open();
+
     const socket = await openSocket(listener);
     socket.write(frameOf('a'));
     await closed(socket);
@@ -481,15 +503,18 @@ testOnBoth(
       onClosed: () => closed++,
     });
     listener.open();
+
     const socket = await openSocket(listener);
     socket.write(Buffer.concat(['a', 'b'].map(frameOf)));
     await until(() => responds.length >= 2);
     const source = { byteLength: 10, readInto: () => assert.fail(), release: () => void released++ };
     responds[1]!([source]);
     assert.equal(released, 0, 'the first request has no response yet');
+
     socket.destroy();
     await until(() => closed !== 0);
     assert.equal(released, 1);
+
     responds[0]!([source]);
     assert.equal(released, 2);
     await listener.stop(0);

@@ -13,6 +13,7 @@ test('a TLS socket reads into the given buffer, and stops and continues as asked
   const received: Buffer[] = [];
   const all = Promise.withResolvers<void>();
   let isReplaced = false;
+
   const server = createServer(ca.issue('broker'), (secured: TLSSocket) => {
     let length = 0;
     isReplaced = readInto(buffer, secured, (bytes) => {
@@ -26,6 +27,7 @@ test('a TLS socket reads into the given buffer, and stops and continues as asked
   });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
+
   const { port } = server.address() as AddressInfo;
   const client = connect({ host: '127.0.0.1', port, ca: ca.cert, checkServerIdentity: () => undefined });
   client.end(sent);

@@ -31,6 +31,7 @@ async function serve(t: TestContext, handle: FrameHandler['handle'], options: Tl
   const handshake = Promise.withResolvers<string>();
   const warning = Promise.withResolvers<unknown>();
   const logger = { ...silentLogger, warn: ({ reason }: LogFields) => warning.resolve(reason) };
+
   const settings = {
     options,
     principalRules: 'DEFAULT',
@@ -38,9 +39,11 @@ async function serve(t: TestContext, handle: FrameHandler['handle'], options: Tl
     onHandshake: handshake.resolve,
   };
   const acceptor = threads.acceptor('SSL', settings, () => counts.threads);
+
   const onBytesIn = (bytes: number): void => {
     counts.bytesIn += bytes;
   };
+
   const listener = await bindListener(
     { overlaps: () => false, handle, onClosed: () => {} },
     {
@@ -51,11 +54,13 @@ async function serve(t: TestContext, handle: FrameHandler['handle'], options: Tl
       logger,
     },
   );
+
   listener.open();
   t.after(async () => {
     await listener.stop(0);
     await threads.stop();
   });
+
   const connect = (): Promise<TLSSocket> => openSecureSocket(listener, { ca: ca.cert });
   return {
     threads,
@@ -122,10 +127,12 @@ test('a paused connection is read only a little further, and then completely alt
   let accepted = 0;
   for (let i = 0; i < frames; i++) socket.write(frame, () => accepted++);
   socket.resume().end();
+
   const respond = await first.promise;
   for (let before = -1; accepted > before; await quietPeriod(200)) before = accepted;
   assert.ok(accepted < frames, 'the client has to wait');
   assert.ok(counts.bytesIn < 30 * frame.length, `${counts.bytesIn} bytes have become requests`);
+
   respond();
   await until(() => listener.connectionCount === 0);
   assert.equal(handled, frames);
@@ -139,11 +146,13 @@ test('handles the requests that arrive during a pause before the end of the stre
     else respond(null);
   });
   counts.threads = 1;
+
   const socket = await connect();
   const frames = Buffer.concat(Array.from({ length: 50 }, () => frameOf(Buffer.of(1))));
   socket.write(frames);
   await until(() => counts.bytesIn >= frames.length);
   await once(socket.resume().end(frames), 'finish');
+
   // The thread has read all that it will of the first connection when it passes on a request of a later one.
   (await connect()).resume().end(frameOf(Buffer.of(2)));
   await until(() => handled === 2);

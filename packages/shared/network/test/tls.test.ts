@@ -71,6 +71,7 @@ for (const place of SECURED)
       };
       const options = { ca: ca.cert, requestCert: true, rejectUnauthorized: false };
       const listener = await serve(t, place, { handler, options });
+
       for (const [identity, name] of [
         [ca.issue('alice'), 'CN=alice'],
         [{}, 'ANONYMOUS'],
@@ -81,6 +82,7 @@ for (const place of SECURED)
         assert.equal(String(response), `${CIPHER} ${name}`);
         socket.destroy();
       }
+
       const impostor = new CertificateAuthority('untrusted CA').issue('alice');
       const socket = await openSecureSocket(listener, { ca: ca.cert, ...impostor });
       await closed(socket);
@@ -96,6 +98,7 @@ for (const place of SECURED)
       const listener = await bindListener(echo, { transport: acceptor.transport });
       listener.open();
       t.after(() => listener.stop(0));
+
       const probe = await openSocket(listener);
       probe.destroy();
       const impostor = new CertificateAuthority('untrusted CA').issue('alice');
@@ -104,6 +107,7 @@ for (const place of SECURED)
         await closed(socket);
         await until(() => failures.length > index);
       }
+
       const alice = await openSecureSocket(listener, { ca: ca.cert, ...ca.issue('alice') });
       alice.write(REQUEST);
       await once(alice, 'data');
@@ -121,6 +125,7 @@ for (const place of SECURED)
         handle: ({ principal }, _frame, respond) => respond([Buffer.from(principal.name)]),
       };
       const listener = await serve(t, place, { handler, options: { ca: ca.cert, requestCert: true } });
+
       for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const) {
         const options = { ca: ca.cert, maxVersion, ...ca.issue('alice') };
         const first = await openSecureSocket(listener, options);
@@ -128,9 +133,11 @@ for (const place of SECURED)
         first.on('session', (session) => sessions.push(session));
         first.write(REQUEST);
         assert.equal(String((await once(first, 'data'))[0]), 'CN=alice');
+
         const session = sessions.at(-1) ?? first.getSession();
         const second = await openSecureSocket(listener, { ...options, session });
         assert.equal(second.isSessionReused(), true);
+
         second.write(REQUEST);
         assert.equal(String((await once(second, 'data'))[0]), 'CN=alice');
         first.destroy();
@@ -201,6 +208,7 @@ test('starts one handshake per turn of the event loop, so that established conne
   const listener = await bindListener(echo, { transport: acceptorOf('TLS', broker, { clock }).transport });
   listener.open();
   t.after(() => listener.stop(0));
+
   let secured = 0;
   for (let i = 0; i < 3; i++) {
     void openSecureSocket(listener, { ca: ca.cert }).then((socket) => {
@@ -208,6 +216,7 @@ test('starts one handshake per turn of the event loop, so that established conne
       t.after(() => socket.destroy());
     });
   }
+
   for (let expected = 1; expected <= 3; expected++) {
     await until(() => turns.length > 0);
     await quietPeriod(expected === 1 ? 100 : 0);

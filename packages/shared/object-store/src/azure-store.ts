@@ -68,6 +68,7 @@ export class AzureStore implements ObjectStore {
       endpoint = `https://${account}.blob.core.windows.net`,
     } = options;
     const pipeline = { retryOptions: { maxTries: 1 } };
+
     const open = (service: () => BlobServiceClient): AzureStore => {
       try {
         return new AzureStore(service().getContainerClient(options.container), options);
@@ -76,12 +77,14 @@ export class AzureStore implements ObjectStore {
         throw new ObjectStoreError('REFUSED', 'The connection string or the endpoint of Azure is malformed');
       }
     };
+
     if (connectionString !== undefined)
       return open(() => BlobServiceClient.fromConnectionString(connectionString, pipeline));
     if (accountKey !== undefined)
       return open(() => new BlobServiceClient(endpoint, new StorageSharedKeyCredential(account, accountKey), pipeline));
     if (sasToken !== undefined)
       return open(() => new BlobServiceClient(`${endpoint}?${sasToken.replace(/^\?/, '')}`, undefined, pipeline));
+
     const { DefaultAzureCredential } = await import('@azure/identity');
     return open(() => new BlobServiceClient(endpoint, new DefaultAzureCredential(), pipeline));
   }

@@ -65,9 +65,11 @@ test('calls that hang leave threads for other files, also after their deadlines'
   const read = () => impatient.read('fifo', { position: 0, size: 1, signal, receive: () => assert.fail() });
   const expires = (call: Promise<unknown>) => assert.rejects(call, /no response within 1 ms/);
   let writer: number | undefined;
+
   const unblock = (): void => {
     writer ??= openSync(fifo, 'r+');
   };
+
   const rescue = setTimeout(unblock, 60_000);
   try {
     for (let round = 0; round < 3; round++) await Promise.all(Array.from({ length: 32 }, () => expires(read())));
@@ -78,6 +80,7 @@ test('calls that hang leave threads for other files, also after their deadlines'
     clearTimeout(rescue);
     unblock();
   }
+
   await store.put('a', [], { signal });
   assert.deepEqual(readdirSync(root).sort(), ['a', 'fifo']);
   closeSync(writer!);

@@ -139,12 +139,14 @@ export class DirectoryStore implements ObjectStore {
     const step = <Result>(work: () => Promise<Result>, size = 0): Promise<Result> =>
       this.#requests.send(`store ${key}`, signal, (limited) => threads.run(work, limited), size);
     let opening: Promise<FileHandle> | undefined;
+
     try {
       const file = await step(() => {
         opening = this.#inDirectory(dirname(upload), () => open(upload, 'wx'));
         return opening;
       });
       let unsynced = 0;
+
       for await (const piece of pieces) {
         await step(() => file.writeFile(piece), piece.length);
         unsynced += piece.length;
@@ -152,9 +154,11 @@ export class DirectoryStore implements ObjectStore {
         await step(() => file.datasync(), unsynced);
         unsynced = 0;
       }
+
       await step(() => file.sync(), unsynced);
       const info = infoOf(await step(() => file.stat({ bigint: true })));
       await step(() => this.#inDirectory(dirname(path), () => this.#publish(upload, path, replaces)));
+
       // Sync every directory up to the root, because another upload may have created one of them without syncing it yet.
       for (let child = path; child !== this.#root; child = dirname(child))
         await step(() => syncDirectory(dirname(child)));

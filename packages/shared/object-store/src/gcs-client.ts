@@ -124,10 +124,12 @@ export class GcsClient {
 function authorizationOf(json: string | undefined): Authorization {
   const credentials = json === undefined ? undefined : objectIn(json);
   if (json !== undefined && credentials === undefined) throw refused('the credentials are not a JSON object');
+
   const token = credentials?.['type'] === undefined ? credentials?.['access_token'] : undefined;
   if (typeof token === 'string') return async () => ({ authorization: `Bearer ${token}` });
   const clientOptions = { transporterOptions: { timeout: TOKEN_TIMEOUT_MS } };
   const client = new auth.GoogleAuth({ scopes: SCOPE, clientOptions, ...(credentials && { credentials }) });
+
   return async () => {
     try {
       return Object.fromEntries(await client.getRequestHeaders());

@@ -115,11 +115,13 @@ test('gets a token, and does not mistake an error of the token endpoint for a mi
   }).listen(0, '127.0.0.1');
   await once(tokens, 'listening');
   t.after(() => tokens.close().closeAllConnections());
+
   const credentials = {
     type: 'external_account_authorized_user',
     refresh_token: 'SECRET',
     token_url: `http://127.0.0.1:${(tokens.address() as AddressInfo).port}`,
   };
+
   const store = await storeAt(
     t,
     ({ headers }, response) => response.end(headers.authorization),

@@ -169,6 +169,7 @@ export class GcsStore implements ObjectStore {
       'content-range': range,
       ...(md5 !== undefined && { 'x-goog-hash': `md5=${md5}` }),
     };
+
     const response = await this.#drained({ signal, accepts: RESUME_INCOMPLETE }, (options) =>
       this.#client.sessions.request({ ...options, url, method: 'PUT', headers, data: bodyOf([bytes]) }),
     );

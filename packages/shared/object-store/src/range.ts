@@ -17,6 +17,7 @@ export async function receiveRange(
     else receive(piece);
     freeMemory(piece);
   });
+
   // The stream may still emit an error after `finished` has settled.
   body.on('error', () => {});
   try {
@@ -25,5 +26,6 @@ export async function receiveRange(
     body.destroy();
     throw error;
   }
+
   return count;
 }

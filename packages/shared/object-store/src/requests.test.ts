@@ -53,6 +53,7 @@ for (const cloud of Object.keys(CLOUDS)) {
       count++;
       response.writeHead(status).end();
     });
+
     const calls = [
       () => store.put('a', [Buffer.from('a')], { signal }),
       () => store.get('a', signal),
@@ -61,6 +62,7 @@ for (const cloud of Object.keys(CLOUDS)) {
       () => store.delete('a', signal),
       () => Array.fromAsync(store.list('', signal)),
     ];
+
     for (const call of calls) {
       [status, count, delays.length] = [503, 0, 0];
       await assert.rejects(call(), { code: 'UNAVAILABLE' });

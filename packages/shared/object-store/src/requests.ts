@@ -83,6 +83,7 @@ export class Requests {
     const limitMs = timeoutMs + Math.floor(sentBytes / SLOWEST_BYTES_PER_MS);
     const endMs = clock.monotonicMs() + MAX_DEADLINES * limitMs;
     let previous: unknown;
+
     for (let failures = 0; ; failures++) {
       try {
         return await attempt(limitMs);
@@ -107,14 +108,17 @@ export class Requests {
     const { clock } = this.#options;
     const controller = new AbortController();
     const ended = Promise.withResolvers<never>();
+
     const end = (reason: string): void => {
       ended.reject(this.#error(what, { code: 'UNAVAILABLE', reason }));
       controller.abort();
     };
+
     const abort = (): void => end('the request was aborted');
     const timer = clock.after(limitMs, () => end(`no response within ${limitMs} ms`));
     signal.addEventListener('abort', abort);
     if (signal.aborted) abort();
+
     try {
       return await (signal.aborted ? ended.promise : Promise.race([ended.promise, request(controller.signal)]));
     } catch (error) {

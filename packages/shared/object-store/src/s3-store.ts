@@ -88,6 +88,7 @@ export class S3Store implements ObjectStore {
     const { endpoint, credentials, usesPathStyle = false, region, verifiesCertificate = true } = options;
     this.#options = options;
     this.#requests = new Requests(`the bucket ${options.bucket}`, failureOf, options);
+
     this.#client = new S3Client({
       region: region ?? process.env['AWS_REGION'] ?? 'us-east-1',
       followRegionRedirects: true,
@@ -165,6 +166,7 @@ export class S3Store implements ObjectStore {
     const [address, what] = [this.#address(key), `store ${key}`];
     const Parts: CompletedPart[] = [];
     let UploadId: string | undefined;
+
     for await (const { bytes, isLast } of splitIntoParts(pieces, this.#options.partSize)) {
       if (UploadId === undefined) {
         if (isLast) return void (await this.put(key, [bytes], { signal }));
@@ -173,12 +175,14 @@ export class S3Store implements ObjectStore {
           this.#client.send(create, { abortSignal }),
         ));
       }
+
       const part = { ...address, UploadId, PartNumber: Parts.length + 1 };
       const send = async (abortSignal: AbortSignal) =>
         this.#client.send(new UploadPartCommand({ ...part, ...(await this.#bodyOf([bytes])) }), { abortSignal });
       const { ETag } = await this.#requests.send(what, signal, send, bytes.length);
       Parts.push({ ETag, PartNumber: part.PartNumber });
     }
+
     const complete = new CompleteMultipartUploadCommand({ ...address, UploadId, MultipartUpload: { Parts } });
     await this.#requests.send(what, signal, (abortSignal) => this.#client.send(complete, { abortSignal }));
   }

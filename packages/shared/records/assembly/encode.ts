@@ -33,11 +33,13 @@ function slotOf(table: usize, word: u32): usize {
 function encode(isSnappy: bool, table: usize, from: usize, end: usize, to: usize): usize {
   const first = to;
   let anchor = from;
+
   if (end - from > MATCH_START_MARGIN) {
     memory.fill(table, 0, TABLE_SIZE);
     const lastStart = end - MATCH_START_MARGIN;
     let misses: usize = 1 << SKIP_SHIFT;
     let position = from + 1;
+
     while (position <= lastStart) {
       const word = load<u32>(position);
       const slot = slotOf(table, word);
@@ -47,12 +49,14 @@ function encode(isSnappy: bool, table: usize, from: usize, end: usize, to: usize
         position += misses++ >>> SKIP_SHIFT;
         continue;
       }
+
       const offset = position - candidate;
       const matchEnd = endOfMatch(position + MIN_MATCH, offset, end - MATCH_END_MARGIN);
       while (position > anchor && candidate > from && load<u8>(position - 1) === load<u8>(candidate - 1)) {
         position--;
         candidate--;
       }
+
       const literals = position - anchor;
       const length = matchEnd - position;
       to = isSnappy
@@ -64,6 +68,7 @@ function encode(isSnappy: bool, table: usize, from: usize, end: usize, to: usize
       if (position <= lastStart) store<u16>(slotOf(table, load<u32>(position - 2)), <u16>(position - 2 - from));
     }
   }
+
   to = isSnappy ? writeSnappyLiterals(anchor, end, end - anchor, to) : writeLz4End(anchor, end, to);
   return to - first;
 }

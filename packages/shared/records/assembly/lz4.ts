@@ -23,6 +23,7 @@ const SHORT_SEQUENCE_ROOM: usize = 48;
 /** Decodes the block `[from, end)` to `[first, limit)`. Returns the size of the output, or a fault. */
 export function decodeLz4(from: usize, end: usize, first: usize, limit: usize): i32 {
   let to = first;
+
   while (from < end) {
     // A fast loop for the common sequences, which are short and far from the ends of the input and the output. It has no calls, so its values stay in registers. The code below handles all other sequences.
     while (end - from >= SHORT_SEQUENCE_ROOM && limit - to >= SHORT_SEQUENCE_ROOM) {
@@ -38,6 +39,7 @@ export function decodeLz4(from: usize, end: usize, first: usize, limit: usize): 
       to += match + MIN_MATCH;
       from += 1 + literals + 2;
     }
+
     const token: usize = load<u8>(from++);
     let length = token >>> 4;
     if (length === EXTENDED) {
@@ -46,15 +48,18 @@ export function decodeLz4(from: usize, end: usize, first: usize, limit: usize): 
         more = load<u8>(from++);
       }
     }
+
     if (length > end - from || length > limit - to) return LITERALS_TOO_LONG;
     copyLiterals(from, end, to, limit, length);
     from += length;
     to += length;
     if (from === end) return i32(to - first);
     if (end - from < 2) return TRUNCATED_OFFSET;
+
     const offset: usize = load<u16>(from);
     from += 2;
     if (offset === 0 || offset > to - first) return OFFSET_OUT_OF_RANGE;
+
     length = (token & 15) + MIN_MATCH;
     if (length === EXTENDED + MIN_MATCH) {
       for (let more: usize = 255; more === 255; length += more) {
@@ -62,9 +67,11 @@ export function decodeLz4(from: usize, end: usize, first: usize, limit: usize): 
         more = load<u8>(from++);
       }
     }
+
     if (length > limit - to) return MATCH_TOO_LONG;
     copyMatch(to, limit, offset, length);
     to += length;
   }
+
   return PREMATURE_END;
 }

@@ -22,10 +22,12 @@ import {
 /** Decodes the elements `[from, end)`, which must fill `[first, limit)` exactly. Returns the size of the output, or a fault. */
 export function decodeSnappy(from: usize, end: usize, first: usize, limit: usize): i32 {
   let to = first;
+
   while (from < end) {
     const tag: usize = load<u8>(from++);
     const kind = tag & 3;
     let length = (tag >>> 2) + 1;
+
     if (kind === 0) {
       if (length > 60) {
         const lengthBytes = length - 60;
@@ -36,12 +38,14 @@ export function decodeSnappy(from: usize, end: usize, first: usize, limit: usize
         if (length >= end - from) return LITERALS_TOO_LONG;
         length++;
       }
+
       if (length > end - from || length > limit - to) return LITERALS_TOO_LONG;
       copyLiterals(from, end, to, limit, length);
       from += length;
       to += length;
       continue;
     }
+
     let offset: usize;
     if (kind === 1) {
       if (from >= end) return TRUNCATED_OFFSET;
@@ -56,10 +60,12 @@ export function decodeSnappy(from: usize, end: usize, first: usize, limit: usize
       offset = load<u32>(from);
       from += 4;
     }
+
     if (offset === 0 || offset > to - first) return OFFSET_OUT_OF_RANGE;
     if (length > limit - to) return MATCH_TOO_LONG;
     copyMatch(to, limit, offset, length);
     to += length;
   }
+
   return to === limit ? i32(to - first) : PREMATURE_END;
 }

@@ -88,6 +88,7 @@ function benchBatches(): void {
   }));
   const withHeaders = plain.map((record) => ({ ...record, headers: [{ key: 'trace-id', value: Buffer.alloc(16) }] }));
   const json = jsonRecords(5000);
+
   const options: AppendOptions = {
     offsetStart: 5,
     nowMs: 1_700_000_000_000,
@@ -101,12 +102,14 @@ function benchBatches(): void {
     targetCompression: 'producer',
     maxMessageBytes: 2 ** 31,
   };
+
   const sets: readonly (readonly [string, readonly SimpleRecord[]])[] = [
     ['1 x 100 B', plain.slice(0, 1)],
     ['1000 x 100 B', plain],
     ['1000 x 125 B, headers', withHeaders],
     ['5000 x 200 B JSON', json],
   ];
+
   for (const [name, records] of sets) {
     const bytes = buildBatch({ records });
     const counts = { bytes: bytes.length, records: records.length };
@@ -118,6 +121,7 @@ function benchBatches(): void {
       return sum;
     });
   }
+
   for (const compression of compressionTypes.slice(1)) {
     const bytes = buildBatch({ records: json, compression });
     const counts = { bytes: buildBatch({ records: json }).length, records: json.length };
@@ -138,6 +142,7 @@ function benchCodecs(): void {
     ['zstd'],
     ['zstd', -1],
   ] as const;
+
   for (const [codec, level] of settings) {
     for (const bytes of [json, small]) {
       const name = `${codec}${level === undefined ? '' : ` level ${level}`}, ${bytes.length} B`;

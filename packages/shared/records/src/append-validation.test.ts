@@ -55,6 +55,7 @@ for (const compression of compressionTypes) {
     const { crc } = new RecordBatch(bytes);
     const result = append(Buffer.concat([bytes, Buffer.alloc(9)]).subarray(0, bytes.length + 9));
     assert.ok(result.ok);
+
     const { bytes: written, ...rest } = result;
     assert.deepEqual(rest, {
       ok: true,
@@ -67,6 +68,7 @@ for (const compression of compressionTypes) {
       sourceCompression: compression,
       isRebuilt: false,
     });
+
     const batch = new RecordBatch(written);
     assert.equal(written.length, bytes.length);
     assert.deepEqual([batch.baseOffset, batch.partitionLeaderEpoch, batch.crc], [1000, 7, crc]);
@@ -93,6 +95,7 @@ for (const compression of compressionTypes) {
       const result = append(source, { targetCompression });
       assert.ok(result.ok);
       assert.ok(result.isRebuilt);
+
       const batch = new RecordBatch(result.bytes);
       assert.ok(batch.isValidCrc());
       assert.deepEqual(
@@ -200,6 +203,7 @@ test('rejects invalid headers with the error codes and messages of Kafka', () =>
       { origin: 'raftLeader' },
     ],
   ];
+
   for (const [name, bytes, expected, options] of cases) assert.deepEqual(failure(bytes, options), expected, name);
 });
 
@@ -233,6 +237,7 @@ test('rejects timestamps out of range, and LogAppendTime from a producer', () =>
   const early = append(buildBatch({ records: [records[0]!, { ...records[1]!, timestamp: NOW - 2 * HOUR }] }), {
     timestampBeforeMaxMs: HOUR,
   });
+
   assert.deepEqual(early, {
     ok: false,
     error: 32,
@@ -244,9 +249,11 @@ test('rejects timestamps out of range, and LogAppendTime from a producer', () =>
       },
     ],
   });
+
   const late = append(buildBatch({ records: [{ ...records[0]!, timestamp: NOW + HOUR + 1 }] }));
   assert.ok(!late.ok);
   assert.match(late.recordErrors[0]!.message, /within \[-9223370336854775807, 1700003600000\]/);
+
   const stamped = append(buildBatch({ records: records.slice(0, 1), logAppendTimeMs: NOW }), {
     timestampType: 'LogAppendTime',
   });
@@ -297,12 +304,14 @@ test('corrupt records with a valid CRC never cause an exception or an unreadable
   const some = records.map((record) => ({ ...record, headers }));
   const sources = compressionTypes.map((compression) => buildBatch({ records: some, compression }));
   const targets: readonly (CompressionType | 'producer' | 'uncompressed')[] = ['producer', 'uncompressed', 'lz4'];
+
   for (let round = 0; round < 6000; round++) {
     const damaged = Buffer.from(sources[random.int(sources.length)]!);
     for (let i = random.int(3); i >= 0; i--) {
       const position = layout.CRC + 4 + random.int(damaged.length - layout.CRC - 4);
       damaged[position] = random.int(256);
     }
+
     new RecordBatch(damaged).stampCrc();
     const result = append(damaged, {
       targetCompression: targets[random.int(3)]!,
@@ -311,6 +320,7 @@ test('corrupt records with a valid CRC never cause an exception or an unreadable
       maxDecompressedBytes: 1_000_000,
     });
     if (!result.ok) continue;
+
     const batch = new RecordBatch(result.bytes);
     assert.ok(batch.isValidCrc());
     assert.deepEqual(

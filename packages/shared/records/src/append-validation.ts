@@ -170,10 +170,12 @@ function validateRecords(
       ? decompressToScratch(source, batch.recordBytes, maxDecompressedBytes)
       : decompressAtOnce(batch, bound);
   if (records === null) return null;
+
   const found = inspect(batch, records, options, bound);
   if (found === null || 'ok' in found) return found;
   if (found.isContiguous && source === target) return stamp(batch, found.maxTimestamp, options, source, false);
   if (bound !== undefined && records.length > ONE_TURN.compressedBytes) return null;
+
   // Decompress into a buffer of its own, because the compression overwrites the scratch space that would otherwise hold the records.
   const owned = decompress(source, batch.recordBytes, maxDecompressedBytes);
   const rebuild = found.isContiguous && batch.timestampType === 'CreateTime' ? recompress : reencode;
@@ -185,6 +187,7 @@ function validateRecords(
         `which exceeds the maximum configured size of ${options.maxMessageBytes}.`,
     );
   }
+
   return stamp(rebuilt, found.maxTimestamp, options, source, true);
 }
 
@@ -246,6 +249,7 @@ function stamp(
   batch.setLastOffset(lastOffset);
   batch.setPartitionLeaderEpoch(options.leaderEpoch);
   batch.setMaxTimestamp(timestampType, stamped);
+
   return {
     ok: true,
     bytes: batch.view,

@@ -22,9 +22,11 @@ export function* iterateBatches(
   end: number = bytes.length,
 ): Generator<RecordBatch, void, undefined> {
   let position = start;
+
   for (;;) {
     const size = wholeBatchSize(bytes, position, end);
     if (size < 0) return;
+
     const magic = bytes[position + layout.MAGIC]!;
     if (magic >= layout.MAGIC_V2 && size < layout.RECORD_BATCH_OVERHEAD) {
       throw new CorruptDataError(
@@ -32,6 +34,7 @@ export function* iterateBatches(
         { position },
       );
     }
+
     const batch = batchAt(bytes, position);
     // Verify the CRC of an old message at once. No checksum covers the magic byte of a batch, so a damaged batch can look like an old message.
     if (magic < layout.MAGIC_V2) batch.ensureValid();

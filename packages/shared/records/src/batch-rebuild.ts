@@ -56,11 +56,13 @@ export function reencode(
     compression,
     compressionLevel: level,
   });
+
   const cursor = new RecordCursor(records);
   const context = batch.recordContext();
   for (let i = 0; i < recordCount; i++) {
     const { timestamp, key, value, headers } = readRecord(cursor, context);
     builder.append({ timestamp, key, value, headers });
   }
+
   return new RecordBatch(builder.build());
 }

@@ -24,12 +24,14 @@ test('an end transaction marker round-trips', () => {
       partitionLeaderEpoch: 4,
     }),
   );
+
   const { isControlBatch, isTransactional, producerId, producerEpoch, baseSequence, baseOffset } = batch;
   assert.deepEqual(
     { isControlBatch, isTransactional, producerId, producerEpoch, baseSequence, baseOffset },
     { isControlBatch: true, isTransactional: true, producerId: 77, producerEpoch: 3, baseSequence: -1, baseOffset: 9 },
   );
   assert.equal(batch.sizeInBytes, 78);
+
   const [record] = batch.records();
   assert.deepEqual(parseEndTransactionMarker(record!), { type: 1, coordinatorEpoch: 12 });
 });

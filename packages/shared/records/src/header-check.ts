@@ -36,11 +36,13 @@ function appendFailure(batch: RecordBatch, rules: HeaderRules): ValidationFailur
         `but the batch has ${batch.partitionLeaderEpoch}`,
     );
   }
+
   if (origin === 'client' && batch.baseOffset !== 0) {
     return invalid(
       `The baseOffset of the record batch in the append to ${topicPartition} should be 0, but it is ${batch.baseOffset}`,
     );
   }
+
   if (batch.sizeInBytes > maxMessageBytes) {
     return batchFailure(
       ValidationErrorCode.MESSAGE_TOO_LARGE,
@@ -48,12 +50,14 @@ function appendFailure(batch: RecordBatch, rules: HeaderRules): ValidationFailur
         `which exceeds the maximum configured value of ${maxMessageBytes}).`,
     );
   }
+
   if (!batch.isValidCrc()) {
     return batchFailure(
       ValidationErrorCode.CORRUPT_MESSAGE,
       `Record is corrupt (stored crc = ${batch.crc}) in topic partition ${topicPartition}.`,
     );
   }
+
   return null;
 }
 
@@ -64,26 +68,32 @@ function clientFailure(batch: RecordBatch, { topicPartition }: HeaderRules): Val
       `Batch has an invalid offset range: [${baseOffset}, ${lastOffset}] in topic partition ${topicPartition}`,
     );
   }
+
   if (recordCount <= 0) {
     return invalid(`Invalid reported count for record batch: ${recordCount} in topic partition ${topicPartition}`);
   }
+
   if (lastOffsetDelta + 1 !== recordCount) {
     return invalid(
       `Inconsistent batch offset range [${baseOffset}, ${lastOffset}] and count of records ${recordCount} ` +
         `in topic partition ${topicPartition}`,
     );
   }
+
   if (batch.isControlBatch) {
     return invalid(`Clients are not allowed to write control records in topic partition ${topicPartition}`);
   }
+
   if (batch.hasProducerId && batch.baseSequence < 0) {
     return invalid(
       `Invalid sequence number ${batch.baseSequence} in record batch with producerId ${batch.producerId} ` +
         `in topic partition ${topicPartition}`,
     );
   }
+
   if (compressionTypes[batch.attributes & 7] === undefined) {
     return invalid(`Unknown compression type id: ${batch.attributes & 7} in topic partition ${topicPartition}`);
   }
+
   return null;
 }

@@ -38,6 +38,7 @@ test('reads compressed messages with absolute offsets (v0), relative offsets (v1
       { ...v0, offset: 3, key: null, value: a },
       { ...v0, offset: 8, key: null, value: b },
     ]);
+
     const inner1 = Buffer.concat([
       message({ magic: 1, offset: 0, timestamp: 1, value: a }),
       message({ magic: 1, offset: 2, timestamp: 2, value: b }),
@@ -46,6 +47,7 @@ test('reads compressed messages with absolute offsets (v0), relative offsets (v1
       { ...v1, offset: 100, timestamp: 1, key: null, value: a },
       { ...v1, offset: 102, timestamp: 2, key: null, value: b },
     ];
+
     assert.deepEqual(read(wrapped(codec, inner1, { magic: 1, offset: 102, timestamp: 2 })), expected);
     assert.deepEqual(
       read(wrapped(codec, inner1, { magic: 1, offset: 0 })),
@@ -79,6 +81,7 @@ test('rejects damaged messages', () => {
   };
   for (const [name, bytes] of Object.entries(cases)) assert.throws(() => read(bytes), CorruptDataError, name);
   assert.throws(() => read(wrapped('lz4', Buffer.alloc(90_000), { magic: 1, offset: 5 }), 1000), CorruptDataError);
+
   for (let position = 12; position < inner.length; position++) {
     const damaged = Buffer.from(inner);
     damaged[position]! ^= 0x10;

@@ -68,10 +68,12 @@ function readMessage(bytes: Uint8Array, position: number, end: number): RawMessa
   if (magic !== 0 && magic !== 1) {
     throw new CorruptDataError(`Message of format v${magic} in a message set`, { position });
   }
+
   checkMessageCrc(bytes, position, end);
   const attributes = bytes[position + ATTRIBUTES]!;
   const isV1 = magic === 1;
   if (isV1 && end - position < TIMESTAMP + 8) throw new CorruptDataError('Message is corrupt: too small', { position });
+
   const key = readSized(bytes, position + TIMESTAMP + (isV1 ? 8 : 0), end);
   const value = readSized(bytes, key.next, end);
   return {
@@ -109,17 +111,20 @@ function* innerMessages(wrapper: RawMessage, maxBytes: number): Generator<Legacy
   const inner = [...rawMessages(decompressValue(wrapper, maxBytes))];
   const last = inner.at(-1);
   if (last === undefined) throw new CorruptDataError('Found invalid compressed record set with no inner records');
+
   let shift = 0;
   if (wrapper.magic === 1 && wrapper.offset !== 0) shift = wrapper.offset - last.offset;
   if (shift < 0) {
     throw new CorruptDataError(`Wrapper offset ${wrapper.offset} is less than the last inner offset ${last.offset}`);
   }
+
   for (const { codecId, ...message } of inner) {
     if (message.magic !== wrapper.magic || codecId !== 0) {
       throw new CorruptDataError(
         `Compressed message of magic ${wrapper.magic} wraps one of magic ${message.magic}, codec ${codecId}`,
       );
     }
+
     const stamped = wrapper.timestampType === 'LogAppendTime' && message.magic === 1;
     yield {
       ...message,

@@ -13,10 +13,12 @@ test('requires exactly one batch v2 per partition, and rejects zstd before versi
   old[16] = 1;
   const wrong = Buffer.from(one);
   wrong[16] = 9;
+
   const check = (bytes: Uint8Array | null, version = 9): unknown => {
     const failure = validateProduceBatches(bytes, version);
     return failure === null ? null : [failure.error, failure.message];
   };
+
   const prefix = 'Produce requests with version';
   const none = [87, `${prefix} 9 must have at least one record batch per partition`];
   assert.deepEqual(check(null), none);

@@ -15,6 +15,7 @@ const FIRST_VERSION_WITH_ZSTD = 7;
 /** Validates the records of one partition in a produce request of version 3 or above. Returns null if they are valid. */
 export function validateProduceBatches(bytes: Uint8Array | null, version: number): ValidationFailure | null {
   const { INVALID_RECORD, CORRUPT_MESSAGE, UNSUPPORTED_COMPRESSION_TYPE } = ValidationErrorCode;
+
   try {
     const size = bytes === null ? -1 : wholeBatchSize(bytes, 0);
     if (bytes === null || size < 0) {
@@ -23,12 +24,14 @@ export function validateProduceBatches(bytes: Uint8Array | null, version: number
         `Produce requests with version ${version} must have at least one record batch per partition`,
       );
     }
+
     if (bytes[MAGIC] !== MAGIC_V2) {
       return batchFailure(
         INVALID_RECORD,
         `Produce requests with version ${version} are only allowed to contain record batches with magic version 2`,
       );
     }
+
     if (
       version < FIRST_VERSION_WITH_ZSTD &&
       (bytes[ATTRIBUTES + 1]! & COMPRESSION_MASK) === compressionTypeId('zstd')
@@ -38,6 +41,7 @@ export function validateProduceBatches(bytes: Uint8Array | null, version: number
         `Produce requests with version ${version} are not allowed to use ZStandard compression`,
       );
     }
+
     if (wholeBatchSize(bytes, size) < 0) return null;
     return batchFailure(
       INVALID_RECORD,

@@ -26,6 +26,7 @@ function header(batch: RecordBatch): Record<string, unknown> {
   const { compressionType, timestampType, isTransactional, isControlBatch, deleteHorizonMs } = batch;
   const { lastOffsetDelta, baseTimestamp, maxTimestamp, producerId, producerEpoch } = batch;
   const { baseSequence, lastSequence, recordCount } = batch;
+
   return {
     baseOffset,
     lastOffset,
@@ -61,6 +62,7 @@ test('a built batch has the given fields and records', () => {
     isTransactional: true,
   });
   const batch = new RecordBatch(bytes);
+
   assert.deepEqual(header(batch), {
     baseOffset: 2 ** 40 + 5,
     lastOffset: 2 ** 40 + 7,
@@ -83,6 +85,7 @@ test('a built batch has the given fields and records', () => {
     lastSequence: 0,
     recordCount: 3,
   });
+
   assert.ok(batch.isValidCrc());
   const read = [...batch.records()];
   assert.deepEqual(
@@ -148,6 +151,7 @@ test('a batch without records keeps its offsets, producer and maximum timestamp'
       isTransactional: true,
     }),
   );
+
   const { sizeInBytes, baseOffset, lastOffset, recordCount, baseTimestamp, maxTimestamp, compressionType } = batch;
   assert.deepEqual(
     { sizeInBytes, baseOffset, lastOffset, recordCount, baseTimestamp, maxTimestamp, compressionType },

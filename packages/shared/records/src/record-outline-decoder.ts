@@ -165,10 +165,12 @@ export class RecordOutlineDecoder {
         this.#headerCount--;
         break;
     }
+
     if (this.#headerCount > 0) {
       this.#field = Field.HEADER_KEY;
       return;
     }
+
     if (this.#left > 0) throw this.#corrupt(`${this.#left} unexpected bytes at the end`);
     this.#record.index++;
     this.#field = Field.SIZE;

@@ -76,6 +76,7 @@ export class RecordReader implements RecordPositions {
     const size = cursor.readVarint();
     const end = cursor.position + size;
     if (size < 0 || end > cursor.end) throw cursor.corrupt(`record size ${size} exceeds the remaining bytes`);
+
     cursor.position++;
     const timestampDelta = cursor.readVarlong();
     this.timestamp = this.#logAppendTime ?? saturate(this.#baseTimestamp + timestampDelta);
@@ -87,6 +88,7 @@ export class RecordReader implements RecordPositions {
     this.valueStart = cursor.position;
     this.headersStart = this.valueSize > 0 ? this.valueStart + this.valueSize : this.valueStart;
     if (this.headersStart >= end) throw cursor.corrupt(`the fields of a record exceed its size ${size}`);
+
     cursor.position = end;
     this.end = end;
     return true;

@@ -70,14 +70,17 @@ export function scanRecords(
 ): boolean {
   const { baseTimestamp, needsKeys } = rules;
   if (count <= 0) return false;
+
   let minDelta = 0x7fffffff;
   let maxDelta = -0x80000000;
   let p = from;
+
   for (let i = 0; i < count; i++) {
     if (p >= end) return false;
     let n = 0;
     let first = bytes[p]!;
     let second = 0;
+
     // Size of the body.
     if (first < 0x80) {
       n = (first >>> 1) ^ -(first & 1);
@@ -92,11 +95,14 @@ export function scanRecords(
         p = longEnd;
       }
     }
+
     const recordEnd = p + n;
     if (n < MIN_BODY_SIZE || recordEnd > end) return false;
+
     // Attributes, which are unused; then the timestamp delta.
     p += 1;
     first = bytes[p]!;
+
     if (first < 0x80) {
       n = (first >>> 1) ^ -(first & 1);
       p += 1;
@@ -110,10 +116,12 @@ export function scanRecords(
         p = longEnd;
       }
     }
+
     if (n > maxDelta) maxDelta = n;
     if (n < minDelta) minDelta = n;
     // Offset delta.
     first = bytes[p]!;
+
     if (first < 0x80) {
       n = (first >>> 1) ^ -(first & 1);
       p += 1;
@@ -127,7 +135,9 @@ export function scanRecords(
         p = longEnd;
       }
     }
+
     if (n !== i || p >= recordEnd) return false;
+
     // Key.
     first = bytes[p]!;
     if (first < 0x80) {
@@ -137,11 +147,14 @@ export function scanRecords(
       n = readLongInt(bytes, p, recordEnd);
       p = longEnd;
     }
+
     if (n > 0) p += n;
     else if (n < 0 && needsKeys) return false;
     if (p >= recordEnd) return false;
+
     // Value.
     first = bytes[p]!;
+
     if (first < 0x80) {
       n = (first >>> 1) ^ -(first & 1);
       p += 1;
@@ -155,8 +168,10 @@ export function scanRecords(
         p = longEnd;
       }
     }
+
     if (n > 0) p += n;
     if (p >= recordEnd) return false;
+
     // Headers.
     first = bytes[p]!;
     if (first === 0) {
@@ -165,8 +180,10 @@ export function scanRecords(
       n = readLongInt(bytes, p, recordEnd);
       p = n < 0 ? INVALID_POSITION : skipHeaders(bytes, longEnd, recordEnd, n);
     }
+
     if (p !== recordEnd) return false;
   }
+
   if (p !== end) return false;
   result.minTimestamp = baseTimestamp + minDelta;
   result.maxTimestamp = baseTimestamp + maxDelta;

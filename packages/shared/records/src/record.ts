@@ -139,6 +139,7 @@ export function writeRecord(
   const start = position + sizeOfVarint((key?.length ?? 0) + (value?.length ?? 0) + 8);
   let at = start;
   target[at++] = 0;
+
   at = writeVarlong(target, at, timestampDelta);
   at = writeVarint(target, at, offsetDelta);
   at = writeNullable(target, at, key);
@@ -148,6 +149,7 @@ export function writeRecord(
     at = writeText(target, at, header.key);
     at = writeNullable(target, at, header.value);
   }
+
   return writeSizeBefore(target, position, start, at);
 }
 
@@ -181,6 +183,7 @@ export function readRecord(cursor: RecordCursor, context: RecordContext): Decode
   if (bodySize < 0 || bodySize > cursor.remaining) {
     throw cursor.corrupt(`record size ${bodySize} exceeds the remaining ${cursor.remaining} bytes`);
   }
+
   cursor.readByte();
   const timestampDelta = cursor.readVarlong();
   const offsetDelta = cursor.readVarint();
@@ -190,6 +193,7 @@ export function readRecord(cursor: RecordCursor, context: RecordContext): Decode
   if (cursor.position - bodyStart !== bodySize) {
     throw cursor.corrupt(`record size is ${bodySize}, but its fields take ${cursor.position - bodyStart} bytes`);
   }
+
   return {
     offset: context.baseOffset + offsetDelta,
     timestamp: context.logAppendTime ?? saturate(context.baseTimestamp + timestampDelta),

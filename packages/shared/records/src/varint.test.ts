@@ -22,10 +22,12 @@ test('encodes known values', () => {
     [0x7fffffff, [0xfe, 0xff, 0xff, 0xff, 0x0f]],
     [-0x80000000, [0xff, 0xff, 0xff, 0xff, 0x0f]],
   ];
+
   for (const [value, expected] of examples) {
     assert.deepEqual(roundTrip(value, writeVarint, sizeOfVarint), expected);
     assert.deepEqual(roundTrip(value, writeVarlong, sizeOfVarlong), expected);
   }
+
   assert.deepEqual(roundTrip(0x80000000, writeVarlong, sizeOfVarlong), [0x80, 0x80, 0x80, 0x80, 0x10]);
   assert.deepEqual(
     roundTrip(Number.MAX_SAFE_INTEGER, writeVarlong, sizeOfVarlong),

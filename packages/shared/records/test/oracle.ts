@@ -32,6 +32,7 @@ export function headerText(batch: RecordBatch): string {
   const { baseOffset, lastOffset, nextOffset, partitionLeaderEpoch, magic, compressionType, timestampType } = batch;
   const { isTransactional, isControlBatch, deleteHorizonMs, baseTimestamp, maxTimestamp, producerId } = batch;
   const { producerEpoch, baseSequence, lastSequence, recordCount } = batch;
+
   const fields = [
     baseOffset,
     lastOffset,
@@ -51,6 +52,7 @@ export function headerText(batch: RecordBatch): string {
     lastSequence,
     recordCount,
   ];
+
   return `batch ${fields.map(String).join(' ')}`;
 }
 

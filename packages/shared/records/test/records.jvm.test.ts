@@ -49,6 +49,7 @@ function randomBatch(
     const record = randomRecord(random, random.int(10) ? NOW : random.int(2 ** 42), count > 100 ? 9 : 16);
     records.push({ ...record, offset: offset++ });
   }
+
   return buildBatch({
     records,
     baseOffset,
@@ -82,9 +83,11 @@ function randomAppend(random: Random): { bytes: Uint8Array; options: AppendOptio
   const targets = ['producer', 'uncompressed', ...compressionTypes.slice(1)] as const;
   const targetCompression = random.int(2) ? 'producer' : targets[random.int(targets.length)]!;
   const origin = random.int(3) ? 'client' : 'coordinator';
+
   // Kafka keeps wrong offsets of uncompressed records, and fails for those of compressed ones unless it recompresses.
   const isRecompressed = targetCompression !== 'producer' && targetCompression !== compression;
   const hasGaps = compression !== 'none' && isRecompressed && random.int(4) === 0;
+
   const bytes = buildBatch({
     records: hasGaps ? records.map((record, i) => ({ ...record, offset: i * 2 })) : records,
     ...(hasGaps ? { lastOffset: records.length - 1 } : {}),
@@ -96,6 +99,7 @@ function randomAppend(random: Random): { bytes: Uint8Array; options: AppendOptio
       ? {}
       : { producerId: 9, producerEpoch: 1, baseSequence: random.int(10) - (origin === 'client' ? 1 : 0) }),
   });
+
   return {
     bytes: origin === 'client' && random.int(6) === 0 ? misreported(random, bytes) : bytes,
     options: {

@@ -28,12 +28,14 @@ export function* collectReferences(
   if (references.length > MAX_REFERENCED_SCHEMAS) throw tooMany();
   if (references.some(({ name }) => name.length > MAX_NAME_LENGTH))
     throw new SchemaError(`The name of a reference is longer than ${MAX_NAME_LENGTH} characters`);
+
   const collected: NamedSchema[] = [];
   const seen = new Set<string>();
   /** The stack of schemas whose references are still being collected. */
   const open: { readonly schema: NamedSchema | undefined; readonly rest: SchemaReference[] }[] = [
     { schema: undefined, rest: [...references] },
   ];
+
   for (let current = open.at(-1); current !== undefined; current = open.at(-1)) {
     const reference = current.rest.shift();
     if (reference === undefined) {
@@ -46,6 +48,7 @@ export function* collectReferences(
       open.push({ schema: { name: reference.name, text: schema }, rest: [...own] });
     }
   }
+
   return collected;
 }
 

@@ -31,6 +31,7 @@ test('writes subjects like X500Principal', async (t) => {
     '1.2.3.4=#0c0161, CN=oid',
     'CN=""',
   ];
+
   const answers = await askJvm(
     t,
     names.map((name) => `name ${name}`),
@@ -43,6 +44,7 @@ test('writes subjects like X500Principal', async (t) => {
 
 test('maps subjects like Kafka', async (t) => {
   const name = 'CN=alice,OU=ServiceUsers,O=Example,C=de';
+
   const rules = [
     'DEFAULT',
     '',
@@ -70,10 +72,12 @@ test('maps subjects like Kafka', async (t) => {
     'RULE:^CN=(.*?),OU=ServiceUsers.*$/$1/L,DEFAULT,',
     'RULE:(a/$1/',
   ];
+
   const answers = await askJvm(
     t,
     rules.map((rule) => `map ${rule}\t${name}`),
   );
+
   const ours = rules.map((rule) => {
     try {
       const mapped = parsePrincipalMapper(rule)(name);

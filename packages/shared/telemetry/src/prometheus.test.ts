@@ -14,6 +14,7 @@ test('renders counters, gauges and histograms with escaped labels', () => {
   latency.observe(0.5);
   latency.observe(5);
   registry.summary(['time_ms', 'timems'], 'Time.').observe(2);
+
   assert.equal(
     render(registry),
     `# HELP bytes_total Bytes.

@@ -17,6 +17,7 @@ const QUANTILES = QUANTILE_LABELS.map(Number);
 export function* renderPrometheus(registry: MetricsRegistry, monotonicMs: () => number): Generator<string> {
   let lines: string[] = [];
   let startMs = monotonicMs();
+
   for (const family of registry.families()) {
     for (const name of [family.name, ...family.aliases]) {
       for (const line of linesOf(name, family, startMs)) {
@@ -27,12 +28,14 @@ export function* renderPrometheus(registry: MetricsRegistry, monotonicMs: () => 
         }
         lines.push(line);
       }
+
       if (monotonicMs() - startMs < MAX_MS) continue;
       yield textOf(lines);
       lines = [];
       startMs = monotonicMs();
     }
   }
+
   yield textOf(lines);
 }
 

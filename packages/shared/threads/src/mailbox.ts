@@ -110,6 +110,7 @@ export class Mailbox<Sent> {
 export function receiveEnvelopes<Message>(port: Port, incoming: SharedArrayBuffer, receiver: Receiver<Message>): void {
   const ring = new SharedRing(incoming);
   const overwrites = process.env['SKARAB_OVERWRITE_RELEASED'] === '1';
+
   port.on('message', (envelopes: Envelope<Message>[] | Error) => {
     // An uncaught error of the other thread: see `mailboxOfThread`.
     if (envelopes instanceof Error) throw envelopes;

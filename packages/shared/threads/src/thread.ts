@@ -46,6 +46,7 @@ export class Thread<Sent, Received> implements ThreadLoad {
     this.name = name;
     this.#worker = startThread(entry, besideUrl, { name, workerData: rings });
     this.mailbox = new Mailbox(this.#worker, rings.toThread);
+
     receiveEnvelopes<Received>(this.#worker, rings.fromThread, (message, bytes) => {
       try {
         onMessage(message, bytes);
@@ -54,10 +55,12 @@ export class Thread<Sent, Received> implements ThreadLoad {
         throwLater(error);
       }
     });
+
     let cause: unknown;
     this.#worker.on('error', (error) => {
       cause = error;
     });
+
     this.#worker.on('exit', (code) => {
       if (this.#isStopping) return;
       const reason = cause === undefined ? `exit code ${code}` : stackOf(cause);

@@ -80,6 +80,7 @@ export class ProxyConnection {
     this.#clientId = clientId;
     await network.untilNotSilent(clientId);
     if (this.#isDropped || this.isCut) return this.drop();
+
     const request: ProxiedRequest = {
       api: apiInfo(frame.apiKey)!.name as ApiName,
       clientId,
@@ -88,6 +89,7 @@ export class ProxyConnection {
     };
     const effect = faults.take(request);
     if (effect?.type === 'drop') return this.drop();
+
     if (effect?.type === 'delay') await sleep(effect.delayMs);
     const response = await (effect?.type === 'fail'
       ? errors.create(frame, request, effect.error)

@@ -28,6 +28,7 @@ test('access to the database', async (t) => {
     files: { 'server.crt': server.cert, 'server.key': server.key, 'root.crt': ca.cert, 'pg_hba.conf': HBA },
   });
   if (postgres === undefined) return;
+
   const directory = await scratchDirectory(t);
   const file = (name: string, content: string | Buffer): Promise<string> =>
     writeFile(join(directory, name), content).then(() => join(directory, name));
@@ -35,6 +36,7 @@ test('access to the database', async (t) => {
     'database.sslmode': 'verify-full',
     'database.sslrootcert': await file('root.crt', ca.cert),
   };
+
   const reader = {
     'database.user': 'reader',
     'database.password': 'sesame',
@@ -42,6 +44,7 @@ test('access to the database', async (t) => {
     'publication.autocreate.mode': 'disabled',
   };
   await using connector = await TestSource.create(postgres, 'access', SETUP, reader);
+
   const problemsWith = async (settings: Properties): Promise<string> =>
     (await validateConnector(source, connector.config(settings)))
       .map(({ setting, message }) => `${setting}: ${message}`)
@@ -106,6 +109,7 @@ test('access to the database', async (t) => {
       counter: () => {},
     };
     const { logger, warnings } = connector;
+
     const context = {
       properties,
       logger,
@@ -117,6 +121,7 @@ test('access to the database', async (t) => {
       resolveFile: (path: string) => path,
       kafka: () => assert.fail(),
     };
+
     const tasks = Array.fromAsync(
       source.tasks!({ ...context, settings: readSettings(source.settings, properties) }, 5),
     );
@@ -127,9 +132,11 @@ test('access to the database', async (t) => {
       () => warnings.some((warning) => /can fill the disk.*no task reads it/.test(warning)),
       'the guard warns',
     );
+
     for (let count = 0; count < 4; count++) await writeSegment();
     await until(() => warnings.some((warning) => /near max_slot_wal_keep_size/.test(warning)), 'the guard warns again');
     assert.ok([...(gauges.get('postgres_slot_retained_bytes')!() as Iterable<Sample>)][0]![1] > 48e6);
+
     stop.abort();
     assert.deepEqual(await tasks, [[properties]]);
     assert.equal(warnings.length, 2);

@@ -60,15 +60,18 @@ async function survives(
   };
   let worker = postgres && (await startWorker(t, implementation, broker, properties));
   if (postgres === undefined || worker === undefined) return;
+
   await postgres.query(CREATE);
   await worker.rest.run('crash', sourceConfig(postgres, 'crash', { 'retriable.restart.connector.wait.ms': '200' }));
   await until(async () => (await countOf(broker)) >= 300, 'the snapshot has been written');
   const random = seededRandom(SEED - 1 + options.version!.length);
+
   for (let done = 0; done < STATEMENTS; done += CRASH_EVERY) {
     // Each failure hits a task that is at work.
     const seen = await countOf(broker);
     await write(postgres, random, CRASH_EVERY / 2);
     await until(async () => (await countOf(broker)) > seen, 'the task delivers changes');
+
     const writing = write(postgres, random, CRASH_EVERY / 2);
     const victim = ['worker', 'database', 'worker', 'database', 'broker'][(done / CRASH_EVERY) % 5];
     if (victim === 'database') await writing;
@@ -78,16 +81,20 @@ async function survives(
       worker = (await startWorker(t, implementation, broker, properties))!;
     } else if (victim === 'database') await postgres.kill().then(() => postgres.start());
     else await broker.restart();
+
     await writing;
   }
+
   await postgres.query('insert into t (id) values (0)');
   await until(
     async () => String((await broker.messages(TOPIC)).at(-1)!.key).endsWith('{"id":0}}'),
     'the last row has arrived',
   );
+
   const events = await eventsOf(broker, TOPIC);
   await worker.stop('SIGKILL');
   assert.deepEqual(replay(events), sorted(await postgres.query('select * from t')));
+
   const stamps = new Set(events.flatMap(({ value }) => value?.after?.stamp ?? []));
   t.diagnostic(`${events.length} records with ${stamps.size} different rows`);
   if (isExactlyOnce) assert.equal(events.filter(({ value }) => value?.after).length, stamps.size);

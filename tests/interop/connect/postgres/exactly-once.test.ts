@@ -31,6 +31,7 @@ test('a worker that is killed in the first snapshot, again and again, neither lo
   const postgres = await startPostgres(t, { version: 'newest' });
   const topics = ['once.public.named', 'once.public.numbered'];
   await using broker = await startBroker({ topics, config: { 'group.min.session.timeout.ms': 1000 } });
+
   const properties = {
     'session.timeout.ms': '1000',
     'heartbeat.interval.ms': '200',
@@ -39,10 +40,12 @@ test('a worker that is killed in the first snapshot, again and again, neither lo
   };
   let worker = postgres && (await startWorker(t, 'skarab', broker, properties));
   if (postgres === undefined || worker === undefined) return;
+
   await postgres.query(CREATE);
   const random = seededRandom(1);
   const write = () => postgres.query(statementsOf(random.int(ROWS), random.int(ROWS)));
   await worker.rest.run('once', sourceConfig(postgres, 'once', { 'max.batch.size': '20' }));
+
   for (const [topic, count] of [
     [topics[0]!, 500],
     [topics[1]!, 300],
@@ -56,6 +59,7 @@ test('a worker that is killed in the first snapshot, again and again, neither lo
     for (let i = 0; i < 10; i++) await write();
     worker = (await startWorker(t, 'skarab', broker, properties))!;
   }
+
   await until(async () => {
     await write();
     return (await eventsOf(broker, topics[1]!)).some(({ value }) => value?.source.snapshot === 'last');
@@ -65,6 +69,7 @@ test('a worker that is killed in the first snapshot, again and again, neither lo
     async () => (await eventsOf(broker, topics[1]!)).at(-1)!.key.id === 1_000_000,
     'the last row has arrived',
   );
+
   const views = new Set<number>();
   for (const topic of topics) {
     const events = await eventsOf(broker, topic);

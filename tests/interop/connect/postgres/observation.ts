@@ -42,6 +42,7 @@ export async function observe(
 
   await using admin = (await broker.client()).admin();
   const topics = async (): Promise<string[]> => (await admin.listTopics()).map(({ name }) => name);
+
   const catchUp = async (count: number): Promise<void> => {
     for (const name of names)
       await until(async () => {
@@ -50,6 +51,7 @@ export async function observe(
         return (await topics()).includes(topic) && (await broker.messages(topic)).length === count;
       }, `${name} has caught up`);
   };
+
   await postgres.query(`create database ${database}`);
   await postgres.query(
     [...script.before, 'create table zz_done (id int primary key); insert into zz_done values (1)'],
@@ -58,6 +60,7 @@ export async function observe(
   for (const [name, settings] of Object.entries(script.connectors))
     await worker.rest.run(name, sourceConfig(postgres, name, { 'database.dbname': database, ...settings }));
   await catchUp(1);
+
   await postgres.query(script.after, database);
   await postgres.query('insert into zz_done values (2)', database);
   await catchUp(2);
@@ -102,11 +105,13 @@ function leavesOf(observation: Observation): Map<string, string> {
     if (depth === 0 || value === null || typeof value !== 'object') leaves.set(path, stringifyJson(value));
     else for (const [name, inner] of Object.entries(value)) addValue(`${path}.${name}`, inner, depth - 1);
   };
+
   const addSchema = (path: string, schema: { fields?: { field: string }[] } | null, depth: number): void => {
     if (depth === 0 || schema?.fields === undefined) return void leaves.set(path, stringifyJson(schema));
     leaves.set(path, stringifyJson({ ...schema, fields: schema.fields.map(({ field }) => field) }));
     for (const field of schema.fields) addSchema(`${path}.${field.field}`, field as object, depth - 1);
   };
+
   for (const [topic, records] of recordsOf(observation))
     for (const [index, json] of records.entries()) {
       const { key, value, ...rest } = parseJson(json) as Record<string, { schema: object; payload: unknown } | null>;
@@ -116,5 +121,6 @@ function leavesOf(observation: Observation): Map<string, string> {
         if (part) addSchema(`${topic}#${index} ${name}Schema`, part.schema, 2);
       }
     }
+
   return leaves;
 }

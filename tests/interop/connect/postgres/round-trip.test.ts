@@ -21,6 +21,7 @@ const OTHER_TYPE = 'bit hstores oids';
 test('the sink stores what the source has read, in an existing table and in one that it creates', async (t) => {
   const postgres = await startPostgres(t);
   if (postgres === undefined) return;
+
   const settings = {
     'table.include.list': 'public.limits',
     'column.propagate.source.type': '.*',
@@ -29,6 +30,7 @@ test('the sink stores what the source has read, in an existing table and in one 
   await using source = await TestSource.create(postgres, 'shop', CREATE_TYPED_TABLES.join(';'), settings);
   await source.query(...insertTypedRows(0), 'create table existing (like limits including all)');
   const records = await (await source.start()).take(5);
+
   for (const table of ['existing', 'created']) {
     await using run = await SinkRun.start(sink, {
       'connection.url': `jdbc:postgresql://127.0.0.1:${postgres.port}/shop`,
@@ -37,6 +39,7 @@ test('the sink stores what the source has read, in an existing table and in one 
       'collection.name.format': table,
     });
     await run.put(records);
+
     const [{ names }] = await source.query(`
       select array_agg(distinct substr(key, 3)) as names
       from (select id, key, value from limits, json_each_text(to_json(limits))) original
@@ -50,9 +53,11 @@ test('the sink stores what the source has read, in an existing table and in one 
 test('the copy keeps all rows when they swap or pass through the values of a deferrable key', async (t) => {
   const postgres = await startPostgres(t);
   if (postgres === undefined) return;
+
   const sql = `create table t (id int primary key deferrable initially deferred, name text); alter table t replica identity full;
     insert into t select n, 'row ' || n from generate_series(1, 300) n; create table copy (id int primary key, name text)`;
   await using source = await TestSource.create(postgres, 'swap', sql, { 'table.include.list': 'public.t' });
+
   await using run = await SinkRun.start(sink, {
     'connection.url': `jdbc:postgresql://127.0.0.1:${postgres.port}/swap`,
     'insert.mode': 'upsert',
@@ -61,6 +66,7 @@ test('the copy keeps all rows when they swap or pass through the values of a def
     'collection.name.format': 'copy',
   });
   await run.put(await (await source.start()).take(300));
+
   for (const [statement, count] of [
     ['update t set id = 3 - id where id < 3', 2 * 3 + 1],
     ['update t set id = 4 where id = 3; update t set id = 0 where name = $$row 3$$', 2 * 3 + 1],

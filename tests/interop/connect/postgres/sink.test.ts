@@ -82,6 +82,7 @@ test('the PostgreSQL sink', async (t) => {
     });
     const unchanged = { body: PLACEHOLDER, tags: [...Buffer.from(PLACEHOLDER)] };
     await using run = await start();
+
     await run.put([
       event('c', 1, { n: 1, body: '"a"', tags: [1] }),
       event('c', 2, { n: 1, body: '"b"', tags: [2] }),
@@ -92,6 +93,7 @@ test('the PostgreSQL sink', async (t) => {
       event('c', 1, { n: 3, body: '"c"', tags: [] }),
       event('u', 3, { n: 4, body: '"d"', tags: unchanged.tags }),
     ]);
+
     assert.deepEqual(await postgres.query('select * from shop_notes order by id'), [
       { id: 1, n: 3, body: 'c', tags: [] },
       { id: 2, n: 2, body: 'b', tags: [2] },

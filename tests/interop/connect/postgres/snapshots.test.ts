@@ -27,6 +27,7 @@ async function keepsChainsUnderWrites(postgres: Postgres): Promise<void> {
     await writer.query('insert into t values (0, 0)');
     await writer.end();
   })();
+
   // The first snapshot is interrupted, and one of the rows that it has delivered is deleted before the second.
   const events = await (await source.start()).take(5);
   await source.stop();
@@ -36,9 +37,11 @@ async function keepsChainsUnderWrites(postgres: Postgres): Promise<void> {
     ...(await source.takeUntil(({ value }) => value?.source.snapshot === 'last')),
     ...(await source.take(30)),
   );
+
   isWriting = false;
   await writing;
   events.push(...(await source.takeUntil(({ key }) => key.id === 0)));
+
   const latest = new Map<number, unknown>();
   for (const { key, value } of events.filter((event) => event.value !== null)) {
     if (latest.has(key.id)) assert.deepEqual(value.op === 'r' ? value.after : value.before, latest.get(key.id));
@@ -56,6 +59,7 @@ async function survivesKillsInEachChunk(postgres: Postgres): Promise<void> {
   ).start();
   await source.query(signal('execute-snapshot', { 'data-collections': ['public\\.t'] }));
   const events = await source.takeUntil(({ topic }) => topic.endsWith('signals'));
+
   for (let turn = 1; turn <= 12; turn++) {
     await source.stop();
     await source.start();
@@ -66,6 +70,7 @@ async function survivesKillsInEachChunk(postgres: Postgres): Promise<void> {
     let reads = 0;
     if (turn <= 8) events.push(...(await source.takeUntil(({ value }) => value?.op === 'r' && ++reads === 3)));
   }
+
   // The second table marks the end of the first.
   await source.query(signal('execute-snapshot', { 'data-collections': ['public.signals'] }));
   events.push(...(await source.takeUntil(({ topic, value }) => topic.endsWith('signals') && value.op === 'r')));
@@ -79,12 +84,14 @@ async function survivesBadSignals(postgres: Postgres): Promise<void> {
   await using source = await (
     await TestSource.create(postgres, 'bad', `${rowsOf(12)}; create table keyless (a int); ${SIGNALS}`, WITH_SIGNALS)
   ).start();
+
   const filtered = (filter: string, type = 'incremental'): string =>
     signal('execute-snapshot', {
       type,
       'data-collections': ['public.t'],
       'additional-conditions': [{ 'data-collection': 'public.t', filter }],
     });
+
   await source.query(
     signal('execute-snapshot', '{'),
     signal('dance'),
@@ -95,6 +102,7 @@ async function survivesBadSignals(postgres: Postgres): Promise<void> {
     filtered('select nonsense', 'blocking'),
     filtered('id > 10'),
   );
+
   const events = await source.takeUntil((event) => brief(event) === 'r 12');
   assert.deepEqual(ofTable(events).map(brief), ['r 11', 'r 12']);
   assert.equal(source.warnings.length, 7, source.warnings.join('\n'));
@@ -160,9 +168,11 @@ async function followsTheMode(postgres: Postgres): Promise<void> {
   assert.deepEqual((await source.take(1)).map(brief), ['r 1']);
   await assert.rejects(source.take(1), /no more batches/);
   assert.equal(await source.slot(), undefined);
+
   await source.start({ 'replica.identity.autoset.values': 'public.t:FULL', 'transaction.boundary': 'connector' }, true);
   await source.take(1);
   assert.deepEqual(await source.run.next(), { transaction: 'commit' });
+
   await source.stop();
   await source.query('update t set n = 5');
   const events = await (await source.start({ 'snapshot.mode': 'always' })).take(2);
@@ -182,6 +192,7 @@ for (const version of POSTGRES_VERSIONS)
     await t.test('under writes and after an interruption, each before is the after of the previous event', () =>
       keepsChainsUnderWrites(postgres),
     );
+
     await t.test('an incremental one with restarts within its chunks and changes in between replays to the table', () =>
       survivesKillsInEachChunk(postgres),
     );
@@ -190,6 +201,7 @@ for (const version of POSTGRES_VERSIONS)
     await t.test('a partitioned table has one topic if the publication says so, and otherwise a warning', () =>
       followsPartitions(postgres),
     );
+
     await t.test('start again if a table was rewritten, and so looks empty, or has a renamed column', () =>
       noticesRewrites(postgres),
     );
@@ -201,6 +213,7 @@ for (const version of POSTGRES_VERSIONS)
 test('a signal from Kafka is read again until its effect is in a stored offset, and then never', async (t) => {
   const postgres = await startPostgres(t);
   if (postgres === undefined) return;
+
   await using broker = await startBroker({ topics: ['told-signal'] });
   const settings = {
     'snapshot.mode': 'no_data',
@@ -208,6 +221,7 @@ test('a signal from Kafka is read again until its effect is in a stored offset, 
     'signal.kafka.bootstrap.servers': broker.bootstrapServers,
   };
   await using source = await TestSource.create(postgres, 'told', rowsOf(3), settings);
+
   const request = (key: string, filter: string) => {
     const data = {
       'data-collections': ['public.t'],
@@ -215,6 +229,7 @@ test('a signal from Kafka is read again until its effect is in a stored offset, 
     };
     return { key, value: JSON.stringify({ type: 'execute-snapshot', data }) };
   };
+
   await broker.produce('told-signal', [
     request('other', 'true'),
     { key: 'told', value: '{' },
@@ -222,10 +237,12 @@ test('a signal from Kafka is read again until its effect is in a stored offset, 
   ]);
   assert.deepEqual((await (await source.start()).take(1)).map(brief), ['r 1']);
   assert.deepEqual((await (await source.start()).take(1)).map(brief), ['r 1']);
+
   await source.commit();
   assert.deepEqual((await source.take(1)).map(brief), ['r 2']);
   await source.run.next();
   await source.stop();
+
   // Like Debezium, the next task only has the offset of the consumer's group.
   source.offsets = source.offsets.map((each) => ({
     ...each,

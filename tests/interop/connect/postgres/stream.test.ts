@@ -35,6 +35,7 @@ test('the stream', async (t) => {
       await source.start();
       await source.run.next();
       await source.stop();
+
       const [a, b, c] = await Promise.all([1, 2, 3].map(() => postgres.connect('resume')));
       await a!.query(`begin; ${insert(1)}`);
       await b!.query(`begin; ${insert(2)}`);
@@ -45,6 +46,7 @@ test('the stream', async (t) => {
       await c!.query(`select pg_logical_emit_message(false, 'out', '')`);
       await a!.query(`savepoint s; ${insert(4)}; release s; truncate t, u; commit; ${insert(5)}`);
       await Promise.all([a!.end(), b!.end(), c!.end()]);
+
       const expected =
         'BEGIN,c 10,c 11,c 12,END,BEGIN,c 2,d 2,tombstone 2,c 3,m in,d 10,tombstone 10,END,m out,BEGIN,c 1,c 4,t,t,END,BEGIN,c 5,END'.split(
           ',',
@@ -54,6 +56,7 @@ test('the stream', async (t) => {
         events.push(...(await (await source.start()).take(1)));
         await source.stop();
       }
+
       assert.deepEqual(events.map(brief), expected);
       assert.deepEqual(
         events.filter(({ value }) => value?.status === 'END').map(({ value }) => value.event_count),
@@ -72,12 +75,14 @@ test('the stream', async (t) => {
     await b!.query(`begin; ${insert(2)}`);
     for (const session of [a!, b!]) await session.query('commit').then(() => session.end());
     await source.take(1);
+
     const firstCommit = await nextOffset(source);
     await until(async () => {
       const sql = `select from pg_stat_replication where application_name like '%confirm' and write_lsn - '0/0' > ${firstCommit['lsn']}`;
       return (await postgres.query(sql)).length === 1;
     }, 'the server has a status after both commits');
     assert.equal((await source.slot())!.confirmed, before);
+
     await source.stop();
     assert.equal((await source.slot())!.confirmed, firstCommit['lsn']);
     assert.deepEqual((await (await source.start()).take(1)).map(brief), ['c 2']);
@@ -124,6 +129,7 @@ test('the stream', async (t) => {
       ).start();
       await source.run.next();
       await source.stop();
+
       await source.query(
         `insert into t values (1, 'a'); insert into whole values (1, null)`,
         `alter table t add n numeric(4,1); insert into t values (2, 'b', 1.5)`,
@@ -131,6 +137,7 @@ test('the stream', async (t) => {
         'alter table t drop w; insert into t values (4, 3); drop table t',
         `update whole set v = 'x'; alter table whole alter v set not null; alter table whole rename id to key`,
       );
+
       const events = await (await source.start()).take(6);
       assert.deepEqual(
         events.map(
@@ -223,11 +230,13 @@ test('the stream', async (t) => {
 test('a stream that nobody reads keeps its connection and its memory, and lets the database shut down', async (t) => {
   const postgres = await startPostgres(t, { parameters: { wal_sender_timeout: '2s', max_wal_size: '2GB' } });
   if (postgres === undefined) return;
+
   const rows = isFullRun ? 1_000_000 : 100_000;
   await using source = await (await TestSource.create(postgres, 'pause', 'create table t (id int, v text)')).start();
   const pid = (await source.slot())!.active_pid;
   await source.query(`insert into t select generate_series(1, ${rows}), repeat('x', 200)`);
   await source.take(1);
+
   const before = liveBytes();
   await simulateDelay(isFullRun ? 10_000 : 4000);
   let highest = liveBytes();
@@ -249,6 +258,7 @@ test('a stream that nobody reads keeps its connection and its memory, and lets t
 test('continues on a promoted standby with a failover slot', async (t) => {
   const primary = await startPostgres(t, { version: 'newest' });
   if (primary === undefined) return;
+
   const standby = (await startPostgres(t, {
     version: 'newest',
     standbyOf: primary,
@@ -259,6 +269,7 @@ test('continues on a promoted standby with a failover slot', async (t) => {
   ).start();
   await source.query(insert(1));
   await source.take(1);
+
   await until(async () => {
     // The standby takes the slot only when that has advanced as far as the standby itself.
     await source.query('select pg_log_standby_snapshot()');
@@ -267,6 +278,7 @@ test('continues on a promoted standby with a failover slot', async (t) => {
     await standby.query('select pg_sync_replication_slots()').catch(() => {});
     return (await standby.query('select from pg_replication_slots where synced and not temporary')).length === 1;
   }, 'the standby has the slot');
+
   await source.query(insert(-1));
   await until(
     async () => (await standby.query('select from t where id = -1', 'failover')).length === 1,

@@ -16,12 +16,14 @@ test("each side resumes from the other's offsets: after a snapshot, within a COP
   await using broker = await startBroker({ topics: [TOPIC] });
   const jvm = postgres && (await startWorker(t, 'debezium', broker));
   if (postgres === undefined || jvm === undefined) return;
+
   await using ours = await TestSource.create(
     postgres,
     'swap',
     'create table t (id int primary key); insert into t values (1)',
   );
   let seen = 0;
+
   const expectInTopic = async (expected: readonly string[]): Promise<void> => {
     await until(
       async () => (await eventsOf(broker, TOPIC)).slice(seen).map(brief).includes(expected.at(-1)!),
@@ -30,6 +32,7 @@ test("each side resumes from the other's offsets: after a snapshot, within a COP
     assert.deepEqual((await eventsOf(broker, TOPIC)).slice(seen).map(brief), expected);
     seen += expected.length;
   };
+
   /** Stops Debezium, lets our source take some records of the statements, and gives its offset to Debezium. */
   const handOver = async (
     statements: readonly string[],

@@ -51,12 +51,14 @@ export async function throughput(
     first = await progress();
     if (polls % 400 === 0) await worker.rest.reaches(name, 'RUNNING');
   }
+
   const startMs = performance.now();
   let last = first;
   while (last < total && performance.now() - startMs < MAX_RUN_MS) {
     await sleep(20);
     last = await progress();
   }
+
   return {
     'records/s': (1000 * (last - first)) / (performance.now() - startMs),
     'records per CPU second': (last - before) / (cpuSecondsOf(worker.pid)! - startCpu),

@@ -11,6 +11,7 @@ const FACTOR = 3;
 
 function mirrorCase(name: string, compression: 'none' | 'lz4', partitions: number, isDistant = false): ConnectCase {
   const place = partitions === 1 ? 'one partition' : `${partitions} partitions`;
+
   return {
     name,
     about: `records of 1 KiB in ${place}, compression ${compression}${isDistant ? ', from a source that is 100 ms away' : ''}`,
@@ -38,6 +39,7 @@ function mirrorCase(name: string, compression: 'none' | 'lz4', partitions: numbe
         // Otherwise the JVM would store the records without compression.
         'producer.override.compression.type': compression,
       });
+
       const results = await throughput(worker, alias, FACTOR * stage.count, () =>
         recordsIn(stage, `${alias}.${name}`, partitions),
       );

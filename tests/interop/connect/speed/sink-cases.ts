@@ -50,6 +50,7 @@ const postgresSink: ConnectCase = {
       'primary.key.fields': 'id',
       'collection.name.format': name,
     });
+
     const progress = async (): Promise<number> =>
       Number((await session.query(`select max(id) from ${name}`)).rows[0].max);
     const results = await throughput(worker, name, stage.count, progress);

@@ -94,6 +94,7 @@ export const sourceCases: readonly ConnectCase[] = [
       const [session, sentMs, samples] = [await stage.postgres.connect(), [] as number[], new Samples()];
       await using consumer = stage.kafka.consumer({ key: text });
       consumer.assign([{ topic: `${name}.public.${name}`, partition: 0, offset }]);
+
       const reading = (async () => {
         for await (const { key } of consumer) {
           const { id } = JSON.parse(key!);
@@ -106,6 +107,7 @@ export const sourceCases: readonly ConnectCase[] = [
         sentMs[id] = performance.now();
         await session.query(insert(name, id, id));
       }
+
       await Promise.all([reading, session.end()]);
       await end(stage, worker, name, name);
       return { 'p50 ms': samples.at(0.5), 'p99 ms': samples.at(0.99) };

@@ -71,15 +71,18 @@ const pages: ConsoleCase = {
     await using admin = kafka.admin();
     await using producer = kafka.producer();
     const count = 10_000 * scale;
+
     for (let first = 0; first < count; first += 500) {
       const names = Array.from({ length: 500 }, (_, index) => `name-${first + index}`);
       await admin.createTopics(names.map((name) => ({ name, partitions: 1 })));
       await Promise.all(names.map((topic) => producer.send({ topic, value: 'a record' })));
       await Promise.all(names.map((topic) => admin.alterGroupOffsets(topic, { topic, partition: 0, offset: 0 })));
     }
+
     await producer.close();
     await using server = await startConsole(broker);
     const total = count.toLocaleString('en');
+
     const views = {
       'first page, with its verdict on the partitions': ['', ' partitions of '],
       'first page, with all checks': ['', ' partitions of ', `${total} groups`, 'open transactions', '1 disk'],
@@ -89,6 +92,7 @@ const pages: ConsoleCase = {
       'one group': ['/groups/name-7', 'Offsets'],
       brokers: ['/brokers', 'Leader'],
     };
+
     return await repeated(rounds, async () => {
       const results: Record<string, number> = {};
       for (const [name, [path, ...texts]] of Object.entries(views)) {
@@ -116,6 +120,7 @@ const search: ConsoleCase = {
     await using server = await startConsole(broker);
     const total = (1_000_000 * scale).toLocaleString('en');
     const filters = { text: { text: '"n0"' }, CEL: { cel: 'value.id == 0' } };
+
     return await repeated(rounds, async () => {
       const results: Record<string, number> = {};
       for (const [name, filter] of Object.entries(filters)) {
@@ -144,6 +149,7 @@ const live: ConsoleCase = {
     await using broker = await startProgram(`${DEV} --no-console --topic fast:4`, BROKER);
     await using producer = new Kafka({ bootstrapServers: broker.found }).producer();
     await using server = await startConsole(broker);
+
     return await repeated(rounds, async () => {
       await timeToShow(page, `${server.found}/#/kafka/topics/fast?from=live`, '0 matched');
       const bytes = await page.evaluate<number>(
@@ -155,6 +161,7 @@ const live: ConsoleCase = {
         for (const due = ((performance.now() - startMs) * LIVE_RATE) / 1000; sent < due; sent++)
           producer.write({ topic: 'fast', value: `${sent} `.padEnd(100, '.') });
       }, 10);
+
       const frameMs = await page.evaluate<number>(LONGEST_FRAME);
       const seconds = (performance.now() - startMs) / 1000;
       const seen = Number(/([\d,]+) matched/.exec((await page.textContent('.progress'))!)![1]!.replaceAll(',', ''));

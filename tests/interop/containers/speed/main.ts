@@ -70,6 +70,7 @@ async function buildImages(directory: string): Promise<void> {
   const architecture = architectureOf(target);
   const packages = unpackPackages(DEBIAN_PACKAGES, architecture, scratch.path);
   const unpackedBytes = new Map<Layer, number>();
+
   const addLayer = async (entries: readonly Entry[]): Promise<Layer> => {
     const layer = await layout.addLayer(entries, 6);
     unpackedBytes.set(
@@ -78,10 +79,12 @@ async function buildImages(directory: string): Promise<void> {
     );
     return layer;
   };
+
   const sizesOf = (layers: readonly Layer[]): Results => ({
     'MB compressed': layers.reduce((sum, { descriptor }) => sum + descriptor.size, 0) / 1e6,
     'MB unpacked': layers.reduce((sum, layer) => sum + unpackedBytes.get(layer)!, 0) / 1e6,
   });
+
   const nodeOptions = optionsOf(environmentOf(9092, 9093));
   const [{ default: ours }, theirs] = await Promise.all([
     skarabImages({ target, executable, packages, addLayer }),
@@ -89,6 +92,7 @@ async function buildImages(directory: string): Promise<void> {
   ]);
   await layout.writeArchive(join(directory, 'skarab.tar'), IMAGE, layout.addImage(ours));
   await layout.writeArchive(join(directory, 'jvm.tar'), JVM_IMAGE, layout.addImage(theirs));
+
   const program = ours.layers.filter((layer) => unpackedBytes.get(layer) === statSync(executable).size);
   const sizes = { executable: sizesOf(program), image: sizesOf(ours.layers), 'JVM image': sizesOf(theirs.layers) };
   writeFileSync(join(directory, 'sizes.json'), JSON.stringify(sizes));
@@ -126,10 +130,12 @@ async function measure(start: (env: Environment) => Promise<RunningNode>): Promi
   await using node = await start(environmentOf(port, controllerPort));
   const client = await connectWhenReady(address, { timeoutMs: TIMEOUT_MS });
   await createTopic(client, 'first', 1);
+
   const topic = await awaitLeaders(client, 'first', 1);
   await retry('a first record', TIMEOUT_MS, 1, async () => (await append(client, topic, [0]))[0]);
   const firstRecordMs = performance.now() - startedAtMs;
   await pause(REST_MS);
+
   const atRest = residentIn(await node.status())!;
   const version = client.versionOf(produceApi);
   await rawProduce({ ...LOAD, leaders: singleLeader(address, 1), topic, version }, -1, NO_MARKS);

@@ -48,14 +48,17 @@ export function* nexmark(
   const startMs = Math.floor(Date.now() / 3_600_000 - 1) * 3_600_000;
   const recent = (last: number, among: number, hotRatio: number): number =>
     random.int(hotRatio) > 0 ? last - (last % 100) : Math.max(0, last - random.int(among));
+
   for (let event = 0, left = count; left > 0; event++) {
     const [epoch, place] = [Math.floor(event / EPOCH), event % EPOCH];
     if (place >= PERSONS + AUCTIONS !== (kinds === 'bids')) continue;
+
     const timestamp = startMs + Math.floor(event / EVENTS_PER_MS);
     const record = (kind: string, key: number, value: Person | Auction | Bid): InputRecord => {
       return { topic: `${prefix}-${kind}`, key: String(key), value: JSON.stringify(value), timestamp };
     };
     left--;
+
     if (place < PERSONS) {
       const contact = { name: letters(12), email: letters(16), creditCard: letters(19), city: letters(8) };
       const state = STATES[random.int(STATES.length)]!;

@@ -24,6 +24,7 @@ async function steadyLoad(
   const consumer = stage.kafka.consumer({ isolationLevel: 'read_committed', key: text });
   const records = texts(input, Number.POSITIVE_INFINITY);
   consumer.assign(Array.from({ length: PARTITIONS }, (_, partition) => ({ topic: output, partition })));
+
   const reading = consumer.forEach(({ partition, timestamp }) => {
     arrivals.push({ partition, atMs: Date.now(), sentMs: timestamp });
   });
@@ -31,6 +32,7 @@ async function steadyLoad(
   const timer = setInterval(() => {
     for (; sentMs < Date.now(); sentMs++) producer.write({ ...records.next().value, timestamp: sentMs });
   }, 5);
+
   const dispose = async (): Promise<void> => {
     clearInterval(timer);
     await Promise.all([producer.close(), consumer.close(), reading]);
@@ -97,6 +99,7 @@ const killCase: StreamsCase = {
     await untilDrained(stage.admin, application.applicationId, [input]);
     await using running = await steadyLoad(stage, input, application);
     await sleep(2000);
+
     let second!: LineProcess;
     const restarted = await secondsAfterKill(running.arrivals, first, async () => {
       second = await stage.startMember(system);
@@ -105,6 +108,7 @@ const killCase: StreamsCase = {
     const other = await stage.startMember(system);
     await application.start(other, { machine: 'b' });
     await sleep(4000);
+
     const replaced = await secondsAfterKill(running.arrivals, second, async () => {});
     await stop(other);
     return [

@@ -49,6 +49,7 @@ export async function newApplication(
   const output = `${applicationId}-output`;
   const directory = mkdtempSync(join(stage.directory, 'state-'));
   await admin.createTopics({ name: output, partitions: PARTITIONS });
+
   return {
     applicationId,
     output,

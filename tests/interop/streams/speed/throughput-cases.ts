@@ -51,12 +51,14 @@ async function drain(
   resetPeak(member.pid);
   const startSeconds = cpuSecondsOf(member.pid)!;
   await application.start(member, { threads: topology === 'slow' ? PARTITIONS : 1 });
+
   const startMs = performance.now();
   await untilDrained(stage.admin, application.applicationId, backlog.topics);
   const [seconds, cpuSeconds] = [(performance.now() - startMs) / 1000, cpuSecondsOf(member.pid)! - startSeconds];
   const { peakMiB } = residentOf(member.pid)!;
   const results = await member.run('stop', {}, TIMEOUT_MS);
   assert.ok(!Object.keys(results).some((name) => name.includes('dropped.records')), 'records were dropped');
+
   const ends = await stage.admin.listOffsets(
     Array.from({ length: PARTITIONS }, (_, partition) => ({ topic: application.output, partition })),
   );

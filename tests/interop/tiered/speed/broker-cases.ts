@@ -59,6 +59,7 @@ async function backlog(stage: Stage, runSize: Effort): Promise<Results[]> {
   const { store, admin, node } = stage;
   const topics = await oldTopics(stage, runSize);
   await admin.createTopics({ name: 'live', assignment: [[1]] });
+
   const measure = async (rate = PRODUCE_RATE) => {
     const [startMs, startCpu, startBytes] = [performance.now(), stage.cpuSeconds, store.receivedBytes];
     const result = await stage.load('open-loop', 'live', { rate, linger: 0, follow: false, seconds: runSize.seconds });
@@ -66,6 +67,7 @@ async function backlog(stage: Stage, runSize: Effort): Promise<Results[]> {
     const [seconds, bytes] = [(performance.now() - startMs) / 1000, store.receivedBytes - startBytes];
     return { p99: result['ackP99Ms']!, copied: bytes / 1e6 / seconds, cores: (stage.cpuSeconds - startCpu) / seconds };
   };
+
   await smallTopic(stage);
   await warmUp(runSize, () => measure(5 * PRODUCE_RATE));
   execFileSync('sync');
@@ -74,6 +76,7 @@ async function backlog(stage: Stage, runSize: Effort): Promise<Results[]> {
   const startBytes = store.receivedBytes;
   await stage.configure(topics, { 'remote.storage.enable': true });
   await waitFor('the first copy', async () => store.receivedBytes > startBytes + 32 * MIB);
+
   const during = await inRounds(runSize.rounds, () => measure());
   return during.map(({ p99, copied, cores }, round) => ({
     'ms of p99 without copying': before[round]!.p99,
@@ -125,11 +128,13 @@ async function addBroker(stage: Stage, runSize: Effort): Promise<Results[]> {
   await stage.fill('local', SEGMENTS, runSize.segmentBytes);
   await cluster.node(2).start();
   execFileSync('sync');
+
   const assign = async (topic: string, replicas: number[]): Promise<void> => {
     await admin.alterPartitionReassignments({ topic, partition: 0, replicas });
     const count = async () => (await admin.describeTopics(topic)).partitions[0]!.inSyncReplicas.length;
     await waitFor(`${topic} to move`, async () => (await count()) === replicas.length, 20);
   };
+
   const measure = async (topic: string): Promise<number> => {
     const startMs = performance.now();
     await assign(topic, [1, 2]);
@@ -139,6 +144,7 @@ async function addBroker(stage: Stage, runSize: Effort): Promise<Results[]> {
     execFileSync('sync');
     return tookMs;
   };
+
   const runs = await inRounds(runSize.rounds + 1, async () => ({
     'ms without tiering': await measure('local'),
     'ms with tiering': await measure(tiered!),

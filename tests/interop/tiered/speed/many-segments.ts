@@ -20,8 +20,10 @@ async function appendMetadata({ kafka, admin }: Stage, topicId: Uuid, count: num
   const topic = REMOTE_LOG_METADATA_TOPIC;
   await waitFor(topic, async () => (await admin.listTopics()).some(({ name }) => name === topic));
   await using producer = kafka.producer({ batchSize: 262_144, lingerMs: 100 });
+
   for (const partition of partitions) {
     const to = { topic, partition: metadataPartitionOf(topicId, partition, METADATA_PARTITIONS) };
+
     for (let index = 0; index < count; index++) {
       const startOffset = index * RECORDS_PER_SEGMENT;
       const segment: Omit<RemoteSegment, 'state'> = {
@@ -64,6 +66,7 @@ export async function startsWith(stage: Stage, segmentCount: number, rounds: num
   await appendMetadata(stage, topicId, segmentCount / PARTITIONS);
   await node.stop();
   await moveLogs(node.dataDir, endOffset);
+
   const start = async (): Promise<Results> => {
     const startMs = performance.now();
     await node.start();
@@ -74,6 +77,7 @@ export async function startsWith(stage: Stage, segmentCount: number, rounds: num
     await waitFor('the metadata to be read', isReady, 50);
     const [readyMs, cpuMs] = [performance.now() - startMs, 1000 * stage.cpuSeconds];
     await sleep(1000);
+
     const { nowMiB, peakMiB } = residentOf(node.pid!)!;
     await node.stop();
     return {
@@ -84,6 +88,7 @@ export async function startsWith(stage: Stage, segmentCount: number, rounds: num
       'peak MiB': peakMiB,
     };
   };
+
   for (const name of await readdir(node.dataDir))
     if (name.startsWith('remote-log-metadata.')) await rm(join(node.dataDir, name));
   const [fromTopic, fromSnapshots] = [[await start()], [] as Results[]];

@@ -46,6 +46,7 @@ export async function pluginSystem(jvm: KafkaJvm, plugin: string, directory: str
   );
   assert.equal(code, 0, stderr);
   for (const nodeId of [1, 2]) await mkdir(join(directory, `cache-${nodeId}`));
+
   return {
     distribution: jvm,
     propertiesOf: (store, nodeId) => ({

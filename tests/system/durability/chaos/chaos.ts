@@ -123,6 +123,7 @@ class ChaosRun {
     const { nodes, durationMs, rolling, shape, configs } = this.#options;
     await this.#watch.createTopic(this.#partitions, Math.min(3, nodes), { ...CONFIGS, ...shape?.configs, ...configs });
     await this.#untilInSync();
+
     const writing = this.#loads.map((load) => this.#write(load));
     await this.#until('every client to produce', async () => this.#loads.every(({ hasStarted }) => hasStarted));
     await sleep(1000);
@@ -132,6 +133,7 @@ class ChaosRun {
     await this.#untilInSync();
     if (rolling && this.#violations.length === 0) await this.#rollingRestart();
     this.#stopped.abort();
+
     const timer = setTimeout(() => {
       this.#violate(new Violation('pending records were not acknowledged in time after the last fault'));
       this.#abandoned.abort();
@@ -174,6 +176,7 @@ class ChaosRun {
     const isSole = await this.#watch.isInSync();
     const victims = await victimsOf(kind, this.#scene);
     if (victims.length === 0) return;
+
     await this.#measured(
       kind,
       victims.map(({ id }) => id),

@@ -89,9 +89,11 @@ export async function inflict(kind: FaultKind, victims: readonly NodeProcess[], 
     for (const node of victims) node.resume();
     return;
   }
+
   if (kind.startsWith('restart')) {
     await Promise.race([Promise.all(victims.map((node) => node.stop())), sleep(STOP_TIMEOUT_MS)]);
   }
+
   await Promise.all(victims.map((node) => node.kill()));
   if (kind === 'kill while starting') {
     for (const node of victims) {
@@ -100,6 +102,7 @@ export async function inflict(kind: FaultKind, victims: readonly NodeProcess[], 
       await node.kill();
     }
   }
+
   await sleep(random.int(1500));
   await Promise.all(victims.map((node) => node.start()));
 }

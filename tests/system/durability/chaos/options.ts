@@ -60,6 +60,7 @@ export function parseOptions(args: readonly string[], nowMs: number): ChaosArgum
       help: { type: 'boolean', short: 'h', default: false },
     },
   });
+
   return {
     nodes: parseInteger('--nodes', values.nodes, 1),
     clients: parseNames('--clients', values.clients, CLIENT_NAMES),

@@ -60,9 +60,11 @@ export class PartitionProducer {
    */
   async run(control: LoadControl): Promise<void> {
     const { watch, onError } = this.#options;
+
     while (!control.abandoned.aborted && !(control.stopped.aborted && this.#ledger.pending.length === 0)) {
       const port = watch.leaderPort(this.#ledger.partition);
       let client: RawClient | undefined;
+
       try {
         if (port === undefined) throw new Retry('no leader');
         client = await RawClient.connect(port);

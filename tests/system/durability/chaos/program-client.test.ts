@@ -13,6 +13,7 @@ async function run(
   const abandoned = new AbortController();
   const acknowledged: Acknowledged[] = [];
   const givenUp: string[] = [];
+
   await programClient('js', { file: process.execPath, args: ['-e', program, '--'], env: { GREETING: 'hello' } }).write({
     topic: 't',
     partitions: [4, 5],
@@ -28,6 +29,7 @@ async function run(
     onError: assert.fail,
     onGivenUp: (what) => givenUp.push(what),
   });
+
   return { acknowledged, givenUp };
 }
 

@@ -30,22 +30,27 @@ async function write({ file, args = [], env = {} }: Program, task: WriterTask): 
   const { bootstrapServers, topic, partitions, stopped, abandoned, onGivenUp } = task;
   const own = [bootstrapServers, topic, String(partitions[0]), String(partitions.length)];
   const child = spawn(file, [...args, ...own], { env: { ...process.env, ...env }, stdio: 'pipe' });
+
   const kill = (): void => {
     child.kill('SIGKILL');
   };
+
   const stop = (): void => {
     child.stdin.end();
   };
+
   // The program may have exited before its standard input is closed.
   child.stdin.on('error', () => {});
   stopped.addEventListener('abort', stop);
   abandoned.addEventListener('abort', kill);
   process.once('exit', kill);
+
   let errorOutput = '';
   child.stderr.on('data', (chunk: Buffer) => {
     errorOutput = (errorOutput + chunk.toString()).slice(-MAX_ERROR_LENGTH);
   });
   createInterface({ input: child.stdout }).on('line', (line) => onLine(line, task));
+
   try {
     const [code, signal] = await once(child, 'close');
     if (code !== 0) onGivenUp(`exited with ${signal ?? `code ${code}`}: ${errorOutput}`);

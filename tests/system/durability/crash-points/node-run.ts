@@ -146,16 +146,19 @@ class NodeRun {
     void work.finally(() => {
       isDone = true;
     });
+
     const startedAt = performance.now();
     const isLate = (): boolean => {
       const limitMs = this.trace().faultAt === undefined ? WORK_MS : WORK_WITH_FAILED_DISK_MS;
       return performance.now() - startedAt > limitMs;
     };
+
     await Promise.race([work, until(() => isDone || isLate())]);
     if (!isDone) {
       if (this.trace().faultAt === undefined) errors.push('the application is stuck although there was no fault');
       await node.kill();
     }
+
     await work;
     if (errors.length > 0) throw new Error(errors.join('; '));
   }

@@ -53,6 +53,7 @@ export function parseOptions(args: readonly string[], nowMs: number): CrashPoint
       help: { type: 'boolean', short: 'h', default: false },
     },
   });
+
   const intervals = parseNames('--intervals', values.intervals, INTERVALS);
   const faults = faultsOf(values.fault);
   const options = {
@@ -67,6 +68,7 @@ export function parseOptions(args: readonly string[], nowMs: number): CrashPoint
     help: values.help,
   };
   if (values.only === undefined) return options;
+
   const number = parseInteger('--only', values.only, 1);
   const [kind, ...kinds] = faults;
   if (faults === 'any' || kind === undefined || kinds.length > 0 || intervals.length > 1)

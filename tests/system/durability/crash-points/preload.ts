@@ -176,6 +176,7 @@ function install({ directory, trace, fault }: FaultOrder): void {
     utimesSync: (path: string, accessed: number, modified: number) =>
       counted('utimes', path, () => platform.utimesSync(path, accessed, modified)),
   });
+
   replace(fs.promises, isCounted, {
     rm: async (path: string, options: fs.RmOptions) => (isCounted(path) ? remove(path) : platform.rm(path, options)),
   });

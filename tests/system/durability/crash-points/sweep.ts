@@ -48,6 +48,7 @@ export async function sweep(options: SweepOptions): Promise<SweepReport> {
   const failures: Failure[] = [];
   const left = points.slice(0, options.maxRuns)[Symbol.iterator]();
   let done = 0;
+
   const worker = async (): Promise<void> => {
     for (const point of left) {
       const report = await runNode(point);
@@ -57,6 +58,7 @@ export async function sweep(options: SweepOptions): Promise<SweepReport> {
       if (performance.now() > endMs) return;
     }
   };
+
   const record = (point: Point, { faultAt, violation }: RunReport): void => {
     const { kind } = point.fault;
     const tally = tallies.get(kind) ?? { runs: 0, notReached: 0, failures: 0 };
@@ -68,6 +70,7 @@ export async function sweep(options: SweepOptions): Promise<SweepReport> {
     failures.push({ point, faultAt, violation });
     say(describeFailure({ point, faultAt, violation }));
   };
+
   await Promise.all(Array.from({ length: parallel }, worker));
   return { pointCount: points.length, tallies, failures };
 }

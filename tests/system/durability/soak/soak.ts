@@ -124,6 +124,7 @@ export class Soak {
   async #run(): Promise<void> {
     const endMs = Date.now() + this.#durationMs;
     for (const { protocol } of this.#groups) for (let i = 0; i < MEMBERS; i++) this.#join(protocol);
+
     const every = async (fullIntervalMs: number, work: () => Promise<void>): Promise<void> => {
       const intervalMs = this.#paced(fullIntervalMs);
       for (let next = Date.now() + intervalMs; next < endMs; next += intervalMs) {
@@ -131,12 +132,14 @@ export class Soak {
         await work();
       }
     };
+
     await Promise.all([
       this.#write(endMs),
       every(MEMBER_CHANGE_MS, () => this.#replaceMember()),
       every(RESTART_MS, () => this.#restart()),
       every(LOOK_MS, async () => this.#look()),
     ]);
+
     const isComplete = (): boolean => this.#groups.every(({ received }) => received.isComplete(this.#ends));
     // The groups that are incomplete after the timeout are reported below.
     await until(isComplete, { timeoutMs: DRAIN_TIMEOUT_MS }).catch(() => {});
@@ -146,6 +149,7 @@ export class Soak {
       if (!received.isComplete(this.#ends)) this.#findings.push(`group ${protocol} has not processed all records`);
       this.#say(`group ${protocol}: ${received.repeated} records repeated`);
     }
+
     const total = this.#ends.reduce((sum, end) => sum + end, 0);
     this.#say(
       `${total} records, ${this.#restarts} restarts, ${this.#changes} changes of members, ${this.#tokens} tokens`,

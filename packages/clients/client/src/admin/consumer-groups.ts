@@ -134,6 +134,7 @@ function describeByConsumerProtocol(
   return requestFromCoordinators(access, CoordinatorType.GROUP, groupIds, async (nodeId, those) => {
     const request = { groupIds: [...those], includeAuthorizedOperations };
     const { groups } = await access.sendOnce(nodeId, consumerGroupDescribeApi, request);
+
     return new Map(
       groups.map((group) => {
         const description: ConsumerGroupDescription = {

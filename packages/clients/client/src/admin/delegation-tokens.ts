@@ -62,6 +62,7 @@ export async function createDelegationToken(
     maxLifetimeMs: BigInt(maxLifetimeMs),
   };
   const token = await access.call(createDelegationTokenApi, request);
+
   return tokenOf({
     ...token,
     issueTimestamp: token.issueTimestampMs,

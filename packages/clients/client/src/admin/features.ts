@@ -52,6 +52,7 @@ export async function describeFeatures(
     ? access.send(apiVersionsApi, request)
     : access.sendTo(nodeId, apiVersionsApi, request));
   checkResponse(response.errorCode);
+
   const { supportedFeatures, finalizedFeatures, finalizedFeaturesEpoch: epoch } = response;
   const levels = new Map(finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]));
   return {
@@ -81,6 +82,7 @@ export async function updateFeatures(
       allowDowngrade: false,
     })),
   };
+
   const response = await access.send(updateFeaturesApi, request);
   const errors = new Map<string, KafkaError | undefined>(
     response.results.map((result) => [result.feature, errorIn(result)]),

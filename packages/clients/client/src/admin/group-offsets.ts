@@ -58,6 +58,7 @@ export function listGroupOffsets(
   { requireStable = false }: { readonly requireStable?: boolean | undefined } = {},
 ): Promise<Outcomes<ListedGroupOffsets>> {
   const partitionsOf = new Map(queries.map(({ groupId, partitions }) => [groupId, partitions]));
+
   return requestFromCoordinators(access, CoordinatorType.GROUP, [...partitionsOf.keys()], async (nodeId, groupIds) => {
     const groups = groupIds.map((groupId) => {
       const partitions = partitionsOf.get(groupId);
@@ -70,6 +71,7 @@ export function listGroupOffsets(
       });
     });
     const response = await access.sendOnce(nodeId, fetchByName, newOffsetFetchRequest({ groups, requireStable }));
+
     return new Map(
       response.groups.map((group) => {
         const outcomes = partitionOutcomes(group.topics, (fields, partition) => ({
@@ -101,6 +103,7 @@ export async function alterGroupOffsets(
   offsets: readonly OffsetToCommit[],
 ): Promise<Outcomes<true>> {
   if (offsets.length === 0) return new Map();
+
   const topics = topicsOf(offsets, ({ partition, offset, leaderEpoch = -1, metadata = '' }) => ({
     partitionIndex: partition,
     committedOffset: BigInt(offset),
@@ -111,6 +114,7 @@ export async function alterGroupOffsets(
     groupId,
     topics: topics.map((topic) => ({ ...topic, topicId: ZERO_UUID })),
   });
+
   return requestFromGroup<Outcomes<true>>(access, groupId, async (nodeId) => {
     const response = await access.sendOnce(nodeId, commitByName, request);
     for (const { errorCode } of response.topics.flatMap(({ partitions }) => partitions)) {

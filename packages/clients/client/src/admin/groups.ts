@@ -53,6 +53,7 @@ export async function listGroups(access: AdminCluster, filter: GroupFilter = {})
     checkResponse(response.errorCode);
     return response;
   });
+
   return responses
     .flatMap(({ groups }) => groups)
     .filter(({ protocolType }) => protocolTypes?.includes(protocolType) ?? true)
@@ -85,6 +86,7 @@ export async function removeMembers(
     instanceIds?.map((instanceId) => ({ instanceId, memberId: '' })) ??
     onlyResult(await describeConsumerGroups(access, [groupId])).members;
   if (members.length === 0) return new Map();
+
   const request = newLeaveGroupRequest({
     groupId,
     members: members.map(({ instanceId, memberId }) => ({

@@ -91,6 +91,7 @@ export function describeReplicaLogDirs(
   return requestFromNodes(access, replicas, replicaName, brokerOf, async (brokerId, those) => {
     const logDirs = await logDirsOf(access, brokerId, those);
     const found = logDirs.flatMap(({ path, replicas: sizes }) => sizes.map((size) => ({ ...size, path })));
+
     return new Map(
       those.map(({ topic, partition }) => {
         const own = found.filter((replica) => replica.partition === partition && replica.topic === topic);

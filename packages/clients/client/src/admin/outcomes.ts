@@ -39,6 +39,7 @@ export async function outcomesOf<Item, Result>(
   const entries = distinct<Item, Result>(given, nameOf);
   const isPending = ({ outcome }: Entry<Item, Result>): boolean =>
     outcome === undefined || (outcome instanceof KafkaError && outcome.retriable && isTemporary(outcome));
+
   const sendTo = async (nodeId: number, those: readonly Entry<Item, Result>[]): Promise<void> => {
     const results = await send(
       nodeId,
@@ -50,6 +51,7 @@ export async function outcomesOf<Item, Result>(
       if (isPending(entry)) forget?.(entry.item);
     }
   };
+
   const attempt = async (): Promise<void> => {
     const pending = entries.filter(isPending);
     const places = await locate(pending.map(({ item }) => item));
@@ -63,6 +65,7 @@ export async function outcomesOf<Item, Result>(
     const unsettled = pending.find(isPending);
     if (unsettled !== undefined) throw unsettled.outcome;
   };
+
   await cluster.repeat(attempt).catch(toKafkaError);
   return new Map(entries.map(({ name, outcome }) => [name, outcome!]));
 }

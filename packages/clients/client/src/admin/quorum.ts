@@ -79,6 +79,7 @@ export async function describeQuorum(access: AdminCluster): Promise<QuorumDescri
   const partition = topics[0]!.partitions[0]!;
   checkResponse(partition.errorCode, partition.errorMessage);
   const { leaderId, leaderEpoch, highWatermark, currentVoters, observers } = partition;
+
   return {
     leaderId,
     leaderEpoch,

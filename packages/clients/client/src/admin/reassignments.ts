@@ -88,6 +88,7 @@ export async function electLeaders(
     topicPartitions: wanted?.map(({ name: topic, partitions: indexes }) => ({ topic, partitions: indexes })) ?? null,
   };
   const { replicaElectionResults } = await access.call(electLeadersApi, request);
+
   return new Map(
     replicaElectionResults.flatMap(({ topic, partitionResult }) =>
       partitionResult.map((result) => {

@@ -21,6 +21,7 @@ export async function requestFromLeaders<Partition extends TopicPartition, Resul
   access.checkEndpoint(metadataApi);
   const { cluster } = access;
   const leaders = new Map<string, PartitionLeader>();
+
   return outcomesOf(access, partitions, {
     nameOf,
     send,
@@ -50,6 +51,7 @@ export async function requestFromCoordinators<Result>(
 ): Promise<Outcomes<Result>> {
   access.checkEndpoint(findCoordinatorApi);
   const known = new Map<string, number>();
+
   return outcomesOf(access, keys, {
     nameOf: (key) => key,
     send,

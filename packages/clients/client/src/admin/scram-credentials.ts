@@ -80,6 +80,7 @@ export async function alterScramCredentials(
       return { name, mechanism: idOf(mechanism), iterations, salt, saltedPassword };
     });
   });
+
   const deletions = changes
     .filter(({ password }) => password === null)
     .map(({ user: name, mechanism }) => ({ name, mechanism: idOf(mechanism) }));

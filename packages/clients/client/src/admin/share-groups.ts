@@ -70,6 +70,7 @@ export function describeShareGroups(
   return requestFromCoordinators(access, CoordinatorType.GROUP, groupIds, async (nodeId, those) => {
     const request = { groupIds: [...those], includeAuthorizedOperations };
     const { groups } = await access.sendOnce(nodeId, shareGroupDescribeApi, request);
+
     return new Map(
       groups.map((group) => {
         const { groupId, groupState: state, groupEpoch: epoch, assignmentEpoch, assignorName: assignor } = group;
@@ -104,6 +105,7 @@ export function listShareGroupOffsets(
 ): Promise<Outcomes<ListedShareGroupOffsets>> {
   const partitionsOfGroup = new Map(queries.map(({ groupId, partitions }) => [groupId, partitions]));
   const keys = [...partitionsOfGroup.keys()];
+
   return requestFromCoordinators(access, CoordinatorType.GROUP, keys, async (nodeId, groupIds) => {
     const request = {
       groups: groupIds.map((groupId) => {
@@ -117,6 +119,7 @@ export function listShareGroupOffsets(
       }),
     };
     const { groups } = await access.sendOnce(nodeId, describeShareGroupOffsetsApi, request);
+
     return new Map(
       groups.map((group) => {
         const offsets = group.topics.flatMap(({ topicName: topic, partitions }) =>

@@ -169,6 +169,7 @@ function internalTopic(fields: StreamsGroupDescribeResponseTopicInfo): StreamsIn
 function memberOf(member: StreamsGroupDescribeResponseMember): StreamsGroupMember {
   const { memberId, instanceId, rackId, clientId, clientHost: host, memberEpoch: epoch, topologyEpoch } = member;
   const { processId, userEndpoint, isClassic } = member;
+
   return {
     memberId,
     instanceId,

@@ -133,6 +133,7 @@ export function createTopics(
       })),
     };
     const response = await access.send(createTopicsApi, request);
+
     return new Map(
       response.topics.map((result) => {
         const { name, topicId, numPartitions, replicationFactor, configs } = result;
@@ -147,6 +148,7 @@ export function createTopics(
       }),
     );
   };
+
   return requestFromController(access, topics, ({ name }) => name, send, quota);
 }
 
@@ -174,6 +176,7 @@ export function deleteTopics(
     });
     return new Map(results);
   };
+
   return requestFromController(access, topics, referenceName, send, quota);
 }
 
@@ -196,6 +199,7 @@ export function createPartitions(
     const { results } = await access.send(createPartitionsApi, request);
     return new Map(results.map((result) => [result.name, errorIn(result) ?? (true as const)]));
   };
+
   return requestFromController(access, topics, ({ topic }) => topic, send, quota);
 }
 
@@ -240,6 +244,7 @@ async function describeByName(
   const described = new Map<string, DescribeTopicPartitionsResponseTopic>();
   let remaining = [...new Set(names)].sort();
   let cursor: DescribeTopicPartitionsResponseCursor | null = null;
+
   // Stop when no topic remains, because a request without topics would return all topics of the cluster.
   while (remaining.length > 0) {
     const request = newDescribeTopicPartitionsRequest({ topics: remaining.map((name) => ({ name })), cursor });
@@ -254,6 +259,7 @@ async function describeByName(
     const next = cursor?.topicName;
     remaining = next === undefined ? [] : remaining.filter((name) => name >= next);
   }
+
   return new Map(
     [...described].map(([name, topic]) => [
       name,

@@ -114,6 +114,7 @@ export async function listTransactions(
     durationFilter: BigInt(minDurationMs),
   };
   access.checkEndpoint(listTransactionsApi);
+
   const lists = await requestFromAllBrokers(access, async (brokerId) => {
     const response = await access.sendOnce(brokerId, listTransactionsApi, request);
     checkResponse(
@@ -135,6 +136,7 @@ export function describeTransactions(
   return requestFromCoordinators(access, CoordinatorType.TRANSACTION, transactionalIds, async (nodeId, those) => {
     const request = { transactionalIds: [...those] };
     const { transactionStates } = await access.sendOnce(nodeId, describeTransactionsApi, request);
+
     return new Map(
       transactionStates.map(({ errorCode, transactionalId, ...fields }) => {
         const { transactionState: state, producerEpoch, transactionTimeoutMs, transactionStartTimeMs } = fields;
@@ -213,6 +215,7 @@ export function describeProducers(
       return { ...partition, producers: activeProducers.map(producerOf) };
     });
   };
+
   if (brokerId === undefined) return requestFromLeaders(access, partitions, send);
   return requestFromNodes(access, partitions, nameOf, () => brokerId, send);
 }
@@ -250,6 +253,7 @@ export async function abortTransaction(access: AdminCluster, transaction: Hangin
     topics: [{ name: topic, partitionIndexes: [partition] }],
   };
   const request = { markers: [marker] };
+
   const outcomes = await requestFromLeaders(access, [transaction], async (nodeId) => {
     const { markers } = await access.sendOnce(nodeId, writeTxnMarkersApi, request);
     return partitionOutcomes(
@@ -262,6 +266,7 @@ export async function abortTransaction(access: AdminCluster, transaction: Hangin
     onlyResult(outcomes);
     return;
   }
+
   const reason =
     {
       [ErrorCode.CLUSTER_AUTHORIZATION_FAILED]: 'due to cluster authorization error',

@@ -10,6 +10,7 @@ test('a batch that is split has one outcome, which is a failure if any part fail
   const producer = new Kafka({ bootstrapServers: broker.bootstrapServers }).producer();
   t.after(() => producer.close());
   const outcomes: (number | string)[] = [];
+
   const write = (sizes: number[], offsets = sizes.map((_, index) => 70 + index)): Promise<void> => {
     const records = sizes.map((size, index) => ({
       offset: offsets[index]!,
@@ -26,6 +27,7 @@ test('a batch that is split has one outcome, which is a failure if any part fail
     );
     return producer.flush();
   };
+
   await write([1]);
   await write([600, 601, 602]);
   await write([603, 2000]);

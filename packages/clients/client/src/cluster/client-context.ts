@@ -84,6 +84,7 @@ export function openContext(
   const { clock = systemClock, random = systemRandom, logger = silentLogger, tracing } = environment;
   const { bootstrap, seen, dialer, sasl } = endpoint;
   const metrics = new ClientMetrics(kind, clock);
+
   const cluster = new ClusterClient({
     bootstrap,
     seen,
@@ -103,13 +104,16 @@ export function openContext(
     ...(sasl !== undefined && { sasl }),
     observer: new ConnectionTelemetry(metrics, settings.clientId, () => reporter?.start()),
   });
+
   const reporter = settings.metricsPush
     ? new MetricsReporter({ cluster, metrics, resource, clock, random })
     : undefined;
+
   const clientInstanceId = async (limits: CallTime): Promise<Uuid> => {
     if (reporter === undefined) throw new StateError('a client has no instance ID without metricsPush');
     return reporter.instanceId(limits);
   };
+
   const close = async (): Promise<void> => {
     const lastPush = reporter?.end();
     if (lastPush !== undefined) await lastPush;

@@ -156,14 +156,17 @@ export function createSaslClient(sasl: SaslOptions): SaslClient {
     };
     return oauthClient(given(properties));
   }
+
   if (sasl.mechanism === 'GSSAPI') {
     const { keytab, principal, serviceName = 'kafka' } = sasl;
     const options = new Map(Object.entries({ keyTab: keytab, principal }));
     return kerberosClient({ name: 'Krb5LoginModule', options }, serviceName);
   }
+
   const isToken = 'delegationToken' in sasl;
   const { username: user, password } = isToken ? tokenCredentials(sasl) : sasl;
   if (sasl.mechanism === 'PLAIN') return plainClient(user, password);
+
   const mechanism = scramMechanism(sasl.mechanism);
   if (mechanism === undefined)
     throw new ConfigError('sasl', sasl.mechanism, 'must be PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or GSSAPI');

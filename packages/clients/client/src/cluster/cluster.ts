@@ -69,6 +69,7 @@ export class Cluster {
       tracing,
       ...common
     } = options;
+
     this.#endpoint = {
       bootstrap:
         typeof bootstrapServers === 'function'

@@ -71,6 +71,7 @@ function collectorIn(stack: readonly Caller[]): string | undefined {
 
 function stackOf(callee: AnyFunction, depth: number): Caller[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
+
   try {
     Error.prepareStackTrace = (_, sites) =>
       sites.map((site): Caller => {

@@ -101,6 +101,7 @@ export class Commits {
     const { groupOffsets } = this;
     const { assignment, telemetry } = this.#deps;
     if (offsets.length === 0) return;
+
     const owned = offsets.map((one) => {
       const partition = assignment.get(one);
       const topicId = (isAutomatic ? partition?.topicId : undefined) ?? ZERO_UUID;
@@ -110,6 +111,7 @@ export class Commits {
       assignment.get(one)?.committing({ offset: one.offset, epoch: one.leaderEpoch ?? -1 }),
     );
     let isStored = false;
+
     try {
       await telemetry.committing(offsets, groupOffsets.commit(owned, limits, isAutomatic));
       isStored = true;

@@ -73,6 +73,7 @@ export class ConsumeLoop {
     } catch (error) {
       response = toKafkaError(error);
     }
+
     if (this.#isClosed) return;
     if (response instanceof KafkaError) {
       const { message: error, code } = response;
@@ -83,6 +84,7 @@ export class ConsumeLoop {
       this.hasContact ||= call.to !== 'any';
       call.onResponse(response, clock.monotonicMs());
     }
+
     this.schedule();
   }
 

@@ -97,6 +97,7 @@ export function consumerConfig(
     throw new ConfigError('groupId', null, '', 'topics requires a groupId; use assign() to read without a group');
   if (heartbeatIntervalMs >= sessionTimeoutMs)
     throw new ConfigError('heartbeatIntervalMs', String(heartbeatIntervalMs), 'must be less than sessionTimeoutMs');
+
   return {
     settings,
     fetcher: { ...settings, ...connection, isolation: settings.isolationLevel, rack: settings.clientRack },

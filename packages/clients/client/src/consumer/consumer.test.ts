@@ -39,12 +39,14 @@ test('calls end after their time while a connection is still opening', async () 
   const consumer = new Kafka({ bootstrapServers: 'broker:9092', dialer, clock }).consumer({ groupId: 'g' });
   const partitions = [{ topic: 't', partition: 0 }];
   const limits = { timeoutMs: 200 };
+
   const calls = [
     consumer.committed(partitions, limits),
     consumer.offsetsAt('latest', partitions, limits),
     consumer.commit([{ topic: 't', partition: 0, offset: 1 }], limits),
     consumer.clientInstanceId(limits),
   ];
+
   const results = Promise.allSettled(calls);
   await setImmediate();
   clock.advance(400);
@@ -52,10 +54,12 @@ test('calls end after their time while a connection is still opening', async () 
     assert.equal(result.status, 'rejected');
     assert.match(String(result.reason), /no response within 200 ms/);
   }
+
   const stop = new AbortController();
   const stopped = consumer.committed(partitions, { signal: stop.signal });
   stop.abort(new Error('enough'));
   await assert.rejects(stopped, /enough/);
+
   const closed = consumer.close({ timeoutMs: 0 });
   clock.advance(1);
   await closed;

@@ -126,6 +126,7 @@ export class GroupOffsets {
     // Wait for a microtask, so that commits made by the same synchronous code share the request.
     await Promise.resolve();
     const { settings } = this.#context.cluster;
+
     while (this.#pending.length > 0) {
       const commits = this.#pending;
       this.#pending = [];
@@ -135,6 +136,7 @@ export class GroupOffsets {
       const isAutomatic = commits.every((commit) => commit.isAutomatic);
       const owned = (): OwnedOffset[] => [...latest.values()].filter(this.#owns);
       this.#commits = new Attempts(settings.retry, settings);
+
       try {
         await this.#commits.repeat(() => this.#commitOnce(owned(), isAutomatic), timeoutMs);
         for (const { offsets, resolve, reject } of commits) {
@@ -147,6 +149,7 @@ export class GroupOffsets {
         for (const { reject } of commits) reject(failure);
       }
     }
+
     this.#isCommitting = false;
   }
 
@@ -155,6 +158,7 @@ export class GroupOffsets {
     const { memberId, epoch, instanceId: groupInstanceId } = this.#identity();
     const hasIds = offsets.every(({ topicId }) => topicId !== ZERO_UUID);
     const byTopic = Map.groupBy(offsets, ({ topic, topicId }) => (hasIds ? topicId : topic));
+
     const request = newOffsetCommitRequest({
       groupId: this.#coordinator.key,
       memberId,
@@ -173,6 +177,7 @@ export class GroupOffsets {
         ),
       })),
     });
+
     const { topics } = await this.#coordinator.send(hasIds ? offsetCommitApi : commitByName, request);
     const codes = topics.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode));
     if (isAutomatic && codes.some((code) => DELETED.has(code)))
@@ -193,10 +198,12 @@ export class GroupOffsets {
     const group = response.groups[0];
     if (group === undefined)
       throw new TransportError('BAD_RESPONSE', 'the response lacks the group', { retriable: true });
+
     const results = group.topics.flatMap(({ name: topic, partitions: those }) =>
       those.map((one) => ({ ...one, name: nameOf({ topic, partition: one.partitionIndex }) })),
     );
     this.#throwFirst([group.errorCode, ...results.map(({ errorCode }) => errorCode)], memberEpoch, STALE_READER);
+
     const known = results.filter(({ committedOffset }) => committedOffset >= 0n);
     return new Map(
       known.map(({ name, committedOffset, committedLeaderEpoch: epoch, metadata }) => [

@@ -17,6 +17,7 @@ test('needs no memory for the records that it has handled', async () => {
   const handled = Promise.withResolvers<void>();
   let taken = 0;
   let finished = 0;
+
   const supply = {
     take: () => (taken++ < count ? Promise.resolve({ records: [{}], done: 0, finished: [] }) : stopped.promise),
     mayContinue: ({ records, done }: Delivery) => done < records.length,
@@ -26,6 +27,7 @@ test('needs no memory for the records that it has handled', async () => {
     checkReadable: () => {},
   };
   collectGarbage();
+
   const before = process.memoryUsage().heapUsed;
   const running = new HandlerPool(supply as unknown as RecordSupply, () => {}, {}).run(1);
   await handled.promise;

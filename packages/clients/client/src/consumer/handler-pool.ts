@@ -62,16 +62,19 @@ export class HandlerPool {
       throw new ConfigError('order', String(this.#order), 'must be partition, key or none');
     this.#supply.checkReadable();
     const works = new Set<Promise<void>>();
+
     try {
       while (this.#error === undefined) {
         const delivery = await this.#supply.take(max, this.#taker);
         if (delivery === undefined) break;
+
         const lanes: Promise<void>[] = [];
         for (const lane of this.#lanesOf(delivery).values()) {
           if (this.#running >= this.#concurrency) await this.#freed();
           const worker = { isOver: false };
           lanes.push(runAs(worker, () => this.#runLane(delivery, lane, worker)));
         }
+
         const work = Promise.all(lanes).then(() => {
           works.delete(work);
           this.#supply.finish(delivery);
@@ -82,6 +85,7 @@ export class HandlerPool {
     } finally {
       await Promise.all(works);
     }
+
     if (this.#error !== undefined) throw this.#error.cause;
   }
 
@@ -109,9 +113,11 @@ export class HandlerPool {
     const { slice, inHand } = this.#supply;
     this.#running++;
     inHand.begin(worker);
+
     for (const index of lane) {
       if (slice.isOver) await slice.renew();
       if (this.#error !== undefined || !this.#supply.mayContinue(delivery)) break;
+
       try {
         await this.#handler(delivery.records[index]!);
         finished[index] = true;
@@ -128,6 +134,7 @@ export class HandlerPool {
         }
       }
     }
+
     this.#running--;
     inHand.end(worker);
     this.#onFree();

@@ -82,6 +82,7 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
   async #wait(): Promise<IteratorResult<Item, undefined>> {
     const isNew = this.#state === 'new';
     this.#state = 'waiting';
+
     try {
       if (isNew) {
         this.worker.callers = [...this.worker.callers!, ...readerOf(this.next, this.#streamAdvice)];
@@ -96,6 +97,7 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
       this.#end();
       throw error;
     }
+
     this.#end();
     return END;
   }

@@ -14,6 +14,7 @@ async function loseWhileClosing(slow: 'commit' | 'onRevoked'): Promise<[events: 
   assignment.add(new AssignedPartition({ topic: 'orders', partition: 0 } as AssignedPartition['source']));
   const ended = Promise.withResolvers<void>();
   const events: string[] = [];
+
   const deps = {
     context: { clock: new ManualClock(0) },
     loop: { schedule: () => {} },
@@ -33,6 +34,7 @@ async function loseWhileClosing(slow: 'commit' | 'onRevoked'): Promise<[events: 
     commit: async () => (slow === 'commit' ? ended.promise : undefined),
     newPartition: () => assert.fail('nothing is assigned'),
   } as unknown as MembershipDependencies;
+
   let rebalance: Rebalance | undefined;
   const member = {
     identity: { memberId: 'm', epoch: 1, instanceId: null },
@@ -45,6 +47,7 @@ async function loseWhileClosing(slow: 'commit' | 'onRevoked'): Promise<[events: 
     },
     leave: () => undefined,
   } as unknown as GroupMember;
+
   const membership = new Membership(member, deps);
   const left = membership.leave(false);
   await nextTurn();

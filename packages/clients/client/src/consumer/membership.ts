@@ -117,8 +117,10 @@ export class Membership {
     const wanted = new Set(rebalance.partitions.map(nameOf));
     const leaving = [...assignment].filter((partition) => !wanted.has(nameOf(partition)));
     if (!rebalance.isLost) await this.#finishRecords(leaving, rebalance);
+
     // Check that the rebalance is still current, because the group may have removed this member while the member waited for the application.
     const isCurrent = this.member.rebalance === rebalance && this.#accepts(rebalance);
+
     if (isCurrent) {
       await this.#revoke(leaving, rebalance.isLost);
       // A consumer that was closed in the meantime takes no new partitions.
@@ -129,12 +131,14 @@ export class Membership {
         partition.isSuspended = true;
         assignment.add(partition);
       }
+
       const isUnchanged = leaving.length === 0 && !rebalance.isLost;
       if (added.length > 0 || isUnchanged) await this.#notify('assigned', added);
       for (const partition of added) partition.isSuspended = false;
       this.member.onRebalanced(rebalance, leaving.length > 0);
       telemetry.onRebalanced(context.clock.monotonicMs() - startMs);
     }
+
     this.#current = undefined;
     loop.schedule();
   }
@@ -162,10 +166,12 @@ export class Membership {
       if (lost.length > 0) await this.#notify('lost', lost);
       return;
     }
+
     await commit(partitions);
     // Skip partitions that were lost during the commit, and those that a closing consumer is already giving back.
     const kept = partitions.filter((partition) => assignment.has(partition) && !this.#returning.has(partition));
     if (kept.length === 0) return;
+
     for (const partition of kept) this.#returning.add(partition);
     await this.#notify('revoked', kept);
     for (const partition of kept) {

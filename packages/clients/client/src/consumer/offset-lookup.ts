@@ -49,6 +49,7 @@ export class OffsetLookup {
     const { settings } = cluster;
     const attempts = new Attempts(settings.retry, settings);
     const what = `cannot find offsets of ${partitions.map(nameOf)}`;
+
     return limited({ what, timeoutMs, signal, clock, lastError: () => attempts.lastError }, async () => {
       const found = new Map<string, Position>();
       await attempts.repeat(async () => {
@@ -80,6 +81,7 @@ export class OffsetLookup {
         leader: await cluster.leaderOf(partition.topic, partition.partition, 0),
       })),
     );
+
     const led = targets.flatMap((target) => (target.status === 'fulfilled' ? [target.value] : []));
     const results = await Promise.allSettled(
       [...Map.groupBy(led, ({ leader }) => leader.nodeId)].map(([nodeId, those]) =>
@@ -125,6 +127,7 @@ export class OffsetLookup {
     );
     const positions = new Map<Target<Partition>, Position>();
     let failure: Error | undefined;
+
     for (const target of targets) {
       const result = results.get(nameOf(target.partition));
       if (result?.errorCode === ErrorCode.NONE) {
@@ -137,6 +140,7 @@ export class OffsetLookup {
           ? new TransportError('BAD_RESPONSE', 'the response lacks a partition', { retriable: true })
           : new ApiError(result.errorCode);
     }
+
     return { positions, failure };
   }
 

@@ -28,6 +28,7 @@ export function positionResets(
       onError(partition, clientError(text, new StateError('seek to another offset first')));
     } else partition.restart(timestamp);
   };
+
   return {
     onError,
     onOutOfRange,

@@ -8,6 +8,7 @@ export function prepare(
 ): Promise<unknown> | undefined {
   if (key.prepare === undefined && value.prepare === undefined) return undefined;
   const promises: Promise<void>[] = [];
+
   try {
     for (const record of records) {
       const { keyBytes, valueBytes } = record;
@@ -20,5 +21,6 @@ export function prepare(
     // Return the error as a rejected promise instead of throwing it, because the promises collected so far may reject too and need a handler.
     promises.push(Promise.reject(error));
   }
+
   return promises.length === 0 ? undefined : Promise.all(promises);
 }

@@ -61,6 +61,7 @@ export class RecordSupply {
     const { cluster, clock, random } = context;
     const { groupId, isolationLevel, defaultApiTimeoutMs: timeoutMs } = settings;
     const { assignment } = this;
+
     const telemetry = new ConsumerTelemetry(context, groupId, assignment);
     const loop = new ConsumeLoop(context, timeoutMs, (nowMs) => this.#step(nowMs));
     const coordinator =
@@ -70,6 +71,7 @@ export class RecordSupply {
     this.#context = context;
     this.#config = config;
     this.#telemetry = telemetry;
+
     this.#loop = loop;
     this.#keepAlive = new KeepAlive(clock);
     this.lifecycle = new ClientLifecycle('consumer', clock);
@@ -79,6 +81,7 @@ export class RecordSupply {
     this.listeners = new PartitionListeners(config.events, (error) =>
       this.#fail(clientError('a listener has failed', error)),
     );
+
     this.subscription = new Subscription(config, {
       context,
       loop,
@@ -90,6 +93,7 @@ export class RecordSupply {
       commit: (partitions) => this.commits.commitAutomatically(partitions),
       onError: (error) => this.#fail(error),
     });
+
     this.#positions = new StartingPositions({
       offsets,
       lookup: this.lookup,
@@ -100,6 +104,7 @@ export class RecordSupply {
       // Commit a reset position soon. Otherwise, a consumer that crashes before its first commit would skip the records that have arrived meanwhile.
       onReset: () => this.commits.commitSoon(),
     });
+
     const resets = positionResets(settings, context, (partition, error) => this.#fail(error, partition));
     this.#fetcher = new Fetcher(config.fetcher, cluster.metadata, assignment, random, resets);
     this.#watch = new ConsumerWatch(assignment, {
@@ -174,6 +179,7 @@ export class RecordSupply {
       throw new StateError('the consumer has nothing to read: set topics, or call assign()');
     this.#start();
     let idleSinceMs: number | undefined;
+
     while (!isOver()) {
       this.#throwError();
       this.#loop.checkContact();
@@ -186,6 +192,7 @@ export class RecordSupply {
         await new Promise<void>((resolve) => this.#waiting.push(resolve));
         continue;
       }
+
       this.#loop.schedule();
       const preparation = prepare(delivery.records, delivery.partition.source);
       if (preparation !== undefined) await this.#prepared(delivery, preparation);
@@ -193,8 +200,10 @@ export class RecordSupply {
         this.#telemetry.onDelivered(delivery, idleSinceMs);
         return delivery;
       }
+
       this.finish(delivery);
     }
+
     return undefined;
   }
 

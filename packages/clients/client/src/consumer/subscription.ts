@@ -88,6 +88,7 @@ export class Subscription {
     const backoff = new ExponentialBackoff(cluster.settings.retry, random);
     const settings = { ...this.#config.settings, groupId: coordinator.key };
     const ports = { random, backoff, forgetCoordinator: () => coordinator.forget() };
+
     const member: GroupMember =
       this.#protocol === 'consumer'
         ? new ConsumerGroupMember(

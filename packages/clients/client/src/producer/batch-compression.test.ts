@@ -15,19 +15,23 @@ test('large batches are compressed without blocking the event loop', async () =>
       return batch;
     }) as [ProducerBatch, ProducerBatch];
     let turns = 0;
+
     const soon = (callback: () => void): void => {
       turns++;
       setImmediate(callback);
     };
     assert.equal(compressBatches([{ batch: small }], { soon }), undefined, compression);
+
     const compressed = compressBatches([{ batch: small }, { batch: large }], { soon });
     if (compression === 'none') {
       assert.equal(compressed, undefined);
       continue;
     }
+
     assert.notEqual(compressed, undefined, compression);
     await compressed;
     assert.equal(large.uncompressed, undefined, `${compression}: nothing is left to compress`);
+
     if (compression === 'snappy' || compression === 'lz4') assert.ok(turns > 4, compression);
     const records = [...new RecordBatch(Buffer.from(large.bytes)).records()];
     assert.deepEqual(

@@ -80,6 +80,7 @@ export class CoordinatorRequests {
       await this.#repeat(this.#coordinator, addOffsetsToTxnApi, newAddOffsetsToTxnRequest(common), ({ errorCode }) => [
         errorCode,
       ]);
+
     const { generationId = -1, memberId = '', groupInstanceId = null } = group;
     const topics = topicsOf(offsets);
     const request = newTxnOffsetCommitRequest({ ...common, generationId, memberId, groupInstanceId, topics });
@@ -123,6 +124,7 @@ export class CoordinatorRequests {
       if (transactionFault(errorCode) === 'find') coordinator.forget();
       throw new ApiError(errorCode);
     };
+
     const repeat = (): Promise<Response> => new Attempts(settings.retry, settings).repeat(attempt, this.#timeoutMs);
     return settings.clock === systemClock ? keepingAlive(repeat) : repeat();
   }

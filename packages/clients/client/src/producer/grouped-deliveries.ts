@@ -30,6 +30,7 @@ export function tiedDeliveries(
     for (const [i, record] of those.entries())
       parts.push({ record, delivery: { index: 0, isTied: i > 0, timeoutMs, onWritten, onFailed: resolve } });
   }
+
   const written = async (): Promise<WrittenRecords[]> => {
     const results = await Promise.all(outcomes);
     const failure = results.find((result) => result instanceof Error);

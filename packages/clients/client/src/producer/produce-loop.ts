@@ -104,6 +104,7 @@ export class ProduceLoop {
     const { nodeId } = call;
     const { cluster, clock, logger } = this.#context;
     let response: ProduceResponse | undefined;
+
     try {
       const compression = this.#compress(call);
       if (compression !== undefined) await compression;
@@ -117,11 +118,13 @@ export class ProduceLoop {
       this.schedule();
       return;
     }
+
     if (response === undefined) this.#sender.onPosted(call);
     else {
       this.#telemetry.onResponse(response.throttleTimeMs);
       this.#sender.onResponse(call, response, clock.monotonicMs());
     }
+
     this.#settle();
     this.#events.onResponded();
     this.schedule();

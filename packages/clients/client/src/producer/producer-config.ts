@@ -61,6 +61,7 @@ export function producerConfig(
   const isIdempotent = checkIdempotence(settings, options);
   const deliveryTimeoutMs = deliveryTimeoutOf(settings, requestTimeoutMs, options);
   const compressionLevel = { none: undefined, snappy: undefined, ...levelsOf(settings) }[compression];
+
   return {
     sender: {
       ...settings,

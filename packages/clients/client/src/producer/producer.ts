@@ -79,6 +79,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     this.#failures = new WriteFailures(config.onError, context.logger);
     this.#sender = new Sender(config.sender, context.cluster.metadata, context.random);
     this.#intake = new RecordIntake(config.intake, context, this.#sender, () => this.#loop.schedule());
+
     const telemetry = new ProducerTelemetry(context, config.intake.bufferMemory, () => this.#buffered());
     this.#loop = new ProduceLoop(context, this.#sender, telemetry, {
       beforeStep: (nowMs) => this.#intake.advance(nowMs),
@@ -91,6 +92,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     });
     this.#fullAtBytes = this.#roomAfter(0);
     config.signal?.addEventListener('abort', this.#onAbort, { once: true });
+
     const { transactionalId } = config.sender;
     if (transactionalId !== undefined)
       this.#transactions = new Transactions(context, { ...config.transactions, transactionalId }, this.#sender, {
@@ -99,6 +101,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
         schedule: () => this.#loop.schedule(),
         checkOpen: () => this.#lifecycle.checkOpen(),
       });
+
     if (config.signal?.aborted === true) this.#onAbort();
   }
 

@@ -186,6 +186,7 @@ export class RecordIntake {
     const timestamp = record.timestamp ?? turn.timestamp;
     const headers = headersOf(record.headers);
     checkNumbers(record.topic, partition ?? 0, timestamp);
+
     const sizeWithoutFields = this.#checkedSize(record.topic, RECORD_OVERHEAD + sizeOfHeaders(headers));
     const keyField = record.key == null ? null : serializers.key.serialize(record.key, topic.keyContext);
     let valueField: SerializedField | Promise<SerializedField>;
@@ -196,6 +197,7 @@ export class RecordIntake {
       if (keyField instanceof Promise) keyField.catch(() => {});
       throw error;
     }
+
     if (keyField instanceof Promise || valueField instanceof Promise) {
       const size = sizeWithoutFields + UNSERIALIZED_BYTES;
       const unserialized = { partition, key: null, value: null, headers, size, timestamp, delivery };
@@ -203,6 +205,7 @@ export class RecordIntake {
       void this.#serialize(record.topic, waiting, copyOf(keyField), copyOf(valueField));
       return undefined;
     }
+
     const key = plainField(keyField);
     const value = plainField(valueField);
     const allHeaders = withHeadersOf(valueField, withHeadersOf(keyField, headers));
@@ -220,31 +223,37 @@ export class RecordIntake {
   /** Appends the waiting records that can be appended now. Returns the earliest deadline of the records that still wait. */
   advance(nowMs: number): number {
     let deadlineMs = Number.POSITIVE_INFINITY;
+
     for (const topic of this.#waiting) {
       const { queues, waiting } = topic;
       this.#resize(queues);
       const passed: WaitingRecord[] = [];
       let taken = 0;
+
       for (const next of waiting) {
         next.error ??= this.#obstacleOf(queues, next, nowMs);
         const canAppend = next.isSerialized && hasPartition(queues, next.entry) && this.#hasMemoryFor(next.entry);
         const mustWait = next.error === undefined && !canAppend;
         if (mustWait && (queues.partitions.length === 0 || hasPartition(queues, next.entry))) break;
+
         taken++;
         if (mustWait) {
           passed.push(next);
           continue;
         }
+
         this.waitingBytes -= next.entry.size;
         if (next.error === undefined) this.#append(topic, next.entry, nowMs);
         else this.#reject(queues, next, next.error, nowMs);
       }
+
       // Remove the handled records all at once, because each `shift` would move all remaining elements of a long array.
       if (taken > passed.length) topic.waiting = passed.concat(waiting.slice(taken));
       const [first] = topic.waiting;
       if (first === undefined) this.#waiting.delete(topic);
       else deadlineMs = Math.min(deadlineMs, first.deadlineMs);
     }
+
     return deadlineMs;
   }
 
@@ -311,6 +320,7 @@ export class RecordIntake {
     const partition = entry.partition ?? queues.select(entry.partitionKey ?? key, size, isAvailable);
     const queue = queues.partitions[partition]!;
     let batch = queue.last;
+
     if (entry.toBatch !== undefined) {
       batch = this.#enqueue(queue, entry.toBatch(this.#settings.batchOptions, nowMs, ++this.lastOrder));
     } else {
@@ -323,6 +333,7 @@ export class RecordIntake {
       this.bufferedBytes -= batch.countedBytes;
       batch.append(entry, delivery);
     }
+
     this.bufferedBytes += batch.countedBytes;
     delivery?.assign?.(queues.name, partition, timestamp);
   }
@@ -378,6 +389,7 @@ export class RecordIntake {
     } catch (error) {
       waiting.error ??= clientError(`cannot serialize a record for ${topic}`, error);
     }
+
     this.#onSerialized();
   }
 

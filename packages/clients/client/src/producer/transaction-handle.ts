@@ -22,12 +22,14 @@ export function handleOfCurrent<Key, Value>(
     if (transactions.endedCount !== endedCount)
       throw new StateError('this transaction has ended: await all its work before it ends, or begin another one');
   };
+
   const checked =
     <Args extends unknown[], Result>(call: (...args: Args) => Promise<Result>) =>
     async (...args: Args): Promise<Result> => {
       check();
       return await call(...args);
     };
+
   const transaction: OpenTransaction<Key, Value> = {
     send: checked((record: AnyRecord, options?: SendOptions) => producer.send(record as never, options)),
     write: (record: AnyRecord) => {
@@ -47,6 +49,7 @@ export function handleOfCurrent<Key, Value>(
     commit: checked(() => transactions.commit()),
     abort: checked(() => transactions.abort()),
   };
+
   return { transaction, check };
 }
 

@@ -232,6 +232,7 @@ export class Transactions {
 
   async #end(isCommit: boolean): Promise<void> {
     this.#state.beginEnd(isCommit);
+
     try {
       const { usesV2, isStarted, needsNewEpoch } = this.#state;
       const identity = this.#sender.identity!;

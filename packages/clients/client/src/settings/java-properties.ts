@@ -62,6 +62,7 @@ export function translateProperties(properties: JavaProperties, tables: readonly
   );
   const options: Record<string, unknown> = {};
   const security = new Map<string, string>();
+
   for (const [key, value] of given) {
     if (key === BOOTSTRAP || JAVA_ONLY.has(key) || PROVIDERS.test(key) || SERIALIZERS.test(key)) continue;
     const entry = known.get(key);
@@ -71,6 +72,7 @@ export function translateProperties(properties: JavaProperties, tables: readonly
     else if (entry === undefined) throw unknownName(key, [...known.keys(), ...SECURITY_PROPERTIES, BOOTSTRAP]);
     else options[entry.name] = readSetting(entry.setting, value);
   }
+
   const bootstrapServers = given.get(BOOTSTRAP);
   if (bootstrapServers === undefined) throw new ConfigError(BOOTSTRAP, null, '', `${BOOTSTRAP} is missing`);
   return { bootstrapServers, security, options };

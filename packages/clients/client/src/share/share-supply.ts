@@ -130,16 +130,19 @@ export class ShareSupply {
     this.#checkReadable();
     this.#start();
     if (signal?.aborted) return [];
+
     let wanted = max;
     const end = (): void => {
       this.#demand -= wanted;
       wanted = 0;
       this.wake();
     };
+
     const timer = this.#context.clock.after(timeoutMs, end);
     signal?.addEventListener('abort', end, { once: true });
     this.#demand += max;
     this.#loop.schedule();
+
     try {
       for (;;) {
         if (this.#isStopped) return [];
@@ -149,11 +152,13 @@ export class ShareSupply {
         if (wanted === 0 && !this.#isFetching) return [];
         await new Promise<void>((resolve) => this.#waiting.push(resolve));
       }
+
       const records = this.#unread.splice(0, max);
       for (const record of records) {
         record.enter('acquired');
         this.stalls.onTaken(record);
       }
+
       await this.#prepareAll(records);
       return records;
     } finally {
@@ -250,11 +255,13 @@ export class ShareSupply {
       this.wake();
       return Number.POSITIVE_INFINITY;
     }
+
     const { calls, wakeAtMs } = this.#member.step(nowMs);
     for (const call of calls) void this.#send(call);
     let nextMs = wakeAtMs;
     const shared = this.#partitionsByLeader();
     for (const nodeId of shared.keys()) this.#openSession(nodeId);
+
     // Records may still be in progress in sessions whose partitions were all reassigned.
     for (const [nodeId, session] of [...this.#sessions]) {
       const limit = this.#limitOf(shared.size);
@@ -269,6 +276,7 @@ export class ShareSupply {
       else if (partitions !== undefined) this.#fetch(session, partitions, limit!);
       if (session.lockTimeoutMs > 0) nextMs = Math.min(nextMs, nowMs + session.lockTimeoutMs / 4);
     }
+
     this.wake();
     return Math.min(nextMs, this.#watch(nowMs));
   }
@@ -332,6 +340,7 @@ export class ShareSupply {
     if (this.#sessions.has(nodeId)) return;
     const { cluster, clock } = this.#context;
     const settings = { ...this.#config, memberId: this.#member.memberId };
+
     const session: ShareSession = new ShareSession(nodeId, settings, cluster.metadata, this.#backoff, {
       onRecords: (records) => {
         this.#held.add(records, session, clock.monotonicMs());
@@ -349,6 +358,7 @@ export class ShareSupply {
       },
       onAcknowledged: (partition, types, errorCode) => this.#held.onAcknowledged(partition, types, errorCode),
     });
+
     this.#sessions.set(nodeId, session);
   }
 

@@ -122,6 +122,7 @@ export class MetricsReporter {
       requestedMetrics.some((prefix) => prefix === ALL || name.startsWith(prefix));
     const current = metrics.read().filter(isWanted);
     const last = this.#last;
+
     const points = current.map((metric): MetricPoint => {
       const isAdded = isDelta && metric.type === 'counter';
       const value = isAdded ? metric.value - (last.get(keyOf(metric)) ?? 0) : metric.value;
@@ -132,6 +133,7 @@ export class MetricsReporter {
       this.#last = new Map(current.map((metric) => [keyOf(metric), metric.value]));
       this.#lastMs = timeMs;
     }
+
     const compressionType = acceptedCompressionTypes.find((type) => compressionTypes[type] !== undefined) ?? 0;
     return { metrics: compress(compressionTypes[compressionType]!, encoded), compressionType };
   }

@@ -12,6 +12,7 @@ export const consumerCases: Readonly<Record<string, Case>> = {
       headers: { n: String(id) },
     }));
     await write('assigned', 1, messages);
+
     await using consumer = kafka.consumer({ key: text, value: json<{ id: number }>() });
     consumer.assign([{ topic: 'assigned', partition: 0, offset: 10 }]);
     const ids: (number | undefined)[] = [];
@@ -21,6 +22,7 @@ export const consumerCases: Readonly<Record<string, Case>> = {
       assert.deepEqual(record.copy().toJSON(), record.toJSON());
       if (ids.push(record.value?.id) === 990) break;
     }
+
     assert.deepEqual(
       ids,
       Array.from({ length: 990 }, (_, i) => i + 10),
@@ -44,6 +46,7 @@ export const consumerCases: Readonly<Record<string, Case>> = {
     const startMs = Date.now();
     const at = (ms: number, value: string, partition = 0) => ({ timestamp: startMs + ms, value, partition });
     await write('seeks', 2, [at(1000, 'a'), at(2000, 'b'), at(3000, 'c'), at(1000, 'x', 1)]);
+
     await using consumer = kafka.consumer({ value: text, autoOffsetReset: 'earliest' });
     const [first, second]: [TopicPartition, TopicPartition] = [
       { topic: 'seeks', partition: 0 },
@@ -53,10 +56,12 @@ export const consumerCases: Readonly<Record<string, Case>> = {
     consumer.pause([second]);
     assert.deepEqual(await take(consumer, 3), ['a', 'b', 'c']);
     assert.deepEqual(consumer.positions()[0], { ...first, offset: 2, lag: 1 });
+
     await consumer.seek(new Date(startMs + 1500));
     assert.deepEqual(await take(consumer, 2), ['b', 'c']);
     await consumer.seek(0, [first]);
     assert.deepEqual(await take(consumer, 1), ['a']);
+
     consumer.pause([first]);
     consumer.resume([second]);
     await consumer.seek('earliest');
@@ -75,9 +80,11 @@ export const consumerCases: Readonly<Record<string, Case>> = {
     const records = consumer[Symbol.asyncIterator]();
     assert.deepEqual([(await records.next()).value?.offset, (await records.next()).value?.offset], [0, 1]);
     assert.deepEqual(await committed(), []);
+
     // The application is still working on the second record.
     await consumer.commit();
     assert.deepEqual(await committed(), [1]);
+
     await records.return?.();
     const sizes: number[] = [];
     for await (const batch of consumer.batches()) {
@@ -88,6 +95,7 @@ export const consumerCases: Readonly<Record<string, Case>> = {
       assert.deepEqual(await committed(), [batch.lastOffset + 1]);
       if (batch.lastOffset === 1199) break;
     }
+
     assert.deepEqual(sizes, [500, 500, 199]);
     await consumer.commit([{ topic: 'by-hand', partition: 0, offset: 7 }]);
     assert.deepEqual(await committed(), [7]);
@@ -101,6 +109,7 @@ export const consumerCases: Readonly<Record<string, Case>> = {
     let running = 0;
     let most = 0;
     let count = 0;
+
     const handle = async ({ key, value, partition }: ConsumerRecord<string, string>): Promise<void> => {
       most = Math.max(most, ++running);
       await sleep(Number(value) % 3);
@@ -110,6 +119,7 @@ export const consumerCases: Readonly<Record<string, Case>> = {
       last.set(name, Number(value));
       if (++count === 400) stop.abort();
     };
+
     await consumer.forEach(handle, { concurrency: 8, order: 'key' });
     assert.deepEqual([count, most], [400, 8]);
     await consumer.close();
@@ -167,6 +177,7 @@ export const consumerCases: Readonly<Record<string, Case>> = {
       const groupId = `static-${groupProtocol}`;
       await write(groupId, 2, []);
       const changes: string[] = [];
+
       const join = (groupInstanceId: string): Consumer => {
         const change = (what: string) => (): void => void changes.push(`${groupInstanceId} ${what}`);
         const consumer = kafka.consumer({
@@ -182,15 +193,18 @@ export const consumerCases: Readonly<Record<string, Case>> = {
         void consumer[Symbol.asyncIterator]().next();
         return consumer;
       };
+
       const haveOneEach = async (...members: Consumer[]): Promise<void> => {
         while (members.some(({ assignment }) => assignment.length !== 1)) await sleep(10);
       };
+
       const first = join('a');
       await using other = join('b');
       await haveOneEach(first, other);
       const { assignment } = first;
       await first.close();
       changes.length = 0;
+
       // Wait for several heartbeats of the other member.
       await sleep(300);
       await using restarted = join('a');

@@ -13,6 +13,7 @@ export const handoverCases: Readonly<Record<string, Case>> = {
       maxPollRecords: 1,
       onRevoked: (those) => void events.push(`revoked ${those.length}`),
     });
+
     // Each loop takes one record, from a different partition.
     const loops = [first.batches(), first.batches()];
     const inHand = await Promise.all(loops.map(async (loop) => (await loop.next()).value!));
@@ -20,6 +21,7 @@ export const handoverCases: Readonly<Record<string, Case>> = {
       inHand.map(({ records }) => records[0]!.value),
       ['0', '1'],
     );
+
     await using second = kafka.consumer({
       ...options,
       onAssigned: (those) => void events.push(`assigned ${those.length}`),
@@ -29,6 +31,7 @@ export const handoverCases: Readonly<Record<string, Case>> = {
     while (!isWaiting()) await sleep(5);
     await sleep(100);
     assert.deepEqual(events, ['assigned 0']);
+
     for (const batch of inHand) batch.markDone(batch.lastOffset);
     for (const loop of loops) void loop.next();
     const rest = (await others).map(Number);
@@ -46,10 +49,12 @@ export const handoverCases: Readonly<Record<string, Case>> = {
       1,
       [0, 1, 2, 3, 4, 5].map((i) => ({ key: i % 3 === 0 ? 'slow' : 'fast', value: String(i) })),
     );
+
     const stop = new AbortController();
     const options = { topics: 'keys', groupId: 'keys', autoOffsetReset: 'earliest', signal: stop.signal } as const;
     await using consumer = kafka.consumer({ ...options, key: text, value: text });
     const seen: (string | null)[] = [];
+
     await consumer.forEach(
       async ({ key, value }) => {
         seen.push(value);
@@ -85,6 +90,7 @@ export const handoverCases: Readonly<Record<string, Case>> = {
     await write('next', 1, []);
     const events: string[] = [];
     const stored = Promise.withResolvers<void>();
+
     const consumer = kafka.consumer({
       ...options,
       partitionAssignmentStrategy: ['cooperative-sticky'],
@@ -96,6 +102,7 @@ export const handoverCases: Readonly<Record<string, Case>> = {
       },
     });
     assert.equal((await take(consumer, 1)).length, 1);
+
     consumer.subscribe('next');
     while (!events.includes('revoked back')) await sleep(1);
     const closed = consumer.close();

@@ -22,6 +22,7 @@ export const producerCases: Readonly<Record<string, Case>> = {
     await admin.createTopics({ name: 'small', partitions: 1, configs: { 'max.message.bytes': '200' } });
     await using producer = kafka.producer();
     producer.write({ topic: 'small', key: 'a', value: 'x'.repeat(300) });
+
     const sent = producer.send({ topic: 'small', value: 'y'.repeat(300) });
     producer.write({ topic: 'small', value: 'fits' });
     await assert.rejects(sent, { code: 'MESSAGE_TOO_LARGE' });
@@ -34,6 +35,7 @@ export const producerCases: Readonly<Record<string, Case>> = {
       return /^1 record was not written; the first: cannot write to small-0/.test(error.message);
     });
     assert.deepEqual(await read('small', 1), ['fits']);
+
     const failed: string[] = [];
     await using other = kafka.producer({ onError: ({ topic, count }) => failed.push(`${topic} ${count}`) });
     other.write({ topic: 'small', value: 'x'.repeat(300) });
@@ -66,6 +68,7 @@ export const producerCases: Readonly<Record<string, Case>> = {
       value: { serialize: async (value: string) => marked(value) },
     });
     await producer.send({ topic: 'marked-fields', key: 'k', value: 'v', headers: { own: 'x' } });
+
     await using consumer = kafka.consumer({
       value: {
         prepare: async (_bytes, _context, record) => assert.equal(String(record.header('mark')), 'of v'),
@@ -73,6 +76,7 @@ export const producerCases: Readonly<Record<string, Case>> = {
       },
     });
     consumer.assign([{ topic: 'marked-fields', partition: 0, offset: 0 }]);
+
     for await (const { headers, value } of consumer) {
       assert.deepEqual(
         headers.map((header) => `${header.key}=${header.value}`),

@@ -35,6 +35,7 @@ class ScriptedPartition {
     const batch = new RecordBatch(Buffer.from(bytes));
     const { producerEpoch, baseSequence, recordCount } = batch;
     if (recordCount > this.maxRecords) return { errorCode: ErrorCode.MESSAGE_TOO_LARGE, baseOffset: -1n };
+
     if (batch.hasProducerId) {
       if (producerEpoch < this.#epoch) return { errorCode: ErrorCode.INVALID_PRODUCER_EPOCH, baseOffset: -1n };
       if (producerEpoch === this.#epoch) {
@@ -47,9 +48,11 @@ class ScriptedPartition {
       else if (this.#epoch >= 0 && baseSequence !== 0)
         return { errorCode: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER, baseOffset: -1n };
       else this.#recent = [];
+
       this.#epoch = producerEpoch;
       this.#nextSequence = baseSequence + recordCount;
     }
+
     const baseOffset = this.values.length;
     this.#recent = [...this.#recent.slice(-4), { baseSequence, baseOffset }];
     for (const { value } of batch.records()) this.values.push(String(value));

@@ -32,11 +32,13 @@ export const shareCases: Readonly<Record<string, Case>> = {
     const workers = [1, 2].map(() =>
       scene.kafka.shareConsumer({ ...options, value, signal: stop.signal, maxPollRecords: 10 }),
     );
+
     const handle = async ({ value }: ShareRecord<Buffer, string>): Promise<void> => {
       await sleep(1);
       counts.set(value!, (counts.get(value!) ?? 0) + 1);
       if (counts.size === 200) stop.abort();
     };
+
     await Promise.all(workers.map((worker) => worker.forEach(handle, { concurrency: 4 })));
     await Promise.all(workers.map((worker) => worker.close()));
     assert.deepEqual([counts.size, Math.max(...counts.values())], [200, 1]);

@@ -20,6 +20,7 @@ export const transactionCases: Readonly<Record<string, Case>> = {
     const options = { transactionalId: 'bank-of-cases', maxBlockMs: 5000 };
     await using producer = kafka.producer(options);
     await assert.rejects(producer.send({ topic, value: 'x' }), /no transaction is open/);
+
     const transfer = { topic: 'transfers', partition: 0, offset: 7 };
     const result = await producer.transaction(async (transaction) => {
       transaction.write({ topic, value: 'a', partition: 0 });
@@ -28,15 +29,18 @@ export const transactionCases: Readonly<Record<string, Case>> = {
       return 7;
     });
     assert.equal(result, 7);
+
     const aborted = producer.transaction(async (transaction) => {
       await transaction.send({ topic, value: 'never' });
       throw new Error('insufficient funds');
     });
     await assert.rejects(aborted, /insufficient funds/);
+
     await producer.transaction(async () => {});
     for (let i = 0; i < 3; i++)
       await producer.transaction((transaction) => transaction.send({ topic, value: `c${i}`, partition: 0 }));
     assert.equal(await committed(kafka, topic, 5), 'a b c0 c1 c2');
+
     await using reader = kafka.consumer({ groupId: 'bank-of-cases' });
     assert.equal((await reader.committed([transfer]))[0]?.offset, 7);
 

@@ -134,6 +134,7 @@ export function createAdmin({ cluster, retry, logger: rootLogger }: AdminDepende
   const logger = rootLogger.namespace('Admin');
   const instrumentation = new Instrumentation('admin', EVENTS, logger);
   cluster.observe = instrumentation.observe;
+
   const access = new AdminAccess(cluster, retry, logger);
   const run = <Result>(call: () => Promise<Result>): Promise<Result> =>
     keepingAlive(call).catch((error: unknown) => Promise.reject(translatedError(error)));
@@ -141,6 +142,7 @@ export function createAdmin({ cluster, retry, logger: rootLogger }: AdminDepende
     name,
     (...args: unknown[]) => run(() => (call as (...args: unknown[]) => Promise<unknown>)(access, ...args.map(loosely))),
   ]);
+
   return {
     ...(Object.fromEntries(bound) as Calls),
     connect: async () => {

@@ -96,7 +96,9 @@ export async function describeConfigs(
       Array.isArray(one.configNames ?? []),
       `Invalid resource configNames ${one.configNames}: ${JSON.stringify(one)}`,
     );
+
   const described = resultsOf(await describeThem(await access.open(), queries, { includeSynonyms }));
+
   return {
     resources: described.map(({ type, name: resourceName, configs }) => ({
       errorCode: 0,
@@ -131,12 +133,14 @@ export async function alterConfigs(
       Array.isArray(one.configEntries),
       `Invalid resource configEntries ${one.configEntries}: ${JSON.stringify(one)}`,
     );
+
   for (const one of resources) {
     const areTexts = one.configEntries.every(
       (entry) => typeof entry?.name === 'string' && typeof entry.value === 'string',
     );
     ensure(areTexts, `Invalid resource config value: ${JSON.stringify(one)}`);
   }
+
   const outcomes: Outcomes<true> = await requestFromOwners(await access.open(), changes, async (send, those) => {
     const wanted = those.map(({ type, name, configEntries }) => {
       return { resourceType: ConfigResourceTypes[type], resourceName: name, configs: configEntries };
@@ -144,6 +148,7 @@ export async function alterConfigs(
     const { responses } = await send(alterConfigsApi, newAlterConfigsRequest({ resources: wanted, validateOnly }));
     return responses.map((result, i) => [resourceName(those[i]!), errorIn(result) ?? true]);
   });
+
   resultsOf(outcomes);
   return {
     resources: resources.map(({ type: resourceType, name }) => {

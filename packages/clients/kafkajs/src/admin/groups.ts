@@ -54,6 +54,7 @@ export async function describeGroups(access: AdminAccess, groupIds: readonly str
       if (!(found instanceof Error)) outcomes.set(groupId, asClassic(found));
       else outcomes.set(groupId, found.code === NOT_FOUND ? deadGroup(groupId) : found);
     }
+
   return resultsOf(outcomes).map(({ groupId, state, protocolType, protocol, members }) => ({
     errorCode: 0,
     groupId,

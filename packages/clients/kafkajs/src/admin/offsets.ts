@@ -100,13 +100,16 @@ export async function fetchOffsets(access: AdminAccess, options: FetchOffsetsOpt
   const topics = options.topics ?? [];
   required(groupId, 'groupId');
   if (!Array.isArray(topics)) throw new KafkaJSNonRetriableError('Expected topics array to be set');
+
   const wanted = await Promise.all(
     topics.map(async (name) => ({ name, partitionIndexes: await partitionIds(access, name) })),
   );
   const request = newOffsetFetchRequest({ groupId, topics: wanted.length === 0 ? null : wanted });
+
   // Send OffsetFetch directly, because the client's `listGroupOffsets` leaves out the offsets -1 and -2.
   const response = await sendToGroup(await access.open(), groupId, fetchByName, request);
   throwFirst(response.topics.flatMap(({ partitions }) => partitions));
+
   const offsets = response.topics.map(({ name: topic, partitions }) => ({
     topic,
     partitions: partitions.map(({ partitionIndex: partition, committedOffset, metadata }) => {
@@ -195,6 +198,7 @@ export async function deleteTopicRecords(
     const error = new KafkaJSBrokerNotFound('Could not find the leader for the partition', { retriable: false });
     throw new KafkaJSDeleteTopicRecordsError({ partitions: missing.map((one) => ({ ...one, error })) });
   }
+
   for (const { partition, offset } of partitions) {
     if (Number(offset) === LATEST || Number(offset) >= Number(lows.get(partition))) continue;
     access.logger?.warn(
@@ -202,12 +206,14 @@ export async function deleteTopicRecords(
       { topic, partition, offset },
     );
   }
+
   const points = partitions.map(({ partition, offset }) => ({ topic, partition, before: Number(offset) }));
   const offsets = new Map(partitions.map(({ partition, offset }) => [`${topic}-${partition}`, { partition, offset }]));
   const failed = failuresIn(await deleteRecords(await access.open(), points)).map(([name, failure]) => {
     return { ...offsets.get(name)!, error: new KafkaJSProtocolError(failure) };
   });
   if (failed.length === 0) return;
+
   const error = new KafkaJSDeleteTopicRecordsError({ partitions: failed });
   throw error.retriable ? error : new KafkaJSNonRetriableError(error, { cause: error });
 }

@@ -74,8 +74,10 @@ export async function listPartitionReassignments(
     ensure(Array.isArray(partitions), text);
     ensure(partitions.every(isIndex), `${text}. The partition indices have to be a valid number greater than 0.`);
   }
+
   const wanted = topics?.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })));
   const ongoing = await listReassignments(await access.open(timeout), wanted);
+
   return {
     topics: [...Map.groupBy(ongoing, ({ topic }) => topic)].map(([name, those]) => ({
       name,

@@ -83,6 +83,7 @@ export async function createTopics(access: AdminAccess, options: CreateTopicsOpt
   const { topics, validateOnly = false, waitForLeaders = true, timeout = TIMEOUT_MS } = options;
   checkTopics(topics, 'topics array');
   for (const one of topics) checkConfigEntries(one);
+
   const wanted = topics
     .map(lenient)
     .map(({ topic: name, numPartitions, replicationFactor, replicaAssignment, configEntries }) => ({
@@ -94,6 +95,7 @@ export async function createTopics(access: AdminAccess, options: CreateTopicsOpt
         : undefined,
       configs: Object.fromEntries((configEntries ?? []).map((entry) => [entry.name, entry.value])),
     }));
+
   const failed = failuresIn(await createThem(await access.open(timeout), wanted, { validateOnly }));
   if (failed.length > 0 && failed.every(([, { type }]) => type === 'TOPIC_ALREADY_EXISTS')) return false;
   if (failed.length > 0)
@@ -101,6 +103,7 @@ export async function createTopics(access: AdminAccess, options: CreateTopicsOpt
       'Topic creation errors',
       failed.map(([name, failure]) => new KafkaJSCreateTopicError(failure, name)),
     );
+
   if (waitForLeaders && !validateOnly) await untilLed(access, topics, timeout);
   return true;
 }

@@ -52,6 +52,7 @@ export const roundRobin: PartitionAssigner = ({ cluster }) => ({
       }))
       .sort((a, b) => (a.memberId < b.memberId ? -1 : 1));
     let next = 0;
+
     for (const topic of topics) {
       for (const { partitionId } of cluster.findTopicPartitionMetadata(topic)) {
         while (!sorted[next % sorted.length]!.topics.includes(topic)) next++;
@@ -59,6 +60,7 @@ export const roundRobin: PartitionAssigner = ({ cluster }) => ({
         assignment[topic] = [...(assignment[topic] ?? []), partitionId];
       }
     }
+
     return sorted.map(({ memberId, assignment }) => ({
       memberId,
       memberAssignment: AssignerProtocol.MemberAssignment.encode({ version: VERSION, assignment }),
@@ -97,6 +99,7 @@ export function createCustomAssignor(
     });
     return assignments.map(({ memberId, memberAssignment }) => ({ memberId, assignment: memberAssignment }));
   };
+
   return {
     name: assigner.name,
     subscribe: (topics) => assigner.protocol({ topics: [...topics] }).metadata,

@@ -97,6 +97,7 @@ function messageOf(record: ConsumerRecord): KafkaMessage & { magicByte: 2; isCon
     if (key !== '__proto__') headers[key] = all;
     else Object.defineProperty(headers, key, { value: all, enumerable: true, writable: true, configurable: true });
   }
+
   return {
     key: record.keyBytes,
     value: record.valueBytes,

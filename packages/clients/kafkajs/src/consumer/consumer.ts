@@ -72,6 +72,7 @@ export function createConsumer(deps: ConsumerDependencies): Consumer {
   const logger = rootLogger.namespace('Consumer');
   const instrumentation = new Instrumentation('consumer', consumerEvents, logger);
   cluster.observe = instrumentation.observe;
+
   const assigners = (deps.partitionAssigners ?? [roundRobin]).map((assigner) =>
     typeof assigner === 'string' ? assigner : assigner({ groupId, logger, cluster }),
   );
@@ -82,6 +83,7 @@ export function createConsumer(deps: ConsumerDependencies): Consumer {
     { consumer: deps, cluster, assigners, subscriptions, firstOffsets, logger, emit },
     members,
   );
+
   /** The last call of `disconnect`. */
   let disconnecting: Promise<void> | undefined;
 

@@ -29,18 +29,21 @@ export class FirstOffsets {
     const subscriptions = this.#subscriptions;
     // If all topics start at the beginning, the underlying client finds the positions itself.
     if (subscriptions.fromBeginning === true || partitions.length === 0) return [];
+
     const committed = new Set((await client.committed(partitions)).map(nameOf));
     for (const name of committed) this.#ends.delete(name);
     const fresh = partitions.filter((partition) => !committed.has(nameOf(partition)));
     const early = fresh.filter(({ topic }) => subscriptions.startOf(topic) === true);
     const late = fresh.filter(({ topic }) => subscriptions.startOf(topic) === false);
     const unknown = late.filter((partition) => !this.#ends.has(nameOf(partition)));
+
     // Ignore failed lookups. If a lookup times out, the underlying client continues it in the background.
     await Promise.allSettled([
       client.seek('earliest', early, POSITION_LIMITS),
       client.seek('latest', unknown, POSITION_LIMITS),
       ...late.flatMap((one) => (unknown.includes(one) ? [] : [client.seek(this.#ends.get(nameOf(one))!, [one])])),
     ]);
+
     const names = new Set(late.map(nameOf));
     const ends = client.positions().filter((position) => names.has(nameOf(position)));
     for (const end of ends) this.#ends.set(nameOf(end), end.offset);

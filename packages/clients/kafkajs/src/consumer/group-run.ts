@@ -74,6 +74,7 @@ export class GroupRun implements LocalMember {
       emit('COMMIT_OFFSETS', { ...this.#member(), topics }),
     );
     void this.#emitHeartbeats();
+
     this.#runner = new Runner({
       client: this.client,
       config,
@@ -197,6 +198,7 @@ export class GroupRun implements LocalMember {
     const { firstOffsets, config, logger } = this.#deps;
     const warn = ({ message }: Error): void => logger.warn(`Cannot commit the first offsets: ${message}`);
     for (const partition of partitions) this.#positioning.add(nameOf(partition));
+
     try {
       const ends = await firstOffsets.apply(this.client, partitions);
       if (config.commitFirstOffsets === false) return;
@@ -227,6 +229,7 @@ export class GroupRun implements LocalMember {
 
   #options(): ConsumerOptions {
     const { consumer, cluster, assigners, subscriptions } = this.#deps;
+
     return {
       groupId: consumer.groupId,
       topics: subscriptions.topics,
@@ -263,13 +266,16 @@ export class GroupRun implements LocalMember {
       const isUnwanted = subscriptions.startOf(partition.topic) === undefined;
       if (isUnwanted || this.#paused.has(partition.topic, partition.partition)) this.client.pause([partition]);
     }
+
     await this.#position(partitions);
     if (this.#stopping.signal.aborted) return;
+
     const assigned = byTopic(this.client.assignment);
     const wanted = assigned.filter(({ topic }) => subscriptions.startOf(topic) !== undefined);
     if (wanted.length < assigned.length) this.#onUnwanted(assigned);
     const { groupId, memberId } = this.membership!;
     const generation = this.client.classicGeneration;
+
     const payload = {
       groupId,
       memberId,

@@ -111,6 +111,7 @@ export class RunSupervisor {
     logger.error(`Crash: ${error.name}: ${error.message}`, { groupId, retryCount, stack: error.stack });
     await this.#end();
     emit('DISCONNECT');
+
     const mayRestart = this.#order === order && (error.name === 'KafkaJSNumberOfRetriesExceeded' || isRetriable(error));
     const restart = mayRestart && (await this.#wantsRestart(error)) && this.#order === order;
     if (restart) {
@@ -121,6 +122,7 @@ export class RunSupervisor {
       this.#order = undefined;
       logger.error('The consumer has stopped: listen to consumer.events.CRASH to run it again', { groupId });
     }
+
     emit('CRASH', { error, groupId, restart });
   }
 

@@ -102,9 +102,11 @@ export class Runner {
 
   async #work(): Promise<void> {
     const { client, clock, retry, signal, logger, onCrash } = this.#deps;
+
     while (this.isRunning) {
       const batches = client.batches();
       let name = '';
+
       try {
         const next = await batches.next();
         if (next.done === true) return;
@@ -118,6 +120,7 @@ export class Runner {
           logger.warn('The group is rebalancing', { error: error.message });
           continue;
         }
+
         const retries = this.#retries.get(name) ?? new Retries(retry, clock);
         this.#retries.set(name, retries);
         try {
@@ -143,6 +146,7 @@ export class Runner {
     const state: BatchState = { isStale: false, hasEnded: false };
     this.#current.set(name, state);
     onBatch('START_BATCH_PROCESS', payload);
+
     try {
       if (config.eachMessage !== undefined) await this.#processMessages(received, batch, state);
       else if (config.eachBatch !== undefined)
@@ -158,6 +162,7 @@ export class Runner {
       state.hasEnded = true;
       state.call = undefined;
     }
+
     onBatch('END_BATCH_PROCESS', { ...payload, duration: Date.now() - startMs });
     if (config.autoCommit !== false) await commits.commit();
   }
@@ -185,6 +190,7 @@ export class Runner {
   async #processBatch(received: ConsumerBatch, batch: Batch, state: BatchState): Promise<void> {
     const { config, commits } = this.#deps;
     let resolved = received.firstOffset - 1;
+
     const resolveOffset = (digits: string): void => {
       const offset = offsetOf(digits);
       if (state.isStale) return;
@@ -193,6 +199,7 @@ export class Runner {
       commits.onResolved(batch, Math.max(0, offset - resolved));
       resolved = Math.max(resolved, offset);
     };
+
     await config.eachBatch!({
       batch,
       resolveOffset,
@@ -208,6 +215,7 @@ export class Runner {
       isRunning: () => this.isRunning,
       isStale: () => state.isStale,
     });
+
     if (config.eachBatchAutoResolve !== false) resolveOffset(batch.lastOffset());
   }
 

@@ -25,6 +25,7 @@ export class Subscriptions {
     if (!topic && !topics) throw new KafkaJSNonRetriableError('Missing required argument "topics"');
     if (topics !== undefined && topics !== null && !Array.isArray(topics))
       throw new KafkaJSNonRetriableError('Argument "topics" must be an array');
+
     const added: readonly unknown[] = topics ?? [topic];
     const index = added.findIndex((one) => typeof one !== 'string' && !(one instanceof RegExp));
     const invalid = added[index];
@@ -32,6 +33,7 @@ export class Subscriptions {
       throw new KafkaJSNonRetriableError(
         `Invalid topic ${invalid} (${typeof invalid}), the topic name has to be a String or a RegExp`,
       );
+
     for (const one of added as readonly (string | RegExp)[])
       if (typeof one === 'string') this.#names.set(one, Boolean(fromBeginning));
       // Drop the flags that make a pattern remember its last match.

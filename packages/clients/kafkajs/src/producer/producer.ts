@@ -123,6 +123,7 @@ export function createProducer(deps: ProducerDependencies): Producer {
     const known = producers.get(name);
     if (known !== undefined) return known;
     ensure(compression in CODEC_NAMES, `Invalid compression ${compression}: use one of CompressionTypes`);
+
     const producer = cluster.kafka.producer({
       ...retryOptions(retry, cluster.client.settings.requestTimeoutMs),
       acks: acks === -1 ? 'all' : (acks as 0 | 1),
@@ -158,9 +159,11 @@ export function createProducer(deps: ProducerDependencies): Producer {
       'There is already an ongoing transaction for this producer. Please end the transaction before beginning another.',
     );
     current.isInTransaction = true;
+
     const onEnded = (): void => {
       current.isInTransaction = false;
     };
+
     try {
       const open = await producerFor(current, {}, transactionalId).beginTransaction();
       const isConnected = (): boolean => connection === current;

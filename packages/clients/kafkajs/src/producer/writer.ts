@@ -81,6 +81,7 @@ export class MessageWriter {
     const topicMessages = given.map(({ topic, messages }) => ({ topic, messages: messages.map(copyOf) }));
     const cluster = this.#cluster;
     const partitions = await Promise.all(topicMessages.map(({ topic }) => cluster.partitionsOf(topic)));
+
     const records = topicMessages.flatMap(({ topic, messages }, i) =>
       messages.map((message) => ({
         topic,
@@ -92,10 +93,12 @@ export class MessageWriter {
         headers: headerPairs(message.headers),
       })),
     );
+
     // A slow send may mean that its partition is gone or has no leader. Refresh the metadata, so that later messages avoid that partition.
     const late = cluster.clock.after(LATE_MS, () => {
       for (const { topic } of topicMessages) void cluster.refresh(topic);
     });
+
     try {
       const written = await target.sendTogether(records, timeout);
       if (acks === 0) return [];

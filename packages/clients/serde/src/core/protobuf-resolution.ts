@@ -39,6 +39,7 @@ export function changedPart(
       } else if (other === undefined ? !isZero(item) : textOf(item) !== textOf(other)) return field.localName;
     }
   }
+
   return undefined;
 }
 

@@ -94,6 +94,7 @@ export class RegistryHttp {
     );
     const target = `${path}${parameters.length === 0 ? '' : `?${parameters.join('&')}`}`;
     const { retries = 3 } = this.#options;
+
     for (let attempt = 0; ; attempt++) {
       const node = this.#current;
       try {
@@ -114,6 +115,7 @@ export class RegistryHttp {
     const contentType = body === undefined ? {} : { 'Content-Type': CONTENT_TYPE };
     let text: string;
     let response: Awaited<ReturnType<Send>>;
+
     try {
       const authorization = await this.#authorization();
       const headers = { Accept: CONTENT_TYPE, ...contentType, ...authorization, ...this.#options.headers };
@@ -125,9 +127,11 @@ export class RegistryHttp {
       if (error instanceof RegistryError) throw error;
       throw new RegistryError(call, `${new URL(url).host}: ${reasonOf(error)}`, { cause: error });
     }
+
     const { status } = response;
     const parsed = parse(text);
     if (response.ok && parsed !== undefined) return parsed;
+
     const { message, error_code: errorCode } = (parsed ?? {}) as { message?: string; error_code?: number };
     const reason = message ?? (response.ok ? 'the response is not JSON' : `status ${status}`);
     throw new RegistryError(call, reason, { status, ...(errorCode === undefined ? {} : { errorCode }) });

@@ -43,6 +43,7 @@ test('a value that is deleted while it loads is not kept', async () => {
 test('calls go to the next node when one fails', async () => {
   const stub = new RegistryStub();
   const seen: string[] = [];
+
   const someFail: Fetch = async (url, init) => {
     const { host } = new URL(url);
     seen.push(host);
@@ -51,10 +52,12 @@ test('calls go to the next node when one fails', async () => {
       ? Response.json({ error_code: 50003, message: 'no leader' }, { status: 500 })
       : stub.fetch(url, init);
   };
+
   const registry = new SchemaRegistry({ url: 'http://a,http://b/,http://c', fetch: someFail });
   assert.equal((await registry.register('s', { schema: '"int"' })).id, 1);
   await registry.schema(1);
   assert.deepEqual(seen, ['a', 'b', 'c', 'c']);
+
   const down = new SchemaRegistry({ url: 'http://a', fetch: someFail, retries: 0 });
   await assert.rejects(down.subjects(), {
     code: 'REGISTRY_UNAVAILABLE',

@@ -37,6 +37,7 @@ export class RegistryStub {
     this.calls.push(`${method} ${pathname}`);
     const [collection, subject = '', kind, wantedVersion] = pathname.slice(1).split('/').map(decodeURIComponent);
     const isSerialized = searchParams.get('format') === 'serialized';
+
     const found = (schema: RegisteredSchema | undefined, otherwise: StubResponse): StubResponse =>
       schema === undefined ? otherwise : { status: 200, body: isSerialized ? this.#serialized(schema) : schema };
     if (collection === 'schemas') {
@@ -49,11 +50,13 @@ export class RegistryStub {
       );
     }
     if (collection !== 'subjects') return NO_SUBJECT;
+
     const versions = this.#subjects.get(subject) ?? [];
     if (method === 'GET' && kind === 'versions' && !wantedVersion && versions.length > 0)
       return { status: 200, body: versions.map(({ version }) => version) };
     if (method === 'GET')
       return found(wantedVersion === 'latest' ? versions.at(-1) : versions[Number(wantedVersion) - 1], NO_SUBJECT);
+
     try {
       const schema = this.#identify(body as SchemaDefinition);
       const known = versions.find(({ id }) => id === schema.id);

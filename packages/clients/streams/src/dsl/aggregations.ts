@@ -110,6 +110,7 @@ function createWindowKind(windows: Partial<TimeWindows & SlidingWindows & Sessio
   const graceMs = parseDurationMs(windows.grace, 'grace') ?? 0;
   const own = windows.gap !== undefined ? ['gap'] : windows.sliding !== undefined ? ['sliding'] : ['size', 'advance'];
   checkOptions(windows, 'this kind of windows', [...own, 'grace', 'closeIdleAfter']);
+
   if (windows.gap !== undefined) {
     const gapMs = parseDurationMs(windows.gap, 'gap');
     return {
@@ -125,6 +126,7 @@ function createWindowKind(windows: Partial<TimeWindows & SlidingWindows & Sessio
         ),
     };
   }
+
   const isSliding = windows.sliding !== undefined;
   const sizeMs =
     parseDurationMs(windows.sliding, 'sliding') ??
@@ -133,6 +135,7 @@ function createWindowKind(windows: Partial<TimeWindows & SlidingWindows & Sessio
   const advanceMs = parseDurationMs(windows.advance, 'advance', 1) ?? sizeMs;
   if (advanceMs > sizeMs)
     throwTopologyError('advance must not exceed size, or records between two windows would be in none');
+
   return {
     graceMs,
     leastRetentionMs: graceMs + (isSliding ? 2 * sizeMs : sizeMs),
@@ -166,12 +169,14 @@ class Aggregation {
     checkOptions(options, operation, windows === undefined ? TABLE_OPTIONS : ['emit', 'retention', 'changelog']);
     if (![undefined, 'updates', 'final'].includes(options.emit))
       throwTopologyError(`emit must be 'updates' or 'final', but is ${options.emit}`);
+
     const kind = windows && createWindowKind(windows);
     const serdes = {
       key: requireSerde(key, 'the grouping', 'key'),
       value: requireSerde(value, operation === 'reduce' ? 'the grouping' : operation, 'value'),
     };
     const store = tableStore(name, serdes, options, operation);
+
     this.store =
       kind === undefined
         ? store
@@ -181,6 +186,7 @@ class Aggregation {
               parseDurationMs(options.retention, 'retention', kind.leastRetentionMs) ?? kind.leastRetentionMs,
             ),
           };
+
     this.#definition = definition;
     this.#kind = kind;
     this.#idleMs = parseDurationMs(windows?.closeIdleAfter, 'closeIdleAfter', 1);
@@ -255,6 +261,7 @@ export function cogroup(
     definition,
     windows,
   );
+
   const { store } = aggregation;
   const flows = members.map(([grouping]) => partitioned(grouping, store.name));
   const nodes = flows.map(({ node }, index) =>
@@ -282,6 +289,7 @@ export function aggregateTable(grouping: Grouping, definition: AggregationDefini
     throwTopologyError(
       `${definition.operation} of a table needs subtract, which takes an old value out of the aggregate`,
     );
+
   const aggregation = new Aggregation(
     graph.storeName('KTABLE-AGGREGATE', definition.options.name, definition.operation),
     key,
@@ -291,12 +299,14 @@ export function aggregateTable(grouping: Grouping, definition: AggregationDefini
   const { store } = aggregation;
   const [sinkName, sourceName] = [graph.name('KSTREAM-SINK'), graph.name('KSTREAM-SOURCE')];
   const name = graph.name(definition.operation === 'reduce' ? 'KTABLE-REDUCE' : 'KTABLE-AGGREGATE');
+
   if (grouping.repartitioned === undefined || grouping.name === undefined) {
     const changes = changeSerde(value!);
     const topic = { name: `${grouping.name ?? store.name}-repartition`, isInternal: true };
     const writer = addSink(graph, sinkName, [node], { topic, key: key!, value: changes, usesInnerKey: false });
     grouping.repartitioned = addInternalSource(graph, sourceName, writer, key!, changes);
   }
+
   return aggregation.table(
     append(grouping.repartitioned, name, aggregateChanges(aggregation.spec(definition.add), subtract), 'nothing', [
       store,

@@ -41,6 +41,7 @@ export function append(
   const keepsKey = changes === 'nothing' || changes === 'value';
   const keepsValue = changes === 'nothing' || changes === 'key';
   const node = graph.process(name, [flow.node], operator, stores);
+
   return {
     graph,
     node,
@@ -117,6 +118,7 @@ export function repartition(
     requireSerde(flow.key, operation, 'key'),
     requireSerde(flow.value, operation, valueOption, 'values'),
   ];
+
   const name = prefix.endsWith('-repartition') ? prefix : `${prefix}-repartition`;
   const given = /^KSTREAM.*-\d{10}$/.test(prefix) ? undefined : name;
   const [sinkName, filterName, sourceName] = ['sink', 'filter', 'source'].map((part) =>
@@ -125,6 +127,7 @@ export function repartition(
   const filter: GraphNode = graph.process(filterName!, [flow.node], (context) => (record) => {
     if (filter.keepsNullKeys || !context.dropIfNull(record, false)) context.forward(record);
   });
+
   const writer = addSink(graph, sinkName!, [filter], {
     topic: { name, isInternal: true, partitions },
     key,

@@ -46,6 +46,7 @@ export function transformTable(
   const stores = resolveStores(parent, handles);
   const name = graph.name('KTABLE-TRANSFORMVALUES');
   const serdes = { key: parent.key, value: options.value };
+
   const store = tableStore(
     graph.storeName('KTABLE-TRANSFORMVALUES', options.name, operation),
     serdes,
@@ -54,6 +55,7 @@ export function transformTable(
   );
   const state: TableState = { store, sendsOldValues: false };
   const compute = requireSyncFunction<(value: unknown, context: object) => unknown>(transform);
+
   const computing = processor({
     stores,
     process: (value, context) => [compute(value, context)],

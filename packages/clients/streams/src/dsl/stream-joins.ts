@@ -39,6 +39,7 @@ export function joinStreams(kind: JoinKind, first: Flow, second: Flow, joiner: J
   const { name } = options;
   graph.requireName(name, 'a join of streams');
   const key = requireSerde(options.key ?? first.key ?? second.key, 'the join', 'key');
+
   const prepareSide = (flow: Flow, side: string, option: 'value' | 'otherValue'): Flow => {
     const typed = withSerdes(flow, {
       key,
@@ -48,11 +49,13 @@ export function joinStreams(kind: JoinKind, first: Flow, second: Flow, joiner: J
       ? repartition(typed, name === undefined ? flow.node.name : `${name}-${side}`, 'the join')
       : typed;
   };
+
   const [left, right] = [prepareSide(first, 'left', 'value'), prepareSide(second, 'right', 'otherValue')];
   const windowed = [
     graph.name('KSTREAM-WINDOWED', name, '-this-windowed'),
     graph.name('KSTREAM-WINDOWED', name, '-other-windowed'),
   ];
+
   const leftName =
     kind === 'outer'
       ? graph.name('KSTREAM-OUTERTHIS', name, '-outer-this-join')
@@ -101,6 +104,7 @@ function joinStores(
     value: value!,
     changelog,
   });
+
   const shared: StoreSpec = {
     name: `${sharedName}-store`,
     layout: { kind: 'plain' },
@@ -141,6 +145,7 @@ export function joinTable(
   checkOptions(options, 'a join with a table', ['grace', 'closeIdleAfter', 'key', 'value']);
   const { graph } = stream;
   if (table.graph !== graph) throwTopologyError(OTHER_TOPOLOGY);
+
   const [graceMs, idleMs] = [
     parseDurationMs(options.grace, 'grace'),
     parseDurationMs(options.closeIdleAfter, 'closeIdleAfter', 1),
@@ -149,12 +154,14 @@ export function joinTable(
     throwTopologyError(
       "a join with a grace needs the earlier values of the table: give that a history, such as { history: '1h' }",
     );
+
   if (graceMs === undefined && idleMs !== undefined)
     throwTopologyError('without a grace no record waits, so closeIdleAfter would do nothing: remove it');
   if (stream.repartitionRequired || graceMs !== undefined) graph.requireName(options.name, 'this join');
   const typed = withSerdes(stream, { key: options.key ?? stream.key ?? table.key, value: options.value });
   const flow = stream.repartitionRequired ? repartition(typed, options.name ?? stream.node.name, 'the join') : typed;
   const name = graph.name(isLeft ? 'KSTREAM-LEFTJOIN' : 'KSTREAM-JOIN', options.name);
+
   const buffer = (): StoreSpec => ({
     name: `${name}-Buffer`,
     layout: { kind: 'plain' },
@@ -162,6 +169,7 @@ export function joinTable(
     value: requireSerde(flow.value, 'the join', 'value'),
     changelog: {},
   });
+
   const grace = graceMs === undefined ? undefined : { store: buffer(), graceMs, idleMs };
   const valueGetter = table.valueGetter();
   const joined = append(flow, name, lookupJoin({ valueGetter, joiner, isLeft, grace }), 'value', [

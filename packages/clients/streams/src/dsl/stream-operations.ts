@@ -45,6 +45,7 @@ export function writeTo(
     throwTopologyError(
       `the keys of ${topic.name} would lose the ends of the sessions: declare them with sessionWindowed(…)`,
     );
+
   addSink(graph, graph.name('KSTREAM-SINK', options.name), [node], {
     topic: { name: topic.name, isInternal: false },
     key: requireSerde(topic.key as AnySerde, 'to', 'key'),
@@ -97,6 +98,7 @@ export function splitFlow<Branch>(
     'nothing',
     options,
   );
+
   const branch = (label: string, index: number): Branch =>
     wrap(
       append(
@@ -106,6 +108,7 @@ export function splitFlow<Branch>(
         'nothing',
       ),
     );
+
   const branches = Object.fromEntries(Object.keys(predicates).map((label, index) => [label, branch(label, index + 1)]));
   let otherwise: Branch | undefined;
   const get = (): Branch => {

@@ -66,6 +66,7 @@ export function storedTable(
     state.sendsOldValues = true;
     return true;
   };
+
   return {
     ...flow,
     repartitionRequired: false,
@@ -85,11 +86,13 @@ export function sourceTable(flow: Flow, name: string, makeStore: () => StoreSpec
     state.store ??= addStore(table.node, makeStore());
     return state.store;
   };
+
   const enableSendingOldValues = (force: boolean): boolean => {
     if (force) store();
     state.sendsOldValues = state.store !== undefined;
     return state.sendsOldValues;
   };
+
   const isVersioned = isEager && store().layout.kind === 'versioned';
   return {
     ...table,
@@ -153,10 +156,12 @@ function deriveTable(
   const operator = computedTable(state, compute, isFilter && !parent.isVersioned);
   const flow = { ...append(parent, graph.name(prefix), operator, 'nothing', store && [store]), ...serdes };
   if (store !== undefined) return storedTable(flow, store, state, parent.windows);
+
   const enableSendingOldValues = (force: boolean): boolean => {
     state.sendsOldValues ||= parent.enableSendingOldValues(force);
     return state.sendsOldValues;
   };
+
   const { isVersioned, windows } = parent;
   return {
     ...flow,
@@ -184,6 +189,7 @@ export function suppressTable(
     throwTopologyError(
       "maxKeys would send results before they are final: remove it, or pass a duration instead of 'window-closes'",
     );
+
   const waitMs = isFinal
     ? windows!.graceMs
     : (parseDurationMs(options.until as number | undefined, 'until') ??
@@ -191,6 +197,7 @@ export function suppressTable(
   const idleMs = parseDurationMs(options.closeIdleAfter, 'closeIdleAfter', 1);
   if (isFinal && idleMs !== undefined)
     throwTopologyError('set closeIdleAfter in windowedBy, so that the windows close when suppress sends them');
+
   const name = options.name ?? graph.name('KTABLE-SUPPRESS');
   const storeName = graph.storeName('KTABLE-SUPPRESS', options.name && `${options.name}-store`, 'suppress');
   const store: StoreSpec = {
@@ -200,6 +207,7 @@ export function suppressTable(
     changelog: options.changelog ?? {},
   };
   parent.enableSendingOldValues(true);
+
   const flow = append(
     parent,
     name,
@@ -207,6 +215,7 @@ export function suppressTable(
     'nothing',
     [store],
   );
+
   return {
     ...flow,
     isVersioned: false,

@@ -49,6 +49,7 @@ export function joinTables(
     if (kind === 'outer') throwTopologyError('there is no outer join by foreign key: use leftJoin');
     return joinByForeignKey(kind === 'left', left, right, joiner, options as Options);
   }
+
   checkOptions(options, 'a join of tables', ['value', 'foreignKey', ...TABLE_OPTIONS]);
   const { graph } = left;
   const serdes = { key: left.key ?? right.key, value: options.value };
@@ -58,6 +59,7 @@ export function joinTables(
   const mergeName = graph.name('KTABLE-MERGE');
   if (kind !== 'inner') left.enableSendingOldValues(true);
   if (kind === 'outer') right.enableSendingOldValues(true);
+
   const state: TableState = { store, sendsOldValues: false };
   const spec: TableJoinSpec = {
     kind,
@@ -66,6 +68,7 @@ export function joinTables(
     right: right.valueGetter(),
     forwarding: store === undefined ? state : { sendsOldValues: false },
   };
+
   const sides = [
     graph.process(
       graph.name('KTABLE-JOINTHIS'),
@@ -80,6 +83,7 @@ export function joinTables(
       spec.left.stores,
     ),
   ];
+
   const node = graph.process(
     mergeName,
     sides,
@@ -89,10 +93,12 @@ export function joinTables(
   const flow = { graph, node, ...serdes, sources: copartition(left, right), repartitionRequired: false };
   const windows = left.windows?.graceMs === right.windows?.graceMs ? left.windows : undefined;
   if (store !== undefined) return storedTable(flow, store, state, windows);
+
   const enableSendingOldValues = (): boolean => {
     state.sendsOldValues = left.enableSendingOldValues(true) && right.enableSendingOldValues(true);
     return true;
   };
+
   return {
     ...flow,
     isVersioned: false,
@@ -121,6 +127,7 @@ function joinByForeignKey(
   checkOptions(options, OPERATION, ['foreignKey', 'value', 'store', ...TABLE_OPTIONS]);
   const { graph } = left;
   graph.requireName(options.name, OPERATION);
+
   const nameOf: Namer = (prefix, suffix) => graph.name(prefix, options.name, `-${suffix}`);
   const { spec, requests } = addRequests(left, right, nameOf, {
     isLeft,
@@ -130,6 +137,7 @@ function joinByForeignKey(
   const responses = addResponses(spec, requests, left, right, nameOf);
   const resolverName = nameOf(`${GENERATED}-RESPONSE-RESOLVER-PROCESSOR`, 'subscription-response-resolver');
   const resolved = append(responses, resolverName, resolveResponse(spec), 'value', spec.left.stores);
+
   const flow = { ...resolved, value: options.value, sources: copartition(left, responses) };
   const name = nameOf('KTABLE-FK-JOIN-OUTPUT', 'result');
   const storeName = graph.storeName(
@@ -157,6 +165,7 @@ function addRequests(
   const sinkName = nameOf('KTABLE-SINK', 'subscription-registration-sink');
   const sourceName = nameOf('KTABLE-SOURCE', 'subscription-registration-source');
   const name = nameOf(`${GENERATED}-STATE-STORE`, 'subscription-store');
+
   const spec: ForeignKeyJoinSpec = {
     ...functions,
     left: left.valueGetter(),
@@ -166,6 +175,7 @@ function addRequests(
     foreignKey: codecFor(key, `${topic.name}-fk`, true),
     leftValue: codecFor(own.value, `${topic.name}-vh`, false),
   };
+
   const sender = graph.process(senderName, [left.node], subscribe(spec, left.isVersioned));
   const sink = addSink(graph, sinkName, [sender], { topic, key, value: subscriptionSerde, usesInnerKey: true });
   const requests = addInternalSource(graph, sourceName, sink, key, subscriptionSerde);

@@ -246,6 +246,7 @@ export class Topology {
     const graph = this.#graph;
     checkOptions(options, `the store ${name}`, ['key', 'value', 'changelog', ...own]);
     if (graph.declared.has(name)) throwTopologyError(`two stores have the name ${name}: rename one of them`);
+
     graph.declared.set(name, {
       ...tableStore(
         graph.storeName('', name, 'a store'),
@@ -272,6 +273,7 @@ export class Topology {
     const graph = this.#graph;
     const first = topics[0] ?? throwTopologyError('stream needs at least one topic');
     for (const topic of topics) checkTopic(topic, role);
+
     const [key, value] = [
       requireSerde(first.key, `the topic ${first.name}`, 'key'),
       requireSerde(first.value, `the topic ${first.name}`, 'value'),
@@ -280,6 +282,7 @@ export class Topology {
       throwTopologyError(
         'the topics of one stream must share their serdes: use the same objects, or read each topic by itself and merge the streams',
       );
+
     const names = [...new Set(topics.map((topic) => topic.name))];
     const extractor = timestamp === undefined ? undefined : requireSyncFunction<Extractor>(timestamp);
     const source: Source = {
@@ -289,6 +292,7 @@ export class Topology {
       extractor,
       role,
     };
+
     const earlier = graph.nodes.find((node) =>
       node.source?.topics.some((topic) => !topic.isInternal && names.includes(topic.name)),
     );
@@ -296,6 +300,7 @@ export class Topology {
       throwTopologyError(
         `${names.join(', ')} is read twice in different ways: read it once and use the result twice, with toStream or toTable if you need both`,
       );
+
     const node = earlier ?? graph.add({ name, parents: [], stores: [], source });
     return { graph, node, key, value, sources: [node], repartitionRequired: false };
   }

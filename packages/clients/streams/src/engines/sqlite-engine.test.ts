@@ -26,6 +26,7 @@ test('keeps any keys and values in the order of their bytes, and deletes tables 
     ['a\0', '1'],
     ['\xff'.repeat(5000), '2'],
   ];
+
   const first = await engine.open('0_0', ['a', 'A']);
   await first.write([
     { table: 'a', changes: new Map([...rows.toReversed(), ['gone', '3']]), checkpoint: 'one' },

@@ -35,11 +35,13 @@ export class SqliteEngine implements Engine {
   async open(name: string, names: readonly string[]): Promise<Database> {
     const path = this.#pathOf(name);
     let reader: DatabaseSync | undefined;
+
     try {
       await mkdir(this.#directory.path, { recursive: true, mode: 0o700 });
       const found = new Map((await this.#thread.run({ kind: 'open', path, tables: names.map(sqlName) })).checkpoints);
       const database = openSqlite(path);
       reader = database;
+
       // Keep SQLite's page cache small: the member has its own cache, and the operating system caches the file.
       database.exec('PRAGMA busy_timeout = 10000; PRAGMA cache_size = -512');
       const tables = new Map(names.map((table) => [table, new SqliteTable(database, path, sqlName(table))]));

@@ -30,6 +30,7 @@ export async function pack(changes: Changes, clock: Clock): Promise<Uint8Array<A
   const slice = new TimeSlice(clock);
   let chunk = Buffer.allocUnsafeSlow(0);
   let at = 0;
+
   for (const [key, value] of changes) {
     const size = 1 + key.length + (value === null ? 0 : value.length + CRC_BYTES);
     if (at + 8 + size > chunk.length) {
@@ -38,6 +39,7 @@ export async function pack(changes: Changes, clock: Clock): Promise<Uint8Array<A
       chunk = Buffer.allocUnsafeSlow(Math.max(CHUNK_BYTES, 8 + size));
       at = 0;
     }
+
     chunk.writeUInt32BE(size, at);
     chunk.writeUInt32BE(1 + key.length, at + 4);
     chunk[at + 8] = 1;
@@ -45,6 +47,7 @@ export async function pack(changes: Changes, clock: Clock): Promise<Uint8Array<A
     if (value !== null) chunk.write(value, at + 9 + key.length, 'latin1');
     at += 8 + size;
   }
+
   return at > 0 ? [...chunks, chunk.subarray(0, at)] : chunks;
 }
 

@@ -34,10 +34,12 @@ interface Outcome {
 const threadCode = {
   main(): void {
     const port = process.getBuiltinModule('node:worker_threads').parentPort as MessagePort;
+
     // This code runs from a source string and cannot import `ThreadCalls`, so it handles that message format itself.
     port.on('message', ({ id, args: [job] }: { id: number; args: [Job] }) => {
       let database: DatabaseSync | undefined;
       let outcome: Outcome = {};
+
       try {
         database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(job.path);
         // Twice the default page size makes restoration about 20% cheaper and the file smaller. Random updates cost about 20% more.
@@ -52,6 +54,7 @@ const threadCode = {
         const { message, errcode } = error as Error & { errcode?: number };
         outcome = { error: { message, errcode } };
       }
+
       database?.close();
       port.postMessage({ id, result: outcome });
     });

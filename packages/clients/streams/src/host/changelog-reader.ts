@@ -81,6 +81,7 @@ export class ChangelogReader {
     this.#stateManager = stateManager;
     this.#config = config;
     this.#telemetry = telemetry;
+
     this.#reader = new PartitionReader(cluster, options, {
       onError: (assigned, error) => this.#restores.get(assigned)?.end(error),
       onOutOfRange: mismatch('no longer has the offset of the local state'),
@@ -124,6 +125,7 @@ export class ChangelogReader {
     ]);
     const { topicId } = await reader.context.cluster.leaderOf(place.topic, place.partition);
     signal.throwIfAborted();
+
     const checkpoint = checkpointOf(changelog.store, place.partition);
     const endOffset = Math.max(firstOffset!, latest!);
     if (checkpoint.topicId === undefined) Object.assign(checkpoint, { topicId, offset: firstOffset });
@@ -133,6 +135,7 @@ export class ChangelogReader {
       throw new CorruptedStateError(
         `the local state is at offset ${checkpoint.offset} of ${nameOf(place)}, which is not between ${firstOffset} and ${endOffset}`,
       );
+
     if (end === 'never') await this.#read(changelog, checkpoint, Number.POSITIVE_INFINITY, signal);
     else if (checkpoint.offset < endOffset) await this.#read(changelog, checkpoint, endOffset, signal);
   }
@@ -151,13 +154,16 @@ export class ChangelogReader {
     const report = (event: TaskEvent): void => this.#telemetry.report({ ...event, task: changelog.state.name });
     const accepts = sourceFilter(store.plan, partition, { ...this.#config, report });
     const write = changelogApplier(store.plan, store.bytes);
+
     const apply = (record: InputRecord): void => {
       if (accepts(record)) write(record);
     };
+
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const place = { topic: store.plan.changelog!, partition };
     const assigned = this.#reader.seek(place, checkpoint.offset, checkpoint.topicId);
     const abort = (): void => end(signal.reason);
+
     const end = (error?: unknown): void => {
       if (!this.#restores.delete(assigned)) return;
       signal.removeEventListener('abort', abort);
@@ -165,6 +171,7 @@ export class ChangelogReader {
       if (error === undefined) resolve();
       else reject(error);
     };
+
     const restore = {
       ...changelog,
       checkpoint,
@@ -174,6 +181,7 @@ export class ChangelogReader {
       end,
       reportedAtMs: 0,
     };
+
     signal.addEventListener('abort', abort);
     this.#restores.set(assigned, restore);
     this.#report(assigned, restore);
@@ -203,9 +211,11 @@ export class ChangelogReader {
       restore.end(error);
       return;
     }
+
     const position = assigned.position!.offset;
     const loads = loadSchemas(restore.store.plan, records);
     restore.isWaiting = loads.length > 0;
+
     if (!restore.isWaiting) this.#apply(assigned, restore, records, position);
     else
       void Promise.all(loads)

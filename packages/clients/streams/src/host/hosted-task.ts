@@ -103,17 +103,20 @@ export class HostedTask {
     const { sourceTopics, repartitionSources } = this.#subtopology;
     const { partition } = this.id;
     const all = [...sourceTopics, ...repartitionSources.map(({ name }) => name)];
+
     // Merged input topics may have different partition counts.
     const counts = await Promise.all(all.map((topic) => this.#partitionCountOf(topic)));
     const topics = all.filter((_, index) => partition < counts[index]!);
     const committed = await this.#committed(topics, signal);
     const offsetOf = (topic: string): number | undefined => committed.find((one) => one.topic === topic)?.offset;
+
     await Promise.all(
       this.#logged(state).map((store) => {
         const end = isSource(store) ? (offsetOf(store.plan.changelog!) ?? 0) : 'high-watermark';
         return changelogReader.restore({ state: state!, store, partition }, end, signal);
       }),
     );
+
     const wanted = topics.map((topic): WantedInput => {
       const reset = sourceTopics.includes(topic) ? config.autoOffsetReset : 'earliest';
       return { topic, partition, committedOffset: offsetOf(topic), reset };

@@ -61,6 +61,7 @@ export class InputReader {
       this.reader.offsetsAt('latest', inputs, { signal }),
       this.reader.offsetsAt('latest', inputs, { signal }, 'read_uncommitted'),
     ]);
+
     return inputs.map(({ topic, partition, committedOffset, reset }, index) => {
       const name = nameOf({ topic, partition });
       const [first, endOffset] = [firsts[index]!, stables[index]!];
@@ -73,6 +74,7 @@ export class InputReader {
           'NO_OFFSET',
           `${name} has no valid offset, and autoOffsetReset is none: reset the offsets`,
         );
+
       return {
         topic,
         partition,

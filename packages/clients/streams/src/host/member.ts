@@ -62,12 +62,14 @@ export class Member {
     const context = cluster.open({ clientId, groupId } as ConsumerOptions, false, 'stream');
     const engine = givenEngine ?? openEngine(plan, config, context);
     this.#cluster = cluster;
+
     try {
       this.dependencies = this.#createDependencies(plan, config, context, engine);
     } catch (error) {
       void engine.close();
       throw error;
     }
+
     const { dependencies } = this;
     const rejected = new RejectedRecords();
     const options: ProducerOptions = {
@@ -79,10 +81,12 @@ export class Member {
       transactionalId: config.guarantee === 'exactly-once' ? `${groupId}-${engine.identity.processId}` : undefined,
       transactionTimeoutMs: config.transactionTimeoutMs,
     };
+
     const createCollector = (): RecordCollector => new RecordCollector({ ...dependencies, cluster, options, rejected });
     this.globals = new GlobalTables(dependencies, this.#ending.signal);
     this.querySerdes = new QuerySerdes(context.clock);
     this.#purger = new RepartitionPurger(cluster, dependencies);
+
     this.loop = new TaskLoop({
       ...dependencies,
       globals: this.globals,
@@ -118,6 +122,7 @@ export class Member {
     const wake = (): void => this.loop.wake();
     const interrupt = (cause: Error): void => this.loop.interrupt(cause);
     const fail = (error: unknown): void => this.#fail(error);
+
     const fetching = (role: string): ConsumerOptions<never, never> => ({
       fetchMaxBytes: FETCH_MAX_BYTES,
       fetchMaxWaitMs: FETCH_MAX_WAIT_MS,
@@ -125,19 +130,23 @@ export class Member {
       clientId: `${context.settings.clientId}-${role}`,
       isolationLevel: 'read_committed',
     });
+
     const inputs = new InputReader(cluster, fetching('consumer'), { wake, interrupt, fail });
     const { clientRack, defaultApiTimeoutMs: timeoutMs } = inputs.reader.settings;
     const telemetry = new StreamsTelemetry(context, config, fail);
+
     const onWritten = (): void => {
       changelogReader.wake();
       wake();
     };
+
     const stateManager = new StateManager({ ...context, engine, config, telemetry, onWritten, fail });
     const changelogReader: ChangelogReader = new ChangelogReader(cluster, fetching('restore-consumer'), {
       stateManager,
       telemetry,
       config,
     });
+
     const description = {
       ...engine.identity,
       groupId: config.applicationId,
@@ -146,6 +155,7 @@ export class Member {
       topology: heartbeatTopology(plan, config.replicationFactor),
       userEndpoint: parseAddress(config.applicationServer ?? '') ?? null,
     };
+
     const onChanged = (): void => {
       if (group.member.hasJoined) this.#joining.resolve();
       wake();
@@ -171,6 +181,7 @@ export class Member {
       () => group.join(),
       (error: unknown) => this.loop.fail(error),
     );
+
     try {
       await this.loop.run();
       isClean = true;
@@ -179,6 +190,7 @@ export class Member {
       await this.#end(isClean);
       keepAlive.stop();
     }
+
     if (this.#lateFailure !== undefined) throw this.#lateFailure.error;
   }
 

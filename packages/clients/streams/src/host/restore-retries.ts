@@ -23,12 +23,14 @@ export async function attemptWithState(
 ): Promise<void> {
   const { stateManager, context, telemetry } = dependencies;
   const { name, plans } = work;
+
   for (let failures = 0; !signal.aborted; failures++) {
     const attempt = new AbortController();
     const abort = (): void => attempt.abort(signal.reason);
     let state: TaskState | undefined;
     signal.addEventListener('abort', abort);
     setMaxListeners(0, attempt.signal);
+
     try {
       state = plans.length === 0 ? undefined : await stateManager.open(name, plans);
       signal.throwIfAborted();
@@ -47,6 +49,7 @@ export async function attemptWithState(
     } finally {
       signal.removeEventListener('abort', abort);
     }
+
     await sleep(context.clock, backoffMs(context.cluster.settings.retry, failures), signal);
   }
 }

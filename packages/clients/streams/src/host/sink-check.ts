@@ -23,18 +23,22 @@ export async function checkSinks(
   const close = (): void => void context.close();
   signal.addEventListener('abort', close);
   for (const topic of topics) context.cluster.useTopic(topic);
+
   const codeOf = (topic: string): Promise<string> =>
     context.cluster.leaderOf(topic, 0, TIMEOUT_MS).then(
       () => 'NONE',
       (error: KafkaError) => error.code,
     );
+
   const codes = await Promise.all(topics.map(codeOf));
   signal.removeEventListener('abort', close);
   close();
+
   const failIfAny = (found: string, code: string, text: string): void => {
     const names = topics.filter((_, index) => codes[index] === found).join(', ');
     if (names !== '') throw new KafkaError(code, `cannot run ${applicationId}: Output topics ${names} ${text}`);
   };
+
   failIfAny('UNKNOWN_TOPIC_OR_PARTITION', 'MISSING_SINK_TOPICS', 'are missing (create them, or check their names)');
   failIfAny(
     'TOPIC_AUTHORIZATION_FAILED',

@@ -134,6 +134,7 @@ export async function startWithEngine(
 ): Promise<Streams> {
   if (typeof kafka?.withDefaults !== 'function' || typeof topology?.plan !== 'function')
     throw new TypeError('startStreams takes a Kafka of @skarab/client, a Topology and the options, in this order');
+
   const config = streamsConfig(options);
   const { applicationId, deadLetters, signal } = config;
   const plan = topology.plan(applicationId);
@@ -143,6 +144,7 @@ export async function startWithEngine(
       deadLetters!,
       'is an input, so a bad record would go round for ever: choose another topic',
     );
+
   signal?.throwIfAborted();
   const member = new Member(kafka, plan, config, engine);
   await Promise.race([member.joined, member.ended.then(() => signal?.throwIfAborted())]);

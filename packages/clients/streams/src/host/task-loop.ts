@@ -242,6 +242,7 @@ export class TaskLoop {
     const { context, config, telemetry, purger } = this.#dependencies;
     const startMs = context.clock.monotonicMs();
     const prepared = new Map<TaskRun, OffsetToCommit[]>();
+
     for (
       let pending = this.#runs.filter((run) => run.needsCommit);
       ;
@@ -255,6 +256,7 @@ export class TaskLoop {
       pending = pending.filter((run) => !prepared.has(run));
       if (pending.length === 0) break;
     }
+
     if (prepared.size === 0) return;
     this.#check();
     const all = [...prepared.values()].flat();
@@ -264,6 +266,7 @@ export class TaskLoop {
     const endMs = context.clock.monotonicMs();
     telemetry.commits.add();
     telemetry.commitMs.observe(endMs - startMs);
+
     // After a slow commit, leave time for processing: as long as the commit took, up to one commit interval.
     this.#commitAtMs = Math.max(
       startMs + config.commitIntervalMs,
@@ -297,8 +300,10 @@ export class TaskLoop {
     const { group, context, telemetry, rejected, changelogReader } = this.#dependencies;
     if (this.#fatal !== undefined) throw this.#fatal.error;
     if (this.#isStopping && this.#runs.length === 0) return;
+
     const isTemporary = error === this.#interruption || (isRejection(error) ? rejected.mayRetry() : isTransient(error));
     if (!isTemporary) throw error;
+
     const { message } = error as Error;
     if (this.#runs.length === 0) telemetry.report({ type: 'waiting', message });
     else
@@ -307,6 +312,7 @@ export class TaskLoop {
         error: error as Error,
         message: `discarding the work since the last commit: ${message}`,
       });
+
     this.#interruption = undefined;
     this.#runs = [];
     for (const task of this.tasks.values()) if (task.id.role === 'active') task.suspend();
@@ -315,6 +321,7 @@ export class TaskLoop {
       this.#closeTasks(() => true);
       group.onRunning([]);
     }
+
     await this.collector?.close(ABORT_TIMEOUT_MS);
     this.collector = undefined;
     await sleep(context.clock, backoffMs(context.cluster.settings.retry, this.#failures++));

@@ -50,6 +50,7 @@ export class TaskRun {
     this.#start = start;
     for (const { plan: store } of state?.stores.values() ?? [])
       if (store.changelogConfigs !== undefined) this.#written.set(store.changelog!, { nextOffset: 0 });
+
     const ports: TaskPorts = {
       store: (name) => state!.stores.get(name)!.bytes,
       globalStore: (name) => globals.store(name)!.bytes,
@@ -61,6 +62,7 @@ export class TaskRun {
     const { maxQueuedRecords, maxTaskIdleMs: maxIdleMs, onError, deadLetters } = config;
     const maxCallMs = config.transactionTimeoutMs / 2;
     const settings = { cacheBytes, maxQueuedRecords, maxIdleMs, maxCallMs, onError, deadLetters };
+
     this.#task = new Task(
       plan,
       id,
@@ -151,6 +153,7 @@ export class TaskRun {
   #feed(monotonicMs: number): void {
     const { inputs, context, config } = this.#dependencies;
     let isStarved = false;
+
     for (const assigned of this.#inputs) {
       const { topic } = assigned;
       while (assigned.hasRecords && !this.#task.isFull(topic)) {
@@ -164,6 +167,7 @@ export class TaskRun {
       this.#task.setPosition(topic, assigned.position!.offset, lag);
       isStarved ||= !assigned.hasRecords && lag !== 0;
     }
+
     // While one input is waiting for records, pause those that already have some. Paused inputs do not count towards `fetchMaxBytes`, so they cannot block the fetch that the task needs.
     for (const assigned of this.#inputs) {
       const isPaused = isStarved && assigned.hasRecords;

@@ -24,6 +24,7 @@ export function tracedPorts(
     }));
     return { ...record, headers };
   };
+
   return {
     ...ports,
     send: (record) => ports.send(isInSpan && !changelogs.has(record.topic) ? traced(record) : record),

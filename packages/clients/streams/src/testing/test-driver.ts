@@ -115,17 +115,20 @@ export class TestDriver {
   ): Promise<void> {
     this.#checkOpen();
     if (!this.#tasks.reads(topic.name)) throw new StateError(`the topology does not read the topic ${topic.name}`);
+
     for (const { key = null, value, timestamp = this.now, headers: given = {}, partition } of records) {
       const headers: Header[] = Object.entries(given).map(([name, field]) => ({
         key: name,
         value: field === null ? null : Buffer.from(field),
       }));
+
       const serialize = async <T>(serde: Serde<T>, field: T | null, isKey: boolean): Promise<Field | null> => {
         const result = field === null ? null : await serde.serialize(field, { topic: topic.name, isKey });
         if (result === null || typeof result === 'string' || result instanceof Uint8Array) return result;
         headers.push(...result.headers);
         return result.field;
       };
+
       const fields = { key: await serialize(topic.key, key, true), value: await serialize(topic.value, value, false) };
       for (const [serde, field, isKey] of [
         [topic.key, fields.key, true],
@@ -133,6 +136,7 @@ export class TestDriver {
       ] as const)
         if (field !== null)
           await serde.prepare?.(bytesOf(field), { topic: topic.name, isKey }, { header: () => undefined });
+
       this.#tasks.append({ topic: topic.name, partition, partitionKey: undefined, ...fields, headers, timestamp });
       await this.#settle();
     }
@@ -175,9 +179,11 @@ export class TestDriver {
       throw new StateError(
         `no processor uses the store ${name}; for a table, take its store before you create the driver`,
       );
+
     const partitions = globalStores.includes(plan)
       ? [undefined]
       : Array.from({ length: this.#partitions }, (_, partition) => partition);
+
     const call = (partition: number | undefined, method: string, args: unknown[]) =>
       (
         storeReader(plan, this.#tasks.store(plan, partition)) as unknown as Record<
@@ -185,6 +191,7 @@ export class TestDriver {
           (...args: unknown[]) => Iterable<unknown>
         >
       )[method]!(...args);
+
     const byKey =
       (method: string) =>
       (...args: unknown[]) => {
@@ -196,6 +203,7 @@ export class TestDriver {
         );
         return call(partitions[partitionForKey(key, partitions.length)], method, args);
       };
+
     const entries = (range: unknown) => partitions.flatMap((partition) => [...call(partition, 'entries', [range])]);
     return { get: byKey('get'), windows: byKey('windows'), entries } as Reader;
   }

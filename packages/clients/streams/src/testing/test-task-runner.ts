@@ -55,6 +55,7 @@ export class TestTaskRunner {
     this.close();
     this.#stores = new Map();
     const { plan } = this;
+
     this.#running = plan.subtopologies.flatMap(({ id: subtopology, stores }) =>
       Array.from({ length: this.#partitions }, (_, partition) => {
         const id = { subtopology, partition };

@@ -76,6 +76,7 @@ async function runHere(
     ]);
   const hex = (field: Uint8Array | null) => (field === null ? '-' : Buffer.from(field).toString('hex'));
   const lines = [app.describe().replaceAll('\n', '|')];
+
   for (const [index, record] of records.entries()) {
     await driver.send(inputs[record.topic], { ...record, headers: index % 3 === 0 ? { n: String(index) } : {} });
     for (const name of written)
@@ -85,6 +86,7 @@ async function runHere(
         );
     if ((index + 1) % restartEvery === 0) await driver.restart();
   }
+
   return lines;
 }
 
@@ -102,6 +104,7 @@ async function runInJava(jvm: KafkaJvm, input: string): Promise<Record<string, S
     join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'skarab/foreign');
   const classpath = [jvm.classpath, join(foreign, 'streams/kafka-streams-test-utils-4.3.1.jar')].join(delimiter);
   const directory = await mkdtemp(join(tmpdir(), 'skarab-streams-'));
+
   try {
     const args = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', classpath, fileURLToPath(SOURCE)];
     const { code, stdout, stderr } = await runProgram(jvm.java, args, {
@@ -110,6 +113,7 @@ async function runInJava(jvm: KafkaJvm, input: string): Promise<Record<string, S
       timeoutMs: 900_000,
     });
     assert.equal(code, 0, stderr);
+
     const blocks = stdout
       .split(/^= /m)
       .slice(1)

@@ -50,6 +50,7 @@ export class ClientBench {
       progress.print(`without confluent, which cannot be installed: ${error.message}`);
       clients.splice(clients.indexOf('confluent'), 1);
     });
+
     const [name] = options.systems;
     const system = name === 'skarab' ? skarabSystem : systemOf(name!, await JvmInstallation.open());
     await using server = await Server.create(system, workDirectory, 1, { 'group.initial.rebalance.delay.ms': '0' });

@@ -64,6 +64,7 @@ interface WriteLoad {
 /** A case that first writes `records` records to warm up the process, and then measures as many again. */
 function write(name: string, about: string, records: number, load: WriteLoad): ClientCase {
   const { atOnce, areLists, bytes, compression = 'none' } = load;
+
   return {
     name,
     about,
@@ -142,6 +143,7 @@ const latency: ClientCase = {
     let [received, measureFrom] = [0, Number.POSITIVE_INFINITY];
     const failures: unknown[] = [];
     const onFailure = (error: unknown): number => failures.push(error);
+
     driver
       .readRecords((value) => {
         received++;
@@ -149,15 +151,18 @@ const latency: ClientCase = {
         if (scheduled >= measureFrom) samples.add(now() - scheduled);
       })
       .catch(onFailure);
+
     let sent = 0;
     const send = (scheduled: number): void => {
       sent++;
       driver.send(scheduled.toFixed(3).padEnd(100)).catch(onFailure);
     };
+
     while (received === 0 && failures.length === 0) {
       send(0);
       await pause(100);
     }
+
     const start = now();
     measureFrom = start + seconds * 500;
     const end = measureFrom + seconds * 1000;

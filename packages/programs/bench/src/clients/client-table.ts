@@ -30,6 +30,7 @@ export function renderClients(
       return [[about, label, ...cells]];
     }),
   );
+
   const notes = runs.flatMap(({ case: name, client, error }) =>
     error === undefined ? [] : [`- ${client}, ${name}: ${error}`],
   );

@@ -20,6 +20,7 @@ export const eventStreamsCase: GatewayCase = {
     const startMiB = residentMiB();
     const streams = await EventStreams.open(url, topic, STREAMS);
     await using producer = new Kafka({ bootstrapServers: bootstrap }).producer();
+
     try {
       const restStart = cpuSeconds();
       await pause(REST_SECONDS * 1000);
@@ -34,6 +35,7 @@ export const eventStreamsCase: GatewayCase = {
         await streams.received((delays.count + 1) * STREAMS);
         delays.add(now() - start);
       }
+
       const results: Readonly<Record<string, number>> = {
         'MiB without streams': startMiB,
         'MiB at rest': restMiB,

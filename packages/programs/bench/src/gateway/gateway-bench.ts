@@ -38,10 +38,12 @@ export async function measureGateway(
   await using admin = new Kafka({ bootstrapServers: bootstrap }).admin();
   const { clusterId } = await admin.describeCluster();
   const report = [''];
+
   for (const { name, about, run } of cases) {
     progress.print(`${name}: ${about}`);
     await admin.createTopics({ name, partitions: 1 });
     const gateway = new ServerProcess({ program: skarabProgram, args }, join(workDirectory, 'gateway.log'));
+
     try {
       await retry('the gateway', START_TIMEOUT_MS, 100, async () =>
         (await fetch(new URL('/readyz', url))).ok ? true : undefined,
@@ -52,10 +54,12 @@ export async function measureGateway(
       await gateway.kill();
     }
   }
+
   if (proxyCommand === undefined) return report;
   progress.print(proxyCommand);
   const script = `export KAFKA_BOOTSTRAP_SERVERS=${bootstrap}; exec ${proxyCommand}`;
   const proxy = new ServerProcess({ program: 'bash', args: ['-c', script] }, join(workDirectory, 'proxy.log'));
+
   try {
     const topic = 'proxy';
     await admin.createTopics({ name: topic, partitions: 1 });

@@ -18,6 +18,7 @@ export async function repeatOnLanes(
   await operation();
   marks.onBegin();
   const start = now();
+
   const lane = async (): Promise<void> => {
     while (now() < start + seconds * 1000) {
       const startedAt = now();
@@ -26,6 +27,7 @@ export async function repeatOnLanes(
       requests++;
     }
   };
+
   await Promise.all(Array.from({ length: connections }, lane));
   marks.onEnd();
   return { requests, bytes: 0, seconds: (now() - start) / 1000, latencies };

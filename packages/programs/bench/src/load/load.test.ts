@@ -61,6 +61,7 @@ test('a scanner finds frames for every chunk size', () => {
     return frame;
   });
   const stream = Buffer.concat([...frames, ...frames]);
+
   for (let piece = 1; piece <= stream.length; piece++) {
     const seen: string[] = [];
     const scanner = new FrameScanner(5, (head, length) => {

@@ -60,6 +60,7 @@ async function run(load: string, options: Options): Promise<RawLoadResult> {
     };
     return handshakes(handshakeOptions, marks);
   }
+
   if (load === 'logins') {
     const loginOptions = {
       address: parseAddress(options.text('bootstrap')),
@@ -71,8 +72,10 @@ async function run(load: string, options: Options): Promise<RawLoadResult> {
     };
     return logins(loginOptions, marks);
   }
+
   const isProduce = load === 'raw-produce';
   if (!isProduce && load !== 'raw-fetch') throw new Error(`unknown load ${load}`);
+
   const rawOptions = await resolveOptions(options, isProduce ? produceApi : fetchApi);
   return isProduce
     ? rawProduce(rawOptions, options.number('acks', -1), marks)

@@ -40,6 +40,7 @@ test('the objects of produce and fetch requests do not survive a collection', as
   process.env['NODE_OPTIONS'] = `--import=data:text/javascript,${encodeURIComponent(TRACE_COLLECTIONS)}`;
   t.after(() => node.kill());
   await node.start(1);
+
   const { client } = node;
   await createTopic(client, 'load', PARTITIONS);
   const topic = await awaitLeaders(client, 'load', PARTITIONS);
@@ -48,6 +49,7 @@ test('the objects of produce and fetch requests do not survive a collection', as
   const log = (): string => readFileSync(files!.logFile, 'utf8');
   const options = { ...load, seconds: SECONDS, requests: Number.POSITIVE_INFINITY };
   await rawProduce({ ...options, version: client.versionOf(produceApi) }, -1, marks);
+
   const produced = log();
   await rawFetch({ ...options, version: client.versionOf(fetchApi) }, BATCHES_PER_PARTITION, marks);
   const surviving = [produced, log().slice(produced.length)].map(survivingMiB);

@@ -114,6 +114,7 @@ export class NullBroker {
   #respondTo(request: RequestFrame): ResponseChunks | null {
     const { apiKey, apiVersion: version, body } = request;
     const topics = this.#topics;
+
     switch (apiKey) {
       case ApiKey.PRODUCE: {
         const produce = decodeProduceRequest(body, version);

@@ -98,6 +98,7 @@ export function respondToFetch(
     left -= records.byteLength;
     return records;
   };
+
   const responses = request.topics.map(({ topic: name, topicId, partitions }) => {
     const topic = topics.find(name, topicId);
     return newFetchableTopicResponse({
@@ -114,6 +115,7 @@ export function respondToFetch(
       ),
     });
   });
+
   return { response: newFetchResponse({ responses }), isEmpty: left === request.maxBytes };
 }
 
@@ -146,6 +148,7 @@ export function respondToMetadata(
           const errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
           return topic === undefined ? newMetadataResponseTopic({ name, topicId, errorCode }) : describeTopic(topic);
         });
+
   return newMetadataResponse({
     brokers: [newMetadataResponseBroker({ nodeId: NODE_ID, host, port })],
     clusterId: 'null',

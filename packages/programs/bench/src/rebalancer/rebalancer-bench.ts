@@ -39,6 +39,7 @@ export async function measureRebalancer(
       'bytes / lower bound',
     ],
   ];
+
   for (const size of isQuick ? SIZES.slice(0, 1) : SIZES) {
     for (const kind of ['rebalance', 'add', 'remove']) {
       progress.print(`${kind} with ${size[0]} brokers`);
@@ -46,6 +47,7 @@ export async function measureRebalancer(
         execFileSync(process.execPath, [proposalProgram, ...size.map(String), kind], { encoding: 'utf8' }),
       );
       const { seconds, cpuSeconds, peakMiB, longestStepMs, moves, problemsBefore, problemsAfter, bytesRatio } = results;
+
       rows.push([
         kind,
         ...size.map(String),
@@ -56,6 +58,7 @@ export async function measureRebalancer(
       ]);
     }
   }
+
   progress.print('the first proposal of the service');
   return ['', ...renderGrid(rows), '', await firstProposal(workDirectory), ''];
 }

@@ -91,11 +91,13 @@ function rowOf(report: Report, scenario: string, warmth: WarmupState, metric: Me
     const summary = summaryOf(report.runs, scenario, system, warmth, metric);
     if (summary !== undefined) systems.set(system, summary);
   }
+
   if (systems.size === 0) return undefined;
   const ratios = [...systems].flatMap(([system, summary]): [string, number][] => {
     const ratio = ratioOf(systems.get(OURS), summary);
     return system === OURS || ratio === undefined ? [] : [[system, ratio]];
   });
+
   return {
     scenario,
     warmth,

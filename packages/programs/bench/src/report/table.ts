@@ -21,6 +21,7 @@ export function renderScenario(info: ScenarioInfo, systems: readonly string[], r
   const shown = systems.filter((system) => own.some((run) => run.system === system));
   const rivals = rivalsOf(shown);
   const header = ['', ...shown, ...rivals.map((rival) => `${OURS}/${rival}`)];
+
   const rows = warmupStates(own, info.name).flatMap((warmth) =>
     info.metrics.flatMap((name) => {
       const summaries = new Map(shown.map((system) => [system, summaryOf(own, info.name, system, warmth, name)]));
@@ -32,9 +33,11 @@ export function renderScenario(info: ScenarioInfo, systems: readonly string[], r
       return [[labelOf(metrics[name], warmth), ...cells, ...ratios]];
     }),
   );
+
   const failures = own.flatMap(({ system, warmth, round, error }) =>
     error === undefined ? [] : [`FAILED ${system} ${warmth} ${round}: ${error}`],
   );
+
   return [
     `### ${info.name}`,
     '',

@@ -46,6 +46,7 @@ export async function runLoad(
   if (runSize.freshServers) await servers.discardAll();
   const failed = new Set<SystemUnderTest>();
   const filled = new Map<SystemUnderTest, string>();
+
   const take = async (system: SystemUnderTest, step: Step): Promise<Measurement> => {
     if (failed.has(system)) return {};
     const run = await runStep(scenario, system, step, filled, context);
@@ -57,6 +58,7 @@ export async function runLoad(
     await settle(step.warmth === 'warm-up' ? 0 : runSize.pauseMs);
     return run.measurement;
   };
+
   // Leave out the null broker, which serves only to show the upper limit of the clients.
   for (const system of systems.filter(({ storesRecords }) => storesRecords)) {
     const isNew = !servers.isRunning(system, scenario.server);
@@ -68,15 +70,19 @@ export async function runLoad(
       dueSeconds -= run.seconds || FIRST_WARMUP_SECONDS;
       runs.push(run);
     }
+
     while (!failed.has(system) && runs.length < runSize.maxWarmups && isImproving(runs, scenario.metrics[0]!)) {
       runs.push(await take(system, { warmth: 'warm-up', round: runs.length + 1, seconds: runSize.warmupSeconds }));
     }
+
     context.onWarm?.(system, runs.length, !isImproving(runs, scenario.metrics[0]!));
     await settle(runSize.pauseMs);
   }
+
   for (let round = 1; round <= runSize.rounds; round++) {
     for (const system of orderFor(systems, round)) await take(system, { warmth: 'warm', round, seconds });
   }
+
   for (const [system, topic] of filled) {
     if (!failed.has(system)) await (await servers.get(system, scenario.server)).deleteTopic(topic);
   }
@@ -96,6 +102,7 @@ async function runStep(
 ): Promise<Run> {
   const warmth = step.warmth === 'warm-up' ? 'warm' : step.warmth;
   const identity = { scenario: scenario.name, system: system.name, warmth, round: step.round };
+
   try {
     const server = await context.servers.get(system, scenario.server);
     const topic = filled.get(system) ?? `${scenario.name}-${step.warmth}-${step.round}`;
@@ -104,6 +111,7 @@ async function runStep(
       await server.createTopic(topic, scenario.partitions, server.nodes.length);
       await scenario.fill?.(target);
     }
+
     if (scenario.fill !== undefined) filled.set(system, topic);
     const measurement = await scenario.run(target);
     if (scenario.fill === undefined) await server.deleteTopic(topic);

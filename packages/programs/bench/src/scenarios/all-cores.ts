@@ -26,6 +26,7 @@ export function allCoresScenarios(cores: number): LoadScenario[] {
   const produce = (codec: 'none' | 'zstd'): LoadScenario =>
     produceScenario({ size: 1024, codec, acks: 'all', clients: cores, isBatched: true }, partitions);
   const consume = (codec: 'none' | 'zstd'): LoadScenario => catchUp(1024, codec, cores, partitions);
+
   const family = (prefix: string, nodes: number, set: LoadScenario['set']): LoadScenario[] => {
     const [plain, tls] = [hostOf(ONE_NODE, nodes), hostOf(TLS, nodes)];
     const loads = [
@@ -41,6 +42,7 @@ export function allCoresScenarios(cores: number): LoadScenario[] {
       return { ...load, name: `${prefix}-${name}`, about, server, set, needsStorage: true };
     });
   };
+
   return [...family('all-cores', half, 'full'), ...family('all-cores-one-node', 1, 'extra')];
 }
 

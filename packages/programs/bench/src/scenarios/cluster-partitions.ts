@@ -60,6 +60,7 @@ export const clusterPartitions: LifecycleScenario = {
   needsStorage: true,
   run: async ({ system, workDirectory }) => {
     const server = await Server.create(system, workDirectory, NODES, PROPERTIES);
+
     try {
       await server.start();
       const createdAt = now();

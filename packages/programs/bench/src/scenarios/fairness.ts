@@ -68,12 +68,14 @@ async function besideNeighbour(target: Target, load: Neighbour['load'], options:
     const fill = { connections: 1, window: PARTITIONS, requests: OLD_BATCHES * PARTITIONS, seconds: TIMEOUT_MS / 1000 };
     await loads.raw.run('raw-produce', { ...common, ...fill }, TIMEOUT_MS);
   }
+
   const { promise: hasBegun, resolve } = Promise.withResolvers<void>();
   const marks = { onBegin: () => void setTimeout(resolve, LEAD_SECONDS * 1000), onEnd: () => {} };
   const duration = LEAD_SECONDS + seconds + TAIL_SECONDS;
   const neighbour = loads.raw.run(load, { ...common, seconds: duration }, TIMEOUT_MS, marks);
   // Also wait for the noisy neighbour's load, so that its failure is noticed before the small client starts.
   await Promise.race([hasBegun, neighbour]);
+
   const small = {
     bootstrap: server.bootstrap,
     topic,
@@ -83,6 +85,7 @@ async function besideNeighbour(target: Target, load: Neighbour['load'], options:
     linger: 0,
     follow: true,
   };
+
   const [measured, beside] = await Promise.all([
     measure(loads.driver, 'open-loop', { ...small, seconds }, server.pids),
     neighbour,

@@ -96,6 +96,7 @@ const consumer: LifecycleScenario = {
     withTopic(context, MEMBERS, async (server) => {
       await loadCoordinator(server);
       const members = Array.from({ length: MEMBERS - 1 }, () => new ConsumerMember(server.client, GROUP));
+
       const untilStable = (): Promise<boolean> =>
         retry('a stable group', STABLE_TIMEOUT_MS, POLL_MS, async () => {
           await inWindows(members, (member) => member.heartbeat());
@@ -105,6 +106,7 @@ const consumer: LifecycleScenario = {
           );
           return isBalanced && owned === MEMBERS ? true : undefined;
         });
+
       const memberKiB = await measureKibEach(server, members.length, async () => {
         await inWindows(members, (member) => member.heartbeat(TOPIC));
         await untilStable();
@@ -138,6 +140,7 @@ const classic: LifecycleScenario = {
         return member;
       };
       const hasOneGeneration = (): boolean => members.every(({ generation }) => generation === members[0]!.generation);
+
       try {
         const memberKiB = await measureKibEach(server, MEMBERS - 1, async () => {
           for (let i = 1; i < MEMBERS; i++) await join();

@@ -33,6 +33,7 @@ export async function measure(
   });
   let [begin, end] = [read(), read()];
   for (const pid of brokerPids) resetPeak(pid);
+
   const result: Measurement = await load.run(name, options, TIMEOUT_MS, {
     onBegin: () => {
       begin = read();
@@ -43,6 +44,7 @@ export async function measure(
   });
   const resident = brokerPids.flatMap((pid) => residentOf(pid) ?? []);
   const [brokerCpuSeconds, clientCpuSeconds] = [end.broker - begin.broker, end.client - begin.client];
+
   return derive({
     ...result,
     brokerCpuSeconds,
@@ -64,6 +66,7 @@ export function derive(counted: Measurement): Measurement {
   const { seconds, records, requests, bytes, brokerCpuSeconds: cpu, clientCpuSeconds, otherCpuSeconds } = counted;
   const quotient = (a: number | undefined, b: number | undefined, factor: number): number | undefined =>
     a === undefined || b === undefined || b === 0 ? undefined : (a / b) * factor;
+
   const derived: Record<string, number | undefined> = {
     recordsPerSecond: quotient(records, seconds, 1),
     requestsPerSecond: quotient(requests, seconds, 1),

@@ -50,6 +50,7 @@ export function produceScenario(variant: Variant, batchedPartitions = 12): LoadS
   const batching = isBatched ? { linger: 5, batch: 65_536 } : { linger: 0, batch: 0, buffer: SINGLE_BUFFER_BYTES };
   // Without batching, use one partition: with several, each request would carry one record per partition.
   const partitions = isBatched ? batchedPartitions : 1;
+
   return {
     kind: 'load',
     name,

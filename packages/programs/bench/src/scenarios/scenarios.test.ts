@@ -17,6 +17,7 @@ test('the quick run is a subset of the full run, which is a subset of all scenar
   const names = (quick: boolean): string[] => selectScenarios(scenarios, undefined, quick).map(({ name }) => name);
   const [quick, full] = [new Set(names(true)), new Set(names(false))];
   assert.ok(quick.size > 8 && quick.isSubsetOf(full) && full.size > quick.size && scenarios.length > full.size);
+
   for (const name of [
     'produce-100b',
     'consume-1k',
@@ -29,6 +30,7 @@ test('the quick run is a subset of the full run, which is a subset of all scenar
   ]) {
     assert.ok(quick.has(name), name);
   }
+
   for (const name of [
     'produce-100k-lz4',
     'produce-1k-acks1',

@@ -19,6 +19,7 @@ function securedServer(protocol: 'SSL' | 'SASL_SSL'): ServerKind {
       const caFile = join(workDirectory, `ca-${port}.pem`);
       await writeFile(caFile, ca.cert);
       const inline = (pem: string): string => pem.trim().replaceAll('\n', ' ');
+
       const server = await Server.create(system, workDirectory, 1, (listeners) => ({
         listeners: `${listeners},SECURED://${HOST}:${port}`,
         'advertised.listeners': `${listeners},SECURED://${HOST}:${port}`,
@@ -30,6 +31,7 @@ function securedServer(protocol: 'SSL' | 'SASL_SSL'): ServerKind {
         'ssl.keystore.key': inline(key),
         'ssl.keystore.certificate.chain': inline(cert),
       }));
+
       const credentials = protocol === 'SASL_SSL' && { user: USER, password: PASSWORD };
       server.securedAccess = { bootstrap: `${HOST}:${port}`, caFile, ...credentials };
       return server;

@@ -77,6 +77,7 @@ export class JvmInstallation {
     const cache = process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache');
     const directory = join(cache, 'skarab', `bench-driver-${hash.digest('hex').slice(0, 16)}`);
     if (existsSync(directory)) return directory;
+
     await mkdir(dirname(directory), { recursive: true });
     const temporary = await mkdtemp(`${directory}.`);
     await runCommand({

@@ -65,6 +65,7 @@ async function createFiles(
   const specific = typeof additional === 'function' ? additional(common['listeners'] ?? '') : additional;
   const lines = Object.entries({ ...common, ...specific }).map(([k, v]) => `${k}=${v}\n`);
   await writeFile(propertiesFile, lines.join(''));
+
   return {
     id: own.id,
     directory,
@@ -84,6 +85,7 @@ function properties(
   const replicas = String(all.length);
   const minIsr = String(Math.min(2, all.length));
   const voters = all.map((one) => `${one.id}@${HOST}:${one.controllerPort}`).join(',');
+
   return {
     'process.roles': 'broker,controller',
     'node.id': String(id),

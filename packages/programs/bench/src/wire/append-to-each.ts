@@ -21,10 +21,12 @@ export async function appendToEach(clients: Clients, name: string, partitions: n
   const deadline = now() + TIMEOUT_MS;
   const missing = new Set(Array.from({ length: partitions }, (_, index) => index));
   const metadata = new ClusterMetadata();
+
   while (missing.size > 0) {
     if (now() > deadline)
       throw new Error(`${missing.size} of ${partitions} partitions of ${name} still accept no records`);
     await refresh(metadata, clients, name);
+
     const led = Map.groupBy(missing, (index) => metadata.leaderOf(name, index)?.nodeId);
     const rounds = [...led].map(async ([nodeId, all]) => {
       const client = nodeId === undefined ? undefined : clients.get(nodeId);
@@ -35,6 +37,7 @@ export async function appendToEach(clients: Clients, name: string, partitions: n
         for (const index of await append(client, topic, some)) missing.delete(index);
       }
     });
+
     await Promise.all(rounds).catch((cause: unknown) => {
       throw new Error(`${missing.size} of ${partitions} partitions of ${name} have not acknowledged a record yet`, {
         cause,

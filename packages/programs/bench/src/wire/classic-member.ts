@@ -97,6 +97,7 @@ export class ClassicMember {
           protocols: [newJoinGroupRequestProtocol({ name: PROTOCOL, metadata: CONTENT })],
         }),
       );
+
       this.#memberId = response.memberId;
       if (response.errorCode === ErrorCode.MEMBER_ID_REQUIRED) continue;
       if (response.errorCode !== ErrorCode.NONE) throw new Error(`join: ${errorName(response.errorCode)}`);

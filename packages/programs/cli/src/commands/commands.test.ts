@@ -41,6 +41,7 @@ test('prints help, the version, and errors with a hint', async (t) => {
     stdout: '',
     stderr: "skarab: unknown command 'brokr'; did you mean: skarab broker?\n",
   });
+
   assert.deepEqual(await run(['broker', '--log-level', 'loud']), {
     code: 2,
     stdout: '',
@@ -62,6 +63,7 @@ test('broker formats its log directory only if --cluster-id is given', async (t)
     stdout: '',
     stderr: `skarab broker: log directory ${logDir} is not formatted. If this node has run before, do not format it: mount its disk. For a new node, pass --cluster-id, or run: skarab format --log-dir ${logDir}\n`,
   });
+
   const args = ['--cluster-id', '5L6g3nShT-eMCtK--X86sw', '--broker-id', '3', '--listen-addr', '127.0.0.1:19092'];
   const first = await run([
     'broker',
@@ -79,6 +81,7 @@ test('broker formats its log directory only if --cluster-id is given', async (t)
     /\] INFO \[KafkaRaftServer nodeId=3\] Kafka Server started \(kafka\.server\.KafkaRaftServer\)\n/,
   );
   assert.match(first.stdout, /Terminating process due to signal SIGTERM/);
+
   const clusterId = args[args.indexOf('--cluster-id') + 1] ?? '';
   assert.deepEqual(await run(['broker'], { SKARAB_LOG_DIR: logDir, SKARAB_CLUSTER_ID: 'other' }), {
     code: 1,
@@ -90,12 +93,14 @@ test('broker formats its log directory only if --cluster-id is given', async (t)
     stdout: '',
     stderr: `skarab format: log directory ${logDir} is already formatted for cluster ${clusterId}; pass --ignore-formatted to skip it\n`,
   });
+
   await run(['broker'], {
     SKARAB_LOG_DIR: logDir,
     SKARAB_CLUSTER_ID: clusterId,
     SKARAB_LISTEN_ADDR: '127.0.0.1:19092',
   });
   assert.equal(server.stopped, 2);
+
   assert.deepEqual(
     server.started.map((config) => [config.nodeId, config.logDirs, config.listeners.broker[0]?.port]),
     [
@@ -108,6 +113,7 @@ test('broker formats its log directory only if --cluster-id is given', async (t)
     [{ host: '127.0.0.1', port: 9404 }, undefined],
   );
   assert.equal(server.formatted.length, 1);
+
   const { initialControllers, ...request } = server.formatted[0]!;
   assert.deepEqual(request, {
     directories: [logDir],
@@ -221,6 +227,7 @@ test('format writes the requested quorum and feature levels', async (t) => {
     '--standalone',
   ]);
   assert.deepEqual(alone, { code: 0, stdout: `Formatting ${logDir}\n`, stderr: '' });
+
   const controllers = '0@a:1:JEXY6aqzQY-32P5TStzaFg,1@[::1]:2:MvDxzVmcRsaTz33bUuRU6A';
   await run([
     'format',
@@ -236,6 +243,7 @@ test('format writes the requested quorum and feature levels', async (t) => {
     '4.2',
   ]);
   await run(['format', '--log-dir', `${logDir}3`, '--no-initial-controllers']);
+
   assert.deepEqual(
     server.formatted.map(({ nodeId, initialControllers, featureLevels, releaseVersion, ignoreFormatted }) => ({
       nodeId,
@@ -256,6 +264,7 @@ test('format writes the requested quorum and feature levels', async (t) => {
       { nodeId: 1, hosts: undefined, features: [], releaseVersion: undefined, ignoreFormatted: false },
     ],
   );
+
   const wrong = await run(['format', '--log-dir', `${logDir}4`, '--initial-controllers', '0@a:1']);
   assert.deepEqual(wrong, {
     code: 1,

@@ -48,9 +48,11 @@ test('the environment overrides the file, --set overrides both, and the first st
   };
   writeFileSync(join(directory, 'server.properties'), 'num.partitions=3\nlog.retention.hours=5\nnode.id=7');
   writeFileSync(join(directory, 'password'), 'se=cret\n');
+
   const outcome = await run(env, '--set', 'log.retention.hours=6');
   assert.equal(outcome.stderr, '');
   assert.equal(outcome.code, 0);
+
   const [config] = server.started;
   assert.deepEqual(
     [
@@ -63,6 +65,7 @@ test('the environment overrides the file, --set overrides both, and the first st
     ],
     [1, 3, 6, join(directory, 'keystore.p12'), 'se=cret', []],
   );
+
   assert.equal(server.formatted[0]?.clusterId, 'MkU3OEVBNTcwNTJENDM2Qk');
   assert.match(outcome.stdout, /^\[.{23}\] WARN KAFKA_HEAP_OPTS has no effect/);
   assert.doesNotMatch(outcome.stdout, /Server started/, 'kafka.server logs errors only');
@@ -164,6 +167,7 @@ test('with initial controllers, a node bootstraps or joins a quorum, and formats
     KAFKA_LOG_DIRS: directory,
   };
   await run(env, '--initial-controllers', '1@a:9093:MkU3OEVBNTcwNTJENDM2Qg', '--release-version', '4.2');
+
   await run(env, '--initial-controllers', 'none');
   await run({ ...env, KAFKA_LOG_DIRS: `${directory},${join(directory, 'added')}` }, '--initial-controllers', 'none');
   assert.deepEqual(

@@ -74,11 +74,13 @@ export function containerCommand(
       for (const line of [...applyLog4jLevels(env, logger.levels), ...jvmSettings(env)]) logger.warn({}, line);
       if (values['wait-for'] !== undefined && !(await whenFilled(values['wait-for'], context.endRequested, logger)))
         return 0;
+
       const properties = containerProperties(values, env);
       const config = withResolvedVariables(properties, configProviders(env), BrokerConfig.fromProperties);
       if (!properties.has('log.dirs') && !properties.has('log.dir'))
         logger.warn({}, `without KAFKA_LOG_DIRS, the records are in ${config.logDirs}, and not in ${IMAGE_VOLUME}`);
       if (values.prepare !== undefined) writeFileSync(values.prepare, formatProperties(properties), { mode: 0o600 });
+
       const clusterId = env['CLUSTER_ID'] || IMAGE_CLUSTER_ID;
       // Do not check the cluster ID if it is the image's default. The image's scripts set that ID, so it does not count as the user's choice.
       checkVolume(config, clusterId === IMAGE_CLUSTER_ID ? undefined : clusterId);

@@ -111,11 +111,13 @@ export function devCommand(
       const isStored =
         (command === undefined && !values.demo) || values['log-dir'] !== undefined || values.config !== undefined;
       const temporary = values.temporary || !isStored ? await mkdtemp(join(tmpdir(), 'skarab-')) : undefined;
+
       try {
         const config = await loadConfig(nodeValues(values, temporary, command !== undefined), context.env);
         const logger = await openLogger(values, command === undefined ? context.stdout : context.stderr);
         if (!isFormatted(config))
           await formatAlone(config, undefined, await loadFormatter(), (line) => logger.info({}, line));
+
         const startNode = await loadStartNode();
         const topicsOnDemand = !values['no-topics-on-demand'];
         const isTemporary = temporary !== undefined;

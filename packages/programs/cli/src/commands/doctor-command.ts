@@ -45,15 +45,18 @@ export const doctorCommand: Command = {
     } = parseOptions(options, text === undefined ? args : args.slice(1), env);
     if (text === undefined && config === undefined && !installation)
       throw new UsageError('the first argument must be HOST:PORT, unless --config or --installation is given');
+
     const timeoutMs = Number(timeout) * 1000;
     if (!(timeoutMs > 0)) throw new UsageError(`invalid value '${timeout}' for --timeout; expected seconds`);
     let isBroken = false;
+
     const print = async (findings: AsyncIterable<Finding>): Promise<void> => {
       for await (const finding of findings) {
         isBroken ||= finding.status === 'failed';
         stdout.write(json ? `${JSON.stringify(finding)}\n` : textOf(finding));
       }
     };
+
     if (installation) await print((await import('../doctor/installation-check.ts')).checkInstallation());
     if (text !== undefined) await print(examineCluster(text, file, timeoutMs));
     if (config !== undefined) {
@@ -61,6 +64,7 @@ export const doctorCommand: Command = {
       const { checkTieredStore } = await import('../doctor/store-check.ts');
       await print(checkTieredStore(await loadConfig({ config, set: [] }, env), timeoutMs));
     }
+
     return isBroken ? 1 : 0;
   },
 };

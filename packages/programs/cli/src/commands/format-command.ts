@@ -67,9 +67,11 @@ export function formatCommand(loadFormatter: () => Promise<FormatDirectories>): 
         throw new StateError(
           `log directory ${config.metadataLogDir} is already formatted for cluster ${known}; pass --ignore-formatted to skip it`,
         );
+
       const initialControllers = values['initial-controllers'];
       const releaseVersion = values['release-version'];
       const hasQuorumOption = values.standalone || initialControllers !== undefined || values['no-initial-controllers'];
+
       await formatAlone(config, clusterId ?? known, await loadFormatter(), (line) => stdout.write(`${line}\n`), {
         ignoreFormatted: values['ignore-formatted'],
         features: values.feature,

@@ -9,6 +9,7 @@ test('builds a complete configuration from a few options', () => {
     'listen-addr': '0.0.0.0:9000',
     set: ['num.partitions=3', 'x=a=b'],
   });
+
   assert.deepEqual(Object.fromEntries(properties), {
     'log.dirs': '/data',
     'process.roles': 'broker,controller',
@@ -27,6 +28,7 @@ test('builds a complete configuration from a few options', () => {
     'num.partitions': '3',
     x: 'a=b',
   });
+
   const config = BrokerConfig.fromProperties(properties);
   assert.deepEqual([config.nodeId, config.logDirs, config.get('num.partitions')], [1, ['/data'], 3]);
 });

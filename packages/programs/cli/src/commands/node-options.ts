@@ -133,10 +133,12 @@ export function nodeProperties(
     properties.delete('broker.id');
     properties.set('node.id', id);
   }
+
   if (values['log-dir'] !== undefined) {
     properties.delete('log.dir');
     properties.set('log.dirs', values['log-dir']);
   }
+
   if (!properties.has('log.dirs') && !properties.has('log.dir')) properties.set('log.dirs', DEFAULT_LOG_DIR);
   const addresses = ['listen-addr', 'advertised-addr', 'controller-listener'] as const;
   if (!properties.has('process.roles') || addresses.some((name) => values[name] !== undefined))
@@ -165,6 +167,7 @@ function setListeners(values: NodeOptionValues, properties: Map<string, string>)
   const advertised =
     values['advertised-addr'] === undefined ? listen : parseAddress('advertised-addr', values['advertised-addr']);
   const controller = controllerAddress(values['controller-listener'], listen);
+
   // Replace a wildcard in the advertised address, because clients cannot connect to a wildcard address.
   const reachable = isWildcard(advertised.host) ? { ...advertised, host: 'localhost' } : advertised;
   properties.set('process.roles', 'broker,controller');
@@ -173,15 +176,18 @@ function setListeners(values: NodeOptionValues, properties: Map<string, string>)
   properties.set('controller.listener.names', 'CONTROLLER');
   properties.set('inter.broker.listener.name', 'PLAINTEXT');
   properties.set('listener.security.protocol.map', 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT');
+
   if (!properties.has('controller.quorum.voters')) {
     properties.set(
       'controller.quorum.bootstrap.servers',
       show({ ...controller, port: controller.port === 0 ? 9093 : controller.port }),
     );
   }
+
   for (const name of ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic']) {
     setDefault(properties, `${name}.replication.factor`, '1');
   }
+
   setDefault(properties, 'transaction.state.log.min.isr', '1');
   setDefault(properties, 'share.coordinator.state.topic.min.isr', '1');
 }

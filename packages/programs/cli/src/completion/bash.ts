@@ -4,6 +4,7 @@ import type { CompletedCommand, CompletedOption } from './completion-words.ts';
 export function bashCompletion(commands: readonly CompletedCommand[]): string {
   const names = commands.map(({ name }) => name).join(' ');
   const scripts = commands.filter(({ script }) => script !== undefined);
+
   return `# Completes skarab and the scripts of Kafka's tools in bash. Printed by: skarab completion bash
 _skarab() {
   local current=\${COMP_WORDS[COMP_CWORD]} previous=\${COMP_WORDS[COMP_CWORD-1]} command=\${COMP_WORDS[1]} first=2

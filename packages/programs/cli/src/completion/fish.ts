@@ -17,6 +17,7 @@ export function fishCompletion(commands: readonly CompletedCommand[]): string {
       ]),
     ];
   });
+
   const scripts = commands.filter(({ script }) => script !== undefined);
   return [
     "# Completes skarab and the scripts of Kafka's tools in fish. Printed by: skarab completion fish",

@@ -4,6 +4,7 @@ import type { CompletedCommand, CompletedOption } from './completion-words.ts';
 export function zshCompletion(commands: readonly CompletedCommand[]): string {
   const scripts = commands.filter(({ script }) => script !== undefined);
   const names = ['skarab', ...scripts.map(({ script }) => script)].join(' ');
+
   return `#compdef ${names}
 # Completes skarab and the scripts of Kafka's tools in zsh. Printed by: skarab completion zsh
 _skarab() {

@@ -35,10 +35,12 @@ export function runCommand({ command, env, endRequested, ...addresses }: ChildCo
     // On Windows, npm and npx are scripts, which need a shell.
     shell: process.platform === 'win32',
   });
+
   void endRequested.then((signal) => {
     // Do not forward SIGINT on a terminal, because the terminal already sends it to the command as well.
     if (signal !== 'SIGINT' || !process.stdin.isTTY) child.kill(signal as NodeJS.Signals);
   });
+
   const kill = (): void => void child.kill('SIGKILL');
   process.once('exit', kill);
   return new Promise<number>((resolve, reject) => {

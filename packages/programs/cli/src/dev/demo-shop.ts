@@ -35,11 +35,13 @@ function newOrder(id: number, timestamp: number) {
 async function writeCustomers(kafka: Kafka, registryUrl: string | undefined): Promise<void> {
   const registry = registryUrl === undefined ? undefined : new SchemaRegistry({ url: registryUrl });
   const loyalty = { name: 'points', type: 'int', default: 0 };
+
   for (const fields of [CUSTOMER_FIELDS, [...CUSTOMER_FIELDS, loyalty]]) {
     const value = registry
       ? avro<object>({ registry, schema: { type: 'record', name: 'Customer', fields } })
       : json<object>();
     await using producer = kafka.producer({ value });
+
     const sends = NAMES.map((name, index) => {
       const key = name.toLowerCase();
       const customer = { name, email: `${key}@example.com`, city: CITIES[index % CITIES.length] };
@@ -132,10 +134,12 @@ export async function startShop(
       admin.ensureTopic({ name, partitions: 1, configs: { 'cleanup.policy': 'compact' } }),
     ),
   ]);
+
   const producer = kafka.producer();
   const [count] = await Promise.all([writePast(producer), writeCustomers(kafka, registryUrl)]);
   const stop = new AbortController();
   const { signal } = stop;
+
   const parts = [
     sell(producer, count, signal),
     sumRevenue(kafka, signal),
@@ -147,6 +151,7 @@ export async function startShop(
       (error: Error) => signal.aborted || logger.warn({ error: error.message }, 'A part of the demo has ended'),
     ),
   );
+
   return async () => {
     stop.abort();
     await Promise.all(parts);

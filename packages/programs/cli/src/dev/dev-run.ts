@@ -29,6 +29,7 @@ export async function runDev(options: DevRunOptions, context: ProgramContext): P
     context.stderr.write(`skarab dev: ${text}\n`);
     return 1;
   };
+
   let hasStarted = false;
   const code = await runNode({
     ...options,
@@ -52,6 +53,7 @@ async function serve(node: RunningNode, options: DevRunOptions, context: Program
   await createInitialTopics(node, topics, messages, progress).finally(() => progress.clear());
   const services = await startDevServices(options.services, bootstrapServers, logger);
   let stopDemo: (() => Promise<void>) | undefined;
+
   try {
     const registryUrl = services.find(({ definition }) => definition.name === 'schema-registry')?.service.url;
     if (options.hasDemo)

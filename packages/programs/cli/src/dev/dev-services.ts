@@ -26,6 +26,7 @@ export async function startDevServices(
 ): Promise<readonly DevService[]> {
   const running: DevService[] = [];
   const urls = new Map<string, string>();
+
   try {
     for (const { definition, port, properties } of wanted) {
       const start = async (port: number): Promise<Service> => {
@@ -34,6 +35,7 @@ export async function startDevServices(
         const overrides = new Map([...Object.entries({ ...definition.devProperties, ...properties }), ...used]);
         return startService(definition, { bootstrapServers, overrides, clock: systemClock, logger, port });
       };
+
       const open = definition.isAlwaysInDev
         ? (port: number) => startOnFirstConnection(port, () => start(0), logger)
         : start;
@@ -44,6 +46,7 @@ export async function startDevServices(
       running.push({ definition, service });
       if (definition.urlProperty !== undefined) urls.set(definition.urlProperty, service.url);
     }
+
     return running;
   } catch (error) {
     await closeDevServices(running);

@@ -46,6 +46,7 @@ export async function createInitialTopics(
   for (const { name } of topics) seeded.delete(name);
   const others = [...seeded].map((name) => ({ name, partitions: DEFAULT_PARTITIONS }));
   for (const { name, partitions } of [...topics, ...others]) await node.createTopic(name, partitions, {});
+
   for (let i = 0; i < messages.length; i += MESSAGES_AT_ONCE) {
     progress.update('Producing the messages of --seed', i, messages.length);
     const next = messages.slice(i, i + MESSAGES_AT_ONCE);

@@ -19,6 +19,7 @@ export async function startOnFirstConnection(
 ): Promise<Pick<Service, 'url' | 'close'>> {
   const visitors = new Set<Socket>();
   let started: Promise<Service> | undefined;
+
   const passOn = async (visitor: Socket): Promise<void> => {
     started ??= start();
     const { url } = await started;
@@ -28,6 +29,7 @@ export async function startOnFirstConnection(
     visitor.once('close', () => inner.destroy());
     visitor.pipe(inner).pipe(visitor);
   };
+
   const server = createServer({ noDelay: true }, (visitor) => {
     visitors.add(visitor.on('error', () => {}).once('close', () => visitors.delete(visitor)));
     passOn(visitor).catch((error: Error) => {
@@ -39,6 +41,7 @@ export async function startOnFirstConnection(
   await once(server.listen(port, HOST), 'listening').catch((error: Error) => {
     throw listenError(`${HOST}:${port}`, error);
   });
+
   return {
     url: `http://${HOST}:${(server.address() as AddressInfo).port}`,
     close: async () => {

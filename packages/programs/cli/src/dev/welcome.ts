@@ -24,6 +24,7 @@ export function welcome(
   const shop = hasDemo
     ? 'A small shop is at work. Follow its topic orders, and see why its group invoicing is behind.'
     : `To see a small shop at work: ${program} dev --all --demo`;
+
   return `
 Skarab is running at ${bootstrapServers}. Records are ${where}. Press Ctrl-C to stop.
 ${lines.join('')}

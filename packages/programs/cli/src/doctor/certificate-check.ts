@@ -14,6 +14,7 @@ const TLS_ADVICE =
 /** Runs a handshake that does not reject the certificate, in order to describe it. */
 export function checkCertificate({ host, port }: Address, tls: ClientTls, timeoutMs: number): Promise<Finding[]> {
   const { connect, checkServerIdentity } = process.getBuiltinModule('node:tls');
+
   return new Promise((resolve) => {
     const socket = connect({
       host,
@@ -25,10 +26,12 @@ export function checkCertificate({ host, port }: Address, tls: ClientTls, timeou
       timeout: timeoutMs,
       ...(isIP(host) === 0 && { servername: host }),
     });
+
     const end = (findings: Finding[]): void => {
       socket.destroy();
       resolve(findings);
     };
+
     socket.on('secureConnect', () => {
       const certificate = socket.getPeerCertificate(true);
       const session = ok('TLS', `${socket.getProtocol()}, ${socket.getCipher().standardName}`);
@@ -36,6 +39,7 @@ export function checkCertificate({ host, port }: Address, tls: ClientTls, timeou
       const trust = socket.authorized ? undefined : String(socket.authorizationError);
       end([session, ...collectFindings(certificate, trust, name, Date.now())]);
     });
+
     socket.on('timeout', () =>
       end([failed('TLS', 'the handshake does not complete', 'Check that the port belongs to a listener with TLS.')]),
     );
@@ -57,6 +61,7 @@ export function collectFindings(
   const { subject, issuer, subjectaltname = 'no names', valid_from: from, valid_to: to } = certificate;
   const findings = [ok('Certificate', `for ${subject.CN ?? '?'} (${subjectaltname}), issued by ${issuer.CN ?? '?'}`)];
   const days = Math.floor((Date.parse(to) - nowMs) / DAY_MS);
+
   if (Date.parse(from) > nowMs)
     findings.push(failed('Expiry', `valid only from ${from}`, "Check this machine's clock, and the broker's."));
   else if (days < 0) findings.push(failed('Expiry', `expired on ${to}`, 'Renew the certificate of the broker.'));
@@ -65,13 +70,16 @@ export function collectFindings(
       warning('Expiry', `expires in ${days} days`, 'Renew it; running brokers can load it without a restart.'),
     );
   else findings.push(ok('Expiry', `valid for ${days} more days`));
+
   if (trustFault !== undefined && days >= 0) {
     const advice = 'Add the certificate of its CA to ssl.truststore.location.';
     findings.push(failed('Trust', `this client does not trust it (${trustFault})`, advice));
   }
+
   if (nameFault !== undefined) {
     const advice = 'Connect to one of its names, or issue a certificate that has this one.';
     findings.push(failed('Host name', nameFault.message, advice));
   }
+
   return findings;
 }

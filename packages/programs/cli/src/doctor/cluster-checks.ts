@@ -30,6 +30,7 @@ export async function checkCluster(
     metadataApi,
     newMetadataRequest({ topics: null, allowAutoTopicCreation: false }),
   );
+
   const { clusterId, brokers } = metadata;
   const cluster = ok('Cluster', `${clusterId ?? 'without an ID'}, with ${counted(brokers.length, 'broker')}`);
   const addresses = await Promise.all(
@@ -63,6 +64,7 @@ async function checkAdvertised(
   if (failure !== undefined)
     return { ...failure, subject, text: `advertises ${host}:${port}, where TLS fails: ${failure.text}` };
   if (isReachable) return ok(subject, `advertises ${host}:${port}, which can be reached`);
+
   const cause = findings.at(-1)!.text;
   const advice =
     isLoopback(host) && !isLoopback(bootstrap.host)
@@ -84,6 +86,7 @@ export function topicFindings({ topics, brokers }: Pick<MetadataResponse, 'topic
   const lagging = partitions
     .filter(({ leaderId, isrNodes, replicaNodes }) => leaderId >= 0 && isrNodes.length < replicaNodes.length)
     .map(nameOf);
+
   const single = topics
     .filter((topic) => brokers.length > 1 && topic.partitions.some(({ replicaNodes }) => replicaNodes.length === 1))
     .map(({ name }) => name ?? '');
@@ -94,19 +97,23 @@ export function topicFindings({ topics, brokers }: Pick<MetadataResponse, 'topic
     const advice = 'They can be neither written nor read: start the brokers that have their replicas.';
     findings.push(failed('Topics', `no leader: ${listed(offline)}`, advice));
   }
+
   if (lagging.length > 0) {
     const advice = 'Another failure could make them unavailable: look for brokers that are down, slow or full.';
     findings.push(warning('Topics', `under-replicated: ${listed(lagging)}`, advice));
   }
+
   if (single.length > 0) {
     const advice = 'Records are lost with the disk of one broker: add replicas with kafka-reassign-partitions.sh.';
     findings.push(warning('Topics', `a single replica: ${listed(single)}`, advice));
   }
+
   if (onOneHost.length > 0) {
     const advice =
       'They fail together with that host: move a replica to another one with kafka-reassign-partitions.sh.';
     findings.push(warning('Topics', `several replicas on one host: ${listed(onOneHost)}`, advice));
   }
+
   if (findings.length > 0) return findings;
   return [
     ok(
@@ -155,12 +162,14 @@ const RISKS: readonly Risk[] = [
 
 async function checkConfigs(connection: ClientConnection, { brokers }: MetadataResponse): Promise<Finding[]> {
   if (brokers.length === 0) return [];
+
   // Request the configurations of all brokers. A broker describes only itself, and it is unknown which broker this connection leads to.
   const resources = brokers.map(({ nodeId }) => ({
     resourceType: BROKER_RESOURCE,
     resourceName: String(nodeId),
     configurationKeys: RISKS.map(({ name }) => name),
   }));
+
   const { results } = await connection.send(describeConfigsApi, newDescribeConfigsRequest({ resources }));
   const own = results.find(({ errorCode }) => errorCode === ErrorCode.NONE) ?? results[0];
   const { errorCode = ErrorCode.NONE, configs = [] } = own ?? {};
@@ -168,9 +177,11 @@ async function checkConfigs(connection: ClientConnection, { brokers }: MetadataR
     const advice = 'This user needs DESCRIBE_CONFIGS on the cluster.';
     return [warning('Settings', `cannot be read (${errorName(errorCode)})`, advice)];
   }
+
   const values = new Map(configs.map(({ name, value }) => [name, value ?? '']));
   const risky = RISKS.filter(({ name, isRisky }) => isRisky(values.get(name) ?? '', brokers.length));
   if (risky.length === 0) return [ok('Settings', 'none of those that are known to lose records')];
+
   return risky.map(({ name, advice }) =>
     warning('Settings', formatProperties(new Map([[name, values.get(name) ?? '']])).trim(), advice),
   );

@@ -16,6 +16,7 @@ export async function* examine(address: Address, client: ClientSecurity, timeout
   const { findings, isReachable } = await checkPort(address, timeoutMs);
   yield* findings;
   if (!isReachable) return;
+
   if (client.tls !== undefined) {
     const tls = await checkCertificate(address, client.tls, timeoutMs);
     yield* tls;
@@ -25,11 +26,13 @@ export async function* examine(address: Address, client: ClientSecurity, timeout
     yield failed('TLS', 'the port expects TLS, but this client does not use it', advice);
     return;
   }
+
   const connection = await connected(address, client, timeoutMs);
   if (!(connection instanceof ClientConnection)) {
     yield connection;
     return;
   }
+
   let isServed = false;
   try {
     yield await describeVersions(connection);

@@ -12,6 +12,7 @@ export async function* checkInstallation(): AsyncGenerator<Finding> {
   const files = import.meta.url.endsWith('.ts') ? 'sources' : 'bundle';
   const node = `Node.js ${process.versions.node} for ${process.platform}-${process.arch}`;
   yield ok('Program', `Skarab ${manifest.version} as ${isSea() ? 'single executable' : files}, with ${node}`);
+
   const hasAddon = loadNative() !== null;
   yield hasAddon
     ? ok('CRC', "checksums use the processor's instruction")
@@ -20,6 +21,7 @@ export async function* checkInstallation(): AsyncGenerator<Finding> {
     ? ok('sendfile', 'the kernel sends records from files to sockets')
     : warning('sendfile', reasonAbout('sendfile'), 'It needs Linux with glibc, and Node.js 26 or later.');
   yield await checkThreads(hasAddon);
+
   const cache = getCompileCacheDir();
   yield cache === undefined
     ? warning(

@@ -11,8 +11,10 @@ export async function* checkTieredStore(config: BrokerConfig, timeoutMs: number)
     yield ok('Store', 'tiered storage is not enabled (remote.log.storage.system.enable)');
     return;
   }
+
   const prefix = config.get('remote.log.storage.manager.impl.prefix');
   const advice = `Check the properties that begin with ${prefix}`;
+
   try {
     const settings = parseStoreSettings(config.originals, prefix);
     for (const note of settings.notes) yield warning('Store', note, 'Remove or correct it.');

@@ -37,6 +37,7 @@ export const hostNode: Program = async ({ stdout, stderr, endRequested, onHangup
   const output = { write: (text: string | Buffer) => stdout.write(text), isTTY: logging.isTerminal };
   const lines = await openLogger({ 'log-level': 'info', 'log-format': logging.logFormat }, output);
   for (const [name, level] of logging.logLevels) lines.levels.set(name, level);
+
   const logger = lines.child({ localNode: config.nodeId });
   try {
     if (formatFor !== undefined)
@@ -45,6 +46,7 @@ export const hostNode: Program = async ({ stdout, stderr, endRequested, onHangup
     logger.error({ error }, 'cannot format the log directories of this node');
     return 1;
   }
+
   return runNode({
     config,
     logger,

@@ -80,12 +80,14 @@ function planNode({ config, name, nodes, portStep, observability }: Host, index:
   const properties = new Map(config.originals);
   properties.set('broker.rack', config.get('broker.rack') || name);
   divideBudgets(properties, config, nodes);
+
   if (index > 0) {
     properties.set('node.id', String(id)).set('broker.id', String(id)).set('process.roles', 'broker');
     properties.delete('controller.quorum.auto.join.enable');
     moveListeners(properties, config, shifted);
     moveDirectories(properties, config, id);
   }
+
   try {
     return {
       config: BrokerConfig.fromProperties(properties),

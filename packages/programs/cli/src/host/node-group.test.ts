@@ -9,6 +9,7 @@ import { type Member, NodeGroup } from './node-group.ts';
 function host() {
   const events = new Set<string>();
   const nodes = new Map<number, { emit: (message: FromNode) => void; exit: (result: number | string) => void }>();
+
   const members = [1, 2, 3].map(
     (id): Member => ({
       id,
@@ -22,6 +23,7 @@ function host() {
       },
     }),
   );
+
   const timers: (() => void)[] = [];
   const clock: Clock = {
     ...systemClock,
@@ -31,15 +33,18 @@ function host() {
     },
   };
   const group = new NodeGroup(members, (text) => events.add(text.split('\n')[0]!), clock, silentLogger);
+
   const take = (): string[] => {
     const taken = [...events];
     events.clear();
     return taken;
   };
+
   const notify = (text: string, ...ids: number[]): string[] => {
     for (const id of ids) nodes.get(id)!.emit({ kind: 'notification', text });
     return take();
   };
+
   const exit = async (id: number, result: number | string): Promise<string[]> => {
     nodes.get(id)!.exit(result);
     await turn();

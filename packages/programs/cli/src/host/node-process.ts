@@ -29,9 +29,11 @@ export function spawnNode(
   const exited = new Promise<number | string>((resolve) => {
     child.on('error', ({ message }) => resolve(message)).once('exit', (code, signal) => resolve(code ?? signal!));
   });
+
   const copyLog = async (): Promise<void> => {
     for await (const line of splitLines(child.stdout!.setEncoding('utf8'))) output.write(`${line}\n`);
   };
+
   return {
     send: (message) => void (child.connected && child.send(message, () => {})),
     kill: () => void child.kill('SIGKILL'),

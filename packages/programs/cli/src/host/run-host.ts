@@ -29,10 +29,12 @@ export function runHost(
   checkLeftOutNodes(first, shape.nodes, log);
   checkOneCluster(first, nodes);
   const service = serviceChannel(env);
+
   const memberOf = ({ config, observability }: PlannedNode, index: number): Member => {
     const isNew = index > 0 && !isFormatted(config);
     // Format the directories of additional nodes only if the first node's directories are formatted. The first node's directories show that the disks are mounted and are meant for this host.
     const mayFormat = (): boolean => hasUnformattedDirectory(config) && !hasUnformattedDirectory(first);
+
     const setup = (): NodeSetup => ({
       properties: [...config.originals],
       formatFor: mayFormat() ? formattedClusterId(first) : undefined,
@@ -43,6 +45,7 @@ export function runHost(
       logLevels: logger.levels.configured(),
       isTerminal: output.isTTY === true,
     });
+
     const start: Member['start'] = (onMessage) => {
       const node = spawnNode(config.nodeId, nodeEnvironment(env, shape.nodes), output, onMessage);
       node.send({ kind: 'start', setup: setup() });
@@ -50,6 +53,7 @@ export function runHost(
     };
     return { id: config.nodeId, isVoter: config.processRoles.has('controller'), isNew, start };
   };
+
   const members = nodes.map(memberOf);
   const ids = members.map(({ id }) => id).join(',');
   log.info({ ids, rack: nodes[0]!.config.get('broker.rack') }, `starting ${shape.nodes} nodes on this host`);

@@ -11,6 +11,7 @@ test('names each option in KAFKA_OPTS that has no effect, without its value', ()
     '-Xmx1g',
     '-Dsome.token=secret  secret',
   ];
+
   const lines = jvmSettings({ KAFKA_OPTS: options.join(' '), JMX_PORT: '9999' });
   assert.deepEqual(
     lines.map((line) => line.split(' has no effect: ')[0]),

@@ -39,6 +39,7 @@ test('starts a node from server.properties with overrides and reports errors as 
     assert.equal(code, 1);
     return /^\[.{23}\] ERROR Exiting Kafka due to fatal exception \(kafka\.Kafka\$\)\n(.*)\n$/.exec(stdout)?.[1];
   };
+
   assert.equal(await fatal(join(directory, 'none')), `java.nio.file.NoSuchFileException: ${join(directory, 'none')}`);
   assert.equal(
     await fatal(file, '--override', 'num.partitions=many'),
@@ -46,6 +47,7 @@ test('starts a node from server.properties with overrides and reports errors as 
   );
   assert.equal(await fatal(file, 'stray'), 'Found non argument parameters: stray');
   assert.equal(await fatal(file, '--override', 'novalue'), 'Invalid command line properties: novalue');
+
   writeFileSync(file, 'node.id=1\n');
   assert.equal(
     await fatal(file),

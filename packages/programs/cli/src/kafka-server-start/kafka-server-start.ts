@@ -31,13 +31,16 @@ export function kafkaServerStart(loadStartNode: () => Promise<StartNode>): Progr
       stderr.write(USAGE);
       return 1;
     }
+
     if (args.includes('--version')) {
       stdout.write(`${KAFKA_VERSION}\n`);
       return 0;
     }
+
     const output = logOutput({ 'log-file': env['SKARAB_LOG_FILE'] }, context);
     const logger = await openLogger({ 'log-level': 'info', 'log-format': 'kafka' }, output);
     for (const line of jvmSettings(env)) logger.warn({}, line);
+
     try {
       const [file = '', ...rest] = args;
       const config = await readConfig(file, env, parseOverrides(rest));

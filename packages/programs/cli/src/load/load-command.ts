@@ -39,12 +39,14 @@ export const loadCommand: Command = {
     };
     if (values.acks !== 'all' && values.acks !== '1')
       throw new UsageError(`invalid value '${values.acks}' for --acks; expected all or 1`);
+
     const { clientSecurity } = await import('@skarab/connections/client-security');
     const { readClientProperties } = await import('@skarab/command-line/client-properties');
     const { parseBootstrapServers } = await import('@skarab/kafka-tools/admin-client');
     const { loadCluster } = await import('@skarab/load/cluster-load');
     const end = new AbortController();
     void endRequested.then(() => end.abort());
+
     const loads = loadCluster({
       bootstrap: parseBootstrapServers(values['bootstrap-server']),
       security: clientSecurity(readClientProperties(values['command-config'])),

@@ -12,6 +12,7 @@ test('writes one JSON object per line, with level names, bigints as strings, and
   const error = new Error('no');
   error.stack = 'Error: no\n    at somewhere';
   logger.child({ component: 'node' }).child({ component: 'log' }).warn({ offset: 7n, error }, 'odd');
+
   logger.debug({}, 'below the level');
   assert.deepEqual(
     lines.map((line) => JSON.parse(line) as unknown),

@@ -58,6 +58,7 @@ test('returns 1 at once when the node fails while it stops', async () => {
   const errors: unknown[] = [];
   const fault = new StateError('cannot sync the metadata log');
   const ended = Promise.withResolvers<void>();
+
   const node: RunningNode = {
     bootstrapServers: '',
     clusterId: '',
@@ -70,6 +71,7 @@ test('returns 1 at once when the node fails while it stops', async () => {
     },
     ended: ended.promise,
   };
+
   const startNode: StartNode = () => Promise.resolve(node);
   const endRequested = Promise.resolve('SIGTERM');
   assert.equal(await runNode({ config, logger: loggerOf(errors), startNode, endRequested }), 1);
@@ -105,6 +107,7 @@ test('logs the settings at the start without secrets', async () => {
     'delegation.token.secret.key': 'secret',
     'config.providers.vault.param.token': 'secret',
   };
+
   const secured = BrokerConfig.fromProperties(new Map([...config.originals, ...Object.entries(secrets)]));
   const lines: string[] = [];
   const log = (fields: object, message: string): void => void lines.push(JSON.stringify([fields, message]));

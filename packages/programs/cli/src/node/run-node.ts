@@ -40,6 +40,7 @@ export async function runNode(options: RunNodeOptions): Promise<number> {
     { version: manifest.version, node: process.version, roles, ...settingsOf(config) },
     `${ident} starting Skarab, which replaces Kafka ${KAFKA_VERSION}`,
   );
+
   for (const { name, reason } of config.inertConfigs) log.warn({ name }, `${ident} ${name} has no effect: ${reason}`);
   for (const name of config.unknownNames) log.warn({ name }, `${ident} ${name} is not a known configuration`);
   service?.starting();
@@ -47,6 +48,7 @@ export async function runNode(options: RunNodeOptions): Promise<number> {
   using faults = handleUncaughtErrors(log);
   const failed = faults.fatal.then((fault) => Promise.reject(fault));
   failed.catch(() => {});
+
   const end = new AbortController();
   const ended = endRequested.then((signal) => {
     log.info({}, `Terminating process due to signal ${signal}`);
@@ -54,6 +56,7 @@ export async function runNode(options: RunNodeOptions): Promise<number> {
     end.abort();
   });
   let node: RunningNode;
+
   try {
     const starting = start(options, end.signal);
     options.onHangup?.(() => void starting.then((started) => started.reloadCertificates()).catch(() => {}));
@@ -64,12 +67,14 @@ export async function runNode(options: RunNodeOptions): Promise<number> {
     else onStartFailed(error);
     return 1;
   }
+
   if (config.processRoles.has('broker'))
     log.info({}, `${ident} The broker has been unfenced. Transitioning from RECOVERY to RUNNING.`);
   log.info({}, `${ident} Kafka Server started`);
   service?.ready(
     node.bootstrapServers === '' ? 'Serving as a controller' : `Serving clients at ${node.bootstrapServers}`,
   );
+
   const done = task === undefined ? ended.then(() => 0) : task(node);
   let code: number;
   try {
@@ -81,6 +86,7 @@ export async function runNode(options: RunNodeOptions): Promise<number> {
     log.error({ error }, 'Exiting Kafka due to a fatal error.');
     return 1;
   }
+
   log.info({}, `${ident} Kafka Server stopped`);
   return code;
 }

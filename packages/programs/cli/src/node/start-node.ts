@@ -15,6 +15,7 @@ import { traceSettings } from './trace-settings.ts';
 export const startNode: StartNode = async (config, logger, options = {}) => {
   const { observability, clientMetricsUrl, signal, topicsOnDemand = false } = options;
   for (const path of directoriesOf(config)) checkOwnership(path);
+
   const node = await KafkaNode.start({
     config,
     logger,
@@ -28,6 +29,7 @@ export const startNode: StartNode = async (config, logger, options = {}) => {
     ...(signal !== undefined && { signal }),
   });
   const writer = lazyWriter(node, config.nodeId);
+
   return {
     bootstrapServers: node.bootstrapServers,
     clusterId: node.clusterId,

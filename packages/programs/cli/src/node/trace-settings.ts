@@ -19,6 +19,7 @@ export function traceSettings(env: Environment, logger: Logger, service = 'kafka
   if (env['OTEL_SDK_DISABLED']?.toLowerCase() === 'true' || !exporters.includes('otlp')) return undefined;
   const endpoint = endpointOf(env);
   if (endpoint === undefined) return undefined;
+
   const protocol = forTraces(env, 'PROTOCOL') ?? PROTOCOL;
   const url = URL.parse(endpoint);
   if (protocol !== PROTOCOL || url === null || !/^https?:$/.test(url.protocol)) {
@@ -29,6 +30,7 @@ export function traceSettings(env: Environment, logger: Logger, service = 'kafka
     );
     return undefined;
   }
+
   const headers = pairsIn(forTraces(env, 'HEADERS'));
   const invalid = Object.entries(headers).find((header) => !isValid(header));
   if (invalid !== undefined) {
@@ -37,6 +39,7 @@ export function traceSettings(env: Environment, logger: Logger, service = 'kafka
     logger.warn({ reason }, `not exporting traces: set ${PREFIX}_HEADERS to NAME=VALUE,NAME=VALUE`);
     return undefined;
   }
+
   const resource = {
     'service.name': service,
     'host.name': hostname(),

@@ -70,9 +70,11 @@ async function run(context: ProgramContext): Promise<number> {
     throw new UsageError(`unknown command ${name}; use ${Object.keys(OPERATOR_COMMANDS).join(' or ')}`);
   if (name === undefined && values.image === undefined)
     throw new UsageError('name the image of the nodes with --image');
+
   if (name === undefined) setFlagsFromString(FRUGAL_FLAGS);
   const { HttpApi, Operator, POD_LABELS } = await import('@skarab/operator');
   const api = new HttpApi(systemClock, values.kubeconfig);
+
   const installation = {
     version: manifest.version,
     image: values.image ?? '',
@@ -83,10 +85,12 @@ async function run(context: ProgramContext): Promise<number> {
     dnsDomain: values['dns-domain'],
     leavesUser: values['leave-user'],
   };
+
   if (name !== undefined) {
     const { readClientProperties } = await import('@skarab/command-line/client-properties');
     const client = new Map(readClientProperties(values['command-config']));
     if (values['bootstrap-server'] !== undefined) client.set('bootstrap.servers', values['bootstrap-server']);
+
     const print = (line: string): void => void context.stdout.write(`${line}\n`);
     return (await OPERATOR_COMMANDS[name]!.load())({
       operands: rest,
@@ -98,6 +102,7 @@ async function run(context: ProgramContext): Promise<number> {
       load: (args) => runLoad(args, context),
     });
   }
+
   const logger = await openLogger(values, context.stdout);
   const watched = listOf(values['watch-namespaces']);
   const namespaces = watched.includes('*') ? [] : [...new Set([installation.namespace, ...watched])];

@@ -34,19 +34,23 @@ export async function runRebalance(
   const interrupted = context.endRequested.then(() => undefined);
   if (request === 'status' || request === 'stop' || request === 'resume')
     return await control(request, rebalancer, values, context);
+
   const proposing = request === 'undo' ? rebalancer.proposeUndo() : rebalancer.propose(request);
   const proposal = await Promise.race([proposing, interrupted]);
   if (proposal === undefined) return 1;
+
   const lines = values.json
     ? [JSON.stringify(proposal)]
     : proposalLines(proposal, values.verbose ? Infinity : LISTED_MOVES);
   context.stdout.write(`${lines.join('\n')}\n`);
   if (proposal.moves.length === 0 || values['dry-run'] || (values.json && !values.yes)) return 0;
+
   await refuseIfOpen(rebalancer);
   if (!values.yes && !(await Promise.race([isConfirmed(context), interrupted]))) {
     context.stdout.write('Nothing was moved.\n');
     return 0;
   }
+
   const origin = { client: context.env['USER'] ?? String(userInfo().uid), reason: 'skarab rebalance' };
   return await follow(await rebalancer.execute(proposal, { origin }), rebalancer, values, context);
 }
@@ -109,6 +113,7 @@ async function control(
       return word === 'stop' && running.status().state === 'stopped' ? 0 : code;
     }
   }
+
   const status = (await executions.latest())?.status;
   if (word !== 'status' && status !== undefined && hasEnded(status) && !wasOpen)
     context.stderr.write(`There is nothing to ${word}. The latest execution has ended before.\n`);
@@ -130,6 +135,7 @@ async function follow(
     progress.print('Stopping, and taking back the moves in flight. After a second Ctrl+C, run: skarab rebalance stop');
     await executions.stop().catch((error: Error) => progress.print(`Cannot stop: ${error.message}`));
   });
+
   const outcome = running.ended.finally(() => ended.abort());
   outcome.catch(() => {});
   while (!ended.signal.aborted) {
@@ -138,6 +144,7 @@ async function follow(
     if (!hasEnded(status)) progress.show(formatStatus(status), bytes === 0 ? done / moves : copiedBytes / bytes);
     await sleep(systemClock, REDRAW_MS, ended.signal);
   }
+
   progress.clear();
   const status = await outcome.catch((error: unknown) => {
     context.stderr.write('The execution has not ended. To continue it, run: skarab rebalance resume\n');

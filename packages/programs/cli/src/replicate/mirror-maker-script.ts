@@ -13,6 +13,7 @@ export const mirrorMakerScript: Program = async (context) => {
     );
     return 1;
   }
+
   const logFile = context.env['SKARAB_LOG_FILE'];
   const args = [
     'replicate',

@@ -43,12 +43,14 @@ async function run(context: ProgramContext): Promise<number> {
   const values = parseOptions(options, args[0]?.startsWith('-') === false ? ['--config', ...args] : args, env);
   if (values.config === undefined) throw new UsageError('name the file mm2.properties');
   if (values.json && !values.verify) throw new UsageError('--json needs --verify');
+
   const { readUnresolvedProperties } = await import('@skarab/command-line/client-properties');
   const file = {
     properties: Object.fromEntries(readUnresolvedProperties(values.config)),
     targets: values.clusters?.split(',').map((alias) => alias.trim()),
   };
   if (values.verify) return (await import('./verification.ts')).runVerification(file, values.json, context);
+
   const listenAddress = values['listen-addr'];
   const address = listenAddress === undefined ? undefined : parseAddress('listen-addr', listenAddress);
   const logger = await openLogger(values, logOutput(values, context));

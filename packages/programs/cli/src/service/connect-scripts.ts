@@ -9,6 +9,7 @@ export function connectScript(name: string): Program {
   const operands = isStandalone
     ? 'connect-standalone.properties [connector.properties|connector.json]…'
     : 'connect-distributed.properties';
+
   return async (context) => {
     const [file, ...connectorFiles] = context.args;
     if (file === undefined || context.args.includes('--help')) {

@@ -24,11 +24,13 @@ export async function serve(
   using faults = handleUncaughtErrors(logger);
   const fatal = faults.fatal.then((fault) => Promise.reject(fault));
   fatal.catch(() => {});
+
   let service: Running | undefined;
   onHangup(() => service?.reloadCertificates?.());
   service = await Promise.race([start(), endRequested.then(() => undefined)]);
   // A signal arrived during startup. Exiting the process also abandons the startup.
   if (service === undefined) return 0;
+
   const { url } = service;
   logger.info(url === undefined ? {} : { url }, `${title[0]!.toUpperCase()}${title.slice(1)} started`);
   manager?.ready(url === undefined ? 'Running' : `Serving clients at ${url}`);

@@ -37,6 +37,7 @@ type Values = OptionValues<ReturnType<typeof optionsOf>>;
 
 export function serviceCommand(definition: LoadableService): Command {
   const options = optionsOf(definition);
+
   return {
     ...definition.help,
     name: `skarab ${definition.name}`,
@@ -75,6 +76,7 @@ async function start(
   const address = values['listen-addr'];
   const own = Object.entries(definition.options).map(([name, { property }]) => [property, Reflect.get(values, name)]);
   const given = [...own, ['host.name', values['advertised-host']]] as [string, string][];
+
   return startService(definition, {
     file: readClientProperties(values.config, definition.usesProviders),
     env: withoutServiceLinks(env),

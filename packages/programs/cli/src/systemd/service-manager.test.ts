@@ -7,12 +7,14 @@ test('extends the time limits while the node starts and stops, and always feeds 
   const sent: string[] = [];
   const clock = new ManualClock(0);
   const service = new ServiceManager((message) => sent.push(message.split('\n')[0]!), 40_000, clock);
+
   const during = (action: () => void): string[] => {
     sent.length = 0;
     action();
     clock.advance(20_000);
     return [...sent];
   };
+
   const extension = 'EXTEND_TIMEOUT_USEC=30000000';
   assert.deepEqual(
     during(() => service.starting()),

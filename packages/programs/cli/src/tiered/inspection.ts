@@ -51,6 +51,7 @@ export async function withInspection<Result>(
       return storedTopicValue(ENABLE, configs[0]?.value) === true;
     },
   };
+
   try {
     return await run({ kafka, admin, cluster, store, progress, signal: new AbortController().signal });
   } finally {

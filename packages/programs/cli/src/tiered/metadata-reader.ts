@@ -41,11 +41,13 @@ export class MetadataReader {
       this.isShortened ||= offset > position;
       this.#positions.set(partition, Math.max(offset, position));
     }
+
     const ends = await consumer.offsetsAt('latest', all);
     const left = (): number =>
       ends.reduce((sum, { partition, offset }) => sum + Math.max(0, offset - this.#positions.get(partition)!), 0);
     const total = left();
     consumer.assign(all.map((at) => ({ ...at, offset: this.#positions.get(at.partition)! })));
+
     const batches = consumer.batches();
     while (left() > 0) {
       this.#progress.update('Reading the metadata', total - left(), total);
@@ -55,6 +57,7 @@ export class MetadataReader {
       for (const { value } of batch!) if (value !== null) apply(value);
       this.#positions.set(batch!.partition, batch!.lastOffset + 1);
     }
+
     await batches.return();
   }
 }

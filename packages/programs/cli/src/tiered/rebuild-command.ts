@@ -57,6 +57,7 @@ export const rebuildCommand: Command = {
         throw new UsageError(`--${name} must be a positive whole number`);
       return text === undefined ? undefined : Number(text);
     };
+
     const request = {
       ...parseInspectionRequest(values),
       topics: values.topic,

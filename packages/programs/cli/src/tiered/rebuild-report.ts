@@ -47,6 +47,7 @@ export function textOf({ isDryRun, topics, unknown }: Report): string {
     lines.push(
       `Topic ${name} (${topicId}): ${{ skip: `skipped, because ${reason}`, create: creation, repair: 'exists' }[action]}`,
     );
+
     for (const { partition, offsets, segmentCount, addedCount, problems, notes } of partitions) {
       const range = offsets === null ? 'no records' : `offsets ${offsets.start} to ${offsets.end - 1}`;
       lines.push(
@@ -54,9 +55,11 @@ export function textOf({ isDryRun, topics, unknown }: Report): string {
       );
       lines.push(...problems.map((text) => `    problem: ${text}`), ...notes.map((text) => `    note: ${text}`));
     }
+
     if (isServed === false)
       lines.push('  problem: not all partitions are served yet; the logs of their leaders say why');
   }
+
   lines.push('The store does not show:', ...unknown.map((text) => `  - ${text}`));
   if (isDryRun) lines.push('This was a dry run, and nothing has been changed.');
   return `${lines.join('\n')}\n`;

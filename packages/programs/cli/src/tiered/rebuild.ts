@@ -108,12 +108,14 @@ async function writeMetadata(
   const partitionCount = (await admin.describeTopics(topic)).partitions.length;
   // Duplicate metadata records do no harm, but the two metadata records of a segment must keep their order.
   const producer = kafka.producer({ acks: 'all', idempotence: true });
+
   const send = (segment: RemoteSegment): Promise<unknown>[] =>
     [SegmentState.COPY_STARTED, SegmentState.COPY_FINISHED].map((state) => {
       const partition = metadataPartitionOf(segment.topicId, segment.partition, partitionCount);
       const value = encodeSegmentEvent({ ...segment, state }, NO_BROKER, foregroundClock.nowMs());
       return producer.send({ topic, partition, value });
     });
+
   try {
     for (let done = 0; done < segments.length; done += SEGMENTS_PER_SEND) {
       progress.update('Writing the metadata', done, segments.length);

@@ -14,6 +14,7 @@ const MAX_FOREIGN_LINES = 10;
 /** Resolves with the exit code. */
 export function verifyStorage(request: VerifyRequest, context: ProgramContext): Promise<number> {
   const { stdout } = context;
+
   return withInspection(request, context, async ({ store, cluster, progress, signal }) => {
     const onListed = (done: number, total: number): void => progress.update('Listing the store', done, total);
     const onChecked = (done: number, total: number): void => progress.update('Reading manifests', done, total);
@@ -37,6 +38,7 @@ function textOf(audit: StoreAudit, hasDeletedOrphans: boolean): string {
   const { segmentCount, segmentBytes, unfinishedCount, missing, damaged, orphaned, unlisted, foreign } = audit;
   const where = (one: StoreAudit['missing'][number]): string =>
     `${one.key} (${one.topic}-${one.partition}, offsets ${one.startOffset} to ${one.endOffset})`;
+
   const lines = [
     ...missing.map((one) => `missing   ${where(one)}`),
     ...damaged.map((one) => `damaged   ${where(one)}`),
@@ -49,12 +51,14 @@ function textOf(audit: StoreAudit, hasDeletedOrphans: boolean): string {
     `Segments: ${segmentCount} finished, with ${segmentBytes} bytes; ${unfinishedCount} being copied or deleted.`,
     `Objects: ${missing.length} missing, ${orphaned.length} orphaned, ${unlisted.length} unlisted, ${foreign.length} of no topic of this cluster.`,
   ];
+
   if (missing.length > 0 && missing.length === segmentCount * OBJECTS_PER_SEGMENT)
     lines.push(
       'Every object is missing. Check that the properties name the bucket and the prefix that the brokers have used.',
     );
   else if (missing.length > 0)
     lines.push('Consumers stop at a missing object. Restore it, or skip its records with kafka-delete-records.sh.');
+
   if (damaged.length > 0)
     lines.push(`Damaged objects: ${damaged.length}. Restore them, or pass them over with kafka-delete-records.sh.`);
   if (audit.gaps.length > 0 && unlisted.length === 0)
@@ -62,6 +66,7 @@ function textOf(audit: StoreAudit, hasDeletedOrphans: boolean): string {
       'Consumers stop at a gap, which no segment has. Move their offsets past it with kafka-consumer-groups.sh, or give ' +
         'up all records before its end with kafka-delete-records.sh.',
     );
+
   if (orphaned.length > 0 && !hasDeletedOrphans)
     lines.push('Nothing refers to orphaned objects; --delete-orphans deletes them.');
   if (!audit.isMetadataWhole) lines.push('The metadata topic does not start at offset 0, so it may lack segments.');
@@ -69,5 +74,6 @@ function textOf(audit: StoreAudit, hasDeletedOrphans: boolean): string {
     lines.push(
       'Unlisted objects may be the only copy of their records, and are kept. skarab rebuild-tiered lists them again.',
     );
+
   return `${lines.join('\n')}\n`;
 }

@@ -117,6 +117,7 @@ function writeConfigs(directory: string): void {
     join(directory, 'data', 'meta.properties'),
     `version=1\nnode.id=3\ncluster.id=x\ndirectory.id=${DIRECTORY_ID}\n`,
   );
+
   const valid = {
     'node.id': '3',
     'process.roles': 'controller',
@@ -127,6 +128,7 @@ function writeConfigs(directory: string): void {
   const { 'node.id': _id, ...anonymous } = valid;
   const { 'log.dirs': _dirs, ...homeless } = valid;
   const { 'controller.listener.names': _names, ...unnamed } = valid;
+
   const configs = {
     client: { 'client.id': 'test' },
     valid,
@@ -137,6 +139,7 @@ function writeConfigs(directory: string): void {
     unformatted: { ...valid, 'log.dirs': join(directory, 'nope') },
     deaf: { ...valid, 'controller.listener.names': 'NOPE' },
   };
+
   for (const [name, properties] of Object.entries(configs)) {
     const lines = Object.entries(properties).map(([key, value]) => `${key}=${value}\n`);
     writeFileSync(join(directory, `${name}.properties`), lines.join(''));
@@ -147,6 +150,7 @@ test('tools with subcommands print what the JVM’s print', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'cluster-tools-'));
   t.after(() => rmSync(directory, { recursive: true }));
   writeConfigs(directory);
+
   return compareTool(t, {
     calls: calls(directory),
     options: { topics: ['orders'] },

@@ -36,10 +36,12 @@ export async function compareTool(t: TestContext, comparison: Comparison) {
   const { calls, options, start = () => startBroker(options), prepare, clientConfig } = comparison;
   const tools = await jvmTools(t);
   if (tools === undefined) return;
+
   const clusters = await Promise.all([start(), start()]);
   for (const cluster of clusters) await prepare?.(cluster);
   // After the clients that `prepare` has started, because these hooks run in order.
   t.after(() => Promise.all(clusters.map((cluster) => cluster.close())));
+
   const needsController = calls.some((call) => typeof call === 'string' && call.includes('CONTROLLER'));
   const addresses = await Promise.all(
     clusters.map(async ({ bootstrapServers }) => ({
@@ -47,6 +49,7 @@ export async function compareTool(t: TestContext, comparison: Comparison) {
       CONTROLLER: needsController ? await controllerAt(bootstrapServers, clientConfig) : '',
     })),
   );
+
   for (const call of calls) {
     if (typeof call !== 'string') {
       for (const cluster of clusters) await call(cluster);
@@ -73,6 +76,7 @@ export async function compareCall(
   );
   const expected = await tools.tool(name, theirs!, { input: input ?? '' });
   const actual = await runProgram(toolScript(await KAFKA_TOOLS[name]!()), ours!, { input: input?.split('\n') ?? [] });
+
   const shape = ({ code, stdout, stderr }: Outcome) => ({
     code,
     stdout: essence(common(stdout)),

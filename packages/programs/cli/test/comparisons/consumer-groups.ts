@@ -89,6 +89,7 @@ test('kafka-consumer-groups.sh prints what the JVM’s prints', (t) => {
   t.after(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, 'one.csv'), 'orders,0,1\norders,1,0\n');
   writeFileSync(join(directory, 'groups.csv'), 'idle,orders,0,2\nother,orders,0,1\n');
+
   return compareTool(t, {
     script: 'kafka-consumer-groups',
     calls: calls(directory),
@@ -100,6 +101,7 @@ test('kafka-consumer-groups.sh prints what the JVM’s prints', (t) => {
           'orders',
           ['a', 'b', 'c'].map((value) => ({ value, partition })),
         );
+
       await broker.produce('logs', [{ value: 'a' }]);
       const kafka = new Kafka({ clientId: 'reader', brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING });
       const consumer = kafka.consumer({ groupId: 'live' });
@@ -108,6 +110,7 @@ test('kafka-consumer-groups.sh prints what the JVM’s prints', (t) => {
       await consumer.run({ eachMessage: async () => {} });
       t.after(() => consumer.disconnect());
       await broker.untilConsumed('live');
+
       const modern = new Consumer<string, string, string, string>({
         clientId: 'reader',
         groupId: 'modern',
@@ -115,6 +118,7 @@ test('kafka-consumer-groups.sh prints what the JVM’s prints', (t) => {
         groupProtocol: 'consumer',
         autocommit: false,
       });
+
       const stream = await modern.consume({ topics: ['logs'], mode: 'earliest' });
       t.after(async () => {
         await stream.close();

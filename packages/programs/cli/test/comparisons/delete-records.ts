@@ -20,6 +20,7 @@ test('kafka-delete-records.sh prints what the JVM’s prints', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'delete-records-'));
   t.after(() => rmSync(directory, { recursive: true }));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
+
   return compareTool(t, {
     script: 'kafka-delete-records',
     calls: [

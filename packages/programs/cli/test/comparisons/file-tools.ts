@@ -31,12 +31,14 @@ function remoteMetadata(): Buffer[] {
     ],
     segmentSizeInBytes: 700,
   };
+
   const records: [number, object][] = [
     [0, { ...segment, remoteLogSegmentId, brokerId: 1, maxTimestampMs: 1000n, eventTimestampMs: 2000n }],
     [1, { remoteLogSegmentId, customMetadata: new Uint8Array(3), remoteLogSegmentState: 1, brokerId: 2 }],
     [2, { topicIdPartition, remotePartitionDeleteState: 2, eventTimestampMs: 5n }],
     [3, { ...segment, segmentId: remoteLogSegmentId.id, remoteLogSegmentState: 3, txnIndexEmpty: true }],
   ];
+
   const encoded = records.map(([type, fields]) => {
     const writer = new Writer();
     for (const number of [1, type, 0]) writer.unsignedVarint(number);
@@ -50,6 +52,7 @@ function remoteMetadata(): Buffer[] {
 /** Fills a log directory with records, transactions, groups and metadata. */
 async function fillDirectory(directory: string): Promise<void> {
   const properties = join(directory, 'server.properties');
+
   const lines = [
     'process.roles=broker,controller',
     'node.id=1',
@@ -70,22 +73,26 @@ async function fillDirectory(directory: string): Promise<void> {
     'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'super.users=User:ANONYMOUS',
   ];
+
   writeFileSync(properties, lines.join('\n'));
   const formatted = await runTool('kafka-storage', ['format', '-c', properties, '-t', 'x', '--standalone']);
   assert.equal(formatted.code, 0, formatted.stderr);
   const node = await startNode(await readConfig(properties, {}), silentLogger);
+
   try {
     await node.createTopic('orders', 1, {});
     await node.createTopic('remote', 1, {});
     const kafka = new Kafka({ clientId: 'test', brokers: [node.bootstrapServers], logLevel: logLevel.NOTHING });
     const producer = kafka.producer({ transactionalId: 'x', maxInFlightRequests: 1, idempotent: true });
     await producer.connect();
+
     for (const action of ['commit', 'abort'] as const) {
       const transaction = await producer.transaction();
       for (const value of ['a', 'é', null])
         await transaction.send({ topic: 'orders', messages: [{ key: 'k', value, headers: { h: '1', i: '2' } }] });
       await transaction[action]();
     }
+
     await producer.disconnect();
     const plain = kafka.producer();
     await plain.connect();
@@ -93,6 +100,7 @@ async function fillDirectory(directory: string): Promise<void> {
     await plain.send({ topic: 'orders', messages, compression: CompressionTypes.GZIP });
     await plain.send({ topic: 'remote', messages: remoteMetadata().map((value) => ({ value })) });
     await plain.disconnect();
+
     const consumer = kafka.consumer({ groupId: 'g' });
     await consumer.connect();
     await consumer.subscribe({ topic: 'orders', fromBeginning: true });
@@ -100,6 +108,7 @@ async function fillDirectory(directory: string): Promise<void> {
     await consumer.run({ eachMessage: async () => consumed.resolve() });
     await consumed.promise;
     await consumer.disconnect();
+
     for (const call of [
       'kafka-share-groups --reset-offsets --group s --topic orders --to-latest --execute',
       'kafka-acls --add --allow-principal User:alice --operation Read --topic o --resource-pattern-type prefixed',
@@ -145,6 +154,7 @@ function callsFor(directory: string): string[][] {
   const index = readFileSync(`${damaged}.index`);
   index[3]!++;
   writeFileSync(`${damaged}.index`, index);
+
   const time = readFileSync(`${damaged}.timeindex`);
   time[7]!++;
   writeFileSync(`${damaged}.timeindex`, time);
@@ -152,6 +162,7 @@ function callsFor(directory: string): string[][] {
   const old = join(directory, 'old', '00000000000000000000.log');
   mkdirSync(dirname(old));
   writeFileSync(old, Buffer.from(OLD_SEGMENT, 'base64'));
+
   return [
     [],
     ['--files', old],
@@ -195,9 +206,11 @@ const SHELL_CALLS = [
 test('tools for files print what the JVM’s print', async (t: TestContext) => {
   const tools = await jvmTools(t);
   if (tools === undefined) return;
+
   const directory = mkdtempSync(join(tmpdir(), 'file-tools-'));
   t.after(() => rmSync(directory, { recursive: true }));
   await fillDirectory(directory);
+
   const shape = ({ code, stdout, stderr }: Outcome) => ({
     code,
     stdout,
@@ -205,6 +218,7 @@ test('tools for files print what the JVM’s print', async (t: TestContext) => {
       .replace(/^ *Option {2,}Description *\n[\s\S]*/m, '')
       .replace(/^\tat .*\n|^Exception in thread "main" [\w.]*: /gm, ''),
   });
+
   const compare = async (name: string, call: readonly string[], attempts = 1): Promise<void> => {
     const ours = shape(await runTool(`kafka-${name}`, call));
     let theirs = shape(await tools.tool(name, call));
@@ -212,6 +226,7 @@ test('tools for files print what the JVM’s print', async (t: TestContext) => {
       theirs = shape(await tools.tool(name, call));
     await t.test([name, ...call].join(' ').replaceAll(directory, ''), () => assert.deepEqual(ours, theirs));
   };
+
   for (const call of callsFor(directory)) await compare('dump-log', call);
   const log = join(directory, 'data', '__cluster_metadata-0', '00000000000000000000.log');
   // The JVM's sometimes runs the command before it has read the file.

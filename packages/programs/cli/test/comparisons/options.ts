@@ -12,6 +12,7 @@ function optionNames(help: string): string[] {
 test('tools have all options of the JVM’s', async (t) => {
   const tools = await jvmTools(t);
   if (tools === undefined) return;
+
   for (const [script, load] of Object.entries(KAFKA_TOOLS)) {
     const { options, commands = {} } = await load();
     // The help of this one needs a named option, because it also accepts the command line of former versions.
@@ -20,6 +21,7 @@ test('tools have all options of the JVM’s', async (t) => {
       { words: before, options },
       ...Object.entries(commands).map(([name, own]) => ({ words: [name], options: own.options })),
     ];
+
     for (const { words, options: own } of parts) {
       const { stdout, stderr } = await tools.tool(script, [...words, '--help']);
       const names = optionNames(stdout + stderr);

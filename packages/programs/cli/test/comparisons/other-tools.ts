@@ -74,6 +74,7 @@ test('tools print what the JVM’s print', (t) => {
     'client.properties': 'client.id=test',
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
+
   return compareTool(t, {
     calls: calls(directory),
     options: { topics: [{ topic: 'orders', partitions: 2 }, 'logs'] },

@@ -46,6 +46,7 @@ test('kafka-reassign-partitions.sh prints what the JVM’s prints', (t) => {
   for (const [name, plan] of Object.entries(PLANS)) writeFileSync(join(directory, name), JSON.stringify(plan));
   const plan = (name: string): string => `--reassignment-json-file ${directory}/${name}`;
   const topics = (name: string): string => `--topics-to-move-json-file ${directory}/${name}`;
+
   return compareTool(t, {
     start: () => startCluster({ config: { 'broker.session.timeout.ms': 60_000, 'replica.lag.time.max.ms': 60_000 } }),
     calls: [

@@ -66,6 +66,7 @@ test('tools for ACLs and delegation tokens print what the JVM’s print', (t) =>
     config,
     `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=${LOGIN_MODULE} required username="admin" password="secret";\n`,
   );
+
   return compareTool(t, {
     calls: calls.map((call) => call.replace('CONFIG', config)),
     clientConfig: config,

@@ -62,6 +62,7 @@ async function join({ bootstrapServers }: Cluster, groupId: string, isLeaving = 
   const connection = { brokers: bootstrapServers, controllers: undefined, configFile: undefined };
   const client = connectAdminClient({ ...connection, stderr: { write: () => {} } });
   const topic = { partitions: 0, replicationFactor: 0, topicConfigs: [] };
+
   const subtopology = {
     subtopologyId: SUBTOPOLOGY,
     sourceTopics: ['orders'],
@@ -71,6 +72,7 @@ async function join({ bootstrapServers }: Cluster, groupId: string, isLeaving = 
     repartitionSourceTopics: [],
     copartitionGroups: [],
   };
+
   const heartbeat = async (memberEpoch: number, activePartitions?: number[]) => {
     const isFirst = memberEpoch === 0;
     const request = newStreamsGroupHeartbeatRequest({
@@ -91,12 +93,14 @@ async function join({ bootstrapServers }: Cluster, groupId: string, isLeaving = 
     });
     return sendToGroup(client, groupId, streamsGroupHeartbeatApi, request);
   };
+
   let state = await heartbeat(0);
   if (isLeaving) await heartbeat(LEAVE_EPOCH);
   else {
     while (!state.activeTasks?.length) state = await heartbeat(state.memberEpoch);
     await heartbeat(state.memberEpoch, [0, 1]);
   }
+
   if (isLeaving) allResults(await alterGroupOffsets(client, groupId, [{ topic: 'orders', partition: 0, offset: 1 }]));
   client.close();
 }

@@ -45,6 +45,7 @@ function readResource(kind: Kind, path: string, env: Environment): ReadonlyMap<s
   const caFile = env['KUBERNETES_CERTS_CA_FILE'];
   const url = new URL(`/api/v1/namespaces/${encodeURIComponent(namespace)}/${resource}`, server);
   const token = env['KUBERNETES_AUTH_TOKEN'] ?? accountFile('token');
+
   const headers = { accept: 'application/json', ...(token && { authorization: `Bearer ${token}` }) };
   const ca = caFile === undefined ? accountFile('ca.crt') : readFileSync(caFile, 'utf8');
   const failure = (reason: string): ConfigError =>
@@ -55,8 +56,10 @@ function readResource(kind: Kind, path: string, env: Environment): ReadonlyMap<s
   } catch (error) {
     throw failure((error as Error).message);
   }
+
   if (response.status === 404) throw providerError(`${kind} ${name} in namespace ${namespace} not found`);
   if (response.status !== 200) throw failure(response.text.trim());
+
   const { data = {} } = JSON.parse(response.text) as { readonly data?: Readonly<Record<string, string>> };
   const encoding = kind === 'Secret' ? 'base64' : 'utf8';
   return new Map(Object.entries(data).map(([key, value]) => [key, Buffer.from(value, encoding).toString()]));

@@ -35,6 +35,7 @@ test('describes an invalid command line in one sentence', () => {
     }
     return 'no error';
   };
+
   assert.equal(wrong([]), 'missing option --log-dir (or set SKARAB_LOG_DIR)');
   assert.equal(wrong(['--log-dri', 'x']), 'unknown option --log-dri; did you mean --log-dir?');
   assert.equal(wrong(['-x']), 'unknown option -x');
@@ -57,6 +58,7 @@ test('renders help from the declaration', () => {
     options,
     examples: ['skarab x --quiet'],
   });
+
   assert.equal(
     help,
     [

@@ -85,6 +85,7 @@ function parse(options: Options, args: readonly string[]): { values: Record<stri
       } as const,
     ]),
   );
+
   try {
     return parseArgs({
       options: config,

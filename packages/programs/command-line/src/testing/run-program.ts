@@ -25,6 +25,7 @@ export async function runProgram(
   async function* readLines() {
     yield* input;
   }
+
   const code = await program({
     args,
     env,

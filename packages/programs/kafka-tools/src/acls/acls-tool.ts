@@ -19,6 +19,7 @@ export const aclsTool: KafkaTool<OptionName> = {
       const quantity = args.has('bootstrap-server') ? 'Only one' : 'One';
       throw new UsageError(`${quantity} of --bootstrap-server or --bootstrap-controller must be specified`);
     }
+
     if ((['list', 'add', 'remove'] as const).filter((action) => args.has(action)).length !== 1)
       throw new UsageError('Command must include exactly one action: --list, --add, --remove. ');
     args.exclude('list', 'producer', 'consumer', 'allow-host', 'allow-principal', 'deny-host', 'deny-principal');
@@ -29,6 +30,7 @@ export const aclsTool: KafkaTool<OptionName> = {
     if (args.has('producer') && !args.has('topic')) throw new UsageError('With --producer you must specify a --topic');
     if (args.has('idempotent') && !args.has('producer'))
       throw new UsageError('The --idempotent option is only available if --producer is set');
+
     const isForProducer = args.has('producer') || !(args.has('cluster') || args.has('transactional-id'));
     if (args.has('consumer') && !(args.has('topic') && args.has('group') && isForProducer))
       throw new UsageError(

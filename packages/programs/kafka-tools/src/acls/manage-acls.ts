@@ -42,16 +42,19 @@ export async function addAcls({ args, stdout, connect }: AclsContext): Promise<v
   const patternType = selectedPatternType(args);
   if (patternType !== 'LITERAL' && patternType !== 'PREFIXED')
     throw new UsageError(`A '--resource-pattern-type' value of '${patternType}' is not valid when adding acls.`);
+
   const rules = selectedRules(args);
   if (rules.some(({ entries }) => entries.length === 0))
     throw new UsageError('You must specify one of: --allow-principal, --deny-principal when trying to add ACLs.');
   const client = await connect();
+
   for (const { resource, entries } of rules) {
     const present = new Set((await rulesOf(client, resource)).flatMap((rule) => rule.entries.map(entryText)));
     for (const entry of entries.filter((one) => present.has(entryText(one))))
       stdout.write(`Acl (pattern=${resourceText(resource)}, entry=${entryText(entry)}) already exists.\n`);
     const added = entries.filter((entry) => !present.has(entryText(entry)));
     if (added.length === 0) continue;
+
     stdout.write(`Adding ACLs for resource \`${resourceText(resource)}\`: \n ${entryLines(added)}\n\n`);
     allResults(
       await createAcls(
@@ -67,6 +70,7 @@ export async function removeAcls(context: AclsContext): Promise<void> {
   const rules = selectedRules(args);
   const client = await connect();
   const answers = readLines()[Symbol.asyncIterator]();
+
   for (const rule of rules) {
     const filter = `resource filter \`${resourceText(rule.resource)}\`? (y/n)`;
     const question =
@@ -77,6 +81,7 @@ export async function removeAcls(context: AclsContext): Promise<void> {
       stdout.write(`${question}\n`);
       if ((await answers.next()).value?.toLowerCase() !== 'y') continue;
     }
+
     const entries = rule.entries.length === 0 ? [{}] : rule.entries;
     const filters = entries.map((entry) => ({ ...filterOf(rule.resource), ...entry }) as AclFilter);
     allResults(await deleteAcls(client, filters));
@@ -90,9 +95,11 @@ export async function listAcls(context: AclsContext): Promise<void> {
   const client = await connect();
   const found = resources.length === 0 ? await rulesOf(client) : [];
   for (const resource of resources) found.push(...(await rulesOf(client, resource)));
+
   // Several of the given resources can match the same ACLs.
   const rules = [...new Map(found.map((rule) => [resourceText(rule.resource), rule])).values()];
   if (principals.length === 0) printRules(rules, context);
+
   for (const principal of new Set(principals)) {
     if (!args.has('json')) stdout.write(`ACLs for principal \`${principal}\`\n`);
     const own = rules.map(({ resource, entries }) => ({

@@ -8,6 +8,7 @@ export async function showApiVersions({ args, stdout, connect }: BrokerApiVersio
   const client = await connect();
   const request = newApiVersionsRequest({ clientSoftwareName: 'skarab', clientSoftwareVersion: '1' });
   const { brokers } = await client.describeCluster();
+
   for (const { brokerId, host, port, rack, isFenced } of brokers) {
     const name = `${host}:${port} (id: ${brokerId} rack: ${rack} isFenced: ${isFenced})`;
     try {

@@ -9,6 +9,7 @@ const type = 'CLIENT_METRICS';
 export async function manageSubscriptions({ args, stdout, connect }: ClientMetricsContext): Promise<void> {
   const name = args.value('name');
   const client = await connect();
+
   if (args.has('alter')) {
     const resource: ConfigResource = { type, name: name ?? randomUuid(systemRandom.bytes) };
     const changes = [...changedConfigs(args)];
@@ -28,10 +29,12 @@ export async function manageSubscriptions({ args, stdout, connect }: ClientMetri
       stdout.write(`${lines.join('\n')}\n`);
       return;
     }
+
     if (name !== undefined && !present.includes(name)) {
       stdout.write(`The client metric resource ${name} doesn't exist and doesn't have dynamic config.\n`);
       return;
     }
+
     for (const subscription of name === undefined ? present : [name]) {
       const { configs } = onlyResult(await describeConfigs(client, [{ type, name: subscription }]));
       if (args.has('json')) {

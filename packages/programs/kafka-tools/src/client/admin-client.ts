@@ -51,6 +51,7 @@ export class AdminClient extends AdminCluster {
     const { dialer, sasl } = clientSecurity(properties);
     const timeoutMs = Number(properties.get('default.api.timeout.ms') ?? 60_000);
     let hasWarned = false;
+
     super({
       timeoutMs,
       usesControllers,

@@ -23,6 +23,7 @@ async function listEndpoints(client: AdminClient, { args, stdout }: ToolContext)
   const isIncludingFenced = args.has('include-fenced-brokers');
   if (isIncludingFenced && client.usesControllers)
     throw new StateError('The option --include-fenced-brokers is only supported with --bootstrap-server option');
+
   const { brokers } = await client.describeCluster({ includeFencedBrokers: isIncludingFenced });
   const type = client.usesControllers ? 'controller' : 'broker';
   if (args.has('json')) {
@@ -30,6 +31,7 @@ async function listEndpoints(client: AdminClient, { args, stdout }: ToolContext)
       stdout.write(`${JSON.stringify({ type, id: brokerId, host, port, rack, isFenced })}\n`);
     return;
   }
+
   const hostWidth = Math.max(...brokers.map(({ host }) => host.length));
   const racks = brokers.flatMap(({ rack }) => (rack === null ? [] : [rack.length]));
   const ifBroker = <T>(value: T): T[] => (client.usesControllers ? [] : [value]);

@@ -34,6 +34,7 @@ export async function alterEntityConfigs({ args, stdout, connect }: ConfigsConte
   const name = entities.names[0]!;
   const changes = { added: addedConfigs(args), deleted: deletedConfigs(args) };
   const client = await connect();
+
   if (type === 'users' || type === 'clients') await alterUserOrClient(client, entities, changes);
   else if (type === 'ips') await alterIp(client, entities, changes);
   else {
@@ -46,6 +47,7 @@ export async function alterEntityConfigs({ args, stdout, connect }: ConfigsConte
     const change = { ...resource, set: Object.fromEntries(changes.added), delete: changes.deleted };
     allResults(await alterConfigs(client, [change]));
   }
+
   stdout.write(
     name === ''
       ? `Completed updating default config for ${type} in the cluster.\n`
@@ -88,6 +90,7 @@ async function alterUserOrClient(client: AdminClient, entities: SelectedEntities
   const withClient = types.includes('clients');
   const allowed = withClient ? isQuota : (name: string) => isQuota(name) || isScram(name);
   const [kinds, type] = withClient ? ['quota', 'clients'] : ['quota and SCRAM credential', 'users'];
+
   for (const [verb, given] of [
     ['added', added],
     ['deleted', changes.deleted],
@@ -98,16 +101,20 @@ async function alterUserOrClient(client: AdminClient, entities: SelectedEntities
         `Only ${kinds} configs can be ${verb} for '${type}' using --bootstrap-server. Unexpected config names: ${unknown.join(', ')}`,
       );
   }
+
   const all = [...added, ...changes.deleted];
+
   if (all.some(isScram)) {
     if (names.includes(''))
       throw new StateError(
         'The use of --entity-default or --user-defaults is not allowed with User SCRAM Credentials using --bootstrap-server.',
       );
+
     if (all.some(isQuota))
       throw new StateError(
         "Cannot alter both quota and SCRAM credential configs simultaneously for 'users' using --bootstrap-server.",
       );
+
     const user = names[0]!;
     const credentials = [
       ...[...changes.added].map(([mechanism, value]) => ({ user, ...parseCredential(mechanism, value) })),

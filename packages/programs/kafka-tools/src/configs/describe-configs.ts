@@ -52,6 +52,7 @@ async function describeResources(
     stdout.write(`The ${type.slice(0, -1)} '${name}' doesn't exist and doesn't have dynamic config.\n`);
     return;
   }
+
   for (const entity of name === undefined ? present : [name]) {
     const dynamic = type === 'brokers' && entity === '' ? 'DYNAMIC_DEFAULT_BROKER_CONFIG' : DYNAMIC_SOURCES[type];
     const resource = { type: RESOURCE_TYPES[type]!, name: entity };
@@ -61,6 +62,7 @@ async function describeResources(
       stdout.write(`${JSON.stringify({ type, name: entity, configs: configs.map(configJson) })}\n`);
       continue;
     }
+
     const title =
       entity === ''
         ? `Default configs for ${type} in the cluster are:`

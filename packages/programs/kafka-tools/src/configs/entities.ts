@@ -51,9 +51,11 @@ export function selectedEntities(args: ConfigsArguments): SelectedEntities {
     ...defaults.map((option) => DEFAULTS_OPTIONS[option]),
   ];
   checkTypes(types);
+
   const isLong = args.has('entity-type') || args.has('entity-name') || args.has('entity-default');
   if (isLong && named.length + defaults.length > 0)
     throw new UsageError('--entity-{type,name,default} should not be used in conjunction with specific entity flags');
+
   const given = args.values('entity-name').values();
   const names = [
     // The nth --entity-type is paired with the nth --entity-name or --entity-default.
@@ -63,6 +65,7 @@ export function selectedEntities(args: ConfigsArguments): SelectedEntities {
     ...named.map((option) => args.value(option)!),
     ...defaults.map(() => ''),
   ];
+
   const brokerId = names.find((name) => name !== '' && !/^[+-]?\d+$/.test(name));
   if (brokerId !== undefined && (types[0] === 'brokers' || types[0] === 'broker-loggers'))
     throw new UsageError(`The entity name for ${types[0]} must be a valid integer broker id, but it is: ${brokerId}`);

@@ -11,6 +11,7 @@ import { consumerProperties } from './consumer-properties.ts';
 export async function consume(context: ConsoleConsumerContext): Promise<number> {
   const { args, stderr } = context;
   const format = await messageFormatter(args);
+
   const print: MessageFormatter<ConsumerRecord> = (record, output) => {
     try {
       format(record, output);
@@ -19,9 +20,11 @@ export async function consume(context: ConsoleConsumerContext): Promise<number> 
       stderr.write(`Error processing message, skipping this message: ${errorText(error)}\n`);
     }
   };
+
   const kafka = Kafka.fromProperties(consumerProperties(args));
   const [topic, include, partition] = [args.value('topic'), args.value('include'), args.integer('partition')];
   const topics = include === undefined ? topic! : (await import('../topic-pattern.ts')).includedTopics(include);
+
   return printRecords(
     context,
     (signal) => {

@@ -30,9 +30,11 @@ export class LineReader {
       'headers.key.separator': properties.get('headers.key.separator') ?? ':',
     };
     const values = { ...separators, 'null.marker': properties.get('null.marker') };
+
     const requireDifferent = (a: keyof typeof values, b: keyof typeof values): void => {
       if (values[a] === values[b]) throw new StateError(`${a} and ${b} may not be equal`);
     };
+
     requireDifferent('headers.delimiter', 'headers.separator');
     requireDifferent('headers.delimiter', 'headers.key.separator');
     requireDifferent('headers.separator', 'headers.key.separator');

@@ -19,6 +19,7 @@ export async function produce(context: ConsoleProducerContext): Promise<number> 
   const topic = args.value('topic')!;
   const parse = lineParser(args);
   let lost = 0;
+
   const producer = Kafka.fromProperties(producerProperties(args)).producer({
     onError: ({ count, error }) => {
       lost += count;
@@ -28,6 +29,7 @@ export async function produce(context: ConsoleProducerContext): Promise<number> 
     },
   });
   const stop = new StopRequest(endRequested);
+
   const writeAll = async (): Promise<number> => {
     for await (const line of readLines()) {
       const record = { ...parse(line), topic };
@@ -36,12 +38,14 @@ export async function produce(context: ConsoleProducerContext): Promise<number> 
     }
     return 0;
   };
+
   let code: number;
   try {
     code = await Promise.race([writeAll(), endRequested.then(() => stop.exitCode)]);
   } finally {
     await producer.close();
   }
+
   if (lost === 0) return code;
   throw new KafkaError(RECORDS_LOST, `${lost} ${lost === 1 ? 'record was' : 'records were'} not written`);
 }
@@ -58,6 +62,7 @@ function lineParser(args: ConsoleProducerContext['args']): LineParser {
 
 function jsonParser(): LineParser {
   let lineNumber = 0;
+
   return (line) => {
     lineNumber++;
     try {

@@ -22,6 +22,7 @@ export async function consumeShared(context: ConsoleShareConsumerContext): Promi
   const properties = mergedProperties(file, pairs).set('bootstrap.servers', args.value('bootstrap-server')!);
   if (!properties.has('client.id')) properties.set('client.id', 'console-share-consumer');
   const format = await messageFormatter(args);
+
   const print: MessageFormatter<ShareRecord> = (record, output) => {
     try {
       format(record, output);
@@ -33,6 +34,7 @@ export async function consumeShared(context: ConsoleShareConsumerContext): Promi
       record.reject();
     }
   };
+
   const kafka = Kafka.fromProperties(properties);
   const groupId = group ?? 'console-share-consumer';
   return printRecords(

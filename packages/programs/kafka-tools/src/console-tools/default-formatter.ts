@@ -19,10 +19,12 @@ export function defaultFormatter(properties: ReadonlyMap<string, string>): Messa
     fields.push(({ timestamp, timestampType }, output) =>
       output.write(timestamp < 0 ? 'NO_TIMESTAMP' : `${timestampType}:${timestamp}`),
     );
+
   if (prints('partition')) fields.push(({ partition }, output) => output.write(`Partition:${partition}`));
   if (prints('offset')) fields.push(({ offset }, output) => output.write(`Offset:${offset}`));
   if (prints('delivery'))
     fields.push(({ deliveryCount }, output) => output.write(`Delivery:${deliveryCount ?? 'NOT_PRESENT'}`));
+
   // Kafka's console consumers don't pass the leader epoch to their formatters, so it is never present.
   if (prints('epoch')) fields.push((_, output) => output.write('Epoch:NOT_PRESENT'));
   if (prints('headers'))
@@ -33,6 +35,7 @@ export function defaultFormatter(properties: ReadonlyMap<string, string>): Messa
         output.write(headerText!(value));
       }
     });
+
   if (prints('key')) fields.push(({ keyBytes }, output) => output.write(keyText!(keyBytes)));
   if (!properties.has('print.value') || prints('value'))
     fields.push(({ valueBytes }, output) => output.write(valueText!(valueBytes)));

@@ -34,6 +34,7 @@ export async function printRecords<Received extends PrintedRecord>(
   const hasTimeout = timeoutMs >= 0 && timeoutMs <= MAX_TIMER_MS;
   const timer = hasTimeout ? setTimeout(() => stop.now(), timeoutMs) : undefined;
   let count = 0;
+
   try {
     if (limit !== 0)
       for await (const record of consumer) {
@@ -49,6 +50,7 @@ export async function printRecords<Received extends PrintedRecord>(
     await consumer.close();
     stderr.write(`Processed a total of ${count} messages\n`);
   }
+
   if (stop.isInterrupted && args.has('enable-systest-events')) stdout.write('shutdown_complete\n');
   return stop.exitCode;
 }

@@ -34,8 +34,10 @@ export const consumerGroupsTool: KafkaTool<OptionName> = {
       if (args.has('topic'))
         throw new UsageError('The consumer does not support topic-specific offset deletion from a consumer group.');
     }
+
     if (args.has('delete-offsets') && !(args.has('group') && args.has('topic')))
       throw new UsageError('Option [delete-offsets] takes the following options: [group], [topic]');
+
     if (args.has('reset-offsets')) {
       checkExecution(args, true);
       if (!args.has('dry-run') && !args.has('execute'))
@@ -45,6 +47,7 @@ export const consumerGroupsTool: KafkaTool<OptionName> = {
       requireGroups(args, 'reset-offsets', GROUP_CHOICES);
       checkScenarios(args);
     }
+
     args.exclude('group', 'all-groups', 'list');
     args.exclude('topic', 'list', 'describe');
     requireOneAction(args, ACTIONS);

@@ -18,6 +18,7 @@ export async function describeGroups(context: ConsumerGroupsContext): Promise<vo
   const client = await connectWithTimeout(context);
   const groupIds = await selectGroups(context, () => listConsumerGroups(client));
   const groups = allResults(await describeConsumerGroups(client, groupIds));
+
   for (const group of groups) {
     if (args.has('members')) {
       if (args.has('json'))
@@ -62,6 +63,7 @@ async function partitionRows(
   const leaders = await leadersOf(client, topicsOf(all));
   const led = all.filter((partition) => (leaders.get(partitionName(partition))?.leader ?? null) !== null);
   const endOf = await offsetsAt(client, led, 'latest');
+
   const rowsOf = (partitions: readonly TopicPartition[], member: ConsumerGroupMember | undefined): PartitionRow[] =>
     partitions.toSorted(byPartition).map(({ topic, partition }) => {
       const name = partitionName({ topic, partition });
@@ -81,6 +83,7 @@ async function partitionRows(
         clientId: member?.clientId ?? null,
       };
     });
+
   return [
     ...members
       .toSorted((a, b) => b.assignment.length - a.assignment.length)
@@ -113,6 +116,7 @@ function printUnusualState(
     default:
       throw new StateError(`Expected a valid consumer group state, but found '${state}'.`);
   }
+
   return rows > 0;
 }
 
@@ -122,6 +126,7 @@ function printOffsets(
   context: ConsumerGroupsContext,
 ): void {
   if (!printUnusualState(group, rows.length, context)) return;
+
   const table = tableText(rows, [
     { title: 'GROUP', cell: (row) => row.group, minWidth: MIN_WIDTH },
     { title: 'TOPIC', cell: (row) => row.topic, minWidth: MIN_WIDTH },
@@ -144,6 +149,7 @@ function printMembers(group: ConsumerGroupDescription, context: ConsumerGroupsCo
   const hasInstances = members.some(({ instanceId }) => instanceId);
   const isMigrating =
     members.some((member) => member.isUpgraded) && members.some((member) => member.isUpgraded === false);
+
   const layout: Column<ConsumerGroupMember>[] = [
     { title: 'GROUP', cell: () => groupId, minWidth: MIN_WIDTH },
     { title: 'CONSUMER-ID', cell: (member) => member.memberId, minWidth: MIN_WIDTH },
@@ -167,6 +173,7 @@ function printMembers(group: ConsumerGroupDescription, context: ConsumerGroupsCo
     },
     { title: 'UPGRADED', cell: (member) => member.isUpgraded, isShown: isVerbose && isMigrating },
   ];
+
   context.stdout.write(`\n${tableText(members, layout, isVerbose ? '\n' : ' \n')}`);
 }
 

@@ -31,6 +31,7 @@ export async function listGroups(context: ConsumerGroupsContext): Promise<void> 
     for (const group of groups) stdout.write(`${JSON.stringify(group)}\n`);
     return;
   }
+
   const shown = [...(args.has('type') ? ['type' as const] : []), ...(args.has('state') ? ['state' as const] : [])];
   const width =
     widthOf(

@@ -21,6 +21,7 @@ export async function resetOffsets(context: ConsumerGroupsContext): Promise<void
   const client = await connectWithTimeout(context);
   const plan: (NewOffset & { group: string })[] = [];
   const groupIds = await selectGroups(context, () => listConsumerGroups(client));
+
   for (const group of groupIds) {
     // Offsets can also be set for a group that does not exist yet.
     const state = (await foundGroup(describeConsumerGroups(client, [group])))?.state ?? 'Dead';
@@ -34,6 +35,7 @@ export async function resetOffsets(context: ConsumerGroupsContext): Promise<void
     if (args.has('execute')) allResults(await alterGroupOffsets(client, group, offsets));
     plan.push(...offsets.map((offset) => ({ group, ...offset })));
   }
+
   if (args.has('export')) stdout.write(`${formatOffsets(plan, args.values('group').length !== 1)}\n`);
   else printNewOffsets(groupIds, plan, stdout);
 }

@@ -41,6 +41,7 @@ export async function measureConsumer(context: ConsumerPerfTestContext): Promise
   let [last, now] = [start, start];
   let metrics: ClientMetric[] = [];
   const timer = setTimeout(() => stop.now(), timeoutMs);
+
   try {
     for await (const { records } of consumer.batches()) {
       timer.refresh();
@@ -60,6 +61,7 @@ export async function measureConsumer(context: ConsumerPerfTestContext): Promise
     if (args.has('print-metrics')) metrics = consumer.metrics();
     await consumer.close();
   }
+
   if (stop.isInterrupted) return stop.exitCode;
   printJson({ records: now.records, bytes: now.bytes, elapsedMs: now.timeMs - start.timeMs, joinMs: now.joinMs });
   if (now.records < limit) text.write(timeoutWarning(timeoutMs));

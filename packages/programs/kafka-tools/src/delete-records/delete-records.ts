@@ -11,6 +11,7 @@ export async function deleteRecords({ args, stdout, connect }: DeleteRecordsCont
   const partitions = parseOffsets(readTextFile(args.value('offset-json-file')!));
   const client = await connect();
   if (!args.has('json')) stdout.write('Executing records delete operation\n');
+
   const outcomes = await deleteThem(client, partitions);
   if (args.has('json')) {
     for (const { topic, partition } of partitions) {
@@ -21,6 +22,7 @@ export async function deleteRecords({ args, stdout, connect }: DeleteRecordsCont
     }
     return;
   }
+
   stdout.write('Records delete operation completed:\n');
   for (const [name, outcome] of outcomes) {
     const result =

@@ -16,13 +16,16 @@ export function dumpFiles(given: DumpLogContext): void {
   const context = { ...given, stdout: text };
   const { args, stdout, stderr } = context;
   const findings = new Findings();
+
   for (const name of args.value('files')!.split(',')) {
     const file = normalize(name);
     stdout.write(`Dumping ${file}\n`);
+
     const printEntry: PrintEntry = (fields) => {
       stdout.write(`${fieldTexts(fields)}\n`);
       printJson({ file, ...fields });
     };
+
     switch (/\.[^.]*$/.exec(basename(file))?.[0]) {
       case '.log':
       case '.checkpoint':
@@ -44,6 +47,7 @@ export function dumpFiles(given: DumpLogContext): void {
         stderr.write(`Ignoring unknown file ${file}\n`);
     }
   }
+
   findings.print(stderr);
 }
 function dumpProducers(file: string, { stdout, stderr }: DumpLogContext, printJson: Outputs['printJson']): void {

@@ -35,11 +35,13 @@ export function dumpOffsetIndex(
     stdout.write(`${file} is empty.\n`);
     return;
   }
+
   if (args.has('index-sanity-check')) {
     checkLastOffset(file, entries.at(-1)!.offset, 'offset');
     stdout.write(`${file} passed sanity check.\n`);
     return;
   }
+
   using segment = new SegmentFile(besides(file, '.log'));
   for (const { offset, position } of withoutPadding(entries, file)) {
     const found = segment.batchesFrom(position).next().value?.batch.lastOffset;
@@ -60,12 +62,15 @@ export function dumpTimeIndex(
     stdout.write(`${file} passed sanity check.\n`);
     return;
   }
+
   const positions = readOffsetIndex(besides(file, '.index'));
   using segment = new SegmentFile(besides(file, '.log'));
   let previous = -1;
+
   for (const { timestamp, offset } of withoutPadding(entries, file)) {
     const start = positions.findLast((entry) => entry.offset <= offset)?.position ?? 0;
     const batch = segment.batchesFrom(start).find((found) => found.batch.lastOffset >= offset)?.batch;
+
     if (batch?.lastOffset !== offset)
       findings.add(
         'The following indexed offsets are not found in :',
@@ -81,6 +86,7 @@ export function dumpTimeIndex(
           file,
           `  Index timestamp: ${timestamp}, log timestamp: ${largest}`,
         );
+
       if (previous >= timestamp)
         findings.add(
           'Found out of order timestamp in :',
@@ -88,6 +94,7 @@ export function dumpTimeIndex(
           `  Index timestamp: ${timestamp}, Previously indexed timestamp: ${previous}`,
         );
     }
+
     if (!args.has('verify-index-only')) printEntry({ timestamp, offset });
     previous = timestamp;
   }

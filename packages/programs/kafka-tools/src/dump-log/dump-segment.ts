@@ -37,11 +37,13 @@ export function dumpSegment(
   const maxBytes = args.integer('max-bytes');
   using segment = new SegmentFile(file, maxBytes);
   let [end, lastOffset] = [0, -1];
+
   for (const { batch, position } of segment.batchesFrom(0)) {
     const fields = batchFields(batch, position);
     const records: object[] = [];
     if (!isJson) stdout.write(`${fieldTexts(fields)}\n`);
     end = position + batch.sizeInBytes;
+
     for (const record of areRecordsShown ? recordsOf(batch) : []) {
       if (record.offset !== lastOffset + 1)
         findings.add('Non-consecutive offsets in ', file, `  ${lastOffset} is followed by ${record.offset}`);
@@ -49,10 +51,12 @@ export function dumpSegment(
       if (isJson) records.push(recordObject(batch, record, textOf));
       else stdout.write(`${recordText(batch, record, textOf, args.has('skip-record-metadata'))}\n`);
     }
+
     if (!isJson) continue;
     const { deleteHorizonMs } = batch;
     printJson({ file, ...fields, deleteHorizonMs, ...(areRecordsShown && { records }) });
   }
+
   if (segment.size > end && maxBytes === undefined)
     stdout.write(`Found ${segment.size - end} invalid bytes at the end of ${basename(file)}\n`);
 }
@@ -123,6 +127,7 @@ function recordText(
 ): string {
   const parts: string[] = [];
   const isControl = batch.isControlBatch;
+
   if (!isContentOnly) {
     const metadata = fieldTexts({
       offset: record.offset,
@@ -137,11 +142,13 @@ function recordText(
     parts.push(metadata);
     if (isControl) parts.push(controlText(record));
   }
+
   if (textOf !== undefined && !isControl) {
     const { key, value } = textOf(record);
     if (key !== undefined) parts.push(`key: ${key}`);
     if (value !== undefined) parts.push(`payload: ${value}`);
   }
+
   return parts.length === 0 ? '' : `| ${parts.join(' ')}`;
 }
 

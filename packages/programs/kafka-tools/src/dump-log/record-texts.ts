@@ -70,6 +70,7 @@ function coordinatorText(
     throw new StateError(
       `Failed to decode message at offset ${offset} using the specified decoder (message had a missing key)`,
     );
+
   try {
     const reader = new Reader(key);
     const type = reader.int16();

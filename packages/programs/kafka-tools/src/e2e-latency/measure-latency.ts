@@ -38,10 +38,12 @@ export async function measureLatency(context: E2eLatencyContext): Promise<number
   const consumer = kafka.consumer({ signal: stop.signal });
   const latenciesMs: number[] = [];
   const timer = setTimeout(() => stop.now(), TIMEOUT_MS);
+
   try {
     consumer.assign(partitions);
     await consumer.seek('latest');
     const received = consumer[Symbol.asyncIterator]();
+
     for (let i = 0; i < count; i++) {
       const sent = randomRecord(args);
       timer.refresh();
@@ -51,6 +53,7 @@ export async function measureLatency(context: E2eLatencyContext): Promise<number
       const elapsedMs = performance.now() - startMs;
       if (stop.isInterrupted) return stop.exitCode;
       if (done) throw new StateError(`poll() timed out before finding a result (timeout:[${TIMEOUT_MS}ms])`);
+
       checkReceived(record, sent);
       if (i % PROGRESS_INTERVAL === 0)
         text.write(`${i}\t${doubleToText(Math.round(elapsedMs * NS_PER_MS) / NS_PER_MS)}\n`);
@@ -60,6 +63,7 @@ export async function measureLatency(context: E2eLatencyContext): Promise<number
     clearTimeout(timer);
     await Promise.all([producer.close(), consumer.close()]);
   }
+
   const sorted = latenciesMs.toSorted((a, b) => a - b);
   const percentilesMs = [0.5, 0.99, 0.999].map((share) => sorted[Math.floor(share * count)]!);
   const [p50Ms, p99Ms, p999Ms] = percentilesMs;

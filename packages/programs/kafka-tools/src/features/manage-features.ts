@@ -14,6 +14,7 @@ import { parseFeatureLevel, printFeatureDependencies, printVersionMapping } from
 
 export async function manageFeatures(context: ToolContext): Promise<void> {
   const { args } = context;
+
   switch (args.command) {
     case 'describe':
       return describeFeatures(context);
@@ -93,12 +94,14 @@ async function updateFeatures(context: ToolContext, levels: ReadonlyMap<string, 
   const action = args.command!;
   const client = await connect();
   if (levels.size === 0) throw new StateError(`You must specify at least one feature to ${action}`);
+
   const type = action === 'upgrade' ? 'upgrade' : args.has('unsafe') ? 'unsafe-downgrade' : 'safe-downgrade';
   const updates = [...levels]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, level]) => ({ name, level, type }) as const);
   const outcomes = await updateThem(client, updates, { validateOnly: args.has('dry-run') });
   let failures = 0;
+
   for (const { name: feature, level } of updates) {
     const result = outcomes.get(feature);
     const isDisabled = action === 'disable';
@@ -111,5 +114,6 @@ async function updateFeatures(context: ToolContext, levels: ReadonlyMap<string, 
     const attempt = isDisabled ? `disable ${feature}` : `${action} ${feature} to ${level}`;
     stdout.write(`${args.has('dry-run') ? 'Can' : 'Could'} not ${attempt}. ${result.message}\n`);
   }
+
   if (failures > 0) throw new StateError(`${failures} out of ${levels.size} operation(s) failed.`);
 }

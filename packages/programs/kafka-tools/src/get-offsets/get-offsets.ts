@@ -19,12 +19,14 @@ export async function getOffsets({ args, stdout, stderr, connect }: GetOffsetsCo
   const list = args.value('topic-partitions');
   if (list !== undefined && (args.has('topic') || args.has('partitions')))
     throw new StateError('--topic-partitions cannot be used with --topic or --partitions');
+
   const at = parseTime(args.value('time') ?? 'latest');
   const isSelected =
     list === undefined
       ? partitionFilter(args.value('topic') ?? '.*', args.value('partitions'))
       : parseTopicPartitions(list);
   const client = await connect();
+
   const partitions = (await allTopics(client))
     .filter(({ isInternal }) => !(isInternal && args.has('exclude-internal-topics')))
     .flatMap(({ name, partitions }) =>
@@ -34,6 +36,7 @@ export async function getOffsets({ args, stdout, stderr, connect }: GetOffsetsCo
     .map((partition) => ({ ...partition, at }));
   if (partitions.length === 0) throw new StateError('Could not match any topic-partitions with the specified filters');
   const offsets = await listOffsets(client, partitions);
+
   for (const partition of partitions.sort((a, b) => (partitionName(a) < partitionName(b) ? -1 : 1))) {
     const outcome = offsets.get(partitionName(partition))!;
     if (outcome instanceof KafkaError) {

@@ -41,6 +41,7 @@ export async function deletePresentGroups(
       failures.set(groupId, `${prefix}${apiException(error)}`);
     }
   }
+
   return printDeletion(groupIds, failures, { name, end }, stdout);
 }
 

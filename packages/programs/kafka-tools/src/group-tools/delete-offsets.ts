@@ -44,6 +44,7 @@ export async function deleteGroupOffsets(
     for (const partition of await partitionsOfTopic(client, text, results))
       partitions.set(partitionName(partition), partition);
   }
+
   const groupError = await deleteCommittedOffsets(client, groupId, [...partitions.values()], results);
   const first =
     groupError ??
@@ -56,6 +57,7 @@ export async function deleteGroupOffsets(
   else if (PARTITION_ERRORS.includes(first.errorCode))
     stdout.write('\nError: Encountered some partition-level error, see the follow-up details.\n');
   else stdout.write(`\nError: Encountered some unknown error: ${first.code}\n`);
+
   const rows = [...results.values()].sort((a, b) => (sortKey(a.partition) < sortKey(b.partition) ? -1 : 1));
   const table = tableText(rows, [
     { title: 'TOPIC', cell: (row) => row.partition.topic, minWidth: 15 },

@@ -32,6 +32,7 @@ export async function newOffsets(
   const at = (offsetOf: (partition: TopicPartition) => number): NewOffset[] =>
     partitions.map(({ topic, partition }) => ({ topic, partition, offset: offsetOf({ topic, partition }) }));
   const scenario = RESET_SCENARIOS.find((name) => args.has(name));
+
   switch (scenario) {
     case 'to-offset': {
       const offset = Number(args.long('to-offset'));

@@ -16,6 +16,7 @@ export async function electLeaders({ args, stdout, connect }: LeaderElectionCont
   const file = args.value('path-to-json-file');
   const partitions = file === undefined ? selectedPartition(args) : readPartitions(file);
   if (args.has('admin.config')) stdout.write(deprecationText('admin.config'));
+
   const client = await connect({ timeoutMs: DEFAULT_TIMEOUT_MS, configFile: args.value('admin.config') });
   const outcomes = await electThem(client, type as ElectionType, partitions).catch((error: unknown) => {
     if (!(error instanceof ApiError)) throw error;
@@ -26,6 +27,7 @@ export async function electLeaders({ args, stdout, connect }: LeaderElectionCont
     stdout.write(`${message}\n`);
     throw new StateError(message);
   });
+
   if (args.has('json')) stdout.write(jsonOf(outcomes));
   else stdout.write(textOf(outcomes, type));
   const failures = [...outcomes.values()].filter((outcome) => outcome instanceof KafkaError).length;

@@ -17,11 +17,13 @@ export async function describeLogDirs({ args, stdout, connect }: LogDirsContext)
     throw new StateError(
       `ERROR: The given brokers do not exist from --broker-list: ${missing.join(',')}. Current existent brokers: ${present.join(',')}`,
     );
+
   const isForPeople = !args.has('json');
   if (isForPeople) stdout.write('Querying brokers for log directories information\n');
   const selected = wanted.length === 0 ? present : wanted;
   const described = allResults(await describeThem(client, selected));
   if (isForPeople) stdout.write(`Received log directory information from brokers ${selected.join(',')}\n`);
+
   const brokers = described.map(({ brokerId: broker, logDirs }) => ({
     broker,
     logDirs: logDirs.map((directory) => directoryJson(directory, topics)),

@@ -31,6 +31,7 @@ function printReplicas({ voters, observers }: QuorumDescription, leader: QuorumR
     timestampMs !== undefined && context.args.has('human-readable')
       ? `${ageMs(timestampMs, event)} ms ago`
       : (timestampMs ?? -1);
+
   const rows = (replicas: readonly QuorumReplica[], Status: string) =>
     replicas.map((replica) => ({
       NodeId: replica.nodeId,
@@ -41,6 +42,7 @@ function printReplicas({ voters, observers }: QuorumDescription, leader: QuorumR
       LastCaughtUpTimestamp: time(replica.lastCaughtUpTimestamp, 'last caught up'),
       Status,
     }));
+
   printTable(
     context,
     ['NodeId', 'DirectoryId', 'LogEndOffset', 'Lag', 'LastFetchTimestamp', 'LastCaughtUpTimestamp', 'Status'],

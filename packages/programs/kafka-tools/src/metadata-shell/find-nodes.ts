@@ -22,6 +22,7 @@ export function findNodes(root: MetadataNode, workingDirectory: string, path: st
     if (part === '..') parts.pop();
     else if (part !== '' && part !== '.') parts.push(part);
   }
+
   let found: FoundNode[] = [{ path: '/', name: '/', node: root }];
   for (const part of parts) {
     const pattern = patternOf(part);
@@ -34,6 +35,7 @@ export function findNodes(root: MetadataNode, workingDirectory: string, path: st
       return matching.map(([name, child]) => ({ path: prefix + name, name, node: child }));
     });
   }
+
   return found;
 }
 
@@ -42,6 +44,7 @@ function patternOf(part: string): RegExp | undefined {
   let source = '';
   let isLiteral = true;
   let isInBraces = false;
+
   for (const [token] of part.matchAll(/\\?[\s\S]/g)) {
     const special =
       token === '*'
@@ -54,10 +57,12 @@ function patternOf(part: string): RegExp | undefined {
               ? { ',': '|', '}': ')' }[token]
               : undefined;
     if (token === '{' && isInBraces) return undefined;
+
     if (token === '{') isInBraces = true;
     else if (token === '}') isInBraces = false;
     if (special !== undefined) isLiteral = false;
     source += special ?? RegExp.escape(token.at(-1)!);
   }
+
   return isLiteral || isInBraces ? undefined : new RegExp(`^${source}$`);
 }

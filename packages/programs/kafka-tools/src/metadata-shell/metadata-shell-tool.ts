@@ -31,6 +31,7 @@ export const metadataShellTool: KafkaTool<keyof typeof options> = {
     const { args, readLines } = context;
     const { text: stdout, printJson } = outputsOf(context);
     const onNode = args.has('json') ? printJson : undefined;
+
     const [{ readImage }, { metadataTree }, { MetadataShell }, { SHELL_COMMANDS, SINGLE_COMMANDS }] = await Promise.all(
       [
         import('./read-image.ts'),
@@ -41,17 +42,20 @@ export const metadataShellTool: KafkaTool<keyof typeof options> = {
     );
     const isInteractive = args.words.length === 0;
     if (isInteractive) stdout.write('Loading...\n');
+
     const tree = metadataTree(readImage(args.value('snapshot')!), KAFKA_VERSION);
     if (!isInteractive) {
       new MetadataShell(tree, SINGLE_COMMANDS, { write: (text) => stdout.write(text) }, onNode).run(args.words);
       return 0;
     }
+
     stdout.write('Starting...\n[ Kafka Metadata Shell ]\n');
     const shell = new MetadataShell(tree, SHELL_COMMANDS, stdout, onNode);
     for await (const line of readLines({ prompt: '>> ', complete: (line) => shell.complete(line) })) {
       shell.runLine(line);
       if (shell.isEnded) break;
     }
+
     return 0;
   },
   failure: (error) => ({ stderr: `Unexpected error: ${errorText(error)}\n`, code: 1 }),

@@ -76,6 +76,7 @@ export class MetadataShell {
       for (const target of paths.length === 0 ? ['.'] : paths)
         for (const { path, node } of findNodes(this.#root, this.#directory, target))
           for (const object of nodeObjects(path, node, depth)) this.#printJson(object);
+
     switch (command) {
       case 'cat':
         for (const path of words) {

@@ -37,6 +37,7 @@ function imageNode(image: MetadataImage): MetadataNode {
   const { provenance, features, cluster, topics, configs, producerIds } = image;
   const time = new Date(provenance.lastContainedLogTimeMs).toISOString().replace(/\.?0*Z$/, 'Z[UTC]');
   const level = features.metadataVersion;
+
   return directory({
     provenance: `offset ${provenance.lastContainedOffset}, epoch ${provenance.lastContainedEpoch}, time ${time}`,
     features: () =>

@@ -40,6 +40,7 @@ export async function measureProducer(context: ProducerPerfTestContext): Promise
   let steady: LatencyReport | undefined;
   let transaction: OpenTransaction<string | Uint8Array, string | Uint8Array> | undefined;
   let transactionStartMs = 0;
+
   for (let i = 0; i < count && !stop.isInterrupted; i++) {
     const value = payload(i);
     const sentMs = Date.now();
@@ -47,6 +48,7 @@ export async function measureProducer(context: ProducerPerfTestContext): Promise
       transaction = await producer.beginTransaction();
       transactionStartMs = sentMs;
     }
+
     if (warmup > 0 && i === warmup) steady = new LatencyReport(count - warmup, sentMs);
     const reports = steady === undefined ? [total] : [total, steady];
     producer.send({ topic, value }).then(
@@ -58,14 +60,17 @@ export async function measureProducer(context: ProducerPerfTestContext): Promise
       },
       (error) => stderr.write(`${errorText(error)}\n`),
     );
+
     if (transaction !== undefined && sentMs - transactionStartMs >= transactionMs) {
       await transaction.commit();
       transaction = undefined;
     }
+
     await producer.drained();
     const aheadMs = pauseMs(i, rate, Date.now() - startMs);
     if (aheadMs >= 1) await sleep(foregroundClock, aheadMs, stop.signal);
   }
+
   await transaction?.commit();
   await producer.close();
   const endMs = Date.now();
@@ -110,11 +115,13 @@ function payloads(args: ProducerPerfTestContext['args'], text: Output): (index: 
       return letters.subarray(start, start + size);
     };
   }
+
   text.write(`Reading payloads from: ${resolve(file)}\n`);
   const delimiter = args.value('payload-delimiter') ?? '\\n';
   const parts = readTextFile(file).split(delimiter === '\\n' ? '\n' : delimiter);
   if (parts.at(-1) === '') parts.pop();
   if (parts.length === 0) throw new StateError('File does not exist or empty file provided.');
+
   text.write(`Number of records read: ${parts.length}\n`);
   const values = parts.map((part) => Buffer.from(part));
   return () => values[Math.floor(Math.random() * values.length)]!;

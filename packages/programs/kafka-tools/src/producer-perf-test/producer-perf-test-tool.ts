@@ -19,12 +19,14 @@ export const producerPerfTestTool: KafkaTool<keyof typeof options> = {
     const rate = args.value('throughput')!;
     if (rate.trim() === '' || Number.isNaN(Number(rate)))
       throw new UsageError(`argument --throughput: could not convert '${rate}' to Double`);
+
     const count = Number(args.value('num-records'));
     if (count <= 0) throw new UsageError('--num-records should be greater than zero.');
     if (Number(args.value('warmup-records') ?? 0) >= count)
       throw new UsageError(
         'The value for --warmup-records must be strictly fewer than the number of records in the test, --num-records.',
       );
+
     requirePositive('record-size');
     const sources = [
       'bootstrap-server',
@@ -37,6 +39,7 @@ export const producerPerfTestTool: KafkaTool<keyof typeof options> = {
       throw new UsageError(
         'At least one of --bootstrap-server, --command-property, --producer-props, --producer.config or --command-config must be specified.',
       );
+
     const renamed = [
       ['command-property', 'producer-props'],
       ['command-config', 'producer.config'],
@@ -44,6 +47,7 @@ export const producerPerfTestTool: KafkaTool<keyof typeof options> = {
     for (const [current, old] of renamed)
       if (args.has(current) && args.has(old))
         throw new UsageError(`--${current} and --${old} cannot be specified together.`);
+
     requirePositive('transaction-duration-ms');
     requirePositive('reporting-interval');
     for (const [current, old] of renamed) if (args.has(old)) stdout.write(deprecationText(old, current));

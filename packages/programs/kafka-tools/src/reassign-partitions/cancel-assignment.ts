@@ -18,6 +18,7 @@ export async function cancelAssignment({ args, stdout, connect }: ReassignContex
     .filter((partition) => wanted.has(partitionName(partition)))
     .sort(byPartition);
   const plural = active.length === 1 ? '' : 's';
+
   if (active.length === 0) stdout.write('None of the specified partition reassignments are active.\n');
   else {
     const outcomes = await alterReassignments(
@@ -29,10 +30,12 @@ export async function cancelAssignment({ args, stdout, connect }: ReassignContex
       throw new TerseFailure(
         `Error cancelling partition reassignment${refused.length === 1 ? '' : 's'} for:\n${refused.join('\n')}`,
       );
+
     stdout.write(
       `Successfully cancelled partition reassignment${plural} for: ${active.map(partitionName).join(',')}\n`,
     );
   }
+
   const places = await placesOf(client, directories);
   const moving = directories.filter((move) => isMoving(places.get(replicaName(move))));
   // Moving a replica back to its current directory cancels the copy.

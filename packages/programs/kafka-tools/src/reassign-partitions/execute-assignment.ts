@@ -26,6 +26,7 @@ export async function executeAssignment({ args, stdout, connect }: ReassignConte
     throw new TerseFailure(
       'Cannot execute because there is an existing partition assignment.  Use --additional to override this and create a new partition assignment in addition to the existing one. The --additional flag can also be used to change the throttle by resubmitting the current reassignment.',
     );
+
   await checkBrokers(client, partitions);
   const current = await currentReplicas(client, partitions);
   const rollback = formatReassignment(current, await directoriesOf(client, current));
@@ -36,16 +37,19 @@ export async function executeAssignment({ args, stdout, connect }: ReassignConte
     stdout.write(
       'Warning: You must run --verify periodically, until the reassignment completes, to ensure the throttle is removed.\n',
     );
+
   if (replicationRate >= 0n)
     await throttleReplication(client, movesOf(ongoing, partitions, current), replicationRate, stdout);
   if (logDirRate >= 0n) {
     const brokerIds = directories.map(({ brokerId }) => brokerId);
     await throttleLogDirs(client, brokerIds, logDirRate, stdout);
   }
+
   const allowReplicationFactorChange = !args.has('disallow-replication-factor-change');
   const sorted = partitions.toSorted(byPartition);
   const refused = errorLines(await alterReassignments(client, sorted, { allowReplicationFactorChange }));
   if (refused.length > 0) throw new TerseFailure(`Error reassigning partition(s):\n${refused.join('\n')}`);
+
   const names = sorted.map(partitionName);
   stdout.write(`Successfully started partition reassignment${names.length === 1 ? '' : 's'} for ${names.join(',')}\n`);
   await startMoves(client, directories, timeoutMs, stdout);

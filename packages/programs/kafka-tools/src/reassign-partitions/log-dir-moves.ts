@@ -25,6 +25,7 @@ export async function startMoves(
 ): Promise<void> {
   const deadline = Date.now() + timeoutMs;
   let pending = moves.toSorted(byReplica);
+
   while (pending.length > 0) {
     const waiting: ReplicaDirectory[] = [];
     const outcomes = await alterReplicaLogDirs(client, pending);
@@ -38,11 +39,13 @@ export async function startMoves(
           `Successfully started moving log directory to ${move.logDir} for replica ${partitionName(move)} with broker ${move.brokerId} \n`,
         );
     }
+
     pending = waiting;
     if (pending.length > 0 && Date.now() >= deadline)
       throw new TerseFailure(
         `Timed out before log directory move${pending.length === 1 ? '' : 's'} could be started for: ${pending.map(replicaName).join(',')}`,
       );
+
     if (pending.length > 0) await sleep(foregroundClock, RETRY_MS);
   }
 }

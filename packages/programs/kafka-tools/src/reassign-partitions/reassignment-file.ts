@@ -31,6 +31,7 @@ export const byReplica = (a: ReplicaDirectory, b: ReplicaDirectory): number =>
 export function readReassignment(file: string): Reassignment {
   const { version = 1, partitions = [] } = readJsonFile(file);
   if (version !== 1) throw new StateError(`Not supported version field value ${String(version)}`);
+
   const entries = (partitions as Record<string, unknown>[]).map((entry) => {
     const { topic, partition, replicas } = entry;
     if (typeof topic !== 'string' || !Number.isInteger(partition) || !isListOf(replicas, Number.isInteger))
@@ -43,6 +44,7 @@ export function readReassignment(file: string): Reassignment {
       );
     return { topic, partition: partition as number, replicas: ids, directories };
   });
+
   return {
     partitions: entries.map(({ directories: _, ...partition }) => partition),
     directories: entries.flatMap(({ topic, partition, replicas, directories }) =>

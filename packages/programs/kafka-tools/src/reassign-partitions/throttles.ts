@@ -101,6 +101,7 @@ export async function clearThrottles(
   const live = (await client.describeCluster()).brokers.map(({ brokerId }) => brokerId);
   const brokers = [...new Set([...live, ...partitions.flatMap(({ replicas }) => replicas)])].sort((a, b) => a - b);
   stdout.write(`Clearing broker-level throttles on broker${brokers.length === 1 ? '' : 's'} ${brokers.join(',')}\n`);
+
   const rates = [...REPLICATION_RATES, LOG_DIR_RATE];
   allResults(
     await alterConfigs(
@@ -108,6 +109,7 @@ export async function clearThrottles(
       brokers.map((id) => ({ type: 'BROKER', name: String(id), delete: rates })),
     ),
   );
+
   const topics = [...new Set(partitions.map(({ topic }) => topic))].sort();
   stdout.write(`Clearing topic-level throttles on topic${topics.length === 1 ? '' : 's'} ${topics.join(',')}\n`);
   const replicas = [LEADER_REPLICAS, FOLLOWER_REPLICAS];

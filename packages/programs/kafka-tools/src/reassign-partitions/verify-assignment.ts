@@ -26,6 +26,7 @@ export async function verifyAssignment({ args, stdout, connect }: ReassignContex
   const others = partitions.filter((partition) => !ongoingNames.has(partitionName(partition)));
   const present = await partitionsOf(client, topicsOf(others));
   const replicasOf = new Map(present.map((partition) => [partitionName(partition), partition.replicas]));
+
   const progress = partitions.toSorted(byPartition).map(({ topic, partition, replicas: target }): Progress => {
     const name = partitionName({ topic, partition });
     const replicas = replicasOf.get(name) ?? [];
@@ -36,6 +37,7 @@ export async function verifyAssignment({ args, stdout, connect }: ReassignContex
   const places = await placesOf(client, directories);
   const moves = directories.toSorted(byReplica).map((move) => ({ ...move, place: places.get(replicaName(move)) }));
   const isJson = args.has('json');
+
   if (isJson) {
     const entries = [
       ...progress,
@@ -47,6 +49,7 @@ export async function verifyAssignment({ args, stdout, connect }: ReassignContex
     for (const partition of progress) stdout.write(`${textOf(partition)}\n`);
     stdout.write(`${moves.map((move) => moveState(move, move.place)).join('\n')}\n`);
   }
+
   const isComplete = ongoing.length === 0 && !directories.some((move) => isMoving(places.get(replicaName(move))));
   if (isComplete && !args.has('preserve-throttles'))
     await clearThrottles(client, partitions, isJson ? NOWHERE : stdout);

@@ -27,6 +27,7 @@ export function compareReplicas(
 ): ReplicaComparison {
   const differences: string[] = [];
   let nextOffset = offset;
+
   for (let at = 0; ; at++) {
     const found = replicas.flatMap(({ nodeId, highWatermark, batches }) => {
       const batch = batches[at];
@@ -34,6 +35,7 @@ export function compareReplicas(
     });
     const [first, ...others] = found;
     if (first === undefined || found.length < replicas.length) return { nextOffset, differences, isDiverged: false };
+
     for (const other of others) {
       if (other.lastOffset !== first.lastOffset) {
         differences.push(
@@ -46,6 +48,7 @@ export function compareReplicas(
           `partition ${partition} has unmatched checksum at offset ${first.lastOffset}; replica ${first.nodeId}'s checksum ${first.crc}; replica ${other.nodeId}'s checksum ${other.crc}`,
         );
     }
+
     nextOffset = first.lastOffset + 1;
   }
 }

@@ -16,6 +16,7 @@ test('finds the replicas of all topics in responses without topic IDs', async ()
         ),
       })),
     });
+
   const partitions = ['orders', 'payments'].map((topic) => ({
     topic,
     partition: 0,
@@ -24,6 +25,7 @@ test('finds the replicas of all topics in responses without topic IDs', async ()
     offset: 0,
   }));
   const cluster = { send } as unknown as ClusterClient;
+
   const fetched = await fetchReplicas(cluster, partitions, { maxWaitMs: 1, partitionMaxBytes: 1 }, assert.fail);
   const replicas = [1, 2].map((nodeId) => ({ nodeId, highWatermark: 3, batches: [] }));
   assert.deepEqual(

@@ -46,6 +46,7 @@ export async function fetchReplicas(
   const fetched = new Map<string, FetchedReplica[]>();
   const nodeIds = new Set(partitions.flatMap(({ replicas }) => replicas));
   const names = new Map(partitions.map(({ topicId, topic }) => [topicId, topic]));
+
   await Promise.all(
     [...nodeIds].map(async (nodeId) => {
       const own = partitions.filter(({ replicas }) => replicas.includes(nodeId));
@@ -67,6 +68,7 @@ export async function fetchReplicas(
         }
     }),
   );
+
   return fetched;
 }
 

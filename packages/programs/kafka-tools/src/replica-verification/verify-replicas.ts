@@ -33,20 +33,24 @@ export async function verifyReplicas(context: ReplicaVerificationContext): Promi
   const client = await connect({ brokers: args.value('broker-list') });
   const partitions = await selectPartitions(client, args);
   if (partitions.length === 0) throw new StateError('No topics found. --topics-include may exclude them all.');
+
   const timeText = dateFormat(DEFAULT_DATE_FORMAT.replace(':SSS', ',SSS'));
   const print = (text: string): void => void stdout.write(`${timeText(Date.now())}: ${text}\n`);
   const stop = new StopRequest(endRequested);
   const ended = endRequested.then(() => undefined);
+
   const warn = (text: string): void => {
     if (!stop.isInterrupted) stderr.write(text);
   };
   print('verification process is started');
   let reportedMs = Date.now();
+
   for (;;) {
     const fetched = await Promise.race([ended, fetchReplicas(client.cluster, partitions, limits, warn)]);
     if (fetched === undefined) return stop.exitCode;
     let worst = { lag: -1, partition: partitions[0]! };
     let isComplete = true;
+
     for (const partition of partitions) {
       const replicas = fetched.get(partitionName(partition)) ?? [];
       if (replicas.length < partition.replicas.length) isComplete = false;
@@ -61,9 +65,11 @@ export async function verifyReplicas(context: ReplicaVerificationContext): Promi
         if (isDiverged) return 1;
         partition.offset = nextOffset;
       }
+
       const lag = Math.max(partition.offset, ...replicas.map(({ highWatermark }) => highWatermark)) - partition.offset;
       if (lag > worst.lag) worst = { lag, partition };
     }
+
     if (Date.now() - reportedMs > intervalMs) {
       const { lag, partition } = worst;
       print(
@@ -72,6 +78,7 @@ export async function verifyReplicas(context: ReplicaVerificationContext): Promi
       printJson({ ...placeOf(partition), maxLag: lag, partitions: partitions.length });
       reportedMs = Date.now();
     }
+
     if (!isComplete) await sleep(foregroundClock, RETRY_MS, stop.signal);
   }
 }

@@ -52,6 +52,7 @@ export async function measureShareConsumers(context: ShareConsumerPerfTestContex
 
   let total = 0;
   const timer = setTimeout(() => stop.now(), timeoutMs);
+
   const read = async (member: Member, index: number): Promise<void> => {
     for await (const { keyBytes, valueBytes } of member.consumer) {
       timer.refresh();
@@ -67,6 +68,7 @@ export async function measureShareConsumers(context: ShareConsumerPerfTestContex
       if (++total >= limit) stop.now();
     }
   };
+
   let timeMs = 0;
   let metrics: string[] = [];
   try {
@@ -78,11 +80,13 @@ export async function measureShareConsumers(context: ShareConsumerPerfTestContex
       metrics = members.map(({ consumer, clientId }) => metricsTable(consumer.metrics(), clientId));
     await Promise.all(members.map(({ consumer }) => consumer.close()));
   }
+
   if (args.has('show-consumer-stats'))
     for (const [i, { clientId, progress }] of members.entries())
       text.write(
         `Share consumer ${i + 1} having client id ${clientId} consumption metrics- ${rates(start, { ...progress, timeMs })}\n`,
       );
+
   if (total < limit && !stop.isInterrupted) text.write(timeoutWarning(timeoutMs));
   const bytes = members.reduce((sum, { progress }) => sum + progress.bytes, 0);
   printJson({ records: total, bytes, elapsedMs: timeMs - start.timeMs });

@@ -41,10 +41,12 @@ export async function deleteTopicOffsets(context: ShareGroupsContext): Promise<v
   const { args, stdout } = context;
   const topics = [...new Set(args.values('topic'))].sort();
   const client = await connectWithTimeout(context);
+
   const failed = (error: unknown): Outcomes<true> => {
     if (!(error instanceof KafkaError)) throw error;
     return new Map(topics.map((topic) => [topic, error]));
   };
+
   const results = await deleteShareGroupOffsets(client, args.value('group')!, topics).catch(failed);
   for (const topic of topics.filter((name) => !results.has(name)))
     results.set(topic, new StateError(`Offset deletion result for topic "${topic}" was not included in the response`));
@@ -53,6 +55,7 @@ export async function deleteTopicOffsets(context: ShareGroupsContext): Promise<v
   if (GROUP_ERRORS.includes(errorCode)) stdout.write(`\nError: ${error!.message}\n`);
   else if (error !== undefined && !TOPIC_ERRORS.includes(errorCode))
     stdout.write(`\nError: Encounter some unknown error: ${apiException(error)}\n`);
+
   const width = widthOf(topics, 15);
   stdout.write(`\n${columns(['TOPIC', 'STATUS'], [width])}`);
   for (const topic of topics) {
@@ -60,6 +63,7 @@ export async function deleteTopicOffsets(context: ShareGroupsContext): Promise<v
     const status = failure instanceof KafkaError ? `Error: ${failure.message}` : 'Successful';
     stdout.write(`\n${columns([topic, status], [width])}`);
   }
+
   stdout.write('\n');
 }
 

@@ -38,10 +38,12 @@ function printOffsets({ groupId, offsets: rows }: ListedShareGroupOffsets, { arg
     }
     return;
   }
+
   if (rows.length === 0) {
     stdout.write(`\nShare group '${groupId}' has no offset information.\n`);
     return;
   }
+
   const table = tableText(rows, [
     { title: 'GROUP', cell: () => groupId, minWidth: MIN_WIDTH },
     { title: 'TOPIC', cell: (row) => row.topic, minWidth: MIN_WIDTH },
@@ -87,8 +89,10 @@ function printMembers(group: ShareGroupDescription, context: ShareGroupsContext)
     }
     return;
   }
+
   printUnusualState(group, context);
   if (group.state === 'Dead' || members.length === 0) return;
+
   const table = tableText(members, [
     { title: 'GROUP', cell: () => group.groupId, minWidth: MIN_WIDTH },
     { title: 'CONSUMER-ID', cell: (member) => member.memberId, minWidth: MIN_WIDTH },

@@ -30,8 +30,10 @@ export const shareGroupsTool: KafkaTool<OptionName> = {
         throw new UsageError('Option [delete] takes either [group] or [all-groups], not both.');
       if (has('topic')) throw new UsageError('Option [delete] does not take the option: [topic]');
     }
+
     if (has('delete-offsets') && !(has('group') && has('topic')))
       throw new UsageError('Option [delete-offsets] takes the following options: [group], [topic]');
+
     if (has('reset-offsets')) {
       checkExecution(args);
       if (!has('group')) throw new UsageError('Option [reset-offsets] takes the option: [group]');
@@ -43,6 +45,7 @@ export const shareGroupsTool: KafkaTool<OptionName> = {
         );
       checkScenarios(args, SCENARIOS);
     }
+
     args.exclude('group', 'all-groups', 'list');
     args.exclude('topic', 'list', 'describe');
     requireOneAction(args, ACTIONS, '--list, --describe, --delete, --reset-offsets, --delete-offsets.');

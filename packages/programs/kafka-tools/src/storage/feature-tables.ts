@@ -59,17 +59,21 @@ function dependenciesOf(text: string): FeatureDependencies {
       `Invalid feature format: ${text}. Expected format: 'feature=version' (e.g. 'group.version=1')`,
     );
   }
+
   const name = text.slice(0, equals).trim();
   const level = parseLevel(text.slice(equals + 1).trim());
   if (level === undefined) {
     throw new TerseFailure(`Invalid version format: ${text.slice(equals + 1).trim()} for feature ${name}`);
   }
+
   if (name === METADATA_VERSION_FEATURE) {
     if (knownMetadataVersion(level) === undefined) throw new TerseFailure(`Unknown metadata.version ${level}`);
     return { feature: name, level, requires: {} };
   }
+
   const feature = PRODUCTION_FEATURES.find((candidate) => candidate.name === name);
   if (feature === undefined) throw new TerseFailure(`Unknown feature: ${name}`);
+
   const entry = feature.levels.find((candidate) => candidate.level === level);
   if (entry === undefined) throw new TerseFailure(`Feature level ${level} is not supported for feature ${name}`);
   return { feature: name, level, requires: entry.dependencies };

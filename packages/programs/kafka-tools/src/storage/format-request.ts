@@ -40,6 +40,7 @@ export function formatRequest(config: BrokerConfig, args: FormatArguments, newDi
         'dynamic quorum, please remove controller.quorum.voters and specify controller.quorum.bootstrap.servers instead.',
     );
   }
+
   if (args.standalone && !isController) throw new TerseFailure('You can only use --standalone on a controller.');
   if (!args.noInitialControllers && isController && hasDynamicQuorum && !wantsControllers) {
     throw new TerseFailure(
@@ -47,11 +48,13 @@ export function formatRequest(config: BrokerConfig, args: FormatArguments, newDi
         '--standalone, --initial-controllers, or --no-initial-controllers.',
     );
   }
+
   const initialControllers = args.standalone
     ? [standaloneController(config, newDirectoryId())]
     : args.initialControllers === undefined
       ? undefined
       : parseInitialControllers(args.initialControllers);
+
   return {
     directories: logDirectoriesOf(config),
     metadataLogDir: config.metadataLogDir,

@@ -34,6 +34,7 @@ test('version-mapping and feature-dependencies print the tables of the metadata 
     '',
   ];
   assert.deepEqual(await storage('version-mapping'), { code: 0, stdout: newest.join('\n'), stderr: '' });
+
   assert.deepEqual(
     await storage('feature-dependencies', '-feligible.leader.replicas.version=1', '--feature=group.version=2'),
     {
@@ -70,11 +71,13 @@ test('info prints the metadata and the problems of log directories', (t) => {
   const at = (name: string): string => join(directory, name);
   for (const name of ['a', 'b', 'bare']) mkdirSync(at(name));
   writeFileSync(at('file'), '');
+
   const meta = (name: string, node: number) =>
     writeFileSync(
       join(at(name), 'meta.properties'),
       `version=1\nnode.id=${node}\ncluster.id=c\ndirectory.id=${name.padEnd(22, 'A')}\n`,
     );
+
   meta('a', 1);
   meta('b', 1);
   const metadata = 'Found metadata: {cluster.id=c, directory.id=aAAAAAAAAAAAAAAAAAAAAA, node.id=1, version=1}\n\n';
@@ -83,17 +86,20 @@ test('info prints the metadata and the problems of log directories', (t) => {
     text: `Found log directories:\n  ${at('a')}\n  ${at('b')}\n\n${metadata}`,
     code: 0,
   });
+
   assert.deepEqual(report([at('a'), at('bare'), at('file'), at('none')]), {
     text:
       `Found log directories:\n  ${at('a')}\n  ${at('bare')}\n\n${metadata}` +
       `Found problems:\n  ${at('bare')} is not formatted.\n  ${at('file')} is not a directory\n  ${at('none')} does not exist\n\n`,
     code: 1,
   });
+
   meta('b', 2);
   assert.match(
     report([at('a'), at('b')]).text,
     /Found problem:\n {2}Mismatched node IDs between storage directories\.\n/,
   );
+
   writeFileSync(at('b/meta.properties'), 'version=2\n');
   assert.deepEqual(report([at('b')]), {
     text:

@@ -33,6 +33,7 @@ async function runCommand(context: ToolContext, loadFormatter: () => Promise<For
   const { args, env } = context;
   const outputs = outputsOf(context);
   const { text, printJson } = outputs;
+
   switch (args.command) {
     case 'random-uuid': {
       const uuid = randomUuid(systemRandom.bytes);
@@ -51,12 +52,14 @@ async function runCommand(context: ToolContext, loadFormatter: () => Promise<For
       return 0;
     }
   }
+
   const [{ readConfig }, { formatRequest, logDirectoriesOf }, { storageInfo, storageInfoCode, storageInfoText }] =
     await Promise.all([
       import('@skarab/command-line/read-config'),
       import('./format-request.ts'),
       import('./storage-info.ts'),
     ]);
+
   const config = await readConfig(args.value('config')!, env);
   if (args.command === 'info') {
     const info = storageInfo(logDirectoriesOf(config));
@@ -64,6 +67,7 @@ async function runCommand(context: ToolContext, loadFormatter: () => Promise<For
     printJson(info);
     return storageInfoCode(info);
   }
+
   const request = formatRequest(config, formatArguments(args), () => randomUuid(systemRandom.bytes));
   const formatDirectories = await loadFormatter();
   await formatDirectories(request, (line) => text.write(`${line}\n`));

@@ -48,6 +48,7 @@ export async function inputOffsets(
       return endOf(partition);
     });
   }
+
   const shift = args.has('shift-by') ? Number(args.long('shift-by')) : undefined;
   const plan = args.has('from-file') ? resetPlan(readTextFile(args.value('from-file')!)) : undefined;
   const offsets = at((partition) => {

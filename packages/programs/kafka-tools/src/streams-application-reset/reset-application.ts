@@ -86,6 +86,7 @@ async function resetOffsets(
     stdout.write('No input or intermediate topics specified. Skipping seek.\n');
     return { offsets: [], missingTopics: [] };
   }
+
   if (inputs.length > 0) stdout.write(`Reset-offsets for input topics ${list(inputs)}\n`);
   if (intermediates.length > 0) stdout.write(`Seek-to-end for intermediate topics ${list(intermediates)}\n`);
   const missingTopics = [
@@ -100,6 +101,7 @@ async function resetOffsets(
     partitions.filter(({ topic }) => inputs.includes(topic) === isInput),
   );
   const offsets: NewOffset[] = [];
+
   try {
     if (input!.length > 0) {
       stdout.write(`Following input topics offsets will be reset to (for consumer group ${groupId})\n`);
@@ -112,6 +114,7 @@ async function resetOffsets(
     stderr.write('ERROR: Resetting offsets failed.\n');
     throw error;
   }
+
   if (intermediate!.length > 0) offsets.push(...(await endOffsets(client, groupId, intermediate!, stdout)));
   if (!args.has('dry-run')) allResults(await alterGroupOffsets(client, groupId, offsets));
   stdout.write('Done.\n');
@@ -157,6 +160,7 @@ async function deleteInternalTopics(
     throw new StateError(
       'Invalid topic specified in the --internal-topics option. Ensure that the topics specified are all internal topics. Do a dry run without the --internal-topics option to see the list of all internal topics that can be deleted.',
     );
+
   const [kind, names] = specified.length > 0 ? (['specified', specified] as const) : (['inferred', inferred] as const);
   stdout.write(`Deleting ${kind} internal topics ${list(names)}\n`);
   if (!args.has('dry-run') && names.length > 0)
@@ -166,6 +170,7 @@ async function deleteInternalTopics(
       if (!(error instanceof KafkaError)) throw error;
       throw new StateError(`Encountered an error deleting one or more topics: ${error.message}`);
     }
+
   stdout.write('Done.\n');
   return names;
 }

@@ -26,9 +26,11 @@ export async function deleteStreamsGroups(context: StreamsGroupsContext): Promis
     // Look up the internal topics first, because their names are known only while the group exists.
     for (const { groupId } of empty) internalTopics.set(groupId, await internalTopicsOf(client, groupId, stdout));
   }
+
   const deleted = await deletePresentGroups(client, groupIds, present, KIND, stdout);
   const withTopics = deleted.filter((groupId) => (internalTopics.get(groupId) ?? []).length > 0);
   const failures = new Map<string, string>();
+
   for (const groupId of withTopics) {
     try {
       await deleteTopics(client, internalTopics.get(groupId)!, (topic) =>
@@ -39,6 +41,7 @@ export async function deleteStreamsGroups(context: StreamsGroupsContext): Promis
       failures.set(groupId, apiException(error));
     }
   }
+
   if (failures.size > 0) {
     stdout.write('Deletion of some associated internal topics failed:\n');
     for (const [groupId, reason] of failures)

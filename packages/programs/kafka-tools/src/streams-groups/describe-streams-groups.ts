@@ -41,6 +41,7 @@ async function groupJson(
     const epochs = { groupEpoch, assignmentEpoch, topologyEpoch };
     return [{ group: groupId, state, coordinator, ...epochs, members: members.length }];
   }
+
   if (args.has('members'))
     return members.map(({ memberId, processId, clientId, epoch, assignment, targetAssignment }) => ({
       group: groupId,
@@ -51,6 +52,7 @@ async function groupJson(
       assignment,
       targetAssignment,
     }));
+
   return (await readOffsets(client, group)).map(({ topic, partition, current, end, lag }) => ({
     group: groupId,
     topic,
@@ -82,12 +84,14 @@ async function readOffsets(
     ]),
   );
   const partitions = new Map<string, TopicPartition>();
+
   for (const { assignment } of members) {
     for (const { subtopologyId, partitions: ids } of assignment.activeTasks) {
       for (const topic of topicsOf.get(subtopologyId) ?? [])
         for (const partition of ids) partitions.set(`${topic}-${partition}`, { topic, partition });
     }
   }
+
   const all = sortPartitions([...partitions.values()]);
   const committed = await committedOffsets(client, groupId);
   const startOf = await offsetsAt(client, all, 'earliest');
@@ -113,6 +117,7 @@ function printOffsets(
     10,
     ...(isVerbose ? [15, 15, 15, 15] : []),
   ];
+
   const details = isVerbose ? ['CURRENT-OFFSET', 'LEADER-EPOCH', 'LOG-END-OFFSET'] : [];
   stdout.write(`${columns(['GROUP', 'TOPIC', 'PARTITION', ...details, 'OFFSET-LAG'], widths)}\n`);
   for (const { topic, partition, current, leaderEpoch, end, lag } of offsets) {
@@ -143,6 +148,7 @@ function printMembers(
   // Kafka's tool prints no space between the epoch of the topology and the member.
   const afterEpoch = (epoch: string | number, member: string): string =>
     isVerbose ? `${String(epoch).padEnd(15)}${member}` : member;
+
   const table = tableText(members, [
     { title: 'GROUP', cell: () => groupId, minWidth: MIN_WIDTH },
     { title: 'TARGET-ASSIGNMENT-EPOCH', cell: () => assignmentEpoch, width: 25, isShown: isVerbose },
@@ -166,6 +172,7 @@ function printMembers(
         tasksText(member.assignment, '') + (isVerbose ? tasksText(member.targetAssignment, 'TARGET-') : ''),
     },
   ]);
+
   stdout.write(table);
 }
 

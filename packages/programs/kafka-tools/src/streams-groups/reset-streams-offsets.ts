@@ -23,6 +23,7 @@ export async function resetStreamsOffsets(context: StreamsGroupsContext): Promis
   const client = await connectWithTimeout(context);
   const groupIds = await selectGroups(context, () => listGroups(client, { types: ['Streams'] }));
   const plan: (NewOffset & { group: string })[] = [];
+
   for (const group of groupIds) {
     const state = (await foundGroup(describeStreamsGroups(client, [group])))?.state;
     if (state !== undefined && state !== 'Empty' && state !== 'Dead') {
@@ -31,6 +32,7 @@ export async function resetStreamsOffsets(context: StreamsGroupsContext): Promis
       );
       continue;
     }
+
     const partitions = await selectedPartitions(client, group, context);
     const committed = await committedOffsets(client, group);
     const offsets = await newOffsets(client, group, partitions, committed, context);
@@ -39,10 +41,12 @@ export async function resetStreamsOffsets(context: StreamsGroupsContext): Promis
     allResults(await alterGroupOffsets(client, group, offsets));
     if (state !== undefined) await deleteInternalTopics(client, group, context);
   }
+
   if (args.has('export')) {
     stdout.write(`${formatOffsets(plan, args.values('group').length !== 1)}\n`);
     return;
   }
+
   if (groupIds.length > 0) stdout.write(`\n${columns(['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], WIDTHS)}`);
   for (const { group, topic, partition, offset } of plan)
     stdout.write(`\n${columns([group, topic, partition, offset], WIDTHS)}`);
@@ -76,6 +80,7 @@ async function deleteInternalTopics(
     ? await internalTopicsOf(client, groupId, stdout)
     : args.values('delete-internal-topic');
   if (topics.length === 0) return;
+
   try {
     await deleteTopics(client, topics);
   } catch (error) {

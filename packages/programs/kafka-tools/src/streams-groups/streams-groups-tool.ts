@@ -32,15 +32,18 @@ export const streamsGroupsTool: KafkaTool<OptionName> = {
       if (args.has('input-topic') || args.has('all-input-topics'))
         throw new UsageError('Kafka Streams does not support topic-specific offset deletion from a streams group.');
     }
+
     if (args.has('delete-offsets')) checkDeleteOffsets(args);
     if (args.has('reset-offsets')) {
       checkExecution(args);
       requireGroups(args, 'reset-offsets');
       checkScenarios(args);
     }
+
     checkInternalTopics(args);
     if ((args.has('dry-run') || args.has('execute')) && !args.has('reset-offsets'))
       throw new UsageError('Only Option [reset-offsets] accepts [execute] or [dry-run]');
+
     args.exclude('list', 'members', 'offsets');
     args.exclude('group', 'all-groups', 'list');
     args.exclude('input-topic', 'list', 'describe', 'delete');

@@ -27,9 +27,11 @@ export async function createTopic({ args, stdout, connect }: TopicsContext): Pro
     stdout.write(
       "WARNING: Due to limitations in metric names, topics with a period ('.') or underscore ('_') could collide. To avoid issues it is best to use either, but not both.\n",
     );
+
   if (replicationFactor !== undefined && (replicationFactor < 1 || replicationFactor > MAX_REPLICATION_FACTOR))
     throw new StateError(`The replication factor must be between 1 and ${MAX_REPLICATION_FACTOR} inclusive`);
   if (partitions !== undefined && partitions < 1) throw new StateError('The partitions must be greater than 0');
+
   const topic = {
     name,
     partitions,

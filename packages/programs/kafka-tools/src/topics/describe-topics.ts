@@ -51,17 +51,20 @@ export async function describeTopics({ args, stdout, connect }: TopicsContext): 
   const client = await connect();
   const topics = await selectedTopics(client, args);
   if (topics.length === 0) return;
+
   const [configs, reassignments, { brokers }] = await Promise.all([
     topicConfigs(client, topics),
     ongoingReassignments(client, topics),
     client.send(metadataApi, newMetadataRequest({ topics: [] })),
   ]);
   const liveBrokers = new Set(brokers.map(({ nodeId }) => nodeId));
+
   for (const topic of topics) {
     const config = configs.get(topic.name)!;
     const reassignmentOf = ({ partitionIndex }: Partition): OngoingPartitionReassignment | undefined =>
       reassignments.get(`${topic.name}-${partitionIndex}`);
     const isReported = partitionFilter(args, config.minInsyncReplicas, liveBrokers, reassignmentOf);
+
     const partitions = topic.partitions.filter(isReported ?? (() => true));
     const isShown = isReported
       ? partitions.length > 0
@@ -71,6 +74,7 @@ export async function describeTopics({ args, stdout, connect }: TopicsContext): 
       stdout.write(`${JSON.stringify(topicJson(topic, partitions, config, reassignmentOf))}\n`);
       continue;
     }
+
     if (isReported === undefined) stdout.write(topicLine(topic, config, reassignmentOf));
     if (args.has('topics-with-overrides')) continue;
     for (const partition of partitions) stdout.write(partitionLine(topic.name, partition, reassignmentOf(partition)));
@@ -109,6 +113,7 @@ async function partitionsOf(
   if (names.length === 0) return [];
   const topics = new Map<string, Topic>();
   let cursor: DescribeTopicPartitionsResponseCursor | null = null;
+
   do {
     const request = newDescribeTopicPartitionsRequest({
       topics: names.map((name) => ({ name })),
@@ -122,6 +127,7 @@ async function partitionsOf(
     });
     if (response === undefined)
       return (await allTopics(client)).filter(({ name }) => names.includes(name)).map(withoutElr);
+
     for (const { name, topicId, partitions, errorCode } of response.topics) {
       checkResponse(errorCode);
       // A topic with many partitions continues in the next response.
@@ -129,8 +135,10 @@ async function partitionsOf(
       if (known === undefined) topics.set(name!, { name: name!, topicId, partitions });
       else known.partitions.push(...partitions);
     }
+
     cursor = response.nextCursor;
   } while (cursor !== null);
+
   return [...topics.values()];
 }
 
@@ -167,6 +175,7 @@ async function ongoingReassignments(
   });
   const response = await client.send(listPartitionReassignmentsApi, request);
   if (response.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) return new Map();
+
   checkResponse(response.errorCode, response.errorMessage);
   return new Map(
     response.topics.flatMap(({ name, partitions }) =>
@@ -241,6 +250,7 @@ function partitionLine(
     `Elr: ${eligibleLeaderReplicas?.join(',') ?? 'N/A'}`,
     `LastKnownElr: ${lastKnownElr?.join(',') ?? 'N/A'}`,
   ];
+
   return `${fields.join('\t')}\n`;
 }
 

@@ -38,10 +38,12 @@ export const topicsTool: KafkaTool<keyof typeof options> = {
       throw new UsageError(
         'Command must include exactly one action: --list, --describe, --create, --alter or --delete',
       );
+
     if (args.has('delete-config'))
       stderr.write(
         'delete-config option is no longer supported and deprecated since version 4.0. The config will be fully removed in future releases.\n',
       );
+
     if (!args.has('bootstrap-server')) throw new UsageError('--bootstrap-server must be specified');
     if (args.has('describe') && args.has('if-exists')) {
       if (!args.has('topic') && !args.has('topic-id'))
@@ -51,6 +53,7 @@ export const topicsTool: KafkaTool<keyof typeof options> = {
           'Only topic id will be used when both --topic and --topic-id are specified and topicId is not Uuid.ZERO_UUID\n',
         );
     }
+
     if (!args.has('list') && !args.has('describe')) args.require('topic');
     if (args.has('alter')) {
       if (args.has('config'))
@@ -59,6 +62,7 @@ export const topicsTool: KafkaTool<keyof typeof options> = {
         );
       args.require('partitions');
     }
+
     checkCombinations(args);
   },
   async run(context) {

@@ -32,6 +32,7 @@ export async function findHanging(context: ToolContext): Promise<void> {
     );
   if (partition !== undefined && topic === undefined)
     throw new StateError('The --partition argument requires --topic to be provided');
+
   const timeoutMs = (args.integer('max-transaction-timeout') ?? DEFAULT_TIMEOUT_MINUTES) * MS_PER_MINUTE;
   const client = await connect();
   const partitions =
@@ -39,6 +40,7 @@ export async function findHanging(context: ToolContext): Promise<void> {
       ? [{ topic, partition }]
       : await explained('Failed to describe topics', partitionsOf(client, topic, brokerId));
   const hanging = await hangingAmong(client, await openTransactions(client, partitions, brokerId, timeoutMs));
+
   const rows = hanging.map(({ topic, partition, producer }) => ({
     Topic: topic,
     Partition: partition,
@@ -91,6 +93,7 @@ async function openTransactions(
       }
     }
   }
+
   return candidates;
 }
 
@@ -101,6 +104,7 @@ async function hangingAmong(client: AdminClient, candidates: readonly Candidate[
     `Failed to list transactions for ${producerIds.length} producers`,
     listTransactions(client, { producerIds }),
   );
+
   /** For each producer, the partitions to which its coordinator will still write a transaction marker. */
   const pending = new Map<number, Set<string>>();
   const ids = known.map(({ transactionalId }) => transactionalId);
@@ -108,6 +112,7 @@ async function hangingAmong(client: AdminClient, candidates: readonly Candidate[
     `Failed to describe ${known.length} transactions`,
     describeTransactions(client, ids),
   );
+
   for (const { transactionalId, producerId } of known) {
     const outcome = outcomes.get(transactionalId)!;
     if (outcome instanceof KafkaError && outcome.code !== 'TRANSACTIONAL_ID_NOT_FOUND')
@@ -115,5 +120,6 @@ async function hangingAmong(client: AdminClient, candidates: readonly Candidate[
     const partitions = outcome instanceof KafkaError ? [] : outcome.partitions.map(partitionName);
     pending.set(producerId, new Set(partitions));
   }
+
   return candidates.filter((candidate) => !pending.get(candidate.producer.producerId)?.has(partitionName(candidate)));
 }

@@ -8,12 +8,14 @@ import { explained } from './explained.ts';
 export async function manageTransactions(context: ToolContext): Promise<void> {
   const { args, connect } = context;
   const client = await connect();
+
   if (args.command === 'list') {
     const filters = {
       minDurationMs: Number(args.long('duration-filter') ?? -1),
       transactionalIdPattern: args.value('transactional-id-pattern') || undefined,
     };
     const transactions = await explained('Failed to list transactions', listTransactions(client, filters));
+
     const rows = transactions.map(({ transactionalId, coordinatorId, producerId, state }) => ({
       TransactionalId: transactionalId,
       Coordinator: coordinatorId,
@@ -28,6 +30,7 @@ export async function manageTransactions(context: ToolContext): Promise<void> {
       describeTransactions(client, [id]).then(onlyResult),
     );
     const { startTimestamp = null, partitions } = transaction;
+
     const row = {
       CoordinatorId: transaction.coordinatorId,
       TransactionalId: id,

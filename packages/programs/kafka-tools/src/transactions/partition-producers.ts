@@ -21,11 +21,13 @@ export async function managePartitionProducers(context: ToolContext): Promise<vo
     );
     return;
   }
+
   const brokerId = args.integer('broker-id');
   const { producers } = await explained(
     `Failed to describe producers for partition ${partitionName(partition)} on ${brokerId === undefined ? 'leader' : `broker ${brokerId}`}`,
     describeProducers(await connect(), [partition], { brokerId }).then(onlyResult),
   );
+
   const rows = producers.map((producer) => ({
     ProducerId: producer.producerId,
     ProducerEpoch: producer.producerEpoch,
@@ -49,11 +51,13 @@ function openTransaction(
 ): (client: AdminClient) => Promise<HangingTransaction> {
   const startOffset = args.long('start-offset');
   if (startOffset !== undefined) return (client) => transactionAt(client, partition, startOffset);
+
   const producerId = args.long('producer-id');
   if (producerId === undefined)
     throw new StateError(
       'The transaction to abort must be identified either with --start-offset (for brokers on 3.0 or above) or with --producer-id, --producer-epoch, and --coordinator-epoch (for older brokers)',
     );
+
   const missing = ['producer-epoch', 'coordinator-epoch'].find((option) => !args.has(option));
   if (missing !== undefined) throw new StateError(`Missing required argument --${missing}`);
   return async () => ({

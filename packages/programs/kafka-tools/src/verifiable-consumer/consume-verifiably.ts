@@ -36,8 +36,10 @@ export async function consumeVerifiably(context: VerifiableConsumerContext): Pro
       print('offsets_committed', { offsets, error: errorText(error), success: false });
     }
   };
+
   print('startup_complete');
   let total = 0;
+
   try {
     if (limit !== 0)
       for await (const batch of consumer.batches()) {
@@ -59,6 +61,7 @@ export async function consumeVerifiably(context: VerifiableConsumerContext): Pro
     await consumer.close();
     print('shutdown_complete');
   }
+
   return stop.exitCode;
 }
 
@@ -72,6 +75,7 @@ function consumerProperties(args: VerifiableConsumerContext['args']): Map<string
           args.value('assignment-strategy') ?? 'org.apache.kafka.clients.consumer.RangeAssignor',
         ]
       : ['group.remote.assignor', args.value('group-remote-assignor')];
+
   const own = [
     ['bootstrap.servers', args.value('bootstrap-server')],
     ['group.id', args.value('group-id')],

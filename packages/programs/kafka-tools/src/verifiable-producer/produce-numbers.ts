@@ -24,10 +24,12 @@ export async function produceNumbers({ args, stdout, endRequested }: VerifiableP
   print('startup_complete');
   const startMs = Date.now();
   let [sent, acked] = [0, 0];
+
   while (sent !== limit && !stop.isInterrupted) {
     const i = sent++;
     const [key, value] = [keys > 0 ? String(i % keys) : null, `${prefix}${i}`];
     const timestamp = firstTimestamp < 0 ? undefined : firstTimestamp + (Date.now() - startMs);
+
     producer.send({ topic, key, value, timestamp }).then(
       ({ partition, offset }) => {
         acked++;
@@ -38,10 +40,12 @@ export async function produceNumbers({ args, stdout, endRequested }: VerifiableP
         print('producer_send_error', { key, value, topic, exception, message: errorText(error) });
       },
     );
+
     await producer.drained();
     const aheadMs = pauseMs(i, rate, Date.now() - startMs);
     if (aheadMs >= 1) await sleep(foregroundClock, aheadMs, stop.signal);
   }
+
   await producer.close();
   print('shutdown_complete');
   const avg = (acked * 1000) / (Date.now() - startMs);

@@ -20,6 +20,7 @@ export async function shareVerifiably(context: VerifiableShareConsumerContext): 
   const stop = new StopRequest(endRequested);
 
   let acknowledged = 0;
+
   const consumer = kafka.shareConsumer({
     groupId,
     topics: args.value('topic')!,
@@ -55,6 +56,7 @@ export async function shareVerifiably(context: VerifiableShareConsumerContext): 
   };
 
   print('startup_complete');
+
   try {
     const strategy = args.value('offset-reset-strategy')?.toLowerCase();
     if (strategy) {
@@ -62,6 +64,7 @@ export async function shareVerifiably(context: VerifiableShareConsumerContext): 
       onlyResult(await alterConfigs(await connect(), [{ type: 'GROUP', name: groupId, set }]));
       print('offset_reset_strategy_set', { offsetResetStrategy: strategy });
     }
+
     if (limit !== 0)
       for await (const record of consumer) {
         // Records that arrive together are reported together, before a broker can respond to their acknowledgement.
@@ -76,5 +79,6 @@ export async function shareVerifiably(context: VerifiableShareConsumerContext): 
     await consumer.close();
     print('shutdown_complete');
   }
+
   return stop.exitCode;
 }

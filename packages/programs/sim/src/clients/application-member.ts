@@ -27,6 +27,7 @@ export class ApplicationMember extends RunningClient implements Owner {
     super(simulation, process);
     this.name = `application ${process}`;
     this.#owners = owners;
+
     this.#consumer = this.client.kafka().consumer({
       groupId,
       topics: topic,

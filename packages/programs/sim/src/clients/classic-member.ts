@@ -110,6 +110,7 @@ export class ClassicMember extends Member {
     const metadata = subscriptionTo(topic, { owned, generationId });
     if (memberId === '') owners.replaceBy(this);
     this.#releaseToLeader();
+
     const request = newJoinGroupRequest({
       groupId,
       sessionTimeoutMs,
@@ -120,6 +121,7 @@ export class ClassicMember extends Member {
       protocols: [{ name: this.#assignor, metadata }],
     });
     const response = await this.coordinator.send(joinGroupApi, request, JOIN_TIMEOUT_MS);
+
     if (response?.errorCode === ErrorCode.MEMBER_ID_REQUIRED) this.memberId = response.memberId;
     else if (this.#isAccepted('JoinGroup', response?.errorCode, sentMs)) {
       this.memberId = response!.memberId;
@@ -128,6 +130,7 @@ export class ClassicMember extends Member {
       this.#releaseToLeader();
       return response;
     }
+
     return undefined;
   }
 
@@ -150,6 +153,7 @@ export class ClassicMember extends Member {
       memberId: members[i]!.memberId,
       assignment: assignmentOf(topic, owned),
     }));
+
     const request = newSyncGroupRequest({
       groupId,
       generationId,
@@ -161,6 +165,7 @@ export class ClassicMember extends Member {
     });
     const response = await this.coordinator.send(syncGroupApi, request, JOIN_TIMEOUT_MS);
     if (!this.#isAccepted('SyncGroup', response?.errorCode, sentMs)) return false;
+
     // Ignore a response that was sent before another member with the same instance ID joined.
     if (this.#options.owners.isReplaced(this)) return false;
     this.#isKnown = true;

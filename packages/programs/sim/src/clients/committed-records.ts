@@ -20,6 +20,7 @@ export function committedRecords(
   const aborting = new Set<number>();
   const committed: CommittedRecord[] = [];
   let nextOffset = fromOffset;
+
   for (const batch of iterateBatches(toBytes(records ?? EMPTY_BYTES))) {
     while (aborted.length > 0 && Number(aborted[0]!.firstOffset) <= batch.lastOffset)
       aborting.add(Number(aborted.shift()!.producerId));
@@ -31,5 +32,6 @@ export function committedRecords(
     }
     nextOffset = batch.nextOffset;
   }
+
   return { records: committed, nextOffset };
 }

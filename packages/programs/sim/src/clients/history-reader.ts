@@ -65,6 +65,7 @@ export class HistoryReader extends RunningClient {
   async #fetch(node: SimNode, offset: number, partitionMaxBytes: number) {
     const log = this.#logOn(node);
     if (log === undefined) return undefined;
+
     const [{ highWatermark, localStartOffset }, { version }] = [log, log.tier];
     const partitions = [
       newFetchRequestFetchPartition({ partition: this.#partition, fetchOffset: BigInt(offset), partitionMaxBytes }),
@@ -76,10 +77,12 @@ export class HistoryReader extends RunningClient {
     const data = response?.responses[0]?.partitions[0];
     if (data === undefined) void cluster.leaderOf(this.#topic, this.#partition).catch(() => {});
     if (data === undefined || this.#logOn(node) !== log || log.tier.version !== version) return undefined;
+
     const at = `offset ${offset} of ${this.#topic} on node ${node.id}`;
     if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)
       assert.ok(offset < log.logStartOffset || offset > highWatermark, `${at} is out of range of ${log}`);
     if (data.errorCode !== ErrorCode.NONE) return undefined;
+
     checkBatches(toBytes(data.records ?? EMPTY_BYTES), log, offset, at);
     const read = committedRecords(data, offset);
     for (const { value } of read.records) assert.ok(!value.endsWith(DOOMED), `${value} after ${at} was aborted`);

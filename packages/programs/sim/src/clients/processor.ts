@@ -94,9 +94,11 @@ export class Processor extends RunningClient {
     const atLeast = this.#tracker.committedEnd(input);
     const { errorCode, offset } = await this.#offsets.committed(inputPartition);
     if (errorCode !== ErrorCode.NONE) throw new Error(`position of ${this.#group}: ${errorName(errorCode)}`);
+
     let committed = Math.max(0, offset);
     if (!this.isSuperseded) this.#tracker.foundPosition(input, committed, atLeast);
     this.position = committed;
+
     while (!this.isStopped) {
       const data = await this.#fetcher.fetch(this.position);
       if (data === undefined) continue;
@@ -121,6 +123,7 @@ export class Processor extends RunningClient {
     const { inputTopic, inputPartition, outputTopic, process } = this.#task;
     const producer = this.#producer;
     await producer.begin();
+
     const transaction = this.#tracker.begin(`${inputTopic}-${inputPartition}`, from, to);
     const output = records.flatMap(({ value }) => process(value));
     for (const [partition, entries] of Map.groupBy(output, (entry) => entry.partition)) {
@@ -128,11 +131,13 @@ export class Processor extends RunningClient {
       for (const value of values) transaction.written.push(`${outputTopic}-${partition}: ${value}`);
       await producer.send(outputTopic, partition, values);
     }
+
     await producer.commitOffset(this.#group, inputTopic, inputPartition, to);
     if (this.simulation.random.next() < ABORT_SHARE) {
       await producer.end(false);
       return false;
     }
+
     transaction.outcome = 'committed or not';
     await producer.end(true);
     transaction.outcome = 'committed';

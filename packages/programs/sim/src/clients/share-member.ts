@@ -110,12 +110,14 @@ export class ShareMember extends RunningClient {
       memberEpoch: this.#memberEpoch,
       subscribedTopicNames: this.#isFull ? [topic] : null,
     });
+
     const response = await this.#coordinator.send(shareGroupHeartbeatApi, request);
     if (response === undefined || TRANSIENT_ERRORS.has(response.errorCode)) {
       this.#coordinator.forget();
       this.#isFull = true;
       return false;
     }
+
     const { errorCode, memberEpoch, assignment } = response;
     if (OUTDATED.has(errorCode)) {
       this.#memberEpoch = 0;
@@ -127,6 +129,7 @@ export class ShareMember extends RunningClient {
       this.#isFull = false;
       if (assignment !== null) this.#assigned = assignment.topicPartitions.flatMap(({ partitions }) => partitions);
     }
+
     return true;
   }
 

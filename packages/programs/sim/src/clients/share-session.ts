@@ -74,6 +74,7 @@ export class ShareSession {
         ),
       }),
     );
+
     const request = newShareFetchRequest({
       ...this.#identity,
       shareSessionEpoch: this.#epoch,
@@ -86,6 +87,7 @@ export class ShareSession {
     });
     const response = await this.#cluster.send(this.#nodeId, shareFetchApi, request).catch(() => undefined);
     if (!this.#accept('ShareFetch', response?.errorCode)) return response && 'refused';
+
     const fetched = response!.responses.flatMap((topic) => topic.partitions);
     this.#markStale(fetched);
     const acknowledged = fetched
@@ -110,6 +112,7 @@ export class ShareSession {
     });
     const response = await this.#cluster.send(this.#nodeId, shareAcknowledgeApi, request).catch(() => undefined);
     if (!this.#accept('ShareAcknowledge', response?.errorCode)) return response && 'refused';
+
     const acknowledged = response!.responses.flatMap((topic) => topic.partitions);
     this.#markStale(acknowledged);
     return {

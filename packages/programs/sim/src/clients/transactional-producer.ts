@@ -150,6 +150,7 @@ export class TransactionalProducer implements Transactor {
     if (!this.#isVersion2) await this.#addPartition(topic, index);
     const baseSequence = this.#sequences.get(key) ?? 0;
     const timestamp = this.#cluster.settings.clock.nowMs();
+
     const records = buildBatch({
       producerId: Number(this.#producerId),
       producerEpoch: this.#producerEpoch,
@@ -157,6 +158,7 @@ export class TransactionalProducer implements Transactor {
       isTransactional: true,
       records: values.map((value) => ({ key: null, value: Buffer.from(value), timestamp, headers: [] })),
     });
+
     const errorCode = await this.#attempts.repeat(() => {
       this.retries++;
       return this.#produce(topic, index, records);

@@ -92,6 +92,7 @@ export class TransferTracker {
       );
       position.set(input, to);
     }
+
     for (const [input, offset] of last)
       assert.ok(
         (position.get(input) ?? 0) > offset,

@@ -103,18 +103,22 @@ export class Invariants {
         assert.fail(
           `${topic}-${index} on ${id}: start ${logStartOffset}, stable ${lastStableOffset}, high watermark ${highWatermark}, end ${logEndOffset}`,
         );
+
       const firstOffset = log.state.segments.first?.baseOffset ?? logStartOffset;
       if (firstOffset > logStartOffset && !log.config.isTiered)
         assert.fail(
           `${topic}-${index} on node ${id} starts at ${logStartOffset}, but its first segment at ${firstOffset}`,
         );
+
       if (leadership === undefined) continue;
       const before = this.#leaderships.get(leadership);
       if (highWatermark === before?.highWatermark && leaderEpoch === before.leaderEpoch) continue;
+
       if (before !== undefined && highWatermark < before.highWatermark)
         assert.fail(
           `the high watermark of ${topic}-${index} on node ${id} decreased from ${before.highWatermark} to ${highWatermark}`,
         );
+
       if (leaderEpoch !== before?.leaderEpoch)
         this.#addLeader(`${topic}-${index} (${topicId}) epoch ${leaderEpoch}`, id);
       this.#leaderships.set(leadership, { highWatermark, leaderEpoch });

@@ -94,6 +94,7 @@ export class SimNode {
     const random = seededRandom(seed * 17 + id + this.#startCount * 1_000_003);
     const environment = { storage: this.storage, clock: network.clock, random };
     const isVoter = controllers.some((controller) => controller.id === id);
+
     const request = {
       directories: [config.metadataLogDir, ...config.logDirs],
       metadataLogDir: config.metadataLogDir,
@@ -119,11 +120,13 @@ export class SimNode {
     this.#startCount++;
     this.#trace('start');
     network.dns.onStart(id);
+
     const fail = (error: unknown): void => {
       if (this.#process !== process) return;
       this.kill();
       onFailure(this, error);
     };
+
     KafkaNode.start({
       config: this.config,
       configProviders: (...provider) => this.configProviders(...provider),
@@ -212,6 +215,7 @@ export class SimNode {
     const { id, controllers, properties, network } = this.#options;
     const host = network.dns.hostOf(id);
     const listeners = `PLAINTEXT://${host}:${portOf(id, 0)},CONTROLLER://${host}:${portOf(id, 1)}`;
+
     return BrokerConfig.fromProperties(
       new Map(
         Object.entries({

@@ -204,6 +204,7 @@ export class Simulation {
       host: this.network.dns.hostOf(firstId + i),
       port: portOf(firstId + i, 1),
     }));
+
     return Array.from(
       { length: size },
       (_, i) =>

@@ -93,9 +93,11 @@ export function epochAt(log: PartitionLog, offset: number): number | undefined {
 /** Describes a difference between the bucket and the metadata of the leaders, or unfinished work. Returns undefined if there is none. */
 export function findViolation({ nodes, bucket }: Simulation): string | undefined {
   const stored = new Set([...bucket.memory.objects.keys(), ...bucket.memory.unfinishedUploads]);
+
   for (const { id, kafka } of nodes) {
     const tiering = kafka?.broker?.tiering;
     if (tiering === undefined) return `node ${id} is not running`;
+
     for (const { replica, remote } of tiering.manager.partitions) {
       if (!replica.isLeader) continue;
       if (remote === undefined) return `node ${id} has not read the metadata of ${replica.topic}`;
@@ -110,6 +112,7 @@ export function findViolation({ nodes, bucket }: Simulation): string | undefined
       }
     }
   }
+
   const orphans = [...stored].filter((key) => !PROBE.test(key) && !bucket.isForgotten(key));
   return orphans.length === 0 ? undefined : `no metadata names ${orphans.slice(0, 3)}`;
 }

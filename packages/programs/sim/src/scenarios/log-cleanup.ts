@@ -101,6 +101,7 @@ export const directoryMoves: Scenario = {
     const { simulation, admin } = stage;
     const { random } = simulation;
     slowDown(simulation);
+
     const operator = new LogAdmin(simulation, OPERATOR);
     const throttle = { 'replica.alter.log.dirs.io.max.bytes.per.second': String(MOVED_BYTES_PER_SECOND) };
     await simulation.run('moves are throttled', admin.configureBrokers(throttle), 60_000);
@@ -110,6 +111,7 @@ export const directoryMoves: Scenario = {
       const change = admin.configureTopic('latest', { 'delete.retention.ms': '500' });
       await simulation.run('a configuration changes', change, 60_000);
     }
+
     for (let round = 0; round < 12; round++) {
       const node = someNode(simulation);
       if (node !== undefined) await simulation.run('replicas move', moveSome(simulation, operator, node), 60_000);
@@ -121,6 +123,7 @@ export const directoryMoves: Scenario = {
       await simulation.pass(between(simulation, 1, 500));
       killed?.start();
     }
+
     await simulation.pass(2000);
     operator.close();
   },

@@ -62,6 +62,7 @@ const superseded: Scenario<Replication> = {
       const before = end();
       return simulation.until('the copy grows', () => end() > before, SERVICE_RECOVERY_MS);
     };
+
     const former = fleet.revive(fleet.machines[0]!);
     await untilCopied();
     await simulation.pass(1000);
@@ -72,6 +73,7 @@ const superseded: Scenario<Replication> = {
     fleet.expectLateRequests(SERVICE_RECOVERY_MS);
     await simulation.pass(SESSION_MS);
     applications.isReading = false;
+
     const successor = fleet.revive(fleet.machines[1]!);
     await untilCopied();
     await simulation.pass(150);

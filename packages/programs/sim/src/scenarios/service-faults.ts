@@ -104,6 +104,7 @@ export async function disturbService(
   const { simulation, workload } = stage;
   const { clock, random } = simulation;
   let timer: Timer | undefined;
+
   const next = (): void => {
     workload.meddle();
     if (random.int(2) === 0) {
@@ -113,6 +114,7 @@ export async function disturbService(
     }
     timer = clock.after(random.int(MAX_PAUSE_MS), next);
   };
+
   await workload.begin();
   for (let round = 0; round < rounds; round++) {
     next();

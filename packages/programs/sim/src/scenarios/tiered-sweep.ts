@@ -37,6 +37,7 @@ function strike({ clock }: Simulation, node: SimNode, fault: TieredFault): Promi
 function sweepRun(name: string, fault: TieredFault, isStruck: () => boolean): Scenario<Archive> {
   const isAlone = fault === 'power-loss';
   const nodes = isAlone ? 1 : 3;
+
   return {
     name,
     nodes,

@@ -87,13 +87,16 @@ export class Database {
     const tables = this.tables.filter(({ id }) => id % Number(context.properties['tasks.max']) === context.taskId);
     const stored = await context.storedOffsets(tables.map(({ id }) => ({ table: id })));
     const crashes = this.#crashes;
+
     const check = (): void => {
       if (!process.isAlive || crashes !== this.#crashes || context.clock.monotonicMs() < this.#downUntilMs)
         throw new RetriableError('the database is unavailable');
     };
+
     check();
     const positions = new Map(tables.map((table, i) => [table, Number(stored[i]?.['row'] ?? 0)]));
     for (const [table, row] of positions) this.#confirm(table, row);
+
     return {
       batches: () => read(context, positions, check),
       onCommitted: (committed) => {
@@ -117,6 +120,7 @@ async function* read(context: Context, positions: Map<Table, number>, check: () 
   const { clock, random, signal, properties, isExactlyOnce } = context;
   const endsTransactions = isExactlyOnce && properties['transaction.boundary'] === 'connector';
   let committed = new Map(positions);
+
   while (!signal.aborted) {
     await sleep(clock, random.int(MAX_POLL_MS), signal);
     check();
@@ -128,12 +132,14 @@ async function* read(context: Context, positions: Map<Table, number>, check: () 
       batch.push(...itemsOf(table, from, to, random.int(2) === 0));
       positions.set(table, to);
     }
+
     if (endsTransactions && random.int(2) === 0) {
       const isCommit = random.int(5) > 0;
       batch.push({ transaction: isCommit ? 'commit' : 'abort' });
       if (isCommit) committed = new Map(positions);
       else for (const [table, row] of committed) positions.set(table, row);
     }
+
     if (batch.length > 0) yield batch;
     if (random.int(20) === 0) context.requestCommit();
   }

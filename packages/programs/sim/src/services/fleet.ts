@@ -108,11 +108,13 @@ export class Fleet<Running extends Service = Service> {
     const known = this.#incarnations.get(machine);
     known?.process.thaw();
     if (known !== undefined) return known.process;
+
     const { network, logger } = this.#simulation;
     const process = new SimProcess(network, machine, this.#watcher);
     const incarnation: Incarnation<Running> = { process, service: undefined, pending: 0 };
     this.#incarnations.set(machine, incarnation);
     this.note('start', machine);
+
     this.#launch(process, logger.child({ machine })).then(
       (service) => {
         incarnation.service = service;
@@ -161,15 +163,18 @@ export class Fleet<Running extends Service = Service> {
     const { network, random } = this.#simulation;
     const { promise, resolve } = Promise.withResolvers<Result>();
     const incarnation = this.#incarnations.get(this.machines.find((machine) => urlOf(machine) === url)!);
+
     const send = (from: Caller, to: Caller, arrive: () => void): void => {
       if (!network.isBlocked(from.id, to.id)) to.clock.after(random.next() * MAX_LATENCY_MS, arrive);
     };
+
     const receive = async (to: Incarnation<Running>): Promise<void> => {
       const response = (async () => serve(to.service ?? unreachable()))();
       await response.catch(() => {});
       to.pending--;
       if (to.process.isAlive) send(to.process, caller, () => resolve(response));
     };
+
     caller.clock.after(0, () => {
       if (incarnation === undefined) return resolve((async () => unreachable())());
       if (!network.isBlocked(caller.id, incarnation.process.id)) incarnation.pending++;

@@ -37,6 +37,7 @@ export class RunningJobs {
     const found = runs.map(({ task = 'connector', process, label }) => `${task} on ${hostOf(process.id)} as ${label}`);
     if (!herder.connectors().includes(name))
       return runs.length > 0 ? `${name} is deleted, but has ${found}` : undefined;
+
     try {
       const { config, tasks: configured } = herder.info(name);
       const { connector, tasks } = herder.status(name);
@@ -44,6 +45,7 @@ export class RunningJobs {
       const count = { RUNNING: Number(config['tasks.max']), PAUSED: configured.length, STOPPED: 0 }[state as string];
       const shown = [{ id: 'connector', ...connector }, ...tasks];
       const expected = shown.map(({ id, worker_id }) => `${id} on ${worker_id} as ${config['label']}`);
+
       // A task that was running when its connector was paused keeps its plugin.
       const isRight =
         state === 'RUNNING'

@@ -81,6 +81,7 @@ export class SourceApplications {
       maxBlockMs: PATIENCE_MS,
       ...(isTransactional && { transactionalId: `application-${partition}` }),
     });
+
     for (let isLast = false; !isLast; ) {
       await this.#client.pause(random.int(this.#maxPauseMs));
       isLast = this.#isStopped;

@@ -65,6 +65,7 @@ export class Target {
       await travel();
       if (clock.monotonicMs() < this.#downUntilMs) throw new RetriableError('the target is unavailable');
     };
+
     return {
       onAssigned: async (partitions) => {
         await travel();

@@ -105,6 +105,7 @@ export class Archive extends WritingWorkload implements Workload {
     const kept = topics.map((topic) => admin.configureTopic(topic, { ...keeping, 'local.retention.ms': '400' }));
     await simulation.run('retention ends', Promise.all(kept), RECOVERY_MS);
     await this.untilWritesAreAccepted();
+
     await this.stopAll('writers', [...this.producers, ...this.#transactors]);
     for (const topic of topics) await allEqual(simulation, topic, 1, replicationFactor);
     await this.#until(
@@ -114,6 +115,7 @@ export class Archive extends WritingWorkload implements Workload {
     for (const i of topics.keys()) await this.#validate(i);
     await this.stopAll('readers', this.#readers);
     simulation.checks.delete(this.#tiers.check);
+
     const deleted = Promise.all(topics.map((topic) => admin.deleteTopic(topic)));
     await duringDeletion?.();
     await simulation.run('the topics are deleted', deleted, RECOVERY_MS);

@@ -50,6 +50,7 @@ export class Bank extends WritingWorkload implements Workload {
     super(simulation, admin, configs);
     this.#options = options;
     const transfer: Task['process'] = (order) => this.#transfer(order);
+
     this.#tasks = [
       ...indexes(PARTITIONS).map((inputPartition) => ({
         inputTopic: TOPIC,
@@ -64,9 +65,11 @@ export class Bank extends WritingWorkload implements Workload {
         process: (value: string) => [{ partition: inputPartition, value: value.slice(value.indexOf(' ') + 1) }],
       })),
     ];
+
     this.#processors = this.#tasks.map(() => []);
     for (const i of indexes(PARTITIONS))
       this.producers.push(new Producer(simulation, FIRST_CLIENT + 1 + i, TOPIC, i, { maxPauseMs: MAX_ORDER_PAUSE_MS }));
+
     for (const i of indexes(ACCOUNTS)) {
       const account = this.#accounts[i]!;
       this.#readers.push(

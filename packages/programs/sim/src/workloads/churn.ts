@@ -70,6 +70,7 @@ export class Churn extends WritingWorkload implements Workload {
     this.#turnover.settle(2);
     await simulation.run('some leave', Promise.all(this.#leaving), RECOVERY_MS);
     await this.stopAll('producers', this.producers);
+
     // Waits until the sessions of dead members have expired.
     await simulation.pass(3 * SESSION_TIMEOUT_MS);
     await simulation.until('the group is stable', () => this.#isStable, STABLE_MS);
@@ -78,6 +79,7 @@ export class Churn extends WritingWorkload implements Workload {
     await simulation.pass(2 * SESSION_TIMEOUT_MS);
     assert.ok(this.#isStable, 'the group must stay stable');
     assert.equal(this.#epoch, epoch, 'its epoch must not change');
+
     await simulation.run(
       'all leave',
       Promise.all([...this.#turnover.members].map((member) => member.leave(true))),

@@ -61,6 +61,7 @@ export class Counting implements ServiceWorkload {
     this.#admin = admin;
     this.#isVaried = isVaried;
     this.#standbys = Number(choose());
+
     this.#options = {
       applicationId: APPLICATION,
       guarantee,
@@ -73,6 +74,7 @@ export class Counting implements ServiceWorkload {
       stateCacheBytes: choose() ? 1000 : 1_000_000,
       consumer: { fetchMaxWaitMs: 500 },
     };
+
     this.#writer = new WordWriter(simulation, FIRST_CLIENT + 1, WORDS_TOPIC);
     this.fleet = new Fleet(simulation, members, (process, logger) => this.#launch(process, logger));
   }
@@ -123,6 +125,7 @@ export class Counting implements ServiceWorkload {
     const expected = new Map(
       [...Map.groupBy(written, ({ word }) => word)].map(([word, those]) => [word, those.length]),
     );
+
     // Without transactions, late changelog records of a replaced member are not fenced, and they may lower a count. Kafka Streams behaves the same.
     if (this.#options.guarantee === 'at-least-once' && this.fleet.lateUntilMs > 0) expected.clear();
     await this.#untilStored(expected);
@@ -131,6 +134,7 @@ export class Counting implements ServiceWorkload {
       Promise.all(this.fleet.services.map((one) => one.close())),
       RECOVERY_MS,
     );
+
     const valuesOf = async (name: string): Promise<string[]> =>
       (await readCommitted(simulation, name, PARTITIONS)).flat().map(({ value }) => value);
     const isExact = this.#options.guarantee === 'exactly-once';
@@ -160,6 +164,7 @@ export class Counting implements ServiceWorkload {
     const { store } = counting();
     const found = new Map<string, number>();
     let processed = 0;
+
     const mismatch = (): string | undefined => {
       const before = processed;
       processed = this.#total('thread.process.total');
@@ -176,6 +181,7 @@ export class Counting implements ServiceWorkload {
       if (short !== undefined) return `the store has ${found.get(short[0])} for ${short}`;
       return this.#mismatch() ?? (processed === before ? undefined : 'the members are still working');
     };
+
     await untilRight(this.#simulation, mismatch, 4 * HEARTBEAT_MS);
   }
 

@@ -73,6 +73,7 @@ export class Pipeline implements ServiceWorkload {
     this.#simulation = simulation;
     this.#admin = admin;
     this.#isExactlyOnce = boundary !== undefined;
+
     this.#options = {
       ...WORKER_OPTIONS,
       exactlyOnce: this.#isExactlyOnce ? 'enabled' : 'disabled',
@@ -82,6 +83,7 @@ export class Pipeline implements ServiceWorkload {
     this.#database = new Database(simulation);
     this.#target = new Target(simulation, this.#isExactlyOnce);
     this.fleet = new Fleet(simulation, workers, (process, logger) => this.#launch(process, logger));
+
     this.#users = new Users(simulation, this.fleet, {
       source: {
         'connector.class': SOURCE_CLASS,
@@ -135,6 +137,7 @@ export class Pipeline implements ServiceWorkload {
     this.fleet.repair();
     await this.settle();
     this.#database.stopInserts();
+
     const undrained = (): string | undefined => (this.#database.isDrained ? undefined : 'rows are not confirmed');
     await untilRight(simulation, () => this.#mismatch() ?? undrained(), HEARTBEAT_MS);
     const topic = await readCommitted(simulation, ROWS_TOPIC, ROWS_PARTITIONS);
@@ -143,6 +146,7 @@ export class Pipeline implements ServiceWorkload {
     const hasEnd = (records: CommittedRecord[], partition: number): boolean =>
       records.length === 0 || targets[partition]!.some(({ offset }) => offset === records.at(-1)!.offset);
     await untilRight(simulation, () => (topic.every(hasEnd) ? this.#mismatch() : 'the target lacks the last records'));
+
     const textsOf = (records: CommittedRecord[]): string[] => records.map(({ offset, value }) => `${value}@${offset}`);
     for (const [partition, records] of topic.entries())
       checkCopies(

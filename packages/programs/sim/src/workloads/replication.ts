@@ -84,6 +84,7 @@ export class Replication implements ServiceWorkload {
     const varies = (): boolean => isVaried && simulation.random.int(2) === 0;
     this.#simulation = simulation;
     this.#isExactlyOnce = isExactlyOnce;
+
     this.#file = {
       ...FILE,
       'A.bootstrap.servers': addressesOf(simulation.remoteNodes).join(),
@@ -94,6 +95,7 @@ export class Replication implements ServiceWorkload {
       ...(varies() && { 'A->B.emit.heartbeats.enabled': 'true' }),
       ...properties,
     };
+
     this.fleet = new Fleet(simulation, processes, (process, logger) => this.#launch(process, logger));
     this.applications = new SourceApplications(simulation, maxPauseMs);
     this.#translations = new Translations(simulation, this.applications, this.fleet);

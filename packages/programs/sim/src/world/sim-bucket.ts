@@ -81,6 +81,7 @@ export class SimBucket {
       await this.onStep?.(node, { change, isDone: true });
       return result;
     };
+
     const write = <Result>(key: string, request: () => Promise<Result>): Promise<Result> => {
       this.#writers.set(key, { node, isDead: false });
       const look = (): void => {
@@ -97,10 +98,12 @@ export class SimBucket {
         return request().finally(look);
       });
     };
+
     const withStep = async function* (key: string, pieces: AsyncIterable<Uint8Array>, bucket: SimBucket) {
       yield* pieces;
       await bucket.onStep?.(node, { change: `complete the upload of ${key}`, isDone: false });
     };
+
     return {
       get: (...request) => client.get(...request),
       describe: (...request) => client.describe(...request),
@@ -124,6 +127,7 @@ export class SimBucket {
         const { onStep } = this;
         if (onStep === undefined) return dialer.dial(address, events);
         const changes = new Changes();
+
         const gate = (isDone: boolean) => {
           let waiting: Promise<void> | undefined;
           return (found: Iterable<string>, pass: () => void): void => {
@@ -133,6 +137,7 @@ export class SimBucket {
             else waiting = waiting.then(pass);
           };
         };
+
         const [sending, receiving] = [gate(false), gate(true)];
         const wire = dialer.dial(address, {
           onOpen: () => events.onOpen(),
@@ -142,6 +147,7 @@ export class SimBucket {
             receiving(changes.inResponses(copy), () => events.onBytes(copy, length));
           },
         });
+
         return {
           write: (chunks, onWritten) => sending(changes.inRequests(chunks), () => wire.write(chunks, onWritten)),
           close: () => wire.close(),

@@ -43,6 +43,7 @@ export class SimProcess {
     this.#network = network;
     this.#timers = timers;
     this.#watcher = watcher;
+
     this.clock = {
       nowMs: () => timers.nowMs(),
       monotonicMs: () => timers.monotonicMs(),
@@ -120,6 +121,7 @@ export class SimProcess {
     let isClosed = false;
     const { port } = address;
     const changes = new Changes();
+
     const wire = this.#network.createDialer(this.id).dial(address, {
       onOpen: () => this.#event(() => isClosed || events.onOpen()),
       onBytes: (bytes, length) => {
@@ -131,10 +133,12 @@ export class SimProcess {
       },
       onClosed: (...cause) => isClosed || this.#event(() => isClosed || onClosed(...cause)),
     });
+
     const onClosed: SocketEvents['onClosed'] = (...cause) => {
       isClosed = true;
       events.onClosed(...cause);
     };
+
     return {
       write: (chunks, onWritten) => {
         for (const change of changes.inRequests(chunks)) this.takeStep({ change, isDone: false, port });

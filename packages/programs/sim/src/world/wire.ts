@@ -113,6 +113,7 @@ export class Wire implements SocketChannel {
       this.#back.send(() => this.#endClient('connection refused', true));
       return;
     }
+
     listener.accept({
       send: (bytes) => {
         if (this.#isServerOver) return;

@@ -85,10 +85,12 @@ export class FaultScript implements Faults {
           apis.map(({ name }) => name),
         ),
       );
+
     const filter = filterOf(options);
     const times = typeof options === 'number' ? options : (options.times ?? 1);
     if (!(times >= 1 && (Number.isInteger(times) || times === Number.POSITIVE_INFINITY)))
       throw new TypeError(`times must be a positive integer or Infinity, not ${times}`);
+
     const conditions = Object.entries(filter).filter(([, value]) => value !== undefined);
     const description = [
       effect,

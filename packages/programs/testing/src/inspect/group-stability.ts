@@ -26,6 +26,7 @@ export async function untilGroupStable(
   let groups: ReadonlyMap<string, Group> = new Map();
   let stableSinceMs: number | undefined;
   const fetches = new ObservedFetches(brokers);
+
   const attempt = async (): Promise<true | undefined> => {
     groups = await readGroups(brokers);
     const group = groups.get(groupId);
@@ -38,6 +39,7 @@ export async function untilGroupStable(
     const isFetching = fetches.include(group, groups);
     return isFetching || systemClock.monotonicMs() - stableSinceMs >= MAX_FETCH_DELAY_MS ? true : undefined;
   };
+
   await waitFor(attempt, options, (within) => {
     const group = groups.get(groupId);
     const goal = `group '${groupId}' is not stable${members === undefined ? '' : ` with ${members} members`} ${within}`;

@@ -73,6 +73,7 @@ export function describeGroup({ state, members }: Group): string {
 
 async function membersOf(coordinator: LocalClient, groupId: string, type: string): Promise<GroupMember[]> {
   const groupIds = [groupId];
+
   switch (type) {
     case 'consumer': {
       const described = await coordinator.call(consumerGroupDescribeApi, newConsumerGroupDescribeRequest({ groupIds }));

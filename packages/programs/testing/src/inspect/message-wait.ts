@@ -25,6 +25,7 @@ export function waitForMessages(
     const matching = reader.messages.filter((message) => satisfies(message, expected));
     return matching.length > 0 ? matching : undefined;
   };
+
   return waitFor(attempt, options, async (within) => {
     const goal = `expected ${describeExpected(expected)} in topic '${topic}' ${within}`;
     if (topicOf(brokers, topic) === undefined) return `${goal}, but ${describeMissingTopic(brokers, topic)}`;

@@ -73,9 +73,11 @@ export class MessageWriter {
     const partitions = messages.map(({ partition }, i) => partition ?? this.#partitionFor(topic, records[i]!));
     for (const partition of partitions) checkPartition(topic, partition);
     this.#calls++;
+
     const positions: MessagePosition[] = [];
     const placed = records.map((record, index) => ({ index, record }));
     const byPartition = Map.groupBy(placed, ({ index }) => partitions[index]!);
+
     await Promise.all(
       [...byPartition].map(async ([partition, group]) => {
         for (const batch of inBatches(group)) {

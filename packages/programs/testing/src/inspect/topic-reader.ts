@@ -72,6 +72,7 @@ export class TopicReader {
     const reader = this.#partitions[index];
     const leader = leaderOf(this.#brokers, topic, index);
     if (leader === undefined) return undefined;
+
     try {
       const messages: StoredMessage[] = [];
       for (;;) {

@@ -65,6 +65,7 @@ export class ClientTransport implements Transport {
 
   start(events: TransportEvents): void {
     let isEnded = false;
+
     this.#transport.start({
       space: () => (this.#clientId !== undefined && this.#toBroker.isClear ? events.space() : undefined),
       onFilled: (length) => this.#toBroker.send(length, () => events.onFilled(length)),

@@ -40,6 +40,7 @@ export function withResourceAttributes(metrics: Uint8Array, attributes: Readonly
   const fields = new FieldReader(ALWAYS_ALLOWED_FIELDS + metrics.length / MIN_BYTES_PER_FIELD);
   const added = encodeAttributes(ATTRIBUTE, Object.fromEntries(attributes));
   const groups = new Map<string, { readonly head: readonly Field[]; readonly scopes: Buffer[] }>();
+
   for (const { number, value } of fields.of(metrics)) {
     if (number !== RESOURCE_METRICS || value === undefined) continue;
     const [scopes, head] = partition([...fields.of(value)], (field) => field.number === SCOPE_METRICS);
@@ -48,6 +49,7 @@ export function withResourceAttributes(metrics: Uint8Array, attributes: Readonly
     if (groups.size > MAX_RESOURCES) throw new CorruptDataError('too many resources in client metrics');
     for (const { raw } of scopes) group.scopes.push(raw);
   }
+
   return Buffer.concat(
     [...groups.values()].map(({ head, scopes }) => {
       const [resources, rest] = partition(head, (field) => field.number === RESOURCE);
@@ -97,6 +99,7 @@ class FieldReader {
 function* fieldsOf(message: Uint8Array): Generator<Field> {
   const bytes = Buffer.from(message.buffer, message.byteOffset, message.byteLength);
   let at = 0;
+
   const varint = (): number => {
     let value = 0;
     for (let factor = 1; at < bytes.length && factor < 2 ** 70; factor *= 128) {
@@ -106,6 +109,7 @@ function* fieldsOf(message: Uint8Array): Generator<Field> {
     }
     throw new CorruptDataError('malformed number in client metrics');
   };
+
   while (at < bytes.length) {
     const start = at;
     const tag = varint();
@@ -116,6 +120,7 @@ function* fieldsOf(message: Uint8Array): Generator<Field> {
     else if (type === 1) length = 8;
     else if (type === 5) length = 4;
     else if (type !== LENGTH_DELIMITED) throw new CorruptDataError(`unknown type ${type} of a field in client metrics`);
+
     at += length;
     if (at > bytes.length) throw new CorruptDataError('truncated field in client metrics');
     yield {

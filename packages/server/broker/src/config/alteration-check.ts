@@ -79,6 +79,7 @@ export function checkAlterations(
     else
       for (const position of [earlier, i]) outcomes.set(position, invalid('Each resource must appear at most once.'));
   });
+
   resources.forEach((resource, i) => {
     if (outcomes.has(i)) return;
     const outcome = checkResource(deps, resource);
@@ -95,10 +96,12 @@ function checkResource(deps: AlterationCheck, resource: ResourceAlteration): Alt
   const { configs, resourceType } = resource;
   if (new Set(configs.map(({ name }) => name)).size < configs.length)
     return invalid('Error due to duplicate config keys');
+
   const nulls = configs.filter(
     ({ value, configOperation }) => value === null && configOperation !== AlterationKind.DELETE,
   );
   if (nulls.length > 0) return invalid(`Null value not supported for : ${nulls.map(({ name }) => name).join(', ')}`);
+
   switch (resourceType) {
     case ConfigResourceType.BROKER:
       return deps.isController === true ? checkOnController(deps, resource) : checkBroker(deps, resource);
@@ -123,11 +126,13 @@ function checkBroker(
   if (name !== '' && !/^[+-]?\d+$/.test(name)) return invalid(`Node id must be an integer, but it is: ${name}`);
   if (name !== '' && Number(name) !== nodeId)
     return invalid(`Unexpected broker id, expected ${nodeId}, but received ${name}`);
+
   const altered = new Map(stored(name));
   for (const alteration of resource.configs) {
     const rejection = alter(altered, alteration);
     if (rejection !== undefined) return rejection;
   }
+
   const perBroker = name !== '';
   return outcomeOf(
     broker.validate(altered, perBroker) ?? broker.validateRestrictions(altered, perBroker, namesSetBy(resource)),
@@ -173,6 +178,7 @@ function alter(
           errorMessage: `Config value ${word} is not allowed for config key: ${name}`,
         };
       }
+
       const old = listOf(configs.get(name) ?? key.default ?? '');
       const change = listOf(value ?? '');
       const fresh =

@@ -72,6 +72,7 @@ export function alterConfigsAccess(
   context.needDecisions('ALTER_CONFIGS', 'GROUP', namesOf(ConfigResourceType.GROUP));
   const isForCluster = resources.some(({ resourceType }) => !NAMED_RESOURCES.has(resourceType));
   context.needDecisions('ALTER_CONFIGS', 'CLUSTER', () => (isForCluster ? [CLUSTER_NAME] : []));
+
   return {
     reasonForbidden: ({ type, name }) => {
       const unless = (isAllowed: boolean, code: ErrorCode) => (isAllowed ? null : { code, message: null });

@@ -20,9 +20,11 @@ function channelOver(responses: Record<number, (Error | BrokerHeartbeatResponse)
   /** The nodes to which requests were sent. */
   const requested: number[] = [];
   const timeouts: number[] = [];
+
   /** Nodes that never respond, each with the function that rejects its pending request. */
   const silent = new Map<number, ((reason: Error) => void) | undefined>();
   let active: ActiveController | 'self' | undefined = { nodeId: first, address: { host: 'h', port: first } };
+
   const channel = new ActiveControllerChannel({
     active: () => active,
     channelTo: (nodeId) =>
@@ -42,6 +44,7 @@ function channelOver(responses: Record<number, (Error | BrokerHeartbeatResponse)
     clock,
     logger: silentLogger,
   });
+
   const elect = (nodeId: number | 'self' | undefined): void => {
     active = typeof nodeId !== 'number' ? nodeId : { nodeId, address: { host: 'h', port: nodeId } };
   };

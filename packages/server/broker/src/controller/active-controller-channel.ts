@@ -85,11 +85,13 @@ export class ActiveControllerChannel implements ControllerChannel {
     deadlineMs: number,
   ): Promise<Response> {
     const { clock, logger, retryBackoffMs, attemptTimeoutMs } = this.#options;
+
     for (;;) {
       const remainingMs = deadlineMs - clock.monotonicMs();
       if (remainingMs <= 0 || this.#isClosed) throw new ApiError(ErrorCode.REQUEST_TIMED_OUT);
       const active = this.#options.active();
       if (active === 'self') throw new ApiError(ErrorCode.NOT_CONTROLLER, 'this node is the active controller');
+
       if (active !== undefined) {
         try {
           const response = await this.#channelTo(active).send(api, request, Math.min(remainingMs, attemptTimeoutMs));
@@ -103,6 +105,7 @@ export class ActiveControllerChannel implements ControllerChannel {
           );
         }
       }
+
       await sleep(clock, Math.min(retryBackoffMs, Math.max(0, remainingMs)));
     }
   }

@@ -18,6 +18,7 @@ function controllerOf(...outcomes: Outcome[][]) {
   const clock = new ManualClock(0);
   const state = { contactMs: 0 as number | undefined, isDoubted: false, fenced: [] as BrokerIdAndEpoch[], attempts: 0 };
   const listeners = new Map(outcomes.map((_, i) => [`L${i}`, { host: 'h', port: i + 1 }]));
+
   const controller = {
     image: { cluster: { brokers: new Map([[1, { epoch: 11, listeners }]]) } } as unknown as MetadataImage,
     lastContactMs: ({ epoch }: BrokerIdAndEpoch) => (epoch === 11 ? state.contactMs : undefined),
@@ -26,6 +27,7 @@ function controllerOf(...outcomes: Outcome[][]) {
     },
     endSession: (broker: BrokerIdAndEpoch) => state.fenced.push(broker),
   };
+
   const dialer: Dialer = {
     dial({ port }, events) {
       state.attempts++;
@@ -38,6 +40,7 @@ function controllerOf(...outcomes: Outcome[][]) {
       return { write: () => assert.fail('no request is sent'), close: () => {} };
     },
   };
+
   const pass = async (ms: number): Promise<void> => {
     for (let passed = 0; passed < ms; passed += 50) {
       clock.advance(50);

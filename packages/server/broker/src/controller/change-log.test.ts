@@ -41,6 +41,7 @@ test('logs who changed which configurations, without their values', async () => 
     resourceName: ['good', 'bad'][i],
   }));
   const { lines, controller } = controllerWith({ responses: results });
+
   const resources = ['good', 'bad'].map((resourceName) =>
     newIncrementalAlterConfigsRequestAlterConfigsResource({
       resourceType: 2,
@@ -50,6 +51,7 @@ test('logs who changed which configurations, without their values', async () => 
   );
   const context = { requestVersion: 1, origin };
   await controller.incrementalAlterConfigs(context, newIncrementalAlterConfigsRequest({ resources }), access);
+
   const validated = newIncrementalAlterConfigsRequest({ resources, validateOnly: true });
   await controller.incrementalAlterConfigs(context, validated, access);
   assert.deepEqual(lines, [
@@ -83,6 +85,7 @@ test('logs who requested elections and delegation tokens, but not the tokens', a
   }));
   const elections = controllerWith({ replicaElectionResults: [{ topic: 'orders', partitionResult }] });
   await elections.controller.electLeaders(context, newElectLeadersRequest({ electionType: 1 }));
+
   const tokens = controllerWith({
     errorCode: ErrorCode.NONE,
     tokenId: 'id',
@@ -93,6 +96,7 @@ test('logs who requested elections and delegation tokens, but not the tokens', a
   });
   await tokens.controller.createDelegationToken(context, newCreateDelegationTokenRequest());
   await tokens.controller.renewDelegationToken(context, newRenewDelegationTokenRequest());
+
   const author = { by: 'User:alice', from: '10.1.2.3' };
   assert.deepEqual(
     [...elections.lines, ...tokens.lines],

@@ -114,14 +114,17 @@ test('logs changes of partitions together', () => {
         .topicsDelta()
         .replayPartitionChange(newPartitionChangeRecord({ topicId: TOPIC, partitionId, leader: 1, isr: [1] })),
     );
+
   assert.deepEqual(cluster.take(), [
     'INFO leaders changed: a-0: 2 to 1; a-1: 2 to 1',
     'INFO replicas fell out of sync: a-0: without 2; a-1: without 2',
   ]);
+
   cluster.publish((delta) =>
     delta.topicsDelta().replayPartitionChange(newPartitionChangeRecord({ topicId: TOPIC, partitionId: 0, leader: -1 })),
   );
   assert.match(cluster.take().join(), /^WARN partitions have no leader: .*: a-0$/);
+
   const unclean = newPartitionChangeRecord({
     topicId: TOPIC,
     partitionId: 0,

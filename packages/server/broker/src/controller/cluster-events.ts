@@ -64,6 +64,7 @@ class PartitionChanges {
     const report = (level: 'warn' | 'info', partitions: readonly string[], text: string): void => {
       if (partitions.length > 0) logger[level]({ count: partitions.length, partitions: listed(partitions) }, text);
     };
+
     report(
       'warn',
       [...this.lost],
@@ -74,6 +75,7 @@ class PartitionChanges {
       this.unclean,
       'unclean leader elections: the new leaders were not in sync, so acknowledged records may be lost',
     );
+
     report(
       'warn',
       this.resumed,

@@ -14,6 +14,7 @@ test('logs slow operations immediately and the average after each period', async
   const clock = new ManualClock(0);
   const lines: unknown[] = [];
   const events: unknown[] = [];
+
   const performance = new EventPerformance({
     alwaysLogThresholdMs: 100,
     samplePeriodMs: 1000,
@@ -22,15 +23,18 @@ test('logs slow operations immediately and the average after each period', async
     logger: recording(lines),
   });
   let takesMs = 20;
+
   const createTopics = async (): Promise<unknown> => {
     clock.advance(takesMs);
     return 'response';
   };
+
   const controller = performance.timed({ createTopics } as unknown as ControllerApi) as unknown as {
     createTopics: typeof createTopics;
   };
   assert.equal(await controller.createTopics(), 'response');
   assert.deepEqual(lines, []);
+
   takesMs = 100;
   await controller.createTopics();
   assert.deepEqual(events, [
@@ -40,6 +44,7 @@ test('logs slow operations immediately and the average after each period', async
   assert.deepEqual(lines, [
     { level: 'error', message: 'exceptionally slow controller event', event: 'createTopics', elapsedMs: 100 },
   ]);
+
   clock.advance(1000);
   assert.deepEqual(lines.slice(1), [
     {
@@ -50,6 +55,7 @@ test('logs slow operations immediately and the average after each period', async
       slowest: { name: 'createTopics', elapsedMs: 100 },
     },
   ]);
+
   clock.advance(5000);
   assert.equal(lines.length, 2, 'nothing is logged after a period without events');
   performance.stop();

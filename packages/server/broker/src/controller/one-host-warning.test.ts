@@ -18,6 +18,7 @@ function clusterOf(ids: readonly number[], layouts: readonly number[][]) {
   let image = EMPTY_IMAGE;
   const timers: (() => void)[] = [];
   const warned: unknown[] = [];
+
   const clock: Clock = {
     ...systemClock,
     after: (_ms, callback) => {
@@ -27,16 +28,19 @@ function clusterOf(ids: readonly number[], layouts: readonly number[][]) {
   };
   const logger = { ...silentLogger, warn: (fields: Record<string, unknown>) => void warned.push(fields['partitions']) };
   const warning = new OneHostWarning({ image: () => image, isActive: () => true, clock, logger });
+
   const publish = (fill: (delta: MetadataDelta) => void): void => {
     const delta = new MetadataDelta(image);
     fill(delta);
     image = delta.apply(EMPTY_IMAGE.provenance);
     warning.onMetadataUpdate(delta, image);
   };
+
   const take = (): unknown[] => {
     for (const callback of timers.splice(0)) callback();
     return warned.splice(0);
   };
+
   publish((delta) => {
     for (const brokerId of ids)
       delta.clusterDelta().replayRegisterBroker(newRegisterBrokerRecord({ brokerId, rack: 'r' }));
@@ -44,6 +48,7 @@ function clusterOf(ids: readonly number[], layouts: readonly number[][]) {
     for (const [partitionId, replicas] of layouts.entries())
       delta.topicsDelta().replayPartition(newPartitionRecord({ topicId, partitionId, replicas, directories }));
   });
+
   const reassign = (partitionId: number, replicas: number[]): void =>
     publish((delta) =>
       delta

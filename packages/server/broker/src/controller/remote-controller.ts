@@ -57,6 +57,7 @@ async function callInEnvelope<Request, Response>(
     correlationId: 0,
     clientId,
   };
+
   const frame = Buffer.concat(encodeRequestFrame(header, api.encodeRequest, request) as Uint8Array[]);
   const envelope = newEnvelopeRequest({
     requestData: frame.subarray(LENGTH_BYTES),
@@ -65,6 +66,7 @@ async function callInEnvelope<Request, Response>(
   });
   const { errorCode, responseData } = await channel.call(envelopeApi, envelope);
   if (errorCode !== ErrorCode.NONE) throw new ApiError(errorCode);
+
   const { body } = decodeResponseFrame(responseData ?? new Uint8Array(), api.key, requestVersion);
   return api.decodeResponse(body, requestVersion);
 }

@@ -19,6 +19,7 @@ function fixture(
   const inputs: string[] = [];
   const effects: Effect[] = [];
   const appended: AppendedBatch[] = [];
+
   const coordinator: DrivenCoordinator<Own> = {
     onElected: (partition) => inputs.push(`elected ${partition}`),
     onResigned: (partition) => inputs.push(`resigned ${partition}`),
@@ -31,6 +32,7 @@ function fixture(
     shutdown: () => inputs.push('shut down'),
     takeEffects: () => effects.splice(0),
   };
+
   const log: CoordinatorLog = {
     append: (_partition, _leaderEpoch, batch) => {
       appended.push(batch);
@@ -39,6 +41,7 @@ function fixture(
     readAll: () => Promise.reject(new Error('nothing to read')),
     maxBatchBytes: () => 1000,
   };
+
   const driver = new CoordinatorDriver<Own>({
     coordinator,
     log,
@@ -64,6 +67,7 @@ test('appends transactional batches with producer and guard, and markers with th
   const at = { partition: 0, leaderEpoch: 3, baseOffset: 4 };
   const records = [{ timestamp: 1, key: Buffer.from('k'), value: null }];
   const end = { producerId: 7, producerEpoch: 2, coordinatorEpoch: 9, isCommit: true, transactionVersion: 2 };
+
   driver.apply(() => {
     effects.push({ type: 'append', ...at, appendId: 1, records, producer: null });
     effects.push({
@@ -76,6 +80,7 @@ test('appends transactional batches with producer and guard, and markers with th
     effects.push({ type: 'appendMarker', ...at, appendId: 3, end });
   });
   assert.deepEqual(inputs, ['appended 1 to 5', 'appended 2 to 5', 'appended 3 to 5']);
+
   const batches = appended.map(({ bytes, ...options }) => {
     const { producerId, producerEpoch, isTransactional, isControlBatch } = new RecordBatch(bytes);
     return { producerId, producerEpoch, isTransactional, isControlBatch, ...options };
@@ -110,11 +115,13 @@ test('reports a jump of the wall clock once, before the next input, and ignores 
   let [wallMs, elapsedMs] = [5000, 100];
   const clock: Clock = { ...systemClock, nowMs: () => wallMs, monotonicMs: () => elapsedMs };
   const { driver, inputs } = fixture({ nextOffset: 5 }, clock);
+
   const pass = (wall: number, elapsed: number): void => {
     wallMs += wall;
     elapsedMs += elapsed;
     driver.apply((nowMs) => inputs.push(`input at ${nowMs}`));
   };
+
   pass(20, 20);
   pass(-3_600_000, 10);
   pass(30, 10);
@@ -134,9 +141,11 @@ test('continues after an input or effect that throws', async () => {
   const fail = (): never => {
     throw new Error('a bug');
   };
+
   const at = { partition: 0, leaderEpoch: 0, baseOffset: 0 };
   driver.apply(fail);
   await assert.rejects(driver.request(fail), /a bug/);
+
   driver.apply(() => {
     // Building the batch throws.
     effects.push({ type: 'append', ...at, appendId: 1, records: null as never, producer: null });
@@ -148,6 +157,7 @@ test('continues after an input or effect that throws', async () => {
       producer: null,
     });
   });
+
   assert.deepEqual(inputs, [`failed 1 with ${ErrorCode.UNKNOWN_SERVER_ERROR}`, 'appended 2 to 5']);
   assert.equal(
     await driver.request((token) => effects.push({ type: 'respond', token, response: 'continues' })),

@@ -46,6 +46,7 @@ test('sends markers to partition leaders, retries without a leader and skips del
   addReplica(1, false);
   addReplica(4, false);
   const written: string[] = [];
+
   const sender = new MarkerSender({
     nodeId: 1,
     replicas,
@@ -62,6 +63,7 @@ test('sends markers to partition leaders, retries without a leader and skips del
     // Partition 2 has no leader and partition 3 does not exist. Broker 1 was elected for partition 4, but its replica has not applied that yet.
     leaderOf: ({ topic, partition }) => (topic === 't' ? [1, 2, -1, undefined, 1][partition] : undefined),
   });
+
   const results = await sender.write(END, [at('t', 0), at('t', 1), at('t', 2), at('t', 3), at('t', 4), at('gone', 0)]);
   assert.deepEqual(written, ['1: t-0', '2: t-1']);
   assert.deepEqual(
@@ -88,11 +90,13 @@ test('batches the markers of several transactions and returns the results of eac
     }),
     silentLogger,
   );
+
   const [first, second] = await Promise.all([
     write(2, END, [at('a', 0), at('b', 0), at('a', 1)]),
     write(2, { ...END, producerId: 2, isCommit: false }, [at('a', 0)]),
   ]);
   assert.equal(requests.length, 1);
+
   assert.deepEqual(requests[0]!.markers[0], {
     producerId: 1n,
     producerEpoch: 3,
@@ -104,6 +108,7 @@ test('batches the markers of several transactions and returns the results of eac
       { name: 'b', partitionIndexes: [0] },
     ],
   });
+
   assert.deepEqual(
     first!.map(({ errorCode }) => errorCode),
     [ErrorCode.NONE, ErrorCode.NONE, ErrorCode.NOT_LEADER_OR_FOLLOWER],

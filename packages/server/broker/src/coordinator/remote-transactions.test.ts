@@ -47,6 +47,7 @@ test('batches transactions into one request and returns an error code for each p
       })),
     }),
   );
+
   const errorCodes = await Promise.all([
     addPartitions(2, TRANSACTION),
     addPartitions(2, {
@@ -58,6 +59,7 @@ test('batches transactions into one request and returns an error code for each p
   ]);
   assert.deepEqual(errorCodes, [[ErrorCode.NONE, ErrorCode.TRANSACTION_ABORTABLE, ErrorCode.NONE], [ErrorCode.NONE]]);
   assert.equal(requests.length, 1);
+
   assert.deepEqual(requests[0]!.transactions[0], {
     transactionalId: 'id',
     producerId: 7n,

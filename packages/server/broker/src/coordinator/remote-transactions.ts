@@ -55,6 +55,7 @@ export function remoteTransactions(peers: Pick<NodeChannels, 'send'>, logger: Lo
       }
     },
   });
+
   return (brokerId, transaction) => batches.submit(brokerId, transaction);
 }
 

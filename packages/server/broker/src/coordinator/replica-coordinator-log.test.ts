@@ -18,6 +18,7 @@ test('reads batches that were written before loading but are not flushed yet', a
   });
   host.writer.flushStaged();
   assert.equal(log.logEndOffset, 0);
+
   const replicas = new ReplicaSet();
   replicas.put({ topic: 'offsets', index: 0, topicId: 'id', log } as Partition);
   const offsets: number[] = [];
@@ -56,6 +57,7 @@ test('reads in pieces of the configured size', async () => {
   host.writer.flushStaged();
   const replicas = new ReplicaSet();
   replicas.put({ topic: 'offsets', index: 0, topicId: 'id', log } as Partition);
+
   const loadBufferBytes = 2 * batch().byteLength + 10;
   let turns = 0;
   let isDone = false;
@@ -66,6 +68,7 @@ test('reads in pieces of the configured size', async () => {
     clock.runSoon();
     await new Promise((resolve) => setImmediate(resolve));
   }
+
   await reading;
   assert.equal(turns, 3);
 });

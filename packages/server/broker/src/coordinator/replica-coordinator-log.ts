@@ -45,6 +45,7 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
   ): Promise<{ highWatermark: number; logEndOffset: number }> {
     const partition = this.#replicas.get(this.topic, index);
     if (partition === undefined) throw new StateError(`partition ${this.topic}-${index} has no replica on this broker`);
+
     // Load up to the staged end offset, which includes batches that are not flushed yet. With flush.messages, this replica may still have such batches from previous leaders.
     const { stagedEndOffset } = partition.log;
     const isBehind = (): boolean =>
@@ -55,7 +56,9 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
       // The log is briefly paused while it finishes moving to another log directory.
       if (isBehind()) await sleep(this.#clock, PAUSED_RETRY_MS);
     }
+
     let offset = partition.log.logStartOffset;
+
     while (offset < partition.log.logEndOffset) {
       // Looked up for each read, because a move to another log directory may replace the log.
       const { log } = partition;
@@ -69,15 +72,18 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
         throw new StateError(`cannot read ${this.topic}-${index} from offset ${offset}`);
       // An empty read ends the loading, because compaction may have removed all records from this offset on.
       if (read.records.byteLength === 0) break;
+
       const bytes = toBytes(read.records);
       const previous = offset;
       for (const batch of iterateBatches(bytes)) {
         offset = batch.nextOffset;
         if (!onBatch(batch, log.highWatermark)) return { highWatermark: log.highWatermark, logEndOffset: offset };
       }
+
       if (offset === previous) throw new StateError(`no batch at offset ${offset} of ${this.topic}-${index}`);
       await nextTurn(this.#clock);
     }
+
     return { highWatermark: partition.log.highWatermark, logEndOffset: partition.log.logEndOffset };
   }
 

@@ -14,6 +14,7 @@ test('retries with increasing delays while the previous transaction is being com
       return [{ errorCode: ErrorCode.CONCURRENT_TRANSACTIONS, guard: null }];
     }
   }
+
   const verification = new Busy(options as unknown as ConstructorParameters<typeof TransactionVerification>[0]);
   const producer = { transactionalId: 't', producerId: 1, producerEpoch: 0 };
   const verified = verification.verifyWithRetries(producer, [], 'addPartitions');

@@ -83,6 +83,7 @@ export class AuthenticationStep implements FrameHandler {
         respond(rejectionResponse ?? response);
       });
     };
+
     try {
       sasl.authenticate(frame, nowMs, onDone);
     } catch (error) {

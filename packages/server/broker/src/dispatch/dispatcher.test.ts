@@ -21,9 +21,11 @@ test('reuses the memory of frames while their handler keeps the bytes of its req
     kept.push(authBytes);
     return null;
   };
+
   const apis = new ServedApis(false);
   apis.register([{ api: saslAuthenticateApi, handle } as AnyApiHandler]);
   const framePool = openFramePool(0);
+
   const dispatcher = new Dispatcher({
     apis,
     framePool,
@@ -34,6 +36,7 @@ test('reuses the memory of frames while their handler keeps the bytes of its req
     metrics: new MetricsRegistry(),
   });
   const slabs = new Set<ArrayBufferLike>();
+
   for (let i = 0; i < 10_000; i++) {
     const frame = framePool.acquire(REQUEST.length);
     REQUEST.copy(frame);

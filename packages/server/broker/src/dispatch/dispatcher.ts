@@ -96,16 +96,20 @@ export class Dispatcher implements FrameHandler {
       this.#held.push(() => this.handle(connection, frame, respond));
       return;
     }
+
     const startMs = this.#options.clock.monotonicMs();
     const decoded = this.#decode(connection, this.#frameForHandler(frame), respond);
     if (decoded === undefined) return;
+
     const { api, request, context } = decoded;
     const { quotas, clock, logger } = this.#options;
     const metrics = this.#requestMetrics;
     const { isDetailed } = metrics;
+
     // How long the request blocked the event loop. The measurement ends when the handler responds or first waits.
     let busyMs: number | undefined;
     let throttleMs = 0;
+
     const encode = (message: object): ResponseChunks => {
       let response = message;
       if (quotas.isEnabled) {
@@ -115,6 +119,7 @@ export class Dispatcher implements FrameHandler {
       if (isDetailed) metrics.onResponse(api.handler.api, response);
       return this.#encode(api.handler, context, response);
     };
+
     const handler = this.#options.intercept?.(api.handler, context, request) ?? api.handler;
     runHandler({ handler, context, request, logger, encode }, (chunks, error) => {
       if (chunks === undefined) context.connection.close(`request ${context.apiKey} failed: ${messageOf(error)}`);
@@ -167,6 +172,7 @@ export class Dispatcher implements FrameHandler {
       connection.close(`request of ${frame.length} bytes is shorter than a request header`);
       return undefined;
     }
+
     const apiKey = frame.readInt16BE(0);
     const apiVersion = frame.readInt16BE(2);
     const api = this.#options.apis.get(apiKey);
@@ -176,6 +182,7 @@ export class Dispatcher implements FrameHandler {
       else connection.close(`API ${apiKey} version ${apiVersion} is not served`);
       return undefined;
     }
+
     try {
       const parsed = decodeRequestFrame(frame);
       const request = api.handler.api.decodeRequest(parsed.body, apiVersion);

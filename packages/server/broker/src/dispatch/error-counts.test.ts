@@ -14,6 +14,7 @@ test('counts the error codes of a response and of its partitions', () => {
   const partitions = [ErrorCode.NONE, ErrorCode.OFFSET_OUT_OF_RANGE, ErrorCode.OFFSET_OUT_OF_RANGE].map((errorCode) =>
     newFetchResponsePartitionData({ errorCode }),
   );
+
   const response = newFetchResponse({ responses: [{ topic: 'a', topicId: '', partitions }] });
   counts.add(fetchApi as unknown as AnyApi, response);
   assert.deepEqual(

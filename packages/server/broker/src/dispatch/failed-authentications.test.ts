@@ -15,6 +15,7 @@ test('logs the first failure immediately and later ones together', () => {
       return { cancel: () => {} };
     },
   };
+
   const logins = new FailedAuthentications(clock, logger);
   const from = (remoteAddress: string) => ({ remoteAddress, listenerName: 'SASL' }) as PeerConnection;
   logins.add(from('10.0.0.1'), 'wrong password');
@@ -22,6 +23,7 @@ test('logs the first failure immediately and later ones together', () => {
   logins.add(from('10.0.0.1'), 'wrong password');
   logins.add(from('10.0.0.2'), 'unknown user');
   assert.deepEqual(lines, ['10.0.0.1 on SASL: wrong password']);
+
   onTime();
   assert.equal(lines[1], '10.0.0.1 on SASL: wrong password (2 times); 10.0.0.2 on SASL: unknown user');
   onTime();

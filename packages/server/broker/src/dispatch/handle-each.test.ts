@@ -10,12 +10,14 @@ test('yields to the event loop every 5 ms and returns the results in order, erro
   const clock = new ManualClock(0);
   const context = { clock, logger: silentLogger } as unknown as RequestContext;
   const begun: number[] = [];
+
   const handle = async (element: number): Promise<number> => {
     begun.push(element);
     clock.advance(2);
     if (element === 4) throw new Error('of this element');
     return element;
   };
+
   const results = handleEach(context, [1, 2, 3, 4, 5, 6, 7], handle, (element) => -element);
   const turns: number[] = [];
   while (begun.length < 7) {

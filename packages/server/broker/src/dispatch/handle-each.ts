@@ -29,6 +29,7 @@ export async function handleEach<Element, Result>(
       return failed(element, ErrorCode.UNKNOWN_SERVER_ERROR);
     }
   };
+
   const slice = new TimeSlice(context.clock, SLICE_MS);
   const results: Result[] = [];
   for (let next = 0; next < elements.length; ) {
@@ -38,5 +39,6 @@ export async function handleEach<Element, Result>(
     while (next < elements.length && !slice.isOver);
     for (const each of await Promise.all(begun)) results.push(each);
   }
+
   return results;
 }

@@ -60,6 +60,7 @@ export class RequestContext implements RequestDetails {
     this.apiKey = header.apiKey;
     this.apiVersion = header.apiVersion;
     this.correlationId = header.correlationId;
+
     this.clientId = header.clientId;
     this.frameBytes = header.frameBytes;
     this.isLocal = header.isLocal === true;
@@ -122,6 +123,7 @@ export class RequestContext implements RequestDetails {
       last.audit === audit
     )
       return this.#isLastAllowed;
+
     const action = this.#action(operation, resourceType, resourceName, audit);
     const isAllowed = this.#authorizer.authorize(action) === true;
     this.#lastAction = action;

@@ -121,6 +121,7 @@ class Details {
       'Time for which requests wait for the event loop, all APIs together (RequestQueueTimeMs).',
       eventLoopWait(registry),
     );
+
     this.#total = summary('total', 'Time from receiving a request until its response was sent (TotalTimeMs).');
     this.#local = summary('local', 'Time of requests on the event loop until they respond or wait (LocalTimeMs).');
     this.#remote = summary('remote', 'Time for which requests wait for replicas, records or nodes (RemoteTimeMs).');
@@ -130,6 +131,7 @@ class Details {
       'Always 0: responses are sent by the code that completes them (ResponseQueueTimeMs).',
       NO_QUEUE,
     );
+
     this.#send = summary('responsesend', 'Time to hand responses to the operating system (ResponseSendTimeMs).');
     this.errors = new ErrorCounts((errorCode) =>
       registry.counter(

@@ -48,12 +48,14 @@ export function runHandler(handled: HandledRequest, onResponse: OnResponse): voi
     }
     deliver(handled, onResponse, chunks);
   };
+
   const fail = (error: unknown): void => {
     // Unwrap the cause, because the controller wraps errors thrown by its callbacks in an `ApiError`.
     const cause = error instanceof ApiError ? error.cause : error;
     if (cause instanceof DecisionPending) void cause.decided.then(run);
     else deliver(handled, onResponse, errorResponse(handled, error), error);
   };
+
   const run = (): void => {
     let result: unknown;
     try {
@@ -65,6 +67,7 @@ export function runHandler(handled: HandledRequest, onResponse: OnResponse): voi
     if (result instanceof Promise) result.then(respond, fail);
     else respond(result as object | null);
   };
+
   run();
 }
 

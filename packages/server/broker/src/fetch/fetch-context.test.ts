@@ -60,12 +60,14 @@ test('returns only changed partitions in a session, and serves partitions that h
   ]);
   assert.notEqual(sessionId, 0);
   assert.deepEqual(included, [true, true, true]);
+
   const second = resolve(sessions, request(sessionId, 1, []));
   assert.deepEqual(order(second), [0, 2, 1]);
   assert.deepEqual(second.conclude([outcome(5), outcome(6), outcome(5, 10)]), {
     sessionId,
     included: [false, true, true],
   });
+
   const third = resolve(sessions, request(sessionId, 2, [3], [0]));
   assert.deepEqual(order(third), [2, 1, 3]);
   assert.deepEqual(third.conclude([outcome(6), outcome(5), outcome(-1, 0, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)]), {
@@ -82,6 +84,7 @@ test('rejects unknown sessions, wrong epochs and a change to topic IDs', () => {
       errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND,
     },
   );
+
   const { sessionId } = resolve(sessions, request(0, 0, [0])).conclude([outcome(0)]);
   assert.deepEqual(
     resolveFetchContext(request(sessionId, 5, []), VERSION, sessions, () => null, 0),
@@ -89,6 +92,7 @@ test('rejects unknown sessions, wrong epochs and a change to topic IDs', () => {
       errorCode: ErrorCode.INVALID_FETCH_SESSION_EPOCH,
     },
   );
+
   assert.deepEqual(
     resolveFetchContext(request(sessionId, 1, []), 13, sessions, () => ZERO_UUID, 0),
     {

@@ -53,18 +53,22 @@ export function resolveFetchContext(
         sessionEpoch === FINAL_EPOCH ? sessionless(requested) : full(requested, cache, usesTopicIds, isFollower, nowMs),
     };
   }
+
   const session = cache.get(sessionId);
   if (session === undefined) return { errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND };
   if (session.epoch !== sessionEpoch) return { errorCode: ErrorCode.INVALID_FETCH_SESSION_EPOCH };
   if (session.usesTopicIds !== usesTopicIds) return { errorCode: ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR };
+
   for (const partition of requested) session.put(partition);
   for (const topic of request.forgottenTopicsData) {
     for (const partition of topic.partitions) session.forget({ topicId: topic.topicId, topic: topic.topic, partition });
   }
+
   if (session.size === 0) {
     cache.remove(session.id);
     return { context: sessionless([]) };
   }
+
   session.advanceEpoch();
   cache.touch(session, nowMs);
   return { context: incremental(session, nameOf) };

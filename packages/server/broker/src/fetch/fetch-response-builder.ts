@@ -123,6 +123,7 @@ export class FetchResponseBuilder {
     if (result.diverging !== undefined) {
       data.divergingEpoch = { epoch: result.diverging.epoch, endOffset: BigInt(result.diverging.endOffset) };
     }
+
     const { read } = result;
     if (read === undefined) return data;
     data.records = read.records;
@@ -132,6 +133,7 @@ export class FetchResponseBuilder {
         firstOffset: BigInt(firstOffset),
       }));
     }
+
     return data;
   }
 }

@@ -118,6 +118,7 @@ export class FetcherHost {
     const leftMs = Math.max(0, Math.ceil(untilMs - clock.monotonicMs()));
     const maxWaitMs = Math.min(this.#options.maxWaitMs, leftMs);
     this.#requests++;
+
     const request = newFetchRequest({
       replicaState: { replicaId: nodeId, replicaEpoch: BigInt(brokerEpoch()) },
       maxWaitMs,
@@ -125,9 +126,11 @@ export class FetcherHost {
       maxBytes,
       ...session,
     });
+
     // The response's buffer is reused after this callback, except for records that the log has not written yet.
     const onResponse = (response: FetchResponse) =>
       this.#isStopped ? [] : this.#fetcher.onResponse(response, clock.monotonicMs());
+
     const outOfRange = await channel
       .exchange(fetchApi, request, requestTimeoutMs, onResponse)
       .catch((error: unknown) => {
@@ -170,6 +173,7 @@ export class FetcherHost {
       this.#onBounds(outOfRange, { ...bounds, history });
       return new Promise((resolve) => partition.log.flush(resolve));
     };
+
     try {
       const history = await partition.remote!.historyAfter(segment, bounds.startOffset);
       // The log's old leader epochs must be durably removed first. Otherwise a crash could leave them on disk together with the new log start offset.
@@ -181,6 +185,7 @@ export class FetcherHost {
     } catch (error) {
       this.#onResetFailure(outOfRange, error);
     }
+
     resume();
     this.wake();
   }

@@ -31,11 +31,13 @@ export async function findRemoteStart(
     throw new StateError(
       'The leader has moved records to remote storage; restart this broker with the same rsm.config.* settings',
     );
+
   for (const segment of partition.remote.startingPoints(partition, offset)) {
     // It is enough to compare the segment's last epoch: a log that has the segment's last record in the same epoch also has all records before it.
     const epoch = segment.epochs.findLast(({ startOffset }) => startOffset < segment.nextOffset)?.epoch ?? 0;
     const end = await leader.endOfEpoch(epoch);
     if (end.epoch === epoch && end.endOffset >= segment.nextOffset) return segment;
   }
+
   throw new StateError(`No remote segment of the leader's log is known that ends at or after offset ${offset}`);
 }

@@ -116,6 +116,7 @@ class Scene {
     assert.equal(step.kind, 'fetch');
     if (step.kind === 'fetch') this.#requested = step.request.topics[0]?.partitions[0] ?? this.#requested;
     const requested = this.#requested!;
+
     const { errorCode, read, diverging, highWatermark, logStartOffset } = this.leader.partition.read({
       fetchOffset: Number(requested.fetchOffset),
       maxBytes: requested.partitionMaxBytes,
@@ -126,6 +127,7 @@ class Scene {
       fromLeaderOnly: true,
       follower: { replicaId: 2, brokerEpoch: 2, logStartOffset: 0, isFirstRead: true },
     });
+
     return this.response(errorCode, {
       highWatermark: BigInt(highWatermark),
       logStartOffset: BigInt(logStartOffset),
@@ -204,12 +206,14 @@ test('waits in a new epoch until its records are synced, and continues after the
   for (const replica of [scene.leader, follower]) replica.partition.applyRegistration(registration(1, 2));
   scene.leader.write('<c>');
   scene.fetcher.add(follower.partition);
+
   const step = scene.fetcher.next(scene.nowMs);
   assert.deepEqual(
     step.kind === 'fetch' && step.request.topics,
     [],
     'unsynced records must not be counted as replicated',
   );
+
   scene.fetcher.onResponse(newFetchResponse({ sessionId: 7 }), scene.nowMs);
   await new Promise((resolve) => setImmediate(resolve));
   scene.round();

@@ -117,6 +117,7 @@ export class ReplicaFetcher {
     const { leaderEpoch, log } = partition;
     const known = this.#followed.get(key);
     if (known?.partition === partition && known.leaderEpoch === leaderEpoch) return;
+
     const followed = {
       partition,
       leaderEpoch,
@@ -129,6 +130,7 @@ export class ReplicaFetcher {
       isSuspended: false,
       skipAttempts: MAX_SKIP_ATTEMPTS,
     };
+
     this.#followed.delete(key);
     this.#followed.set(key, followed);
     this.#writing = undefined;
@@ -164,11 +166,13 @@ export class ReplicaFetcher {
     const writing = this.#writing;
     if (writing !== undefined && nowMs < writing.untilMs && writing.partitions.some(isUnwritten))
       return { kind: 'wait', untilMs: writing.untilMs };
+
     this.#writing = undefined;
     for (const [key, followed] of this.#followed) if (!followed.isPrepared) this.#prepare(key, followed);
     const wanted = new Map<string, FetchPosition>();
     let untilMs: number | undefined;
     const { quota, backoffMs } = this.#options;
+
     for (const [key, followed] of this.#followed) {
       const { partition, lag, isSuspended } = followed;
       if (isSuspended) continue;
@@ -178,6 +182,7 @@ export class ReplicaFetcher {
       else if (isUnwritten(followed)) untilMs = Math.min(untilMs ?? Number.POSITIVE_INFINITY, nowMs + WRITE_CHECK_MS);
       else wanted.set(key, this.#positionOf(followed));
     }
+
     const request = this.#session.build(wanted);
     if (request === undefined) return { kind: 'wait', untilMs };
     this.#requested = wanted;
@@ -196,17 +201,20 @@ export class ReplicaFetcher {
       if (!SESSION_ERRORS.has(response.errorCode)) this.onFailure(nowMs);
       return [];
     }
+
     const outOfRange: OutOfRange[] = [];
     const appended: {
       readonly key: string;
       readonly followed: FollowedPartition;
       readonly data: FetchResponsePartitionData;
     }[] = [];
+
     for (const { topicId, partitions } of response.responses) {
       for (const data of partitions) {
         const key = keyOf(topicId, data.partitionIndex);
         const followed = this.#current(key, nowMs);
         if (followed === undefined) continue;
+
         const { errorCode } = data;
         const isMoved = errorCode === ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE;
         if (errorCode === ErrorCode.NONE && this.#triesToSkip(followed, data)) {
@@ -222,6 +230,7 @@ export class ReplicaFetcher {
         } else this.#onError(key, followed, errorCode, nowMs);
       }
     }
+
     this.#options.flushStaged();
     this.#writing = { partitions: appended.map(({ followed }) => followed), untilMs: nowMs + WRITE_WAIT_MS };
     for (const { key, followed, data } of appended) {
@@ -233,6 +242,7 @@ export class ReplicaFetcher {
         followed.lag = Math.max(0, highWatermark - followed.fetchOffset);
       });
     }
+
     return outOfRange;
   }
 
@@ -264,10 +274,12 @@ export class ReplicaFetcher {
       this.#onError(key, followed, bounds, nowMs);
       return;
     }
+
     const { log } = partition;
     // The log has grown since the leader's bounds were requested, so they may no longer apply. The next fetch shows whether the offset is still out of range.
     if (log.isBeingWritten) return;
     followed.skipAttempts = 0;
+
     this.#guarded(key, followed, () => {
       if (!this.#mayTruncate(followed, bounds.endOffset, nowMs)) return;
       if (bounds.endOffset < log.stagedEndOffset) this.#truncate(followed, bounds.endOffset);
@@ -318,15 +330,18 @@ export class ReplicaFetcher {
       return false;
     }
     if (data.records === null || data.records.byteLength === 0) return true;
+
     const bytes = toBytes(data.records);
     const result = appendAsFollower(partition.log, bytes, followed.leaderEpoch);
     if (result.errorCode !== ErrorCode.NONE) {
       this.#onBadData(key, followed, result, nowMs);
       return false;
     }
+
     const { quota } = this.#options;
     if (quota.isThrottled(partition.topic, partition.index)) quota.record(bytes.byteLength, nowMs);
     if (result.lastOffset < 0) return true;
+
     followed.fetchOffset = result.lastOffset + 1;
     if (result.lastLeaderEpoch >= 0) followed.lastFetchedEpoch = result.lastLeaderEpoch;
     this.#followed.delete(key);

@@ -24,6 +24,7 @@ test('responds REQUEST_TIMED_OUT and removes the waiter from the partition', asy
     whenAcknowledged: (_acks: number, offset: number, waiter: (errorCode: ErrorCode) => void) =>
       replicated.add(offset, waiter),
   };
+
   const handler = produceHandler({
     inspector,
     metadata: { topic: () => ({ name: 't', partitions: [{}] }) },
@@ -31,6 +32,7 @@ test('responds REQUEST_TIMED_OUT and removes the waiter from the partition', asy
     purgatory: new Purgatory(clock),
     quotas: { isEnabled: false },
   } as unknown as ProduceDependencies);
+
   const context = { apiVersion: 9, clientId: 'test', isAuthorized: () => true } as unknown as RequestContext;
   const records = buildBatch({ records: [{ key: null, value: Buffer.from('v'), timestamp: 1, headers: [] }] });
   const request = newProduceRequest({
@@ -40,6 +42,7 @@ test('responds REQUEST_TIMED_OUT and removes the waiter from the partition', asy
   });
   const response = handler.handle(context, request) as Promise<ProduceResponse>;
   assert.equal(replicated.size, 1);
+
   clock.advance(100);
   const { responses } = await response;
   assert.equal(responses[0]?.partitionResponses[0]?.errorCode, ErrorCode.REQUEST_TIMED_OUT);
@@ -50,6 +53,7 @@ test('merges 20,000 topics that are each named twice, in linear time', () => {
   const count = 20_000;
   const metadata = { topic: () => undefined };
   const clock = new ManualClock(0);
+
   const handler = produceHandler({
     inspector,
     metadata,
@@ -59,6 +63,7 @@ test('merges 20,000 topics that are each named twice, in linear time', () => {
   const context = { apiVersion: 9, clientId: 'test', isAuthorized: () => true } as unknown as RequestContext;
   const partitionData = [newPartitionProduceData({ index: 0 })];
   const names = Array.from({ length: count }, (_, i) => `topic-${i}`);
+
   const topicData = [...names, ...names].map((name) => newTopicProduceData({ name, partitionData }));
   const startedAt = process.cpuUsage();
   const { responses } = handler.handle(context, newProduceRequest({ acks: 1, topicData })) as ProduceResponse;
@@ -74,6 +79,7 @@ test('merges 20,000 topics that are each named twice, in linear time', () => {
 test('yields to the event loop between partitions, while later requests of the connection wait', async () => {
   const clock = new ManualClock(0);
   const appended: number[] = [];
+
   const partitionOf = (index: number) => ({
     tryAppend: () => {
       clock.advance(3);
@@ -82,6 +88,7 @@ test('yields to the event loop between partitions, while later requests of the c
     },
     whenAcknowledged: (_acks: number, _offset: number, waiter: (errorCode: ErrorCode) => void) => waiter(0),
   });
+
   const handler = produceHandler({
     inspector,
     metadata: { topic: () => ({ name: 't', partitions: Array(9).fill({}) }) },
@@ -90,6 +97,7 @@ test('yields to the event loop between partitions, while later requests of the c
     quotas: { isEnabled: false },
     clock,
   } as unknown as ProduceDependencies);
+
   const context = {
     apiVersion: 9,
     clientId: 'test',
@@ -97,6 +105,7 @@ test('yields to the event loop between partitions, while later requests of the c
     isAuthorized: () => true,
   } as unknown as RequestContext;
   const records = buildBatch({ records: [{ key: null, value: Buffer.from('v'), timestamp: 1, headers: [] }] });
+
   const produce = (...indexes: number[]) => {
     const partitionData = indexes.map((index) => newPartitionProduceData({ index, records }));
     return handler.handle(
@@ -104,12 +113,14 @@ test('yields to the event loop between partitions, while later requests of the c
       newProduceRequest({ acks: 1, topicData: [newTopicProduceData({ name: 't', partitionData })] }),
     );
   };
+
   const responses = Promise.all([produce(0, 1, 2, 3, 4), produce(5)]);
   assert.deepEqual(appended, [0, 1]);
   for (let turn = 0; turn < 3; turn++) {
     await new Promise((resolve) => setImmediate(resolve));
     clock.runSoon();
   }
+
   await responses;
   assert.deepEqual(appended, [0, 1, 2, 3, 4, 5]);
 });
@@ -119,6 +130,7 @@ test('returns UNKNOWN_TOPIC_ID for a delayed batch if its topic was deleted and 
   const first = 'AAAAAAAAAAAAAAAAAAAAAQ';
   let topicId = first;
   const appended: string[] = [];
+
   const handler = produceHandler({
     inspector,
     metadata: {
@@ -141,12 +153,14 @@ test('returns UNKNOWN_TOPIC_ID for a delayed batch if its topic was deleted and 
     quotas: { isEnabled: false },
     clock,
   } as unknown as ProduceDependencies);
+
   const context = {
     apiVersion: 13,
     clientId: 'test',
     connection: {},
     isAuthorized: () => true,
   } as unknown as RequestContext;
+
   const records = buildBatch({ records: [{ key: null, value: Buffer.from('v'), timestamp: 1, headers: [] }] });
   const partitionData = [0, 1].map((index) => newPartitionProduceData({ index, records }));
   const topicData = [newTopicProduceData({ topicId: first, partitionData })];
@@ -154,6 +168,7 @@ test('returns UNKNOWN_TOPIC_ID for a delayed batch if its topic was deleted and 
   topicId = 'AAAAAAAAAAAAAAAAAAAAAg';
   await new Promise((resolve) => setImmediate(resolve));
   clock.runSoon();
+
   const { responses } = await response;
   assert.deepEqual(
     responses[0]?.partitionResponses.map(({ errorCode }) => errorCode),

@@ -258,6 +258,7 @@ class FetchCall implements FetchWatcher {
     let remoteBudget = Math.min(budget, MAX_REMOTE_BYTES);
     let withRecords = 0;
     const results: PartitionReadResult[] = [];
+
     for (const requested of this.#fetch.partitions) {
       const result = this.#read(requested, {
         budget,
@@ -266,12 +267,14 @@ class FetchCall implements FetchWatcher {
         isFirstRead,
       });
       if (result.remote !== undefined) remoteBudget -= Math.max(1, requested.maxBytes);
+
       const size = sizeOf(result);
       if (size > 0) withRecords++;
       budget = withRecords === MAX_PARTITIONS_WITH_RECORDS ? 0 : Math.max(0, budget - size);
       results.push(result);
       if (results.length % PARTITIONS_PER_SLICE === 0) yield;
     }
+
     return results;
   }
 
@@ -281,20 +284,24 @@ class FetchCall implements FetchWatcher {
   ): PartitionReadResult {
     const { metadata, replicas } = this.#deps;
     if (requested.topic === null) return failedRead(ErrorCode.UNKNOWN_TOPIC_ID);
+
     const mayRead = this.#isFollower
       ? this.#context.isAuthorizedForCluster('CLUSTER_ACTION')
       : this.#context.isAuthorized('READ', 'TOPIC', requested.topic);
     if (!mayRead) return failedRead(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
     if (metadata.topic(requested.topic)?.partitions[requested.partition] === undefined)
       return failedRead(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+
     const partition = replicas.get(requested.topic, requested.partition);
     if (partition === undefined) return failedRead(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     if (this.#context.apiVersion >= FETCH_TOPIC_IDS_VERSION && requested.topicId !== partition.topicId) {
       return failedRead(ErrorCode.INCONSISTENT_TOPIC_ID);
     }
+
     if (requested.maxBytes < 0 || budget < 0) return failedRead(ErrorCode.UNKNOWN_SERVER_ERROR);
     const elsewhere = this.#preferredReadReplica(partition, requested);
     if (elsewhere !== undefined) return readElsewhere(partition.log, elsewhere);
+
     const result = partition.read({
       fetchOffset: requested.fetchOffset,
       maxBytes: Math.min(requested.maxBytes, budget),
@@ -347,10 +354,12 @@ class FetchCall implements FetchWatcher {
       for (const result of results) releaseRecords(result);
       return newFetchResponse({ sessionId: this.#fetch.sessionId, throttleTimeMs });
     }
+
     const { sessionId, included } = this.#fetch.conclude(results.map(outcomeOf));
     const builder = this.#newBuilder(sessionId);
     const order = partitions.map((_, i) => i);
     const wasRejected = (i: number): boolean => isRejected(results[i]!);
+
     for (const i of [...order.filter((i) => !wasRejected(i)), ...order.filter(wasRejected)]) {
       if (included[i] !== true) {
         releaseRecords(results[i]!);
@@ -360,6 +369,7 @@ class FetchCall implements FetchWatcher {
       this.#count(requested, results[i]!);
       builder.add(requested, results[i]!);
     }
+
     return builder.build();
   }
 

@@ -69,12 +69,14 @@ interface Searchers {
 
 export function listOffsetsHandler(deps: ListOffsetsDependencies): HandlerOf<typeof listOffsetsApi> {
   const { metadata, replicas, inspector, clock, remoteTimeoutMs } = deps;
+
   return {
     api: listOffsetsApi,
     handle: async (context, request) => {
       context.needDecisions('DESCRIBE', 'TOPIC', () => request.topics.map(({ name }) => name));
       const duplicates = duplicatePartitions(request);
       const remote = new RemoteSearches(request.timeoutMs > 0 ? request.timeoutMs : remoteTimeoutMs(), clock);
+
       const listOffset = (
         name: string,
         requested: ListOffsetsPartition,
@@ -89,6 +91,7 @@ export function listOffsetsHandler(deps: ListOffsetsDependencies): HandlerOf<typ
           remote,
         });
       };
+
       const topics: ListOffsetsTopicResponse[] = [];
       const searches: Promise<unknown>[] = [];
       for (const { name, partitions } of request.topics) {
@@ -102,6 +105,7 @@ export function listOffsetsHandler(deps: ListOffsetsDependencies): HandlerOf<typ
         }
         topics.push({ name, partitions: results });
       }
+
       await Promise.all(searches);
       return newListOffsetsResponse({ topics });
     },
@@ -153,15 +157,18 @@ async function findOffset(
     timestamp >= LATEST ? 0 : (FIRST_VERSIONS[timestamp] ?? (timestamp === EARLIEST ? 0 : Number.POSITIVE_INFINITY));
   if (context.apiVersion < firstVersion) return failed(requested, ErrorCode.UNSUPPORTED_VERSION);
   if (partition === undefined) return failed(requested, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+
   const epochError = partition.checkLeaderEpoch(requested.currentLeaderEpoch);
   const isDebugging = request.replicaId === DEBUGGING_REPLICA_ID && epochError === ErrorCode.NOT_LEADER_OR_FOLLOWER;
   if (epochError !== ErrorCode.NONE && !isDebugging) return failed(requested, epochError);
+
   const found = await lookUp(partition, request, timestamp, searchers);
   if (typeof found === 'number') {
     const isOld = context.apiVersion < OFFSET_NOT_AVAILABLE_VERSION && found === ErrorCode.OFFSET_NOT_AVAILABLE;
     return failed(requested, isOld ? ErrorCode.LEADER_NOT_AVAILABLE : found);
   }
   if (found === undefined) return failed(requested, ErrorCode.NONE);
+
   return newListOffsetsPartitionResponse({
     partitionIndex: requested.partitionIndex,
     timestamp: BigInt(found.timestamp),
@@ -188,10 +195,12 @@ async function lookUp(
     return lagError === ErrorCode.NONE
       ? { timestamp: -1, offset: lastFetchable, leaderEpoch: partition.leaderEpoch }
       : lagError;
+
   const found =
     (RemoteSearches.isNeeded(partition, timestamp) ? await remote.find(partition, timestamp) : null) ??
     (await inspector.locate((fromOffset) => partition.offsetForTimestamp(timestamp, fromOffset)));
   if (typeof found === 'number') return found;
+
   const isEarliest = timestamp === EARLIEST || timestamp === EARLIEST_LOCAL;
   if (found === null || (!isEarliest && found.offset >= lastFetchable))
     return lagError === ErrorCode.NONE ? undefined : lagError;

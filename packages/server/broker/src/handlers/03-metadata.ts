@@ -36,6 +36,7 @@ const LISTENER_NOT_FOUND_VERSION = 6;
 
 export function metadataHandler(deps: MetadataHandlerDependencies): HandlerOf<typeof metadataApi> {
   const { metadata } = deps;
+
   return {
     api: metadataApi,
     handle: (context, request) => {
@@ -49,6 +50,7 @@ export function metadataHandler(deps: MetadataHandlerDependencies): HandlerOf<ty
           }
         }
       }
+
       return newMetadataResponse({
         brokers: metadata
           .endpoints(context.listenerName)
@@ -103,9 +105,11 @@ function describeTopics(
     );
     return topics.map((topic) => describeTopic(metadata, context, topic));
   }
+
   const requested = request.topics ?? [];
   const ids = new Set(requested.map((topic) => topic.topicId).filter((id) => id !== ZERO_UUID));
   if (ids.size > 0) return knownLast([...ids].map((id) => describeById(metadata, context, id)));
+
   const names = [...new Set(requested.map((topic) => topic.name ?? ''))];
   context.needDecisions('DESCRIBE', 'TOPIC', () => names);
   const missing: string[] | null = request.allowAutoTopicCreation && deps.autoTopicCreation.isEnabled ? [] : null;
@@ -138,18 +142,22 @@ function describeByName(
   if (!context.isAuthorized('DESCRIBE', 'TOPIC', name)) {
     return newMetadataResponseTopic({ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, name });
   }
+
   const topic = metadata.topic(name);
   if (topic !== undefined) return describeTopic(metadata, context, topic);
+
   const isInternal = isInternalTopic(name);
   if (reasonInvalidTopicName(name) !== null) {
     return newMetadataResponseTopic({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, name, isInternal });
   }
+
   if (missing !== null) {
     if (!context.isAuthorizedForCluster('CREATE', 'if allowed') && !context.isAuthorized('CREATE', 'TOPIC', name)) {
       return newMetadataResponseTopic({ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, name, isInternal });
     }
     missing.push(name);
   }
+
   return newMetadataResponseTopic({ errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, name, isInternal });
 }
 

@@ -23,6 +23,7 @@ export function offsetFetchHandler(groups: GroupCoordinatorHost, topics: TopicsV
     requireStable: boolean,
     errorCode: ErrorCode,
   ) => groups.reject('offsetFetch', { group, requireStable }, errorCode, context.apiVersion);
+
   const fetchGroup = async (
     context: RequestContext,
     group: OffsetFetchRequestGroup,
@@ -36,6 +37,7 @@ export function offsetFetchHandler(groups: GroupCoordinatorHost, topics: TopicsV
     );
     return plan.finish(await groups.send('offsetFetch', context, { group: plan.forward, requireStable }));
   };
+
   return {
     api: offsetFetchApi,
     handle: async (context, request) => {

@@ -62,6 +62,7 @@ export function findCoordinatorHandler(deps: FindCoordinatorDependencies): Handl
         );
         return newFindCoordinatorResponse({ coordinators });
       }
+
       const { errorCode, node } = find(deps, context, request.keyType, request.key);
       return newFindCoordinatorResponse({
         errorCode,

@@ -28,11 +28,13 @@ export const describeGroupsHandler = (groups: GroupCoordinatorHost) =>
       allowed,
       async (slice) => (await groups.send('describeGroups', context, { ...request, groups: slice })).groups,
     );
+
     if (context.apiVersion >= 3 && request.includeAuthorizedOperations) {
       for (const group of described) {
         if (group.errorCode === ErrorCode.NONE)
           group.authorizedOperations = authorizedOperations(context, 'GROUP', group.groupId);
       }
     }
+
     return newDescribeGroupsResponse({ groups: [...unauthorized, ...described] });
   });

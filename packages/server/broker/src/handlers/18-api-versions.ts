@@ -37,10 +37,12 @@ export function apiVersionsHandler(source: ApiVersionsSource): HandlerOf<typeof 
         }
         context.connection.clientSoftware = { name, version };
       }
+
       const { epoch, levels } = source.finalized();
       const features = source.supportedFeatures.filter(
         (f) => context.apiVersion >= ZERO_RANGES_VERSION || f.minVersion > 0,
       );
+
       return newApiVersionsResponse({
         apiKeys: source.advertised().map((api) => ({ ...api })),
         supportedFeatures: features.map((feature) => ({ ...feature })),

@@ -55,6 +55,7 @@ export function deleteRecordsHandler({
       }));
       const response = newDeleteRecordsResponse({ topics });
       if (deletions.length === 0) return response;
+
       const pending = deletions.filter(({ result }) => result.errorCode !== ErrorCode.NONE);
       return Promise.all([
         whenAllDeleted(pending, request.timeoutMs, purgatory),
@@ -107,12 +108,15 @@ function deleteBefore(
   if (partition === undefined) return failed(requested, ErrorCode.NOT_LEADER_OR_FOLLOWER);
   const errorCode = partition.checkLeaderEpoch(-1);
   if (errorCode !== ErrorCode.NONE) return failed(requested, errorCode);
+
   const { log } = partition;
   if (!log.config.delete && log.config.compact) return failed(requested, ErrorCode.POLICY_VIOLATION);
+
   const offset = Number(requested.offset) === HIGH_WATERMARK ? log.highWatermark : Number(requested.offset);
   if (offset < 0) return failed(requested, ErrorCode.OFFSET_OUT_OF_RANGE);
   const rejection = partition.deleteRecordsBefore(offset);
   if (rejection !== ErrorCode.NONE) return failed(requested, rejection);
+
   const lowWatermark = partition.lowWatermark.offset;
   const isPending = lowWatermark < offset;
   const result = {
@@ -127,6 +131,7 @@ function deleteBefore(
 /** Waits until the other replicas have applied all deletions, or until the timeout. */
 function whenAllDeleted(pending: readonly Deletion[], timeoutMs: number, purgatory: Purgatory): Promise<void> {
   if (pending.length === 0) return Promise.resolve();
+
   return new Promise((resolve) => {
     let remaining = pending.length;
     const cancellations: (() => void)[] = [];

@@ -35,6 +35,7 @@ export function initProducerIdHandler(
       if ((producerId === NO_ID) !== (producerEpoch === NO_EPOCH)) return failed(ErrorCode.INVALID_REQUEST);
       if (transactionalId === null)
         return newInitProducerIdResponse({ producerId: BigInt(await producerIds.next()), producerEpoch: 0 });
+
       const result = await transactions.send('initProducerId', {
         transactionalId,
         timeoutMs: request.transactionTimeoutMs,
@@ -42,6 +43,7 @@ export function initProducerIdHandler(
         enableTwoPhaseCommit: request.enable2Pc,
         keepPreparedTransaction: request.keepPreparedTxn,
       });
+
       const isForOld = result.errorCode === ErrorCode.PRODUCER_FENCED && context.apiVersion < PRODUCER_FENCED_VERSION;
       return newInitProducerIdResponse({
         errorCode: isForOld ? ErrorCode.INVALID_PRODUCER_EPOCH : result.errorCode,

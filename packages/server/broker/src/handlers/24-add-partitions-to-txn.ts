@@ -75,24 +75,28 @@ async function add(
   const isFromBroker = context.apiVersion >= BROKER_VERSION;
   if (!isFromBroker && !context.isAuthorized('WRITE', 'TRANSACTIONAL_ID', transactionalId))
     return resultOf(transaction, () => ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+
   const errorOfPartition = (topic: string, partition: number): ErrorCode => {
     if (!isFromBroker && (isInternalTopic(topic) || !context.isAuthorized('WRITE', 'TOPIC', topic)))
       return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
     const exists = metadata.topic(topic)?.partitions[partition] !== undefined;
     return exists ? ErrorCode.NONE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   };
+
   const partitions = topics.flatMap((topic) => topic.partitions.map((partition) => ({ topic: topic.name, partition })));
   if (partitions.some(({ topic, partition }) => errorOfPartition(topic, partition) !== ErrorCode.NONE))
     return resultOf(
       transaction,
       (topic, partition) => errorOfPartition(topic, partition) || ErrorCode.OPERATION_NOT_ATTEMPTED,
     );
+
   const producer = { transactionalId, producerId: Number(transaction.producerId), producerEpoch, partitions };
   if (verifyOnly) {
     const errors = await transactions.send('verifyPartitions', producer);
     let next = 0;
     return resultOf(transaction, () => errors[next++]!);
   }
+
   const error = await transactions.send('addPartitions', { ...producer, transactionVersion: isFromBroker ? 2 : 0 });
   const isForOld = error === ErrorCode.PRODUCER_FENCED && context.apiVersion < PRODUCER_FENCED_VERSION;
   return resultOf(transaction, () => (isForOld ? ErrorCode.INVALID_PRODUCER_EPOCH : error));

@@ -15,6 +15,7 @@ test('writes one marker to a partition that the request names several times', as
         return { topic, partition, errorCode: 0 };
       }),
   });
+
   const topics = [
     { name: 'a', partitionIndexes: [1, 0, 1] },
     { name: 'b', partitionIndexes: [0] },
@@ -22,6 +23,7 @@ test('writes one marker to a partition that the request names several times', as
   ];
   const request = newWriteTxnMarkersRequest({ markers: [newWritableTxnMarker({ producerId: 5n, topics })] });
   const context = { clock: new ManualClock(0), logger: silentLogger, isAuthorizedForCluster: () => true };
+
   const response = (await handler.handle(context as unknown as RequestContext, request)) as WriteTxnMarkersResponse;
   assert.deepEqual(written, ['a-1', 'a-0', 'b-0']);
   assert.deepEqual(

@@ -34,6 +34,7 @@ export function txnOffsetCommitHandler(deps: TxnOffsetCommitDependencies): Handl
     errorCode: ErrorCode,
   ): TxnOffsetCommitResponse =>
     groups.reject('txnOffsetCommit', { commit, verificationGuard: null }, errorCode, context.apiVersion);
+
   return {
     api: txnOffsetCommitApi,
     handle: async (context, request) => {
@@ -57,6 +58,7 @@ async function commit(
 ): Promise<TxnOffsetCommitResponse> {
   if (request.groupId === '')
     return groups.send('txnOffsetCommit', context, { commit: request, verificationGuard: null });
+
   const { transactionalId, producerId, producerEpoch, groupId } = request;
   const at = { topic: CONSUMER_OFFSETS_TOPIC, partition: partitionFor(groupId), baseSequence: NO_SEQUENCE };
   const [verified] = await verification.verify(
@@ -67,6 +69,7 @@ async function commit(
   const { errorCode, guard } = verified!;
   if (errorCode === ErrorCode.NONE)
     return groups.send('txnOffsetCommit', context, { commit: request, verificationGuard: guard });
+
   const commitOf = { commit: request, verificationGuard: null };
   return groups.reject('txnOffsetCommit', commitOf, writeErrorToResponse(errorCode), context.apiVersion);
 }

@@ -68,12 +68,14 @@ export function describeConfigsHandler(deps: DescribeConfigsDependencies): Handl
       for (const { resourceType } of request.resources) {
         if (!DESCRIBED.has(resourceType)) throw new ApiError(ErrorCode.INVALID_REQUEST);
       }
+
       if (request.resources.length > MAX_RESOURCES)
         throw new ApiError(ErrorCode.INVALID_REQUEST, `More than ${MAX_RESOURCES} resources in a request`);
       for (const [type, resourceType] of AUTHORIZED_BY_NAME)
         context.needDecisions('DESCRIBE_CONFIGS', type, () =>
           request.resources.flatMap((one) => (one.resourceType === resourceType ? one.resourceName : [])),
         );
+
       const documentationOf = request.includeDocumentation ? await loadDocumentation() : undefined;
       const describe = (resource: DescribeConfigsResource): DescribeConfigsResult =>
         describeResource(deps, context, resource, {
@@ -126,6 +128,7 @@ function describeResource(
   const result = newDescribeConfigsResult({ resourceType, resourceName });
   const denial = authorizationError(context, resourceType, resourceName);
   if (denial !== ErrorCode.NONE) return { ...result, errorCode: denial };
+
   try {
     const entries = describe(deps, resourceType, resourceName, options);
     result.configs = entries.map((entry) => ({
@@ -164,6 +167,7 @@ function describe(
 ): DescribedConfig[] {
   const { metadata, broker, nodeId } = deps;
   const overrides = metadata.image.configs.get(type as ConfigResourceType, name);
+
   switch (type) {
     case ConfigResourceType.TOPIC: {
       const invalid = reasonInvalidTopicName(name);

@@ -70,6 +70,7 @@ function move(
   if (!known) return ErrorCode.LOG_DIR_NOT_FOUND;
   if (!logs.isOnline(path)) return ErrorCode.KAFKA_STORAGE_ERROR;
   if (isCordoned(path)) return ErrorCode.INVALID_REPLICA_ASSIGNMENT;
+
   const partition = replicas.get(topic, index);
   if (partition === undefined) {
     // Remember the directory for a replica that this broker is about to get, so that it is created there and need not be moved.
@@ -78,6 +79,7 @@ function move(
     return isKnown ? ErrorCode.REPLICA_NOT_AVAILABLE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   }
   if (partition.isOffline) return ErrorCode.KAFKA_STORAGE_ERROR;
+
   try {
     mover.move(partition, path);
     return ErrorCode.NONE;

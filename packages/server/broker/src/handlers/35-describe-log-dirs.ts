@@ -61,11 +61,13 @@ function describe(
 ): DescribeLogDirsResult {
   if (!logs.isOnline(directory))
     return newDescribeLogDirsResult({ errorCode: ErrorCode.KAFKA_STORAGE_ERROR, logDir: directory });
+
   const result = newDescribeLogDirsResult({ logDir: directory, isCordoned: isCordoned(directory) });
   const { totalBytes, usableBytes } = logs.space(directory);
   result.totalBytes = BigInt(totalBytes);
   result.usableBytes = BigInt(usableBytes);
   const topics = new Map<string, DescribeLogDirsResult['topics'][number]>();
+
   for (const log of logs.logsIn(directory)) {
     const { topic, partition } = log.topicPartition;
     if (!isRequested(topic, partition)) continue;
@@ -78,6 +80,7 @@ function describe(
       ...(hasLoad && loadOf(log, replicas)),
     });
   }
+
   result.topics = [...topics.values()];
   return result;
 }

@@ -22,6 +22,7 @@ export function describeDelegationTokenHandler(
 ): HandlerOf<typeof describeDelegationTokenApi> {
   const reject = (errorCode: ErrorCode): DescribeDelegationTokenResponse =>
     newDescribeDelegationTokenResponse({ errorCode });
+
   return {
     api: describeDelegationTokenApi,
     handle: (context, request) => {

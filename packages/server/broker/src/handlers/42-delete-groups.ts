@@ -17,12 +17,14 @@ export const deleteGroupsHandler = (groups: GroupCoordinatorHost, persister: Sha
       .filter((groupId) => !authorized.has(groupId))
       .map((groupId) => ({ groupId, errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED }));
     const allowed = names.filter((groupId) => authorized.has(groupId));
+
     const states = await handleEach(
       context,
       allowed,
       (groupId) => deleteStates(groups, persister, groupId),
       (_groupId, errorCode) => errorCode,
     );
+
     const kept = allowed.flatMap((groupId, index) => {
       const errorCode = states[index]!;
       return errorCode === ErrorCode.NONE ? [] : [newDeletableGroupResult({ groupId, errorCode })];

@@ -36,10 +36,12 @@ export function incrementalAlterConfigsHandler(
         { ...deps, mayAlterCluster, alterLoggers: (resource) => alterLoggerLevels(loggers, resource) },
         request.resources,
       );
+
       const alter = async (resources: IncrementalAlterConfigsRequest['resources']) => {
         const forwarded = { ...request, resources };
         return (await controller.incrementalAlterConfigs(controllerContext(context), forwarded, access)).responses;
       };
+
       const newResponse = newIncrementalAlterConfigsResponseAlterConfigsResourceResponse;
       return newIncrementalAlterConfigsResponse({
         responses: await alterResources(request.resources, outcomes, alter, newResponse),

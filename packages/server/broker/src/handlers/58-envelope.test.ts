@@ -35,11 +35,13 @@ test('returns UNKNOWN_SERVER_ERROR in the inner response if that cannot be encod
   } as unknown as ControllerApi;
   const apis = new ServedApis(false);
   apis.register([createTopicsHandler(controller)]);
+
   const authorizer = allowAllAuthorizer;
   const handler = envelopeHandler({ apis, authorizer, clock: systemClock, logger: silentLogger });
   const header = { requestApiKey: ApiKey.CREATE_TOPICS, requestApiVersion: VERSION, correlationId: 5, clientId: 'c' };
   const inner = newCreateTopicsRequest({ topics: [newCreatableTopic({ name })] });
   const frame = encodeRequestFrame(header, encodeCreateTopicsRequest, inner) as Uint8Array[];
+
   const envelope = newEnvelopeRequest({
     requestData: Buffer.concat(frame).subarray(LENGTH_BYTES),
     requestPrincipal: encodePrincipal({ type: 'User', name: 'alice' }),
@@ -49,6 +51,7 @@ test('returns UNKNOWN_SERVER_ERROR in the inner response if that cannot be encod
   const context = new RequestContext({ principal: ANONYMOUS } as never, outer, authorizer, systemClock, silentLogger);
   const { errorCode, responseData } = (await handler.handle(context, envelope)) as EnvelopeResponse;
   assert.equal(errorCode, ErrorCode.NONE);
+
   const { body } = decodeResponseFrame(responseData!, ApiKey.CREATE_TOPICS, VERSION);
   const { topics } = decodeCreateTopicsResponse(body, VERSION);
   assert.deepEqual(

@@ -26,6 +26,7 @@ interface DescribeClusterDependencies {
 
 export function describeClusterHandler(deps: DescribeClusterDependencies): HandlerOf<typeof describeClusterApi> {
   const endpointType = deps.describes === 'brokers' ? ENDPOINT_BROKERS : ENDPOINT_CONTROLLERS;
+
   return {
     api: describeClusterApi,
     handle: (context, request) => {
@@ -33,10 +34,12 @@ export function describeClusterHandler(deps: DescribeClusterDependencies): Handl
         throw new ApiError(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
       if (request.endpointType !== endpointType)
         return mismatch(request.endpointType, deps.describes, context.apiVersion);
+
       const wantsOperations = request.includeClusterAuthorizedOperations;
       const mayDescribe = wantsOperations && context.isAuthorizedForCluster('DESCRIBE');
       const nodes = deps.endpoints(context.listenerName, request.includeFencedBrokers);
       const controllerId = deps.controllerId();
+
       return newDescribeClusterResponse({
         endpointType,
         clusterId: deps.clusterId,

@@ -60,8 +60,10 @@ function describe(metadata: MetadataCache, replicas: ReplicaSet, topic: string, 
     const isKnown = metadata.topic(topic)?.partitions[index] !== undefined;
     return failed(index, isKnown ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, null);
   }
+
   const errorCode = partition.checkLeaderEpoch(-1, false);
   if (errorCode !== ErrorCode.NONE) return failed(index, errorCode, null);
+
   return newPartitionResponse({
     partitionIndex: index,
     activeProducers: partition.log.activeProducers().map((producer) => ({

@@ -18,6 +18,7 @@ export function describeTransactionsHandler(
 ): HandlerOf<typeof describeTransactionsApi> {
   const failed = (transactionalId: string, errorCode: ErrorCode) =>
     newDescribeTransactionsResponseTransactionState({ transactionalId, errorCode });
+
   return {
     api: describeTransactionsApi,
     handle: async (context, { transactionalIds }) => {

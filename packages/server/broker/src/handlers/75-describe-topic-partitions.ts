@@ -39,16 +39,19 @@ export function describeTopicPartitionsHandler(
       context.needDecisions('DESCRIBE', 'TOPIC', () => names, audit);
       needAuthorizedOperations(context, 'TOPIC', () => names.slice(0, limit));
       let remaining = limit;
+
       for (const name of names) {
         if (!context.isAuthorized('DESCRIBE', 'TOPIC', name, audit)) {
           if (request.topics.length > 0)
             unauthorized.push(failedTopic(context, name, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
           continue;
         }
+
         if (remaining === 0) {
           response.nextCursor = { topicName: name, partitionIndex: 0 };
           break;
         }
+
         const topic = metadata.topic(name);
         if (topic === undefined) {
           const isValid = reasonInvalidTopicName(name) === null;
@@ -61,6 +64,7 @@ export function describeTopicPartitionsHandler(
           );
           continue;
         }
+
         const start = name === request.cursor?.topicName ? request.cursor.partitionIndex : 0;
         const end = Math.min(topic.partitions.length, start + remaining);
         response.topics.push(describeTopic(metadata, context, topic, start, end));
@@ -68,8 +72,10 @@ export function describeTopicPartitionsHandler(
           response.nextCursor = { topicName: name, partitionIndex: end };
           break;
         }
+
         remaining -= end - Math.min(start, end);
       }
+
       response.topics.push(...unauthorized);
       return response;
     },
@@ -114,6 +120,7 @@ function describeTopic(
     eligibleLeaderReplicas: [...partition.elr],
     lastKnownElr: [...partition.lastKnownElr],
   }));
+
   return newDescribeTopicPartitionsResponseTopic({
     name: topic.name,
     topicId: topic.id,

@@ -41,10 +41,12 @@ export function shareFetchHandler(consumers: ShareConsumers, quotas: ClientQuota
         context.isAuthorized('READ', 'GROUP', group),
       );
       if (errorCode !== ErrorCode.NONE || groupId === null || memberId === null) return failed(errorCode);
+
       const isRenew = context.apiVersion >= RENEW_VERSION && request.isRenewAck;
       const { maxBytes, minBytes, maxRecords, maxWaitMs } = request;
       if (isRenew && (maxBytes !== 0 || minBytes !== 0 || maxRecords !== 0 || maxWaitMs !== 0))
         return failed(ErrorCode.INVALID_REQUEST);
+
       const partitions = partitionsOf(consumers, request);
       const fetch = consumers.sessions.onFetch({
         groupId,
@@ -58,15 +60,18 @@ export function shareFetchHandler(consumers: ShareConsumers, quotas: ClientQuota
         hasAcknowledgements: parseAcknowledgements(consumers, request).some(({ batches }) => batches.length > 0),
       });
       if (typeof fetch === 'number') return rejectSession(consumers, fetch, maxWaitMs);
+
       // Await the authorization decisions here. A pending decision would otherwise run the handler again, which would update the share session twice.
       await context.whenDecided('READ', 'TOPIC', () =>
         [...partitions, ...fetch.session.partitions].flatMap(({ topic }) => topic ?? []),
       );
+
       const maxResponseBytes = Math.min(
         maxBytes,
         consumers.maxBytes,
         quotas.isEnabled ? quotas.maxFetchBytes(context) : Number.POSITIVE_INFINITY,
       );
+
       const call = new ShareFetchCall({
         consumers,
         context,
@@ -77,6 +82,7 @@ export function shareFetchHandler(consumers: ShareConsumers, quotas: ClientQuota
         isRenew,
         maxResponseBytes,
       });
+
       const response = await call.run();
       if (quotas.isEnabled) response.throttleTimeMs = quotas.onFetched(context, sizeOf(response, context.apiVersion));
       return response;
@@ -176,6 +182,7 @@ class ShareFetchCall {
       if (errorCode === ErrorCode.NONE) readable.push(at);
       else rejected.push({ at, errorCode, records: EMPTY_BYTES, acquired: [] });
     }
+
     const maxBytes = this.#maxBytes;
     const options = {
       groupId: this.#groupId,
@@ -209,6 +216,7 @@ class ShareFetchCall {
           partition: partitionData(at, errorCode, records, acquired),
         });
     }
+
     for (const { at, errorCode, errorMessage } of acknowledged) {
       const known = data.get(partitionKeyOf(at)) ?? {
         topicId: at.topicId,
@@ -218,6 +226,7 @@ class ShareFetchCall {
       known.partition.acknowledgeErrorMessage = errorMessage;
       data.set(partitionKeyOf(at), known);
     }
+
     const response = newShareFetchResponse({
       acquisitionLockTimeoutMs: this.#consumers.partitions.settings(this.#groupId).recordLockDurationMs,
     });
@@ -225,6 +234,7 @@ class ShareFetchCall {
       const partitions = ofTopic.map(({ partition }) => partition);
       response.responses.push(newShareFetchableTopicResponse({ topicId, partitions }));
     }
+
     const { metadata } = this.#consumers;
     hintLeaders(metadata, this.#context.listenerName, response.responses, response.nodeEndpoints);
     return response;

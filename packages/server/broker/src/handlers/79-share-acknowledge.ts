@@ -29,12 +29,15 @@ export function shareAcknowledgeHandler(consumers: ShareConsumers): HandlerOf<ty
         context.isAuthorized('READ', 'GROUP', group),
       );
       if (errorCode !== ErrorCode.NONE || groupId === null || memberId === null) return failed(errorCode);
+
       const session = consumers.sessions.onAcknowledge(groupId, memberId, shareSessionEpoch);
       if (typeof session === 'number') return failed(session);
+
       // Await the authorization decisions here. A pending decision would otherwise run the handler again, which would update the share session twice.
       await context.whenDecided('READ', 'TOPIC', () =>
         request.topics.flatMap(({ topicId }) => consumers.topicIdPartition(topicId, 0).topic ?? []),
       );
+
       const results = await acknowledgeAll(
         consumers.partitions,
         {
@@ -48,6 +51,7 @@ export function shareAcknowledgeHandler(consumers: ShareConsumers): HandlerOf<ty
         parseAcknowledgements(consumers, request),
       );
       if (shareSessionEpoch === FINAL_EPOCH) consumers.endSession(session);
+
       const response = newShareAcknowledgeResponse({
         acquisitionLockTimeoutMs: consumers.partitions.settings(groupId).recordLockDurationMs,
       });
@@ -57,6 +61,7 @@ export function shareAcknowledgeHandler(consumers: ShareConsumers): HandlerOf<ty
         );
         response.responses.push(newShareAcknowledgeTopicResponse({ topicId, partitions }));
       }
+
       hintLeaders(consumers.metadata, context.listenerName, response.responses, response.nodeEndpoints);
       return response;
     },

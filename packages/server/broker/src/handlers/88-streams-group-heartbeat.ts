@@ -40,12 +40,14 @@ export function streamsGroupHeartbeatHandler(
 ): HandlerOf<typeof streamsGroupHeartbeatApi> {
   const failed = (errorCode: ErrorCode, errorMessage: string | null = null): StreamsGroupHeartbeatResponse =>
     newStreamsGroupHeartbeatResponse({ errorCode, errorMessage });
+
   return {
     api: streamsGroupHeartbeatApi,
     handle: async (context, request) => {
       const { groupId } = request;
       if (!deps.isEnabled()) return failed(ErrorCode.UNSUPPORTED_VERSION);
       if (!context.isAuthorized('READ', 'GROUP', groupId)) return failed(ErrorCode.GROUP_AUTHORIZATION_FAILED);
+
       const topics = topologyTopics(request.topology?.subtopologies);
       const internal = topics.filter(isInternalTopic);
       if (internal.length > 0)
@@ -53,6 +55,7 @@ export function streamsGroupHeartbeatHandler(
           ErrorCode.STREAMS_INVALID_TOPOLOGY,
           `Use of Kafka internal topics ${internal.join(',')} in a Kafka Streams topology is prohibited.`,
         );
+
       const invalid = topics.filter((topic) => reasonInvalidTopicName(topic) !== null);
       if (invalid.length > 0)
         return failed(
@@ -61,6 +64,7 @@ export function streamsGroupHeartbeatHandler(
         );
       if (!topics.every((topic) => context.isAuthorized('DESCRIBE', 'TOPIC', topic)))
         return failed(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+
       const { response, topicsToCreate } = await deps.groups.send('streamsGroupHeartbeat', context, request);
       if (topicsToCreate.length > 0) {
         // Await the authorization decisions here. A pending decision would otherwise run the handler again, which would update the group twice.
@@ -69,6 +73,7 @@ export function streamsGroupHeartbeatHandler(
           await context.whenDecided('CREATE', 'TOPIC', () => topicsToCreate.map(({ name }) => name));
         createTopics(deps, context, groupId, response, topicsToCreate);
       }
+
       return response;
     },
     failure: (_request, errorCode) => failed(errorCode),
@@ -86,6 +91,7 @@ function createTopics(
   const forbidden = context.isAuthorizedForCluster('CREATE', 'if allowed')
     ? []
     : names.filter((name) => !context.isAuthorized('CREATE', 'TOPIC', name));
+
   const missing = response.status?.find(({ statusCode }) => statusCode === MISSING_INTERNAL_TOPICS);
   if (forbidden.length > 0) {
     const detail = `Unauthorized to CREATE on topics ${forbidden.join(', ')}.`;
@@ -97,9 +103,11 @@ function createTopics(
       ];
     return;
   }
+
   topicCreation.request(topics, originOf(context), 2 * heartbeatIntervalMs(groupId));
   const errors = [...topicCreation.errorsOf(names)];
   if (missing === undefined || errors.length === 0) return;
+
   const shown = errors.slice(0, MAX_SHOWN_ERRORS).map(([topic, error]) => `${topic} (${error})`);
   const rest = errors.length > shown.length ? ` and ${errors.length - shown.length} more` : '';
   missing.statusDetail += `; Creation failed: ${shown.join(', ')}${rest}.`;

@@ -45,6 +45,7 @@ export function describeShareGroupOffsetsHandler(
   deps: ShareOffsetsDependencies,
 ): HandlerOf<typeof describeShareGroupOffsetsApi> {
   const failed = (groupId: string, errorCode: ErrorCode): DescribedGroup => newDescribedGroup({ groupId, errorCode });
+
   return {
     api: describeShareGroupOffsetsApi,
     handle: async (context, request) => {
@@ -95,6 +96,7 @@ async function describeSome(
   const known: RequestedTopic[] = [];
   const unknown = [];
   const forbidden = [];
+
   for (const { topicName, partitions } of topics ?? []) {
     const topicId = consumers.metadata.topic(topicName)?.id;
     const unavailable = (fields: object) =>
@@ -105,12 +107,14 @@ async function describeSome(
           newDescribedPartition({ partitionIndex, ...UNKNOWN, ...fields }),
         ),
       });
+
     const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
     if (!context.isAuthorized('DESCRIBE', 'TOPIC', topicName))
       forbidden.push(unavailable({ errorCode, errorMessage: defaultErrorMessage(errorCode) }));
     else if (topicId === undefined) unknown.push(unavailable({}));
     else known.push({ topicName, topicId, partitions });
   }
+
   const described = await describeTopics(deps, context, groupId, known);
   return newDescribedGroup({ groupId, topics: [...described, ...unknown, ...forbidden] });
 }
@@ -154,14 +158,17 @@ async function describePartition(
   const summary = await persister.readSummary({ groupId, topicId, partition });
   const partitionIndex = partition;
   if (summary.errorCode !== ErrorCode.NONE) return newDescribedPartition({ partitionIndex, ...UNKNOWN });
+
   const { startOffset, leaderEpoch, deliveryCompleteCount } = summary;
   if (startOffset === -1n || deliveryCompleteCount === -1)
     return newDescribedPartition({ partitionIndex, startOffset, leaderEpoch, lag: -1n });
+
   const end = await endOffsets.of({ topic: topicName, partition });
   if ('errorCode' in end) {
     const { errorCode } = end;
     return newDescribedPartition({ partitionIndex, errorCode, errorMessage: defaultErrorMessage(errorCode) });
   }
+
   const lag = BigInt(end.offset) - startOffset - BigInt(deliveryCompleteCount);
   return newDescribedPartition({ partitionIndex, startOffset, leaderEpoch, lag });
 }

@@ -37,6 +37,7 @@ export function alterShareGroupOffsetsHandler(
     errorCode: ErrorCode,
     errorMessage = defaultErrorMessage(errorCode),
   ): AlterShareGroupOffsetsResponse => newAlterShareGroupOffsetsResponse({ errorCode, errorMessage });
+
   return {
     api: alterShareGroupOffsetsApi,
     handle: async (context, request) => {
@@ -97,6 +98,7 @@ async function initialize(
       }),
     ),
   );
+
   const problems = new Map(
     results.filter(({ errorCode }) => errorCode !== ErrorCode.NONE).map((result) => [result.key, result]),
   );
@@ -108,6 +110,7 @@ async function initialize(
     groups.onShareStatesInitialized({ groupId, topics: initialized });
     return topics;
   }
+
   return topics.map((topic) => ({
     ...topic,
     partitions: topic.partitions.map((partition) => {

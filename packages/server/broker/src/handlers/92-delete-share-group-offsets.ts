@@ -31,12 +31,14 @@ export function deleteShareGroupOffsetsHandler({
     errorCode: ErrorCode,
     errorMessage = defaultErrorMessage(errorCode),
   ): DeleteShareGroupOffsetsResponse => newDeleteShareGroupOffsetsResponse({ errorCode, errorMessage });
+
   return {
     api: deleteShareGroupOffsetsApi,
     handle: async (context, request) => {
       const { groupId } = request;
       if (!consumers.isEnabled) return errorResponse(ErrorCode.UNSUPPORTED_VERSION);
       if (!context.isAuthorized('DELETE', 'GROUP', groupId)) return errorResponse(ErrorCode.GROUP_AUTHORIZATION_FAILED);
+
       const isAllowed = ({ topicName }: { readonly topicName: string }): boolean =>
         context.isAuthorized('READ', 'TOPIC', topicName);
       const forbidden = request.topics
@@ -45,6 +47,7 @@ export function deleteShareGroupOffsetsHandler({
       const topics = request.topics.filter(isAllowed);
       const begun = await groups.beginShareOffsetsDeletion({ ...request, topics });
       if (begun.errorCode !== ErrorCode.NONE) return errorResponse(begun.errorCode, begun.errorMessage ?? undefined);
+
       const deleted = await Promise.all(
         begun.states.map(async (states) => {
           const { topicId } = states;
@@ -52,6 +55,7 @@ export function deleteShareGroupOffsetsHandler({
           return newDeletedTopic({ topicId, topicName, errorCode: await persister.deleteAll(groupId, [states]) });
         }),
       );
+
       const failed = deleted.filter(({ errorCode }) => errorCode !== ErrorCode.NONE);
       const done = deleted.filter(({ errorCode }) => errorCode === ErrorCode.NONE);
       if (done.length > 0) {
@@ -59,6 +63,7 @@ export function deleteShareGroupOffsetsHandler({
         const errorCode = await groups.endShareOffsetsDeletion({ groupId, topicIds });
         if (errorCode !== ErrorCode.NONE) return errorResponse(errorCode);
       }
+
       const responses = [...forbidden, ...begun.failed, ...failed, ...done].map((topic) => ({
         ...topic,
         errorMessage: topic.errorMessage ?? defaultErrorMessage(topic.errorCode),

@@ -30,6 +30,7 @@ export async function describeAuthorizedGroups<Group extends DescribedGroup>(
   const unauthorized = request.groupIds
     .filter((groupId) => !authorized.has(groupId))
     .map((groupId) => newGroup({ groupId, errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED }));
+
   const checked = (group: Group): Group => {
     if (request.includeAuthorizedOperations && group.errorCode === ErrorCode.NONE)
       group.authorizedOperations = authorizedOperations(context, 'GROUP', group.groupId);
@@ -38,6 +39,7 @@ export async function describeAuthorizedGroups<Group extends DescribedGroup>(
     const { groupId } = group;
     return newGroup({ groupId, errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, errorMessage: topicsMessage });
   };
+
   const groupIds = request.groupIds.filter((groupId) => authorized.has(groupId));
   const groups = await handleSlices(context, groupIds, async (slice) => (await describe(slice)).map(checked));
   return [...unauthorized, ...groups];

@@ -70,6 +70,7 @@ for (const { title, isAcknowledged } of [
     const clock = new ManualClock(0);
     let offline: string[] = [];
     const reported: string[][] = [];
+
     const broker = lifecycle(
       {
         heartbeat: async ({ offlineLogDirs }) => {
@@ -80,9 +81,11 @@ for (const { title, isAcknowledged } of [
       },
       { offlineDirectories: () => offline, clock },
     );
+
     await broker.register(registration);
     await elapsedMs(clock, broker.whenRunning());
     offline = [DIRECTORY];
+
     let timeouts = 0;
     broker.reportOfflineDirectory(DIRECTORY, 50, () => timeouts++);
     await elapsedMs(clock, sleep(clock, 120));
@@ -100,12 +103,15 @@ test('sendHeartbeat sends a heartbeat immediately, but only while the broker is 
     heartbeats++;
     return newBrokerHeartbeatResponse({ isCaughtUp: true, isFenced: false });
   };
+
   const broker = lifecycle({ heartbeat }, { heartbeatIntervalMs: 60_000 });
   broker.sendHeartbeat();
   assert.equal(heartbeats, 0, 'not registered yet');
+
   await broker.register(registration);
   await broker.whenRunning();
   const previous = heartbeats;
+
   // The previous heartbeat may still be in flight.
   await setImmediate();
   broker.sendHeartbeat();
@@ -153,6 +159,7 @@ for (const { title, isLost, hasResponse, isSkipped } of [
       },
       { clock, isQuorumPossible: async () => !isLost(clock.monotonicMs() - startMs) },
     );
+
     await elapsedMs(
       clock,
       broker.register(registration).then(() => broker.whenRunning()),
@@ -170,11 +177,13 @@ test('retries failed heartbeats every 100 ms during a shutdown, with a single wa
   const warnings: string[] = [];
   let heartbeats = 0;
   let isBroken = false;
+
   const heartbeat = async () => {
     heartbeats++;
     if (isBroken) throw new Error('connection refused');
     return newBrokerHeartbeatResponse({ isCaughtUp: true, isFenced: false });
   };
+
   const logger = { ...silentLogger, warn: (_fields: object, message: string) => warnings.push(message) };
   const broker = lifecycle({ heartbeat }, { heartbeatIntervalMs: 1000, logger });
   await broker.register(registration);

@@ -94,6 +94,7 @@ export class BrokerLifecycle {
     const { controller, registrationTimeoutMs, clock, logger } = this.#options;
     const deadlineMs = clock.monotonicMs() + registrationTimeoutMs;
     let reason = '';
+
     for (;;) {
       const errorCode = await controller.registerBroker(registration).then(
         (response) => {
@@ -111,13 +112,16 @@ export class BrokerLifecycle {
       if (errorCode !== ErrorCode.NOT_CONTROLLER && errorCode !== ErrorCode.DUPLICATE_BROKER_REGISTRATION) {
         throw new StateError(`the controller rejected this broker: ${errorName(errorCode)}`);
       }
+
       if (this.#state === 'stopped') throw new StateError('stopped while registering');
       if (clock.monotonicMs() >= deadlineMs)
         throw new StateError(
           `unable to register with the controller quorum within ${registrationTimeoutMs} ms: ${reason}`,
         );
+
       await sleep(clock, RETRY_MS);
     }
+
     this.#enter('registered');
     this.#sendNow();
   }
@@ -206,6 +210,7 @@ export class BrokerLifecycle {
     if (this.#state === 'starting' || this.#state === 'stopped') return;
     this.#isSending = true;
     this.#mustSendAgain = false;
+
     const { nodeId, controller, metadataOffset, offlineDirectories, cordonedDirectories, logger } = this.#options;
     const request = newBrokerHeartbeatRequest({
       brokerId: nodeId,
@@ -216,6 +221,7 @@ export class BrokerLifecycle {
       offlineLogDirs: offlineDirectories(),
       cordonedLogDirs: cordonedDirectories(),
     });
+
     try {
       const response = await controller.heartbeat(request);
       if (response.errorCode === ErrorCode.NONE) for (const id of request.offlineLogDirs) this.#reported.add(id);
@@ -227,6 +233,7 @@ export class BrokerLifecycle {
       logger[this.#hasFailed ? 'debug' : 'warn']({ error: String(error) }, 'heartbeat failed');
       this.#hasFailed = true;
     }
+
     this.#isSending = false;
     this.#schedule();
   }

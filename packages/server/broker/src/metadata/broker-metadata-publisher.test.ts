@@ -19,6 +19,7 @@ test('applies queued updates in order and yields to the event loop every 4 ms', 
   const cache = new MetadataCache();
   let finishFirst: (() => void) | undefined;
   let applied = 0;
+
   const publisher = new BrokerMetadataPublisher({
     cache,
     replicas: {
@@ -40,9 +41,11 @@ test('applies queued updates in order and yields to the event loop every 4 ms', 
     clock,
     logger: silentLogger,
   });
+
   for (let offset = 0; offset < UPDATES; offset++) {
     publisher.onMetadataUpdate(new MetadataDelta(EMPTY_IMAGE), imageAt(offset), manifest);
   }
+
   const last = publisher.whenPublished(UPDATES - 1);
   assert.equal(applied, 1);
   assert.equal(cache.image, EMPTY_IMAGE);
@@ -59,6 +62,7 @@ test('applies the rest of an update, and later updates, after a failure', () => 
     throw new Error('a bug');
   };
   const cache = new MetadataCache();
+
   const publisher = new BrokerMetadataPublisher({
     cache,
     replicas: {
@@ -77,6 +81,7 @@ test('applies the rest of an update, and later updates, after a failure', () => 
     clock: new ManualClock(0),
     logger: silentLogger,
   });
+
   for (const offset of [1, 2]) {
     publisher.onMetadataUpdate(new MetadataDelta(EMPTY_IMAGE), imageAt(offset), manifest);
     assert.equal(cache.image.provenance.lastContainedOffset, offset);

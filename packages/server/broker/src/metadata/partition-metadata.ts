@@ -33,6 +33,7 @@ export function describePartition(
     const broker = image.cluster.brokers.get(id);
     return broker !== undefined && !broker.fenced && broker.listeners.has(listenerName);
   };
+
   const visible = (ids: readonly number[]): number[] =>
     rules.filterUnavailableEndpoints ? ids.filter(isAlive) : [...ids];
   const replicaNodes = visible(partition.replicas);
@@ -42,6 +43,7 @@ export function describePartition(
     return broker === undefined || !isAlive(id) || !hasOnlineDirectory(broker, partition.directories[i]!);
   });
   const leader = image.cluster.brokers.get(partition.leader);
+
   const common = { leaderEpoch: partition.leaderEpoch, replicaNodes, isrNodes, offlineReplicas };
   if (leader === undefined || !leader.listeners.has(listenerName)) {
     const listenerMissing = leader !== undefined && rules.errorUnavailableListeners;
@@ -51,6 +53,7 @@ export function describePartition(
       errorCode: listenerMissing ? ErrorCode.LISTENER_NOT_FOUND : ErrorCode.LEADER_NOT_AVAILABLE,
     };
   }
+
   const incomplete = replicaNodes.length < partition.replicas.length || isrNodes.length < partition.isr.length;
   return {
     ...common,

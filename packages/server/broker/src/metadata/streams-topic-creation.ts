@@ -37,6 +37,7 @@ export class StreamsTopicCreation {
     if (wanted.length === 0) return;
     for (const { name } of wanted) this.#inFlight.add(name);
     const request = newCreateTopicsRequest({ timeoutMs: TIMEOUT_MS, topics: wanted });
+
     this.#send(request, client).then(
       (response) => {
         for (const { name } of wanted) this.#inFlight.delete(name);

@@ -26,6 +26,7 @@ function setUp() {
     request: (names: readonly string[]) => void created.push(...names),
     whenSettled: () => settled,
   };
+
   let handled = 0;
   const deps = { metadata: new MetadataCache(), creation, whenVisible: () => Promise.resolve(), clock };
   const apis = [metadataApi, consumerGroupHeartbeatApi, findCoordinatorApi];
@@ -33,6 +34,7 @@ function setUp() {
     apis.map((api) => ({ api, handle: () => ({ handled: ++handled }) }) as AnyApiHandler),
     deps,
   );
+
   const context = {
     isAuthorized: (_operation: string, _type: string, name: string) => name !== 'secret',
     isAuthorizedForCluster: () => false,
@@ -40,6 +42,7 @@ function setUp() {
   const [metadata, heartbeat, findCoordinator] = handlers.map(
     (handler) => (request: object) => handler.handle(context, request),
   );
+
   return {
     clock,
     created,

@@ -12,6 +12,7 @@ test('counts finished authentications, but not their single steps', () => {
   const metrics = new MetricsRegistry();
   const apis = { overlaps: () => false, handle: () => {}, onClosed: () => {} };
   const step = new AuthenticationStep(apis, systemClock, countAuthentications(metrics, ['SASL']));
+
   const authenticate = (isAuthenticated: boolean, result: AuthenticationResult): void => {
     const sasl = {
       admit: () => 'authenticate',
@@ -22,10 +23,12 @@ test('counts finished authentications, but not their single steps', () => {
     const connection = { listenerName: 'SASL', sasl, closeWhenIdle: () => {} } as unknown as PeerConnection;
     step.handle(connection, Buffer.alloc(0), () => {});
   };
+
   authenticate(false, { response: [] });
   authenticate(true, { response: [] });
   authenticate(false, { response: [], failure: 'wrong password' });
   authenticate(true, { response: [], failure: 'wrong password when authenticating again' });
+
   const count = (outcome: string): number =>
     metrics.counter(`kafka_server_socket_server_metrics_${outcome}_authentication_total`, '', { listener: 'SASL' })
       .value;

@@ -17,6 +17,7 @@ export function countClientMetrics(metrics: MetricsRegistry, instanceCount: () =
     'Clients that push metrics or have a subscription (instance-count).',
     instanceCount,
   );
+
   return {
     exported: metrics.counter(
       `${PREFIX}_plugin_export_count`,

@@ -43,9 +43,11 @@ export class ConsumerLag {
     const { committedOffsets, endOffset, clock } = this.#options;
     const ends = new Map<string, End>();
     const lookups: Promise<void>[] = [];
+
     for (const at of committedOffsets()) {
       const key = keyOf(at);
       if (ends.has(key)) continue;
+
       const end = this.#ends.get(key) ?? { offset: -1, history: new OffsetHistory() };
       ends.set(key, end);
       lookups.push(
@@ -57,6 +59,7 @@ export class ConsumerLag {
       );
       if (ends.size % PARTITIONS_PER_TURN === 0) await nextTurn(clock);
     }
+
     this.#ends = ends;
     await withDeadline(clock, MAX_WAIT_MS, Promise.all(lookups), () => {});
   }

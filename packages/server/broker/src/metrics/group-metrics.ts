@@ -31,6 +31,7 @@ export function addGroupMetrics(
     clock,
   });
   metrics.beforeScrape(() => consumerLag.refresh());
+
   const byPartition = (name: MetricName, help: string, read: (position: GroupPosition) => number): void => {
     function* series(): Generator<CollectedSeries> {
       for (const position of consumerLag.positions()) {
@@ -40,11 +41,13 @@ export function addGroupMetrics(
     }
     metrics.collected(name, help, 'gauge', ['consumergroup', 'group', 'topic', 'partition'], series);
   };
+
   byPartition(
     ['kafka_consumergroup_current_offset', 'kafka_consumergroup_group_offset'],
     'Committed offset of a group.',
     ({ offset }) => offset,
   );
+
   byPartition(
     ['kafka_consumergroup_lag', 'kafka_consumergroup_group_lag'],
     'Records after the committed offset of a group.',
@@ -55,6 +58,7 @@ export function addGroupMetrics(
     'Time since the first record after the committed offset was appended; estimated from the offsets at earlier scrapes.',
     ({ lagSeconds }) => lagSeconds,
   );
+
   const largest = (name: string, help: string, read: (position: GroupPosition) => number): void =>
     metrics.collected(name, help, 'gauge', ['group'], () => largestByGroup(consumerLag.positions(), read));
   largest('kafka_consumergroup_group_max_lag', 'Largest lag of a group in a partition, in records.', ({ lag }) => lag);
@@ -71,15 +75,18 @@ function addStates(metrics: MetricsRegistry, coordinator: GroupMetricsDependenci
     for (const group of coordinator.groups()) if (matches(group)) matching++;
     return matching;
   };
+
   metrics.gauge(`${PREFIX}groups`, 'Classic groups that this broker coordinates (NumGroups).', () =>
     count(({ type }) => type === 'classic'),
   );
+
   for (const state of CLASSIC_STATES) {
     const name = `NumGroups${state}`;
     metrics.gauge(`${PREFIX}groups${state.toLowerCase()}`, `Classic groups in state ${state} (${name}).`, () =>
       count(({ type, stateName }) => type === 'classic' && stateName === state),
     );
   }
+
   metrics.gauge(
     `${PREFIX}offsets`,
     'Committed offsets of the groups that this broker coordinates (NumOffsets).',
@@ -89,6 +96,7 @@ function addStates(metrics: MetricsRegistry, coordinator: GroupMetricsDependenci
       return offsets;
     },
   );
+
   metrics.collected(
     'skarab_groups',
     'Groups of every type that this broker coordinates, by state.',

@@ -15,6 +15,7 @@ function addDirectories(metrics: MetricsRegistry, logs: LogManager): void {
     'Log directories that have failed (OfflineLogDirectoryCount).',
     () => logs.directories.describe().filter(({ isOnline }) => !isOnline).length,
   );
+
   metrics.collected(
     'kafka_log_logmanager_logdirectoryoffline',
     '1 for a log directory that has failed, else 0 (LogDirectoryOffline).',
@@ -22,11 +23,13 @@ function addDirectories(metrics: MetricsRegistry, logs: LogManager): void {
     ['logDirectory'],
     () => logs.directories.describe().map(({ path, isOnline }) => [{ logDirectory: path }, isOnline ? 0 : 1] as const),
   );
+
   metrics.gauge(
     'skarab_log_quarantined_directories',
     'Directories named *-stray, with records that were set aside instead of being deleted.',
     () => logs.quarantined().length,
   );
+
   const space = (name: string, help: string, key: 'totalBytes' | 'usableBytes'): void => {
     function* series(): Generator<CollectedSeries> {
       for (const path of logs.onlineDirectories()) {
@@ -36,6 +39,7 @@ function addDirectories(metrics: MetricsRegistry, logs: LogManager): void {
     }
     metrics.collected(`skarab_log_directory_${name}_bytes`, help, 'gauge', ['log_directory'], series);
   };
+
   space('size', 'Size of the volume that contains a log directory.', 'totalBytes');
   space('available', 'Free space on the volume that contains a log directory.', 'usableBytes');
 }
@@ -50,11 +54,13 @@ function addCleaner(metrics: MetricsRegistry, { cleaner }: LogManager, clock: Cl
     'Bytes written by the last cleanings, in percent of those read (cleaner-recopy-percent).',
     () => own.cleanerRecopyPercent,
   );
+
   gauge(
     'logcleaner_max_buffer_utilization_percent',
     'Highest usage of an offset map in the last cleanings (max-buffer-utilization-percent).',
     () => own.maxBufferUtilizationPercent,
   );
+
   gauge(
     'logcleaner_max_clean_time_secs',
     'Duration of the longest of the last cleanings (max-clean-time-secs).',
@@ -65,6 +71,7 @@ function addCleaner(metrics: MetricsRegistry, { cleaner }: LogManager, clock: Cl
     'Longest time by which a log exceeded max.compaction.lag.ms (max-compaction-delay-secs).',
     () => own.maxCompactionDelaySecs,
   );
+
   gauge(
     'logcleanermanager_max_dirty_percent',
     'Dirty percentage of the dirtiest log at the last check (max-dirty-percent).',

@@ -27,12 +27,14 @@ export function metricsCatalogue(): MetricsRegistry {
   } as unknown as BrokerMetricsDependencies;
   addBrokerMetrics(metrics, nothing);
   addTieringMetrics(metrics, {} as TieringMetricsDependencies);
+
   new ControllerMetrics(metrics, {
     nodeId: 0,
     image: () => undefined as never,
     leaderId: () => -1,
     clock: systemClock,
   });
+
   addMutationMetrics(metrics, () => []);
   addQuorumMetrics(metrics, () => ({ statistics: {} }) as never, new ChannelTraffic(), systemClock);
   networkProbe(metrics, 'PLAINTEXT', systemClock);
@@ -43,6 +45,7 @@ export function metricsCatalogue(): MetricsRegistry {
     () => [],
     () => 0,
   );
+
   addThreadMetrics(metrics, () => []);
   opaMetrics(metrics);
   const requests = new RequestMetrics(metrics);

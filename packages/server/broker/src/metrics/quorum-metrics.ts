@@ -14,6 +14,7 @@ export function addQuorumMetrics(
   const gauge = (name: string, help: string, read: GaugeRead): void => metrics.gauge(raftName(name), help, read);
   const nowMs = (): number => clock.monotonicMs();
   const rate = (count: GaugeRead): GaugeRead => recentRate(count, nowMs);
+
   metrics.collected(
     [...raftName('current_state'), 'kafka_server_raft_metrics_current_state_info'],
     "1, with the replica's state as label: leader, follower, observer, candidate, prospective or unattached (current-state).",
@@ -23,6 +24,7 @@ export function addQuorumMetrics(
       [{ current_state: quorum().state }, 1],
     ],
   );
+
   gauge(
     'current_leader',
     'ID of the leader of the quorum; -1 if unknown (current-leader).',
@@ -33,12 +35,14 @@ export function addQuorumMetrics(
     'ID of the node that this one voted for; -1 if it did not (current-vote).',
     () => quorum().votedId ?? -1,
   );
+
   gauge('current_epoch', 'Epoch of the quorum (current-epoch).', () => quorum().epoch);
   gauge(
     'high_watermark',
     'Offset up to which the metadata log is committed; -1 if unknown (high-watermark).',
     () => quorum().highWatermark ?? -1,
   );
+
   gauge('log_end_offset', 'Next offset of the metadata log (log-end-offset).', () => quorum().logEndOffset);
   gauge('number_of_voters', 'Voters of the quorum (number-of-voters).', () => quorum().voters.size);
   gauge(
@@ -46,11 +50,13 @@ export function addQuorumMetrics(
     'Metadata records appended per second as the leader (append-records-rate).',
     rate(() => quorum().statistics.recordsAppended),
   );
+
   gauge(
     'fetch_records_rate',
     'Metadata records fetched per second from the leader (fetch-records-rate).',
     rate(() => quorum().statistics.recordsFetched),
   );
+
   const latencies = [
     ['commit_latency', 'time to commit a metadata record, in milliseconds (commit-latency', 'commitMs'],
     ['election_latency', 'time to elect a leader, in milliseconds (election-latency', 'electionMs'],
@@ -60,12 +66,14 @@ export function addQuorumMetrics(
     gauge(`${name}_avg`, `Average ${help}-avg).`, () => recent().mean);
     gauge(`${name}_max`, `Longest ${help}-max).`, () => recent().max);
   }
+
   const channel = [
     ['incoming_byte', 'Bytes received from other replicas of the metadata log (incoming-byte-total).', 'bytesIn'],
     ['outgoing_byte', 'Bytes sent to other replicas of the metadata log (outgoing-byte-total).', 'bytesOut'],
     ['request', 'Requests sent to other replicas of the metadata log (request-total).', 'requests'],
     ['response', 'Responses from other replicas of the metadata log (response-total).', 'responses'],
   ] as const;
+
   for (const [name, help, count] of channel) {
     metrics.collected(
       [`kafka_server_raftchannelmetrics_${name}_total`, `kafka_server_raft_channel_metrics_${name}`],

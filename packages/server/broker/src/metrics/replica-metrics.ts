@@ -26,6 +26,7 @@ export function addReplicaMetrics(
       for (const partition of replicas.all()) if (isCounted(partition)) count++;
       return count;
     });
+
   counted('partitioncount', 'Replicas on this broker (PartitionCount).', () => true);
   counted('leadercount', 'Partitions that this broker leads (LeaderCount).', (one) => one.isLeader);
   metrics.gauge(
@@ -33,11 +34,13 @@ export function addReplicaMetrics(
     'Replicas in failed log directories, or with missing records (OfflineReplicaCount).',
     () => [...replicas.all()].filter(({ isOffline }) => isOffline).length + replication.manager.missing.length,
   );
+
   counted(
     'underreplicatedpartitions',
     'Partitions that this broker leads with replicas out of sync (UnderReplicatedPartitions).',
     isUnderReplicated,
   );
+
   counted(
     'underminisrpartitioncount',
     'Partitions that this broker leads with fewer in-sync replicas than min.insync.replicas (UnderMinIsrPartitionCount).',
@@ -48,12 +51,14 @@ export function addReplicaMetrics(
     'Partitions that this broker leads with exactly min.insync.replicas in-sync replicas (AtMinIsrPartitionCount).',
     (one) => sparesOf(one) === 0,
   );
+
   counted(
     'reassigningpartitions',
     'Partitions that this broker leads while their replicas are being changed (ReassigningPartitions).',
     ({ isLeader, registration: { addingReplicas, removingReplicas } }) =>
       isLeader && addingReplicas.length + removingReplicas.length > 0,
   );
+
   const updates = [
     ['isrexpands', 'ISR expansions of partitions that this broker leads (IsrExpandsPerSec).', 'expanded'],
     ['isrshrinks', 'ISR shrinks of partitions that this broker leads (IsrShrinksPerSec).', 'shrunk'],
@@ -64,12 +69,14 @@ export function addReplicaMetrics(
       [{}, replication.isrUpdates[update]],
     ]);
   }
+
   metrics.gauge(
     'kafka_server_replicafetchermanager_maxlag',
     'Largest number of offsets by which a follower replica lags behind its leader (MaxLag).',
     () => replication.maxLag,
     FETCHER,
   );
+
   metrics.gauge(
     'kafka_server_replicafetchermanager_minfetchrate',
     'Requests per second of the replica fetcher that sends the fewest; 0 without followers (MinFetchRate).',

@@ -19,6 +19,7 @@ export function addTopicMetrics(metrics: MetricsRegistry, replicas: ReplicaSet):
     }
     metrics.collected(meterName('server_brokertopicmetrics', name), help, 'counter', ['topic'], series);
   };
+
   counted('messagesin', 'Records appended, in total and by topic (MessagesInPerSec).', 'messagesIn');
   counted('bytesin', 'Bytes appended, in total and by topic (BytesInPerSec).', 'bytesIn');
   counted('bytesout', 'Bytes fetched, in total and by topic (BytesOutPerSec).', 'bytesOut');
@@ -27,11 +28,13 @@ export function addTopicMetrics(metrics: MetricsRegistry, replicas: ReplicaSet):
     'Partitions in produce requests, in total and by topic (TotalProduceRequestsPerSec).',
     'produceRequests',
   );
+
   counted(
     'failedproducerequests',
     'Rejected batches, except those that are too large or corrupt or came to the wrong broker (FailedProduceRequestsPerSec).',
     'failedProduceRequests',
   );
+
   counted(
     'totalfetchrequests',
     'Partitions read for fetch requests, in total and by topic (TotalFetchRequestsPerSec).',

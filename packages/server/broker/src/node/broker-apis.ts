@@ -36,6 +36,7 @@ export function createBrokerApis(options: BrokerOptions, deps: CoordinatorDepend
     clock,
   });
   const authorizer = nodeAuthorizer({ config: current, acls: () => metadata.image.acls, metrics, clock, logger });
+
   const visibility = {
     committedOffset,
     whenPublished: (offset: number) => publisher.whenPublished(offset),
@@ -48,6 +49,7 @@ export function createBrokerApis(options: BrokerOptions, deps: CoordinatorDepend
     FETCH_SESSION_EVICTION_MS,
   );
   const apis = new ServedApis(current.get('unstable.api.versions.enable'));
+
   const handlers = brokerHandlers({
     ...options,
     ...deps,
@@ -62,10 +64,12 @@ export function createBrokerApis(options: BrokerOptions, deps: CoordinatorDepend
       logger,
     ),
   });
+
   const onDemand = { metadata, creation: autoTopicCreation, whenVisible: () => whenVisible(visibility), clock };
   const served = topicsOnDemand ? withTopicsOnDemand(handlers, onDemand) : handlers;
   const tracing = spans && { spans, metadata, replicas: replication.replicas, clock };
   apis.register(tracing === undefined ? served : withTracing(served, tracing));
+
   const dispatcher = new Dispatcher({
     apis,
     authorizer,
@@ -76,6 +80,7 @@ export function createBrokerApis(options: BrokerOptions, deps: CoordinatorDepend
     metrics,
     ...(intercept !== undefined && { intercept }),
   });
+
   dispatcher.onConnectionClosed(({ id }) => coordinators.shareConsumers.sessions.onDisconnected(id));
   if (clientMetrics !== undefined) dispatcher.onConnectionClosed(({ id }) => clientMetrics.onConnectionClosed(id));
   const localClient = new LocalClient(apis, current.listeners.interBroker.name, clock, logger);

@@ -58,6 +58,7 @@ async function withReplicas(options: BrokerOptions, loaded: BrokerLogs): Promise
   const interNodeChannels = createInterNodeChannels(options);
   const lifecycle = newLifecycle(options, loaded, requests);
   const tiering = await openTiering({ ...options, ...loaded, requests, interNodeChannels });
+
   const replication = new BrokerReplication({
     ...loaded,
     isNewNode: options.isNewNode,
@@ -85,6 +86,7 @@ function withCoordinators(options: BrokerOptions, components: ReplicaDependencie
     (request, client) => requests.createTopics(request, client),
     logger,
   );
+
   const coordinators = new BrokerCoordinators({
     config,
     metadata,
@@ -99,6 +101,7 @@ function withCoordinators(options: BrokerOptions, components: ReplicaDependencie
     random,
     logger,
   });
+
   const clientMetrics = newClientMetrics(options);
   const spans = options.traces && new SpanQueue({ ...options.traces, clock, random, logger });
   const publisher = new BrokerMetadataPublisher({
@@ -122,6 +125,7 @@ function withListeners(options: BrokerOptions, components: CoordinatorDependenci
   const { config, logins = new LoginContexts(), tls, metrics, clock, random, logger, listen } = options;
   const { metadata, replication, framePool } = components;
   const apis = createBrokerApis(options, components);
+
   const listeners = new NodeListeners({
     endpoints: () => config.current.listeners.broker,
     advertised: config.current.listeners.advertisedBroker,
@@ -137,6 +141,7 @@ function withListeners(options: BrokerOptions, components: CoordinatorDependenci
     logger: logger.child({ component: 'network' }),
     ...(listen !== undefined && { listen }),
   });
+
   const { nodeId } = config.current;
   addBrokerMetrics(metrics, { ...components, ...apis, nodeId, replicas: replication.replicas, clock });
   return { ...components, ...apis, listeners };
@@ -177,6 +182,7 @@ function newLifecycle(
     const { cordonedLogDirs } = config.current;
     return cordonedLogDirs.map((directory) => logs.directoryId(directory)).filter((id) => id !== null);
   };
+
   return new BrokerLifecycle({
     nodeId: config.current.nodeId,
     controller,

@@ -153,6 +153,7 @@ export class BrokerCoordinators {
       clock,
       current.get('transaction.state.log.load.buffer.size'),
     );
+
     const transactions = new TransactionCoordinator({
       config: newTransactionCoordinatorConfig({
         idExpirationMs: current.get('transactional.id.expiration.ms'),
@@ -170,6 +171,7 @@ export class BrokerCoordinators {
       transactionVersion: () => metadata.image.features.finalizedVersions.get(TRANSACTION_VERSION_FEATURE) ?? 0,
       logger: logger.child({ component: 'transactions' }),
     });
+
     const markers = new MarkerSender({
       nodeId: current.nodeId,
       replicas,
@@ -207,6 +209,7 @@ function createGroups(deps: CoordinatorDependencies, persister: SharePersister):
     clock,
     config.current.get('offsets.load.buffer.size'),
   );
+
   return new GroupCoordinatorHost({
     groups: new GroupCoordinator({
       config: buildGroupCoordinatorConfig(config.current),
@@ -232,6 +235,7 @@ function createShares({ config, replicas, metadata, clock, logger }: Coordinator
     clock,
     current.get('share.coordinator.load.buffer.size'),
   );
+
   const shares = new ShareCoordinator({
     config: shareCoordinatorConfigFrom((name) => {
       const value = current.values.raw(name);
@@ -243,6 +247,7 @@ function createShares({ config, replicas, metadata, clock, logger }: Coordinator
     logger: logger.child({ component: 'share state' }),
   });
   const codec = current.get('share.coordinator.state.topic.compression.codec');
+
   return new ShareCoordinatorHost({
     shares,
     log,

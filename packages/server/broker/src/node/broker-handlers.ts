@@ -116,14 +116,17 @@ export function brokerHandlers(deps: BrokerHandlerDependencies): AnyApiHandler[]
   const stored = (name: string): ReadonlyMap<string, string> =>
     name === '' ? config.clusterConfigs : config.brokerConfigs;
   const isCordonedDirectory = (directory: string): boolean => isCordoned(config, directory);
+
   const isConsumerProtocolEnabled = (): boolean =>
     config.current.get('group.coordinator.rebalance.protocols').includes('consumer') &&
     (metadata.image.features.finalizedVersions.get('group.version') ?? 0) >= 1;
+
   const isStreamsProtocolEnabled = (): boolean =>
     config.current.get('group.coordinator.rebalance.protocols').includes('streams') &&
     (metadata.image.features.finalizedVersions.get('streams.version') ?? 0) >= 1;
   const inspector = new BatchInspector(clock, deps.threads?.inspectors);
   const alterations = { nodeId, broker: config, stored };
+
   return [
     produceHandler({ metadata, replicas, purgatory, verification, quotas, inspector, clock }),
     fetchHandler({

@@ -61,6 +61,7 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
   const tiers = config.current.get('remote.log.storage.system.enable');
   if (!tiers) checkNoneIsTiered(metadata.newestImage, nodeId);
   let hasWarned = false;
+
   const topicConfig = (topic: string): TopicConfig => {
     const overrides = metadata.newestImage.configs.get(ConfigResourceType.TOPIC, topic);
     if (!tiers && !hasWarned && isTiered(metadata.newestImage, topic)) {
@@ -74,7 +75,9 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
     );
     return config.isRetentionKnown ? resolved : { ...resolved, delete: false, compact: false };
   };
+
   const registrationOf = (log: PartitionLog) => findRegistration(metadata.newestImage.topics, log);
+
   const logs = await LogManager.open({
     storage,
     logDirs,
@@ -93,12 +96,14 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
       if (directory === metadataLogDir) onFatal(error);
     },
   });
+
   const { topics } = metadata.newestImage;
   const shortened = findShortenedReplicas(topics, logs, nodeId);
   for (const one of shortened) {
     logger.error({ ...one }, 'a log has lost committed records since its clean shutdown');
     logs.get(one)?.rememberLostEnd(one.committedOffset);
   }
+
   const hasLostLogs = shortened.length > 0 || lacksCommittedLog(topics, logs, nodeId);
   return { metadata, logs, topicConfig, hasLostLogs, shortened };
 }

@@ -65,6 +65,7 @@ export class BrokerReplication implements LogListener {
     this.#options = options;
     this.quotas = newQuotas(config.current);
     this.#setRates();
+
     const brokerEpoch = (): number => lifecycle.brokerEpoch;
     const assignments = new DirectoryAssignments({
       brokerId: nodeId,
@@ -73,6 +74,7 @@ export class BrokerReplication implements LogListener {
       clock,
       logger,
     });
+
     const mover = new DirectoryMover({
       logs,
       quota: this.quotas.alterLogDirs,
@@ -83,6 +85,7 @@ export class BrokerReplication implements LogListener {
     });
     this.#assignments = assignments;
     this.mover = mover;
+
     this.#proposals = new AlterPartitionManager({
       nodeId,
       brokerEpoch,
@@ -90,10 +93,12 @@ export class BrokerReplication implements LogListener {
       clock,
       logger,
     });
+
     this.#fetchers = new FetcherManager({
       fetcherCount: () => config.current.get('num.replica.fetchers'),
       createFetcher: (leaderId, fetcherId) => this.#createFetcher(leaderId, fetcherId),
     });
+
     this.manager = new ReplicaManager({
       nodeId,
       isReplacement: options.isNewNode,
@@ -163,6 +168,7 @@ export class BrokerReplication implements LogListener {
 
   #environment(): ReplicationEnvironment {
     const { config, logs, metadata, lifecycle, clock } = this.#options;
+
     return {
       nodeId: config.current.nodeId,
       remote: this.#options.remote,
@@ -186,6 +192,7 @@ export class BrokerReplication implements LogListener {
     const { config, logs, lifecycle, clock, interNodeChannels, frameMemory, logger } = this.#options;
     const { current } = config;
     const requestTimeoutMs = current.get('replica.socket.timeout.ms');
+
     const purpose = {
       clientId: `broker-${current.nodeId}-fetcher-${fetcherId}`,
       maxInFlight: MAX_IN_FLIGHT,
@@ -196,6 +203,7 @@ export class BrokerReplication implements LogListener {
       receiveBufferBytes: socketBufferBytes(current, 'replica.socket.receive.buffer.bytes'),
     };
     const channel = interNodeChannels.channelTo(purpose, leaderId, () => this.#addressOf(leaderId));
+
     return new FetcherHost({
       nodeId: current.nodeId,
       brokerEpoch: () => lifecycle.brokerEpoch,

@@ -131,6 +131,7 @@ export class BrokerServer {
       logs: this.logs,
       hasLostLogs: this.#components.hasLostLogs,
     });
+
     // Register before subscribing to the metadata, because the replicas need the new broker epoch.
     await this.#components.lifecycle.register(registration);
     subscribe(this.#components.publisher);

@@ -81,6 +81,7 @@ export function controllerHandlers(deps: ControllerHandlerDependencies): AnyApiH
   const stored = (name: string): ReadonlyMap<string, string> =>
     name === '' ? config.clusterConfigs : config.brokerConfigs;
   const alterations = { nodeId: config.current.nodeId, isController: true, broker: config, stored };
+
   return [
     saslHandshakeHandler,
     saslAuthenticateHandler,

@@ -38,6 +38,7 @@ export class ControllerServer {
   constructor(options: NodeEnvironment) {
     const { config, logins, tls, metrics, clock, random, logger } = options;
     this.#options = options;
+
     this.#listeners = new NodeListeners({
       endpoints: () => config.current.listeners.controller,
       advertised: config.current.listeners.advertisedController,
@@ -88,6 +89,7 @@ export class ControllerServer {
     const brokerConnections = new BrokerConnections(onBrokerLost);
     const apis = new ServedApis(config.current.get('unstable.api.versions.enable'));
     apis.register(controllerHandlers({ ...this.#options, metadata, controller, brokerConnections, apis, authorizer }));
+
     const dispatcher = new Dispatcher({
       apis,
       authorizer,
@@ -101,6 +103,7 @@ export class ControllerServer {
       logger,
       metrics,
     });
+
     dispatcher.onConnectionClosed((connection) => brokerConnections.onClosed(connection));
     this.#image = () => metadata.image;
     this.#dispatcher = dispatcher;

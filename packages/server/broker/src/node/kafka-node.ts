@@ -107,6 +107,7 @@ export class KafkaNode {
     const { clock = systemClock, random = systemRandom } = options;
     const logger = LevelledLogger.over(options.logger);
     checkRestrictions(config);
+
     const lifecycle = new NodeLifecycle(clock, logger);
     const storage = options.storage ?? openStorage(config, lifecycle);
     const identity = await identifyDirectories({ storage, clock, random }, config);
@@ -118,6 +119,7 @@ export class KafkaNode {
         ? undefined
         : new NodeThreads({ cores, config: dynamicConfig, onFailed, metrics, clock, logger });
     const tls = new NodeTls({ config: dynamicConfig, threads, dialer, clock, logger });
+
     const environment: NodeEnvironment = {
       ...identity,
       config: dynamicConfig,
@@ -133,6 +135,7 @@ export class KafkaNode {
       logger,
       ...(listen !== undefined && { listen }),
     };
+
     lifecycle.onStop(() => threads?.stop());
     lifecycle.onStop(() => tls.stop());
     const limits = { maxMs: config.get('server.max.startup.time.ms'), signal: options.signal };
@@ -223,6 +226,7 @@ async function startComponents(
   const { processRoles, logDirs, metadataLogDir } = environment.config.current;
   const releaseMetadata = lockMetadata(environment, lifecycle);
   await startObservability(options, environment, lifecycle);
+
   const quorum = await joinQuorum(environment, lifecycle);
   let broker: BrokerServer | undefined;
   if (processRoles.has('broker')) {
@@ -230,6 +234,7 @@ async function startComponents(
     if (logDirs.includes(metadataLogDir)) releaseMetadata();
     broker = await startBroker(environment, quorum, lifecycle, options);
   }
+
   lifecycle.reasonNotReady = nodeReadiness(environment, quorum.metadata, broker, options.nameService);
   // Start the DNS lookups now, so that the first readiness probe finds their results.
   if (options.observability !== undefined) lifecycle.reasonNotReady();
@@ -289,6 +294,7 @@ async function startBroker(
     ...(dataClock !== undefined && { dataClock }),
     ...(clientMetricsUrl !== undefined && { clientMetricsUrl }),
   });
+
   lifecycle.onStop(() => broker.stop());
   await broker.bind();
   controller.onHeartbeatConnectionLost = () => broker.sendHeartbeat();
@@ -302,10 +308,12 @@ async function startObservability(
   lifecycle: NodeLifecycle,
 ): Promise<void> {
   if (observability === undefined) return;
+
   // Imported on demand: HTTP and process metrics cost several megabytes.
   const { observabilityServer, watchEventLoop, watchProcess } = await import('../observability/index.ts');
   lifecycle.onStop(watchEventLoop(metrics));
   lifecycle.onStop(watchProcess(metrics));
+
   const server = observabilityServer({
     ...observability,
     ownHosts: [...listeners.advertisedBroker, ...listeners.advertisedController].flatMap(({ host }) => host || []),

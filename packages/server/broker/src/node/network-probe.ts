@@ -15,6 +15,7 @@ export function networkProbe(metrics: MetricsRegistry, listener: string, clock: 
     'Connections accepted (connection-creation-total).',
     labels,
   );
+
   const refused = metrics.counter(
     'kafka_network_connections_refused_total',
     'Connections refused because of the address limit or a full backlog.',
@@ -25,6 +26,7 @@ export function networkProbe(metrics: MetricsRegistry, listener: string, clock: 
     'Bytes received (incoming-byte-total).',
     labels,
   );
+
   const bytesOut = metrics.counter(
     ['kafka_network_bytes_out_total', `${TOTALS}_outgoing_byte_total`],
     'Bytes sent (outgoing-byte-total).',
@@ -35,12 +37,14 @@ export function networkProbe(metrics: MetricsRegistry, listener: string, clock: 
     'Connections closed (connection-close-total).',
     labels,
   );
+
   metrics.gauge(
     ['kafka_network_connections', ...socketServerName('connection_count')],
     'Connections open (connection-count).',
     () => accepted.value - closed.value,
     labels,
   );
+
   const monotonicMs = (): number => clock.monotonicMs();
   metrics.gauge(
     socketServerName('connection_creation_rate'),
@@ -48,12 +52,14 @@ export function networkProbe(metrics: MetricsRegistry, listener: string, clock: 
     recentRate(() => accepted.value, monotonicMs),
     labels,
   );
+
   metrics.gauge(
     socketServerName('connection_close_rate'),
     'Connections closed per second (connection-close-rate).',
     recentRate(() => closed.value, monotonicMs),
     labels,
   );
+
   return {
     onAccepted: () => accepted.add(),
     onRefused: () => refused.add(),

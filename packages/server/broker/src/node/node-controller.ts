@@ -51,6 +51,7 @@ export class NodeController implements MetadataPublisher {
     const { metadata, own, config } = options;
     const { nodeId } = config();
     const sessionTimeoutMs = config().get('broker.session.timeout.ms');
+
     // An unresponsive connection must be replaced before the broker's session times out.
     const attemptTimeoutMs = Math.min(config().get('controller.socket.timeout.ms'), Math.ceil(sessionTimeoutMs / 3));
     const local = own && withRepeatedHeartbeats(own, options.clock, attemptTimeoutMs);
@@ -61,6 +62,7 @@ export class NodeController implements MetadataPublisher {
     const replicas = this.#channel(options, 'alter-partition', config().get('request.timeout.ms'));
     const forwarding = this.#channel(options, 'forwarding', config().get('request.timeout.ms'));
     this.#channels = [lifecycle, replicas, forwarding];
+
     const isActive = (): boolean => metadata.leader.leaderId === nodeId;
     this.committedOffset = async () => (isActive() ? metadata.highWatermark : remoteCommittedOffset(replicas));
     this.api = routedController({
@@ -94,6 +96,7 @@ export class NodeController implements MetadataPublisher {
       reconnect: RECONNECT,
       ...(onLost !== undefined && { onLost }),
     };
+
     return new ActiveControllerChannel({
       active: () => {
         const active = metadata.activeController;

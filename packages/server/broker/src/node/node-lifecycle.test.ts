@@ -23,6 +23,7 @@ for (const outcome of ['succeeds', 'fails']) {
     const lifecycle = new NodeLifecycle(clock, silentLogger);
     const stopped: string[] = [];
     const slow = Promise.withResolvers<void>();
+
     const started = lifecycle.start(
       async () => {
         lifecycle.onStop(() => void stopped.push('early'));
@@ -32,10 +33,12 @@ for (const outcome of ['succeeds', 'fails']) {
       },
       { maxMs: 1000 },
     );
+
     const rejected = assert.rejects(started, /not started within 1000 ms/);
     clock.advance(1000);
     await rejected;
     assert.deepEqual(stopped, ['early']);
+
     slow.resolve();
     await settle();
     assert.deepEqual(stopped, ['early', 'late']);

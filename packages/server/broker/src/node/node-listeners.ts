@@ -86,6 +86,7 @@ export class NodeListeners {
     checkSocketBuffers(options.config(), options.logger);
     const config = options.config();
     const endpoints = options.endpoints();
+
     const count = countAuthentications(
       options.metrics,
       endpoints.map(({ listener }) => listener),
@@ -95,6 +96,7 @@ export class NodeListeners {
       count(client, failure);
       if (failure !== undefined) failures.add(client, failure);
     };
+
     this.#handler = new AuthenticationStep(options.handler, options.clock, this.#onAuthenticated);
     this.#budget = new RequestBudget(config.get('queued.max.requests'), requestMemoryBytes(config));
     this.#slots = new ConnectionSlots({
@@ -104,6 +106,7 @@ export class NodeListeners {
     });
     this.#rate = this.#connectionRate(() => options.config().get('max.connection.creation.rate'));
     this.#addressRates = new AddressRates(quotaWindowsOf(config), lookUpAddresses);
+
     // Start resolving the host names now, before the first client connects.
     this.#connectionOverrides();
     this.#listeners = endpoints.map((endpoint) => this.#create(endpoint));
@@ -200,6 +203,7 @@ export class NodeListeners {
     const { tls, logger } = this.#options;
     const { listener: name } = endpoint;
     let listener: ServerListener | undefined;
+
     try {
       listener = this.#create(endpoint);
       await listener.bind();
@@ -278,6 +282,7 @@ export class NodeListeners {
     const { listener, host, port, securityProtocol } = endpoint;
     const { config, framePool, tls, clock, logger, listen } = this.#options;
     const transport = tls.transportOf(endpoint, this.#onAuthenticated);
+
     const options: ListenerOptions = {
       name: listener,
       host: host ?? '',
@@ -304,6 +309,7 @@ export class NodeListeners {
       clock,
       logger,
     };
+
     return listen?.(options) ?? new Listener(options);
   }
 }

@@ -38,6 +38,7 @@ export async function openNodeMetadata(options: NodeMetadataOptions): Promise<Me
     tailCacheBytes: 0,
     onLogDirFailure: (_directory, error) => onFault(error),
   });
+
   const fileDeleteDelayMs = config.get('internal.metadata.delete.delay.millis');
   const log = await openRaftLog(host, config.metadataLogDir, {
     segmentBytes: config.get('internal.metadata.log.segment.bytes') ?? config.get('metadata.log.segment.bytes'),
@@ -45,6 +46,7 @@ export async function openNodeMetadata(options: NodeMetadataOptions): Promise<Me
     fileDeleteDelayMs,
   });
   const [controllerListener] = config.get('controller.listener.names');
+
   return new MetadataNode({
     nodeId: config.nodeId,
     clusterId,

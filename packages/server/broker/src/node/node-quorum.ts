@@ -49,6 +49,7 @@ export async function joinQuorum(environment: NodeEnvironment, lifecycle: NodeLi
   const interNodeChannels = linksToControllers(environment);
   const traffic = new ChannelTraffic();
   const transport = newRaftChannels(environment, traffic);
+
   const metadata = await openNodeMetadata({
     ...environment,
     endpoints: controllerServer?.advertised() ?? [],
@@ -56,6 +57,7 @@ export async function joinQuorum(environment: NodeEnvironment, lifecycle: NodeLi
     onFault: (error) => lifecycle.fail(error),
   });
   addQuorumMetrics(environment.metrics, () => metadata.quorum, traffic, clock);
+
   const own = controllerServer === undefined ? metadata.controller : watchController(environment, metadata, lifecycle);
   const controller = new NodeController({
     ...environment,
@@ -64,6 +66,7 @@ export async function joinQuorum(environment: NodeEnvironment, lifecycle: NodeLi
     own,
     interNodeChannels,
   });
+
   const quorumProbe = new QuorumProbe({
     nodeId,
     voterCount: () => metadata.voterIds.length,
@@ -75,12 +78,14 @@ export async function joinQuorum(environment: NodeEnvironment, lifecycle: NodeLi
   lifecycle.onStop(() => transport.close());
   lifecycle.onStop(() => metadata.close(isQuorumPossible));
   lifecycle.onStop(() => controller.close());
+
   const failureDetector = new BrokerFailureDetector(metadata, dialer, clock);
   transport.onErrorCode = createRejectionLog(environment.clock, environment.logger.child({ component: 'raft' }));
   transport.onRefused = (peerId) => failureDetector.suspectRegistered(peerId);
   metadata.install(controller);
   if (!config.current.processRoles.has('broker'))
     metadata.install(new DynamicConfigPublisher(config, environment.logger));
+
   if (controllerServer !== undefined) {
     const onSuspected = (broker: BrokerIdAndEpoch): void => failureDetector.suspect(broker);
     const initialCheck = new InitialHeartbeatCheck(nodeId, metadata, onSuspected, clock);
@@ -89,6 +94,7 @@ export async function joinQuorum(environment: NodeEnvironment, lifecycle: NodeLi
     // Open the listeners now, because other voters need responses to elect a leader.
     controllerServer.open(metadata, own, onSuspected);
   }
+
   await metadata.start(controller.api);
   return { metadata, controller, isQuorumPossible };
 }
@@ -120,6 +126,7 @@ function watchController(
   });
   metadata.install(controllerMetrics);
   addMutationMetrics(metrics, () => metadata.mutationUsage);
+
   const performance = new EventPerformance({
     alwaysLogThresholdMs: current.get('controller.performance.always.log.threshold.ms'),
     samplePeriodMs: current.get('controller.performance.sample.period.ms'),
@@ -128,6 +135,7 @@ function watchController(
     logger: logger.child({ component: 'controller' }),
   });
   lifecycle.onStop(() => performance.stop());
+
   const clusterLogger = logger.child({ component: 'cluster' });
   const isActive = (): boolean => metadata.leader.leaderId === current.nodeId;
   const events = new ClusterEvents({ isActive, clock, logger: clusterLogger });

@@ -23,6 +23,7 @@ export function nodeReadiness(
     clock,
     logger,
   });
+
   const reasonToWait = rejoining({
     nodeId,
     isAlone: () => [...metadata.voterIds, ...metadata.image.cluster.brokers.keys()].every((id) => id === nodeId),

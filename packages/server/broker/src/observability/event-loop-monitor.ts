@@ -29,9 +29,11 @@ export function watchEventLoop(metrics: MetricsRegistry): () => void {
     delay.reset();
     return longest;
   });
+
   const blocking = new EventLoopBlocking(RESOLUTION_MS, monotonicNow(), threadCpuMs());
   const wait = eventLoopWait(metrics);
   let dueMs = monotonicNow() + RESOLUTION_MS;
+
   const ticks = setInterval(() => {
     const nowMs = monotonicNow();
     blocking.tick(nowMs, threadCpuMs());
@@ -43,6 +45,7 @@ export function watchEventLoop(metrics: MetricsRegistry): () => void {
     'Longest time for which its own work blocked the event loop since the last scrape: the CPU time within a delay.',
     () => blocking.takeLongest() / 1000,
   );
+
   const idle = recentRate(() => performance.eventLoopUtilization().idle / 1000, monotonicNow);
   const help = 'Fraction of the last 30 seconds for which the event loop was idle, from 0 to 1';
   metrics.gauge(
@@ -50,6 +53,7 @@ export function watchEventLoop(metrics: MetricsRegistry): () => void {
     `${help} (NetworkProcessorAvgIdlePercent).`,
     idle,
   );
+
   metrics.gauge(HANDLER_IDLE, `${help} (RequestHandlerAvgIdlePercent).`, idle);
   metrics.collected(
     'kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_total',
@@ -58,6 +62,7 @@ export function watchEventLoop(metrics: MetricsRegistry): () => void {
     [],
     () => [[{}, performance.eventLoopUtilization().idle * NS_PER_MS]],
   );
+
   return () => {
     delay.disable();
     clearInterval(ticks);

@@ -8,6 +8,7 @@ test('serves metrics, health and readiness, and names its paths elsewhere', asyn
   const metrics = new MetricsRegistry();
   metrics.gauge('a_gauge', 'Help.', () => 7);
   let reason: string | undefined = 'the broker is fenced';
+
   const server = observabilityServer({
     host: '127.0.0.1',
     port: 0,
@@ -17,6 +18,7 @@ test('serves metrics, health and readiness, and names its paths elsewhere', asyn
   });
   await server.start();
   t.after(() => server.stop(0));
+
   const get = async (path: string): Promise<[number, string]> => {
     const response = await fetch(`http://127.0.0.1:${server.port}${path}`);
     return [response.status, await response.text()];
@@ -25,6 +27,7 @@ test('serves metrics, health and readiness, and names its paths elsewhere', asyn
   assert.deepEqual(await get('/readyz'), [503, 'the broker is fenced\n']);
   reason = undefined;
   assert.deepEqual(await get('/readyz?verbose'), [200, 'ready\n']);
+
   const [status, body] = await get('/metrics');
   assert.equal(status, 200);
   assert.match(body, /^a_gauge 7$/m);

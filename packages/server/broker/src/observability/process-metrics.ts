@@ -80,11 +80,13 @@ function addProcFiles(metrics: MetricsRegistry): void {
       const value = values.get(name);
       return value === undefined ? [] : [[{}, value]];
     });
+
   fromProc('process_open_fds', 'Open file descriptors.');
   fromProc('process_max_fds', 'Limit of open file descriptors.');
   fromProc('jvm_threads_current', 'Threads of the process.');
   fromProc('kafka_server_kafkaserver_linux_disk_read_bytes', 'Bytes read from disk (linux-disk-read-bytes).');
   fromProc('kafka_server_kafkaserver_linux_disk_write_bytes', 'Bytes written to disk (linux-disk-write-bytes).');
+
   metrics.beforeScrape(async () => {
     try {
       const [fds, threads, limits, io] = await Promise.all([

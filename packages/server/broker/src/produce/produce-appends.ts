@@ -185,39 +185,47 @@ export class ProduceAppends {
       fail(result, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
       return undefined;
     }
+
     const malformed = validateProduceBatches(records, this.#context.apiVersion);
     if (malformed !== null) {
       // As in JVM Kafka, the result has an error message only if the batch is unreadable.
       fail(result, malformed.error, malformed.error === ErrorCode.CORRUPT_MESSAGE ? malformed.message : null);
       return undefined;
     }
+
     const verdict = this.#verdicts?.get(keyOf(topic, result.index));
     if (verdict !== undefined && 'message' in verdict) {
       fail(result, verdict.errorCode, verdict.message);
       return undefined;
     }
+
     if (acks !== 0 && acks !== 1 && acks !== -1) {
       fail(result, ErrorCode.INVALID_REQUIRED_ACKS);
       return undefined;
     }
+
     if (isInternalTopic(topic) && this.#context.clientId !== ADMIN_CLIENT_ID) {
       fail(result, ErrorCode.INVALID_TOPIC_EXCEPTION);
       return undefined;
     }
+
     const partition = replicas.get(topic, result.index);
     if (partition === undefined) {
       fail(result, ErrorCode.NOT_LEADER_OR_FOLLOWER);
       return undefined;
     }
+
     // The topic was deleted and recreated, and the request's topic ID differs from that of the local replica.
     if (topicId !== ZERO_UUID && partition.topicId !== topicId) {
       fail(result, ErrorCode.UNKNOWN_TOPIC_ID);
       return undefined;
     }
+
     const guard = verdict?.guard ?? null;
     const transaction = guard === null ? {} : { verificationGuard: guard };
     const appended = partition.tryAppend(records!, acks, inspection, transaction);
     if (appended === null) return partition;
+
     result.logStartOffset = BigInt(WITHOUT_LOG_START.has(appended.errorCode) ? -1 : appended.logStartOffset);
     if ('errorMessage' in appended) {
       // As in JVM Kafka, the result has an error message only if single records caused the error.
@@ -228,6 +236,7 @@ export class ProduceAppends {
       }));
       return undefined;
     }
+
     this.acknowledgements.add(partition, appended, result);
     return undefined;
   }

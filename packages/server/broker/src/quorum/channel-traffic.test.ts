@@ -14,6 +14,7 @@ test('counts the bytes of a conversation in both directions and passes everythin
     },
   };
   const traffic = new ChannelTraffic();
+
   const socket = traffic.counted(dialer).dial(
     { host: 'peer', port: 1 },
     {
@@ -23,6 +24,7 @@ test('counts the bytes of a conversation in both directions and passes everythin
       onClosed: (reason) => log.push(reason),
     },
   );
+
   remote!.onOpen();
   socket.write([new Uint8Array(3), new Uint8Array(4)]);
   remote!.onBytes(Buffer.alloc(10), 5);

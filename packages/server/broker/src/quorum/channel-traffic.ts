@@ -25,6 +25,7 @@ export class ChannelTraffic {
             },
           }),
         });
+
         return {
           write: (chunks) => {
             for (const chunk of chunks) this.bytesOut += chunk.byteLength;

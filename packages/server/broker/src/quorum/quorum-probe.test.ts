@@ -21,6 +21,7 @@ function quorumProbe(nodeId: number, outcomes: readonly Outcome[], known = outco
     },
   };
   const addresses = outcomes.map((_, index) => ({ nodeId: index + 1, host: 'voter', port: index + 1 })).slice(0, known);
+
   return new QuorumProbe({
     nodeId,
     voterCount: () => outcomes.length,

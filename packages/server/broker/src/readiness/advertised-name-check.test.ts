@@ -18,6 +18,7 @@ interface Start {
 function machine() {
   const storage = new MemoryStorage();
   storage.makeDirectory('/data');
+
   return async ({ address, dns = () => address, isNewCluster = false, hosts = ['pod'] }: Start) => {
     const clock = new ManualClock(0);
     let seconds = 0;
@@ -26,6 +27,7 @@ function machine() {
       ownAddresses: () => ['127.0.0.1', address],
     };
     const logger = silentLogger;
+
     const names = new AdvertisedNameCheck({
       hosts,
       isNewCluster,
@@ -36,6 +38,7 @@ function machine() {
       logger,
     });
     const reasons = new Set<string>();
+
     for (; seconds < 100; seconds++) {
       names.reasonToWait();
       await setImmediate();
@@ -45,6 +48,7 @@ function machine() {
       reasons.add(reason);
       clock.advance(1000);
     }
+
     return { seconds, reasons: [...reasons] };
   };
 }

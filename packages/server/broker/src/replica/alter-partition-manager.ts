@@ -78,6 +78,7 @@ export class AlterPartitionManager {
       errorCode = ErrorCode.NETWORK_EXCEPTION;
       this.#options.logger.debug({ error: String(error) }, 'cannot send AlterPartition to the controller');
     }
+
     if (this.#isStopped) return;
     this.#isSending = false;
     if (errorCode !== ErrorCode.NONE) {
@@ -99,12 +100,14 @@ export class AlterPartitionManager {
   #request(proposals: readonly PendingProposal[]): AlterPartitionRequest {
     const { nodeId, brokerEpoch } = this.#options;
     const request = newAlterPartitionRequest({ brokerId: nodeId, brokerEpoch: BigInt(brokerEpoch()) });
+
     for (const { proposal } of proposals) {
       let topic = request.topics.find(({ topicId }) => topicId === proposal.topicId);
       if (topic === undefined) {
         topic = { topicId: proposal.topicId, partitions: [] };
         request.topics.push(topic);
       }
+
       topic.partitions.push(
         newAlterPartitionRequestPartitionData({
           partitionIndex: proposal.partition,
@@ -119,6 +122,7 @@ export class AlterPartitionManager {
         }),
       );
     }
+
     return request;
   }
 

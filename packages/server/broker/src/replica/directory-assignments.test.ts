@@ -30,11 +30,13 @@ function fixture() {
     clock,
     logger: silentLogger,
   });
+
   /** The assignments of a request as `[directory, topic, partitions]`. */
   const assigned = (index: number): unknown =>
     sent[index]?.request.directories.flatMap(({ id, topics }) =>
       topics.map(({ topicId, partitions }) => [id, topicId, partitions.map((one) => one.partitionIndex)]),
     );
+
   const settle = async (): Promise<void> => {
     await new Promise((resolve) => setImmediate(resolve));
     clock.advance(0);
@@ -51,6 +53,7 @@ test('batches assignments made while a request is in flight into the next one', 
     ['t', 2, 'a'],
   ] as const)
     assignments.assign(partition(topic, index), directory);
+
   clock.advance(0);
   assignments.assign(partition('t', 3), 'a');
   assignments.assign(partition('t', 3), 'b');
@@ -62,6 +65,7 @@ test('batches assignments made while a request is in flight into the next one', 
     ['b', 't', [1]],
   ]);
   assert.deepEqual([sent[0]?.request.brokerId, sent[0]?.request.brokerEpoch], [1, 7n]);
+
   sent[0]?.resolve(newAssignReplicasToDirsResponse());
   await settle();
   assert.deepEqual(assigned(1), [['b', 't', [3]]]);

@@ -68,6 +68,7 @@ export class DirectoryAssignments {
     const sent = [...this.#queued.values()].slice(0, MAX_ASSIGNMENTS_PER_REQUEST);
     if (this.#isStopped) return;
     for (const { partition } of sent) this.#queued.delete(keyOf(partition));
+
     const { send, brokerId, brokerEpoch, logger } = this.#options;
     const request = newAssignReplicasToDirsRequest({
       brokerId,
@@ -79,6 +80,7 @@ export class DirectoryAssignments {
       (error: unknown) => (error instanceof ApiError ? error.errorCode : ErrorCode.NOT_CONTROLLER),
     );
     this.#isSending = false;
+
     // Controllers without KIP-858 never accept assignments: retrying is pointless.
     const hasFailed = errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.UNSUPPORTED_VERSION;
     if (hasFailed) {
@@ -87,6 +89,7 @@ export class DirectoryAssignments {
     } else {
       for (const { onAssigned } of sent) onAssigned?.();
     }
+
     this.#sendAfter(hasFailed ? RETRY_MS : 0);
   }
 

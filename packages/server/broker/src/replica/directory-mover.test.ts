@@ -21,6 +21,7 @@ test('starts the next move after one that can be neither completed nor cancelled
   const futureOf = (index: number) => ({ topicPartition: { topic: 't', partition: index } }) as PartitionLog;
   const futures = [futureOf(0), futureOf(1)];
   const copied: number[] = [];
+
   const logs = {
     getFuture: ({ partition }: PartitionLog['topicPartition']) => futures[partition],
     moves: {
@@ -34,6 +35,7 @@ test('starts the next move after one that can be neither completed nor cancelled
     },
     directoryId: () => null,
   };
+
   const mover = moverOf(logs);
   for (const [index, future] of futures.entries())
     mover.resume({ topic: 't', index, isOffline: false, log: { logEndOffset: 0 } } as Partition, future);
@@ -65,6 +67,7 @@ test('copies larger chunks until it gains on a log that grows faster than one ch
   const log = { logEndOffset: 10 };
   const future = { topicPartition: { topic: 't', partition: 0 }, logEndOffset: 0 };
   const chunks: number[] = [];
+
   const logs = {
     getFuture: () => future,
     moves: {
@@ -77,6 +80,7 @@ test('copies larger chunks until it gains on a log that grows faster than one ch
       },
     },
   };
+
   const clock = new ManualClock(0);
   const mover = new DirectoryMover({
     logs: logs as unknown as LogManager,
@@ -86,11 +90,13 @@ test('copies larger chunks until it gains on a log that grows faster than one ch
     clock,
     logger: silentLogger,
   });
+
   mover.resume({ topic: 't', index: 0, isOffline: false, log } as Partition, future as PartitionLog);
   while (chunks.length < 5) {
     await new Promise((resolve) => setImmediate(resolve));
     clock.advance(1);
   }
+
   await mover.stop();
   assert.deepEqual(chunks.slice(0, 5), [1, 2, 4, 4, 4]);
 });

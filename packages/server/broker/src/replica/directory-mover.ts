@@ -153,6 +153,7 @@ export class DirectoryMover {
       await sleep(this.#options.clock, backoffMs());
       return false;
     }
+
     const { logEndOffset } = partition.log;
     const lag = logEndOffset - future.logEndOffset;
     if (lag > 0 && lag >= move.lag) move.chunkBytes = Math.min(2 * move.chunkBytes, MAX_CHUNK_BYTES);
@@ -162,20 +163,24 @@ export class DirectoryMover {
       await nextTurn(clock);
       return false;
     }
+
     if (move.assignment !== 'accepted') {
       this.#assign(move);
       await sleep(this.#options.clock, ASSIGNMENT_WAIT_MS);
       return false;
     }
+
     if (!move.isSettled) {
       await this.#track(logs.moves.settle(topicPartition));
       move.isSettled = true;
       return false;
     }
+
     if (!this.#isCurrent(move)) return false;
     await this.#track(logs.moves.catchUp(topicPartition));
     // Continue even if the mover was stopped meanwhile. The current log has been paused so that the future log can catch up, and `maybeReplace` resumes it.
     if (logs.getFuture(topicPartition) !== future || partition.isOffline) return false;
+
     const log = logs.moves.maybeReplace(topicPartition);
     if (log === null) return false;
     partition.replaceLog(log);

@@ -84,15 +84,18 @@ test('proposes to add a follower once it has caught up and its broker is eligibl
   const scene = new Scene();
   scene.lead([1, 2], {}, 5);
   assert.equal(scene.expand(3, 0), undefined, 'has never fetched');
+
   scene.fetch(3, 4, 10);
   assert.equal(scene.expand(3, 3), undefined, 'below the start of the leader epoch');
   scene.fetch(3, 6, 10);
   assert.equal(scene.expand(3, 7), undefined, 'below the high watermark');
+
   scene.shuttingDown.add(3);
   assert.equal(scene.expand(3, 6), undefined, 'shutting down');
   scene.shuttingDown.clear();
   scene.alive.set(3, 31);
   assert.equal(scene.expand(3, 6), undefined, 'restarted since its last fetch');
+
   scene.fetch(3, 6, 10, -1);
   scene.fetch(2, 10, 10);
   assert.deepEqual(scene.expand(3, 6), {
@@ -114,6 +117,7 @@ test('high watermark includes joining replicas immediately, and leaving ones unt
   scene.lead([1, 2]);
   scene.fetch(2, 10, 10);
   scene.fetch(3, 8, 10);
+
   const expansion = scene.expand(3, 8)!;
   scene.nowMs += 10 * LAG_MS;
   assert.deepEqual(
@@ -124,8 +128,10 @@ test('high watermark includes joining replicas immediately, and leaving ones unt
     ],
   );
   assert.equal(scene.leadership.highWatermark(10, 1), 8);
+
   const joined = { errorCode: 0, leaderEpoch: 5, partitionEpoch: 8, isr: [1, 2, 3] } as const;
   assert.equal(scene.leadership.onResult(expansion, joined), 'committed');
+
   const shrink = scene.leadership.proposeShrink(10)!;
   assert.deepEqual(
     [shrink.partitionEpoch, shrink.isr.map(({ brokerId }) => brokerId)],

@@ -77,10 +77,12 @@ function planRead(replica: Replica, request: PartitionReadRequest): PartitionRea
   };
   if (request.lastFetchedEpoch >= 0 && !log.tier.knowsEpoch(request.lastFetchedEpoch))
     return failedRead(ErrorCode.KAFKA_STORAGE_ERROR);
+
   const diverging = divergence(log, request.lastFetchedEpoch, request.fetchOffset);
   if (diverging === 'out of range') return failedRead(ErrorCode.OFFSET_OUT_OF_RANGE);
   if (diverging !== undefined)
     return { errorCode: ErrorCode.NONE, ...bounds, diverging, read: undefined, preferredReadReplica: NO_REPLICA };
+
   const read = log.read({
     startOffset: request.fetchOffset,
     maxBytes: request.maxBytes,
@@ -90,6 +92,7 @@ function planRead(replica: Replica, request: PartitionReadRequest): PartitionRea
   });
   const isRemote = read.errorCode === ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE && request.follower === undefined;
   if (read.errorCode !== ErrorCode.NONE && !isRemote) return failedRead(read.errorCode);
+
   const result = {
     errorCode: ErrorCode.NONE,
     ...bounds,

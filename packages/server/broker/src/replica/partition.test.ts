@@ -199,6 +199,7 @@ test('stops waiting for a follower that is about to join the ISR when it is fenc
     scene.fetch(2, 1);
     scene.partition.applyRegistration(scene.registration({ isr: [1, 2], partitionEpoch: 2 }));
     assert.deepEqual(codes, [], cause);
+
     if (cause === 'fenced') {
       scene.fenced.add(3);
       scene.partition.onBrokersChanged();

@@ -275,17 +275,20 @@ export class Partition {
     const bytes = size > this.#lastSize ? size - this.#lastSize : Number.POSITIVE_INFINITY;
     this.#lastSize = size;
     this.#written.reach(log.logEndOffset, ErrorCode.NONE);
+
     if (this.#leadership === undefined) {
       // Apply the leader's high watermark again. With flush.messages, the high watermark can arrive before this follower has flushed the records below it, and the leader may not send it again.
       if (log.highWatermark < this.#leaderHighWatermark)
         this.onLeaderOffsets(this.#leaderHighWatermark, log.logStartOffset);
       return;
     }
+
     const hasAdvanced = this.#advanceHighWatermark();
     if (log.highWatermark === log.logEndOffset && !this.watchers.hasUnreplicated) {
       this.watchers.onWrittenAndReplicated(bytes);
       return;
     }
+
     this.watchers.onWritten(log.logEndOffset, bytes);
     if (hasAdvanced) this.watchers.onReplicated(log.highWatermark);
   }
@@ -343,18 +346,22 @@ export class Partition {
     const errorCode = this.checkLeaderEpoch(request.currentLeaderEpoch, request.fromLeaderOnly);
     if (errorCode !== ErrorCode.NONE) return failedRead(errorCode);
     if (reader === undefined) return this.#readLog(request);
+
     const follower = this.#leadership?.follower(reader.replicaId);
     if (follower === undefined) {
       // The leader does not know this follower: its replica was added or removed in metadata that one of the two brokers has not applied yet. UNKNOWN_LEADER_EPOCH makes the follower retry.
       const hasEpoch = request.currentLeaderEpoch >= 0;
       return failedRead(hasEpoch ? ErrorCode.UNKNOWN_LEADER_EPOCH : ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
+
     const { brokerEpoch } = reader;
     const isStale = brokerEpoch !== -1 && brokerEpoch < (this.#environment.aliveBrokerEpoch(reader.replicaId) ?? -1);
     if (reader.isFirstRead && isStale) return failedRead(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+
     const leaderEndOffset = this.log.logEndOffset;
     const result = this.#readLog(request);
     if (!reader.isFirstRead || result.errorCode !== ErrorCode.NONE || result.diverging !== undefined) return result;
+
     this.#onFollowerFetch(follower, {
       fetchOffset: request.fetchOffset,
       logStartOffset: reader.logStartOffset,

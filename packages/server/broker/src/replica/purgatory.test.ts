@@ -11,12 +11,14 @@ test('expires operations in the order of their deadlines, except completed ones'
   const purgatory = new Purgatory(clock);
   const expired: number[] = [];
   const expected: number[] = [];
+
   for (let i = 0; i < 500; i++) {
     const wait = random.int(1000);
     const operation = purgatory.park(wait, () => expired.push(wait));
     if (random.int(3) === 0) operation.complete();
     else expected.push(wait);
   }
+
   assert.equal(purgatory.size, expected.length);
   for (let t = 0; t < 1001; t++) clock.advance(1);
   assert.deepEqual(

@@ -22,6 +22,7 @@ test('notifies partitions of changed brokers, even if no topic changes', () => {
 test('creates a log as new only if the replica cannot be in an offline directory', () => {
   const online = 'AAAAAAAAAAAAAAAAAAAB9A';
   const offline = 'AAAAAAAAAAAAAAAAAAAB9Q';
+
   const isNew = (directory: string, leaderEpoch: number, isr: number[], hasCopy = false): boolean | undefined => {
     let options: CreateLogOptions | undefined;
     const manager = new ReplicaManager({
@@ -39,6 +40,7 @@ test('creates a log as new only if the replica cannot be in an offline directory
       },
       logger: silentLogger,
     } as unknown as ReplicaManagerOptions);
+
     const registration = {
       replicas: [1, 2],
       directories: [directory, directory],
@@ -47,12 +49,14 @@ test('creates a log as new only if the replica cannot be in an offline directory
       leader: 2,
       leaderEpoch,
     };
+
     const topic = { image: { name: 't', id: 'id', partitions: [] }, partitionChanges: new Map([[0, registration]]) };
     const topics = { changedTopics: new Map([['id', topic]]), deletedTopicIds: new Set() };
     const delta = { topics, cluster: null } as unknown as Parameters<ReplicaManager['stepsOf']>[0];
     for (const step of manager.stepsOf(delta)) step();
     return options?.isNew;
   };
+
   assert.equal(isNew(UNASSIGNED_DIRECTORY, 0, [1, 2]), true);
   assert.equal(isNew(online, 3, [1, 2]), true);
   assert.equal(isNew(UNASSIGNED_DIRECTORY, 3, [2]), true, 'the replica is being added');

@@ -236,11 +236,13 @@ export class ReplicaManager {
     // The topic was deleted and recreated while this broker was down.
     if (found !== undefined && found.topicId !== null && found.topicId !== topicId) logs.setAsideStray(found);
     if (this.#waitsForRecords(replica)) return;
+
     this.#shortened.delete(`${topicId}:${index}`);
     const isNew = this.#isCertainlyNew(replica, assigned);
     const log = logs.getOrCreate({ topic, partition: index }, { topicId, directory, isNew });
     log.assignTopicId(topicId);
     log.acceptMissingRecords();
+
     const config = configFor(topic);
     // A log that was loaded at startup may have an outdated configuration.
     if (log === found) logs.updateConfig(log.topicPartition, config);
@@ -248,6 +250,7 @@ export class ReplicaManager {
     const listener = this.#listeners.get(topic);
     partition.onHighWatermark = listener?.onHighWatermark?.bind(listener);
     replicas.put(partition);
+
     const chosen = logs.directoryId(log.logDir);
     if (chosen !== null && chosen !== assigned) onDirectoryChosen(partition, chosen);
     const future = logs.getFuture(log.topicPartition);

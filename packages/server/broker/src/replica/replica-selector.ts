@@ -60,6 +60,7 @@ export function preferredReadReplica(
 ): number | undefined {
   const { leadership, log } = partition;
   if (leadership === undefined || leadership.isAlone) return undefined;
+
   const followers: ReplicaView[] = [];
   for (const { brokerId, logEndOffset, logStartOffset, lastCaughtUpMs } of leadership.followers) {
     const followerRack = rackOf(brokerId);
@@ -68,6 +69,7 @@ export function preferredReadReplica(
     if (followerRack === undefined || !hasOffset || !leadership.isr.includes(brokerId)) continue;
     followers.push({ brokerId, rack: followerRack, logEndOffset, lagMs: nowMs() - lastCaughtUpMs });
   }
+
   const leader = { brokerId: leaderId, rack: rackOf(leaderId) ?? null, logEndOffset: log.logEndOffset, lagMs: 0 };
   return select(rack, leader, followers)?.brokerId;
 }

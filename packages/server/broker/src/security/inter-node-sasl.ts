@@ -45,16 +45,19 @@ export function interNodeSasl(
       ? [listeners.interBroker.name, listeners.interBroker.securityProtocol, 'sasl.mechanism.inter.broker.protocol']
       : [controllerName, listeners.securityProtocols.get(controllerName), 'sasl.mechanism.controller.protocol'];
   if (protocol?.startsWith('SASL') !== true) return undefined;
+
   const name = config.get(mechanism as 'sasl.mechanism.controller.protocol');
   const module = logins.moduleOf(config, listener, name);
   if (name === OAUTHBEARER) {
     return bearerLogin(listenerOAuth(config, listener, module, logins), { clock, random, logger });
   }
+
   if (name === 'GSSAPI') {
     const { systemProperties } = logins;
     const serviceName = config.forListener(listener).get('sasl.kerberos.service.name');
     return new KerberosLogin(module, { systemProperties, clock, random, logger }).client(serviceName);
   }
+
   return clientOf(name, mechanism, module, random);
 }
 

@@ -49,6 +49,7 @@ export function listenerSasl(listener: string, options: ListenerSaslOptions): ()
     logger.warn({ listener }, 'sasl.jaas.config is ignored, because its name needs a prefix with the SASL mechanism');
   const names = own.get('sasl.enabled.mechanisms');
   if (names.length === 0) throw new ConfigError('sasl.enabled.mechanisms', '', 'No SASL mechanisms are enabled');
+
   const mechanisms = names.map((name): [string, SaslMechanism] => {
     const begin = exchanges(name, listener, options);
     const maxReauthMs =
@@ -75,6 +76,7 @@ function exchanges(name: string, listener: string, options: ListenerSaslOptions)
     const check = bearerTokens(listenerOAuth(config, listener, module, logins), clock, logger);
     return () => bearerExchange(check, () => clock.nowMs());
   }
+
   const own = config.forListener(listener);
   const handler = own.getForMechanism(name, 'sasl.server.callback.handler.class') ?? null;
   if (handler !== null)
@@ -83,17 +85,21 @@ function exchanges(name: string, listener: string, options: ListenerSaslOptions)
       handler,
       'callback handlers cannot be loaded, so that credentials would not be checked',
     );
+
   if (name === 'GSSAPI') {
     const rules = own.get('sasl.kerberos.principal.to.local.rules');
     const { systemProperties } = logins;
     return new KerberosLogin(module, { systemProperties, clock, random, logger }).exchanges(rules);
   }
+
   if (name === 'PLAIN') {
     const isValid = plainUsers(module);
     return () => plainExchange(isValid);
   }
+
   const mechanism = scramMechanism(name);
   if (mechanism === undefined) throw new ConfigError('sasl.enabled.mechanisms', name, SUPPORTED_MECHANISMS);
+
   const hmac: TokenHmac | null = tokenHmac(config.get('delegation.token.secret.key'));
   const accounts = new ScramAccounts({ mechanism, image, tokenHmac: hmac, clock, random });
   const newNonce = (): string => Buffer.from(random.bytes(NONCE_BYTES)).toString('base64url');

@@ -36,6 +36,7 @@ export class ListenerTls implements TlsUse {
     this.#endpoint = endpoint;
     this.#readFile = readFile;
     this.#loaded = this.#load(config);
+
     this.#acceptor = newAcceptor({
       options: this.#loaded.options,
       principalRules: config.forListener(listener).get('ssl.principal.mapping.rules'),

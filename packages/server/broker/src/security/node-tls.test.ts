@@ -17,11 +17,13 @@ function setUp(t: TestContext, more: Record<string, string> = {}) {
   const directory = mkdtempSync(join(tmpdir(), 'node-tls-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const file = join(directory, 'broker.pem');
+
   const write = (name: string): void => {
     const { key, cert } = ca.issue(name, ['localhost']);
     writeFileSync(file, key + cert);
   };
   write('broker');
+
   const properties = {
     'process.roles': 'broker,controller',
     'node.id': '1',
@@ -34,6 +36,7 @@ function setUp(t: TestContext, more: Record<string, string> = {}) {
     'listener.name.ssl.ssl.keystore.location': file,
     ...more,
   };
+
   const lines: string[] = [];
   const log = (_fields: unknown, message: string): void => void lines.push(message);
   const logger: Logger = { ...silentLogger, info: log, warn: log, error: log };
@@ -41,6 +44,7 @@ function setUp(t: TestContext, more: Record<string, string> = {}) {
   const clock = new ManualClock(Date.now());
   const tls = new NodeTls({ config, dialer: tcpDialer, clock, logger });
   t.after(() => tls.stop());
+
   const [endpoint] = config.current.listeners.broker;
   tls.transportOf(endpoint!, () => {});
   return { tls, config, clock, lines, write, file };

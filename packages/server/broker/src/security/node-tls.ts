@@ -133,6 +133,7 @@ export class NodeTls {
           'cannot use the new certificates; the previous ones remain in use',
         );
       }
+
       yield;
     }
 

@@ -9,6 +9,7 @@ import { EndOffsets } from './end-offsets.ts';
 /** Broker 1 is the leader of partition 1, broker 2 of partitions 2 and 3. `resultFor` returns the result of broker 2; undefined omits it. */
 function fixture(resultFor: (partitionIndex: number) => { errorCode?: ErrorCode; offset?: bigint } | undefined) {
   const requests: ListOffsetsRequest[] = [];
+
   const send = async (_brokerId: number, _api: unknown, request: unknown): Promise<unknown> => {
     const { topics } = request as ListOffsetsRequest;
     requests.push(request as ListOffsetsRequest);
@@ -22,6 +23,7 @@ function fixture(resultFor: (partitionIndex: number) => { errorCode?: ErrorCode;
       })),
     };
   };
+
   const leaders = [-1, 1, 2, 2];
   const endOffsets = new EndOffsets({
     nodeId: 1,

@@ -54,6 +54,7 @@ test('batches concurrent writes into one request per group and returns the resul
     write('g', 'a', 4),
   ]);
   assert.deepEqual(errorCodes, [1, 2, 3, 4, 4]);
+
   const written = requests.map(({ groupId, topics }) => [
     groupId,
     ...topics.map(({ topicId, partitions }) => [topicId, ...partitions.map(({ partition }) => partition)]),

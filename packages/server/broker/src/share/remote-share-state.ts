@@ -73,6 +73,7 @@ function batchesOf<K extends ShareStateRequestKind>(
       return shareStateErrorResponse(kind, request, ErrorCode.NETWORK_EXCEPTION);
     }
   };
+
   return new BatchPerBroker({
     keyOf: ({ groupId, topicId, data }) => `${groupId} ${topicId} ${data.partition}`,
     send: async (brokerId, requests) => {

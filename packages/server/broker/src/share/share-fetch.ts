@@ -171,10 +171,12 @@ export class ShareFetch implements FetchWatcher {
       host.apply((shares) => shares.onLogStart(host.replica.log.logStartOffset));
       return { result: { ...nothing, errorCode: ErrorCode.NONE }, count: 0 };
     }
+
     if (errorCode !== ErrorCode.NONE) {
       this.#manager.onProblem(host, errorCode);
       return { result: nothing, count: 0 };
     }
+
     const batches = batchesIn(bytes);
     const { memberId, isRecordLimit, batchSize } = this.#options;
     const acquisition = { memberId, isRecordLimit, batchSize, maxRecords, fetchOffset };
@@ -182,6 +184,7 @@ export class ShareFetch implements FetchWatcher {
       shares.acquire(acquisition, { batches, abortedTransactions }, nowMs),
     );
     if (acquired.records.length === 0) return { result: nothing, count: acquired.count };
+
     const records = bytesOf(bytes, batches, acquired.records);
     return { result: { at, errorCode, records, acquired: acquired.records }, count: acquired.count };
   }

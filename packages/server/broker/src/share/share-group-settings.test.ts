@@ -14,6 +14,7 @@ test('a group reads only committed records if it is configured so, and others by
     'group.share.delivery.count.limit': '7',
   };
   const overrides = new Map([['share.isolation.level', 'read_committed']]);
+
   const configs = {
     get: (type: number, name: string) =>
       type === ConfigResourceType.GROUP && name === 'strict' ? overrides : new Map<string, string>(),
@@ -23,6 +24,7 @@ test('a group reads only committed records if it is configured so, and others by
     new DynamicBrokerConfig(BrokerConfig.fromProperties(new Map(Object.entries(node)))),
     () => image,
   );
+
   assert.deepEqual(
     ['strict', 'other'].map((group) => [settingsOf(group).isReadCommitted, settingsOf(group).deliveryCountLimit]),
     [

@@ -58,11 +58,14 @@ export class SharePartitionManager {
   getOrCreate(groupId: string, at: TopicIdPartition): SharePartitionHost | ErrorCode {
     const known = this.get(groupId, at);
     if (known !== undefined) return known;
+
     const { replicas, settings, persister, clock } = this.#options;
     const replica = at.topic === null ? undefined : replicas.get(at.topic, at.partition);
     if (replica === undefined || replica.topicId !== at.topicId) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+
     const error = replica.checkLeaderEpoch(-1);
     if (error !== ErrorCode.NONE) return error;
+
     const host = new SharePartitionHost({
       key: { groupId, topicId: at.topicId, partition: at.partition },
       replica,

@@ -16,6 +16,7 @@ test('returns UNKNOWN_SERVER_ERROR when the coordinator throws, so that later wr
     logger: silentLogger,
   });
   const key = { groupId: 'g', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 0 };
+
   const write = {
     type: 'write',
     writeId: 1,

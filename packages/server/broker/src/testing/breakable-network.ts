@@ -69,6 +69,7 @@ export class BreakableNetwork {
       this.#wires.delete(wire);
       events.onClosed(reason, isRefused);
     };
+
     const wire: Wire = {
       from,
       to,
@@ -80,12 +81,14 @@ export class BreakableNetwork {
       },
     };
     this.#wires.add(wire);
+
     const deliver = (event: () => void): void => {
       if (isClosed) return;
       if (this.isCut(from, to)) wire.hasLostBytes = true;
       else if (this.#paused.has(from)) wire.held.push(() => !isClosed && event());
       else event();
     };
+
     const socket = wire.hasLostBytes
       ? undefined
       : this.#dialer.dial(address, {
@@ -96,6 +99,7 @@ export class BreakableNetwork {
           },
           onClosed: (reason, isRefused) => deliver(() => close(reason, isRefused)),
         });
+
     return {
       write: (chunks, onWritten) => {
         if (this.isCut(from, to)) wire.hasLostBytes = true;

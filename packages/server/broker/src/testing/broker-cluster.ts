@@ -92,6 +92,7 @@ export class BrokerCluster {
     const onFault = (error: Error): void => logger.error({ error: String(error) }, 'controller failed');
     const controller = await startClusterController({ clusterId, properties, clock, random, logger, onFault });
     const cluster = new BrokerCluster(controller, options, clock);
+
     for (let id = 1; id <= options.brokers; id++) {
       const own = Object.entries(options.propertiesOf?.(id) ?? {});
       const broker = new ClusterBroker({
@@ -115,12 +116,14 @@ export class BrokerCluster {
       });
       cluster.#brokers.set(id, broker);
     }
+
     try {
       await Promise.all(cluster.brokers.map((broker) => broker.start()));
     } catch (error) {
       await cluster.close();
       throw error;
     }
+
     return cluster;
   }
 

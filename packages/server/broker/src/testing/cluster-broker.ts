@@ -86,6 +86,7 @@ export class ClusterBroker {
     const { clusterId, storage, controller, source, kraftVersion, network, listen, intercept, random, logger } =
       this.#options;
     await this.#format();
+
     const clock = new ProcessClock(this.#options.clock);
     const dataClock = this.#options.dataClock === undefined ? clock : new ProcessClock(this.#options.dataClock);
     const { controllerLatencyMs: latencyMs } = this.#options;
@@ -94,6 +95,7 @@ export class ClusterBroker {
     const config = new DynamicBrokerConfig(BrokerConfig.fromProperties(this.#properties()));
     const levelledLogger = LevelledLogger.over(logger.child({ broker: this.id }));
     const dialer = network.createDialer(this.id);
+
     const server = await BrokerServer.create({
       clusterId,
       failedDirectories: new Map(),
@@ -119,6 +121,7 @@ export class ClusterBroker {
       topicsOnDemand: this.#options.topicsOnDemand ?? false,
       ...(intercept !== undefined && { intercept }),
     });
+
     await server.bind();
     this.#port = server.listeners.port('PLAINTEXT');
     this.#incarnation = { server, clocks: [...new Set([clock, dataClock])], link };

@@ -30,6 +30,7 @@ export async function startClusterController(options: ClusterControllerOptions):
   const directoryId = randomUuid(random.bytes);
   const config = new DynamicBrokerConfig(BrokerConfig.fromProperties(propertiesOf(options.properties)));
   const { current } = config;
+
   const format = {
     directories: [DIRECTORY],
     metadataLogDir: DIRECTORY,
@@ -43,6 +44,7 @@ export async function startClusterController(options: ClusterControllerOptions):
     unstableFeatureVersionsEnabled: false,
   };
   await formatDirectories({ storage, clock, random }, format, () => {});
+
   const node = new MetadataNode({
     nodeId: NODE_ID,
     clusterId,
@@ -73,6 +75,7 @@ export async function startClusterController(options: ClusterControllerOptions):
     logger,
     onFault,
   });
+
   await node.start();
   return node;
 }

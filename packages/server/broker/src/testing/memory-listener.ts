@@ -75,6 +75,7 @@ export class MemoryListener implements ServerListener {
       this.#backlog.push(incoming);
       return;
     }
+
     const { send, onAccepted, onClosed } = incoming;
     const { handler, maxRequestBytes, clock, sasl, framePool: frameMemory } = this.#options;
     const observed: FrameHandler = {
@@ -88,6 +89,7 @@ export class MemoryListener implements ServerListener {
     };
     const id = `${this.name}-${this.#sequence++}`;
     const listenerName = this.name;
+
     const connection = new MemoryConnection({
       id,
       listenerName,

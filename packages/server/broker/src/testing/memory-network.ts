@@ -35,11 +35,13 @@ export class MemoryNetwork implements Dialer {
     const toClient = new DelayLine(latency);
     let isClosed = false;
     let peer: MemoryConnection | undefined;
+
     const close = (reason: string, isRefused = false): void => {
       if (isClosed) return;
       isClosed = true;
       events.onClosed(reason, isRefused);
     };
+
     toServer.send(() => {
       const listener = this.#listeners.get(port);
       if (listener === undefined || isClosed) {
@@ -55,6 +57,7 @@ export class MemoryNetwork implements Dialer {
         onClosed: () => toClient.send(() => close('closed by the server')),
       });
     });
+
     return {
       write: (chunks, onWritten) => {
         const bytes = Buffer.concat(chunks);

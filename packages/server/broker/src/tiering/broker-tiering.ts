@@ -91,6 +91,7 @@ export class BrokerTiering {
     this.store = store;
     this.#quotas = newQuotas(config.current);
     this.#channels = { readers: this.#newChannels('consumer'), writers: this.#newChannels('producer') };
+
     const environment = {
       config: () => config.current,
       cluster: this.#cluster(),
@@ -103,6 +104,7 @@ export class BrokerTiering {
       logger,
       signal: this.#stopping.signal,
     };
+
     this.manager = new RemoteLogManager(environment, {
       ...this.#channels,
       partitionCount: settings.topic.numPartitions,
@@ -151,9 +153,11 @@ export class BrokerTiering {
     const { signal } = this.#stopping;
     const { config, clock, logger } = this.#options;
     const { nodeId } = config.current;
+
     // The node uses the same name for its probe object at every start. So if a crash has left a probe object behind, the next check deletes it.
     const name = `${this.#options.clusterId}-${nodeId}`;
     let hasReported = false;
+
     for (let failures = 0; !signal.aborted; failures++) {
       try {
         await this.store.check(signal, name);
@@ -197,6 +201,7 @@ export class BrokerTiering {
     const { signal } = this.#stopping;
     const request = newCreateTopicsRequest({ timeoutMs: CREATION_WARNING_MS, topics: [topic] });
     let warnAtMs = clock.monotonicMs() + CREATION_WARNING_MS;
+
     for (let failures = 0; metadata.topic(topic.name) === undefined && !signal.aborted; failures++) {
       try {
         const { errorCode, errorMessage } = (await requests.createTopics(request, undefined)).topics[0]!;

@@ -27,6 +27,7 @@ export function metadataTopicSettings(config: BrokerConfig): MetadataTopicSettin
   const prefix = config.get('remote.log.metadata.manager.impl.prefix');
   const given = config.withPrefix(prefix);
   const { partitionCount, replicationFactor, minIsr, ...rest } = read(given, prefix);
+
   const configs = {
     ...KEEP_ALL,
     'remote.storage.enable': 'false',
@@ -35,6 +36,7 @@ export function metadataTopicSettings(config: BrokerConfig): MetadataTopicSettin
     'flush.messages': '1',
     ...NO_UNCLEAN_ELECTION,
   };
+
   const topic = newCreatableTopic({
     name: REMOTE_LOG_METADATA_TOPIC,
     numPartitions: partitionCount,
@@ -43,6 +45,7 @@ export function metadataTopicSettings(config: BrokerConfig): MetadataTopicSettin
     configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
   });
   const known = Object.values(table).map(({ kafkaName }) => kafkaName);
+
   const described = (name: string): string => {
     const meant = misspelledName(name, known);
     return meant === undefined ? prefix + name : `${prefix}${name} (did you mean ${prefix}${meant}?)`;

@@ -36,6 +36,7 @@ function addCounters(metrics: MetricsRegistry, deps: TieringMetricsDependencies)
     const names = meterName('server_brokertopicmetrics', name.toLowerCase());
     metrics.collected(names, `${help}, in total and by topic (${name}PerSec).`, 'counter', ['topic'], series);
   };
+
   counted('RemoteCopyBytes', 'copyBytes', 'Bytes of the segments that were copied to remote storage');
   counted('RemoteCopyRequests', 'copyRequests', 'Attempts to copy a segment');
   counted('RemoteCopyErrors', 'copyErrors', 'Failed attempts to copy a segment');
@@ -46,6 +47,7 @@ function addCounters(metrics: MetricsRegistry, deps: TieringMetricsDependencies)
   counted('RemoteDeleteErrors', 'deleteErrors', 'Failed attempts to delete a remote segment');
   counted('BuildRemoteLogAuxStateRequests', 'restoreRequests', 'Attempts to start a follower from remote storage');
   counted('BuildRemoteLogAuxStateErrors', 'restoreErrors', 'Failed attempts to start a follower from remote storage');
+
   const total = (name: string, help: string, read: (counts: Counts) => number): void =>
     metrics.collected(name, help, 'counter', [], () => [[{}, read(deps.counts.total)]]);
   const timer = 'kafka_log_remote_remotelogmanager_remotelogreaderfetchrateandtimems';
@@ -68,6 +70,7 @@ function addPartitionGauges(metrics: MetricsRegistry, deps: TieringMetricsDepend
     const metricName = `kafka_server_brokertopicmetrics_${name.toLowerCase()}`;
     metrics.collected(metricName, `${help}, in total and by topic (${name}).`, 'gauge', ['topic'], series);
   };
+
   const lagOf = ({ replica: { log } }: Led) =>
     log.config.copiesToRemote ? log.tier.copyLag : { bytes: 0, segments: 0 };
   summed('RemoteCopyLagBytes', 'Bytes of the closed segments that are waiting to be copied', (led) => lagOf(led).bytes);
@@ -77,6 +80,7 @@ function addPartitionGauges(metrics: MetricsRegistry, deps: TieringMetricsDepend
     'Bytes of the remote segments that are waiting to be deleted',
     ({ status }) => status.deleteLagBytes,
   );
+
   summed(
     'RemoteDeleteLagSegments',
     'Remote segments that are waiting to be deleted',
@@ -87,12 +91,14 @@ function addPartitionGauges(metrics: MetricsRegistry, deps: TieringMetricsDepend
     'Bytes of the remote segments, before any compression by the store',
     ({ status }) => status.storedBytes,
   );
+
   summed('RemoteLogMetadataCount', 'Remote segments in any state', ({ remote }) => remote?.table.count ?? 0);
   summed(
     'RemoteLogSizeComputationTime',
     'Milliseconds that the last round of retention took',
     ({ status }) => status.computationMs,
   );
+
   const percent = (name: string, help: string, read: (led: Led) => readonly [size: number, limit: number]): void => {
     const series = (): CollectedSeries[] =>
       deps.manager.led.map((led) => {
@@ -102,6 +108,7 @@ function addPartitionGauges(metrics: MetricsRegistry, deps: TieringMetricsDepend
     const names = percentName('log_remote_remotelogmanager', name.toLowerCase());
     metrics.collected(names, `${help}; 0 without one (${name}Percent).`, 'gauge', ['topic', 'partition'], series);
   };
+
   percent(
     'RetentionSizeIn',
     'Size of a partition in both tiers, in percent of retention.bytes',
@@ -138,11 +145,13 @@ function addStore(metrics: MetricsRegistry, deps: TieringMetricsDependencies): v
     metrics.collected(`skarab_object_store_${name}_total`, help, 'counter', [label], () =>
       Object.entries(read(deps.store.stats)).map(([value, count]) => [{ [label]: value }, count] as const),
     );
+
   counter('requests', 'Reads of ranges, and uploads and deletions of objects.', 'operation', (stats) => ({
     read: stats.readRequests,
     upload: stats.uploads,
     delete: stats.deletions,
   }));
+
   counter('bytes', 'Bytes transferred from and to the object store.', 'direction', (stats) => ({
     download: stats.downloadedBytes,
     upload: stats.uploadedBytes,
@@ -151,6 +160,7 @@ function addStore(metrics: MetricsRegistry, deps: TieringMetricsDependencies): v
     request: stats.failedRequests,
     damage: stats.damagedReads,
   }));
+
   const ofCaches = (name: string, help: string, field: 'hits' | 'misses' | 'size'): void =>
     metrics.collected(
       `skarab_object_store_cache_${name}`,
@@ -159,6 +169,7 @@ function addStore(metrics: MetricsRegistry, deps: TieringMetricsDependencies): v
       ['cache'],
       () => Object.entries(deps.store.stats.caches).map(([cache, stats]) => [{ cache }, stats[field]] as const),
     );
+
   ofCaches('hits_total', 'Lookups that a cache of tiered storage has served.', 'hits');
   ofCaches('misses_total', 'Lookups that a cache of tiered storage could not serve.', 'misses');
   ofCaches('size_bytes', 'Bytes in a cache of tiered storage.', 'size');

@@ -34,6 +34,7 @@ export function recordContexts(bytes: Uint8Array, max: number): RecordContext[] 
   // Most records have no sampled context, and this search is much faster than decoding their headers.
   let next = nextSampled(buffer, 0);
   if (next === NONE) return found;
+
   try {
     for (const batch of iterateBatches(bytes)) {
       if (next < batch.position) next = nextSampled(buffer, batch.position);
@@ -50,6 +51,7 @@ export function recordContexts(bytes: Uint8Array, max: number): RecordContext[] 
   } catch (error) {
     if (!(error instanceof CorruptDataError)) throw error;
   }
+
   return found;
 }
 

@@ -110,6 +110,7 @@ function addAppends(
     .find(({ name }) => name === topic)
     ?.partitionResponses.find(({ index }) => index === partition);
   const { errorCode = ErrorCode.NONE, baseOffset = -1n } = result ?? {};
+
   for (const { offset, ...parent } of contexts) {
     const stored = baseOffset < 0n ? undefined : Number(baseOffset) + offset;
     spans.add({
@@ -146,6 +147,7 @@ function addFetches(
   for (const { topic: name, topicId, partitions } of responses) {
     const topic = name === '' ? metadata.topicById(topicId)?.name : name;
     if (topic === undefined) continue;
+
     for (const { partitionIndex: partition, records } of partitions) {
       // Records that are sent directly from the file are not traced, because that would require reading them.
       if (!(records instanceof Uint8Array)) continue;

@@ -150,9 +150,11 @@ async function createAcls(users: Users): Promise<void> {
       });
     }),
   );
+
   await (await users.client('broker', ADMIN)).call(ApiKey.CREATE_ACLS, 3, newCreateAclsRequest({ creations }));
   const all = { resourceTypeFilter: ANY, resourceNameFilter: null, patternTypeFilter: ANY, principalFilter: null };
   const request = newDescribeAclsRequest({ ...all, hostFilter: null, operation: ANY, permissionType: ANY });
+
   for (const listener of LISTENERS) {
     await until(
       async () => {
@@ -179,12 +181,14 @@ function outcomeOf(response: object): string {
     }
     return hasCode;
   };
+
   collect(response);
   const details: string[] = [];
   for (const [name, field] of Object.entries(response)) {
     if (Array.isArray(field) && !collect(field)) details.push(`${field.length === 0 ? 'no' : 'some'} ${name}`);
     if (name.endsWith('AuthorizedOperations')) details.push(`${name} ${field}`);
   }
+
   return [...codes, ...details].join(', ');
 }
 
@@ -196,6 +200,7 @@ async function attempt(users: Users, listener: ListenerKind, acls: string, rule:
   const given = typeof fields === 'function' ? fields({ listener, topicId, unique }) : fields;
   const request = { ...apiCodecs.get(apiKey)!.request.create(), ...given };
   let outcome = '';
+
   await until(
     async () => {
       const client = await users.client(listener, userOf(acls));
@@ -210,6 +215,7 @@ async function attempt(users: Users, listener: ListenerKind, acls: string, rule:
     },
     { what: () => `${apiInfo(apiKey)?.name} of ${acls} at the ${listener}: ${outcome}` },
   );
+
   return outcome;
 }
 
@@ -255,10 +261,12 @@ export const authorizationScript: Script = {
 /** `allow` gives each user its permissions. */
 export async function attemptAll(r: Recorder, target: Target, allow: (users: Users) => Promise<void>): Promise<void> {
   const users = new Users(target);
+
   try {
     const topicId = await createTopics(users);
     await allow(users);
     await createToken(users);
+
     for (const rule of accessRules) {
       if (rule.fields === null) continue;
       const info = apiInfo(rule.apiKey)!;
@@ -271,6 +279,7 @@ export async function attemptAll(r: Recorder, target: Target, allow: (users: Use
         r.note([info.name, rule.when, `at the ${listener}`].filter(Boolean).join(' '), outcomes);
       }
     }
+
     await awaitAuditLog(users, target.logFile!);
     for (const [request, denied] of denialsIn(target.logFile!)) r.note(`${request} in the audit log`, denied);
   } finally {

@@ -90,6 +90,7 @@ test('coordinators compress their records with the configured codecs', async (t)
   const cluster = await BrokerCluster.start({ brokers: 1, properties: { 'offsets.topic.compression.codec': '1' } });
   t.after(() => cluster.close());
   await cluster.createTopic({ topic: 'orders', partitions: 1 });
+
   const topicId = cluster.controller.image.topics.byName.get('orders')!.id;
   const connection = await connect({ host: '127.0.0.1', port: cluster.broker(1).port });
   t.after(() => connection.close());
@@ -98,12 +99,14 @@ test('coordinators compress their records with the configured codecs', async (t)
   const find = newFindCoordinatorRequest({ coordinatorKeys: ['g'] });
   const commit = newOffsetCommitRequest({ groupId: 'g', topics });
   await connection.send(findCoordinatorApi, find);
+
   let errorCode: number | undefined;
   await cluster.until(() => cluster.controller.image.topics.byName.has('__consumer_offsets'));
   while (errorCode !== 0) {
     const response = await connection.send(offsetCommitApi, commit);
     errorCode = response.topics[0]?.partitions[0]?.errorCode;
   }
+
   const logs = [0, 1, 2].flatMap((partition) => [...logsOf(cluster, '__consumer_offsets', partition).values()]);
   const codecs = logs.flatMap((log) => [...iterateBatches(bytesOf(log))].map(({ compressionType }) => compressionType));
   assert.deepEqual(codecs, ['gzip']);
@@ -121,6 +124,7 @@ test('share sessions are limited, and the state of share groups is compressed', 
       'share.coordinator.state.topic.min.isr': '1',
     },
   });
+
   t.after(() => cluster.close());
   await cluster.createTopic({ topic: 'orders', partitions: 1 });
   const topicId = cluster.controller.image.topics.byName.get('orders')!.id;
@@ -129,6 +133,7 @@ test('share sessions are limited, and the state of share groups is compressed', 
   t.after(() => [anna, bert].map((connection) => connection.close()));
   const key = `g:${topicId}:0`;
   await anna.send(findCoordinatorApi, newFindCoordinatorRequest({ keyType: 2, coordinatorKeys: [key] }));
+
   const partitions = [newInitializeShareGroupStateRequestPartitionData({ stateEpoch: 1, startOffset: 0n })];
   const topics = [newInitializeStateData({ topicId, partitions })];
   const initialize = newInitializeShareGroupStateRequest({ groupId: 'g', topics });
@@ -137,11 +142,13 @@ test('share sessions are limited, and the state of share groups is compressed', 
     const { results } = await anna.send(initializeShareGroupStateApi, initialize);
     errorCode = results[0]?.partitions[0]?.errorCode;
   }
+
   const [log] = logsOf(cluster, '__share_group_state', 0).values();
   assert.deepEqual(
     [...iterateBatches(bytesOf(log!))].map(({ compressionType }) => compressionType),
     ['snappy'],
   );
+
   const sessions = [];
   for (const [connection, memberId] of [
     [anna, 'anna'],

@@ -25,6 +25,7 @@ test('a controller applies the dynamic configurations of all nodes and its own',
   t.after(() => node.stop());
   const connection = await connect({ host: '127.0.0.1', port });
   t.after(() => connection.close());
+
   const alter = async (resourceName: string, value: string): Promise<void> => {
     const configs = [newIncrementalAlterConfigsRequestAlterableConfig({ name: 'max.connections.per.ip', value })];
     const resource = newIncrementalAlterConfigsRequestAlterConfigsResource({
@@ -36,6 +37,7 @@ test('a controller applies the dynamic configurations of all nodes and its own',
     const { responses } = await connection.send(incrementalAlterConfigsApi, request);
     assert.equal(responses[0]?.errorCode, 0, responses[0]?.errorMessage ?? '');
   };
+
   const isServed = (): Promise<boolean> =>
     connect({ host: '127.0.0.1', port }).then(
       (second) => {

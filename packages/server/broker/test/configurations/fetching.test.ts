@@ -34,6 +34,7 @@ test('followers fetch with the configured sizes, wait times and connections', as
     },
   });
   t.after(() => cluster.close());
+
   // Adjacent partitions have different fetchers, and each broker must lead some of both.
   const replicas = [
     [1, 2],
@@ -41,6 +42,7 @@ test('followers fetch with the configured sizes, wait times and connections', as
     [2, 1],
     [2, 1],
   ];
+
   await cluster.createTopic({ topic: 'orders', partitions: 4, replicas });
   await cluster.until(() => fetches.size === 4);
   assert.deepEqual([...fetches.keys()].sort(), [
@@ -49,6 +51,7 @@ test('followers fetch with the configured sizes, wait times and connections', as
     'broker-2-fetcher-0',
     'broker-2-fetcher-1',
   ]);
+
   for (const { maxBytes, minBytes, maxWaitMs, topics } of fetches.values())
     assert.deepEqual(
       [topics[0]!.partitions[0]!.partitionMaxBytes, maxBytes, minBytes, maxWaitMs],
@@ -67,10 +70,12 @@ test('responses to consumers are limited in size, partitions and sessions', asyn
   });
   t.after(() => cluster.close());
   await cluster.createTopic({ topic: 'orders', partitions: 3 });
+
   const topicId = cluster.controller.image.topics.byName.get('orders')!.id;
   const connection = await connect({ host: '127.0.0.1', port: cluster.broker(1).port });
   t.after(() => connection.close());
   for (let i = 0; i < 4; i++) await produce(connection, { topicId, partition: 0, values: ['x'.repeat(900)] });
+
   const partitions = [newFetchRequestFetchPartition({ partition: 0, partitionMaxBytes: 1 << 20 })];
   const request = newFetchRequest({
     maxWaitMs: 0,
@@ -83,6 +88,7 @@ test('responses to consumers are limited in size, partitions and sessions', asyn
   assert.ok(byteLength > 900 && byteLength <= 2000, `${byteLength} bytes`);
   assert.ok(first.sessionId > 0);
   assert.equal(second.sessionId, 0);
+
   const topics = [newDescribeTopicPartitionsRequestTopicRequest({ name: 'orders' })];
   const description = newDescribeTopicPartitionsRequest({ topics, responsePartitionLimit: 100 });
   const described = await connection.send(describeTopicPartitionsApi, description);

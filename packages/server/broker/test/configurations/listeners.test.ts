@@ -25,6 +25,7 @@ test('opens an added listener once its port is free, and closes a removed one', 
   const connection = await connect({ host, port: node.port });
   t.after(() => connection.close());
   const given = `PLAINTEXT://${host}:${node.port},CONTROLLER://${host}:${node.controllerPort}`;
+
   const useListeners = async (value: string): Promise<void> => {
     const configs = [newIncrementalAlterConfigsRequestAlterableConfig({ name: 'listeners', value })];
     const resource = { resourceType: ConfigResourceType.BROKER, resourceName: '1', configs };
@@ -36,6 +37,7 @@ test('opens an added listener once its port is free, and closes a removed one', 
     assert.equal(response.responses[0]?.errorCode, 0, response.responses[0]?.errorMessage ?? '');
   };
   const port = await freePort();
+
   const untilServed = async (isServed: boolean): Promise<void> => {
     const isOpen = (): Promise<boolean> =>
       connect({ host, port }).then(

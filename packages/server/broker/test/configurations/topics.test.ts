@@ -37,6 +37,7 @@ test('topics that brokers create have the configured partitions, replicas and se
       'share.coordinator.state.topic.segment.bytes': '4000000',
     },
   });
+
   t.after(() => cluster.close());
   const connection = await connect({ host: '127.0.0.1', port: cluster.broker(1).port });
   t.after(() => connection.close());
@@ -88,10 +89,12 @@ test('the defaults of the broker apply to the records of its topics', async (t) 
   t.after(() => cluster.close());
   await cluster.createTopic({ topic: 'fast', partitions: 1 });
   await cluster.createTopic({ topic: 'small', partitions: 1, configs: { 'compression.gzip.level': '9' } });
+
   const connection = await connect({ host: '127.0.0.1', port: cluster.broker(1).port });
   t.after(() => connection.close());
   const sizes: number[] = [];
   const values = Array.from({ length: 1500 }, (_, i) => `order ${i * i} of ${i % 7}`);
+
   for (const name of ['fast', 'small']) {
     const topicId = cluster.controller.image.topics.byName.get(name)!.id;
     const { errorCode } = await produce(connection, { topicId, partition: 0, values });

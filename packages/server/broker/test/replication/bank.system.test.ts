@@ -51,11 +51,13 @@ class Bank {
     const id = `${protocol} ${n}`;
     const client = this.cluster.client(id, protocol);
     await client.producer.initialize();
+
     for (let position = 0; !this.#isStopping; position++) {
       const transfer = `${id}/${position}`;
       const [from, to] = [random.int(PARTITIONS), random.int(PARTITIONS)];
       const amount = 1 + random.int(100);
       let isCommit = random.next() < 0.7;
+
       try {
         await client.producer.send(TOPIC, from, [`${transfer} ${-amount}`]);
         await client.producer.commitOffset(id, TOPIC, 0, position);
@@ -65,12 +67,14 @@ class Bank {
         if (!(error instanceof TransactionAbortableError)) throw error;
         isCommit = false;
       }
+
       await client.producer.end(isCommit);
       this.ended.set(transfer, isCommit);
       if (isCommit) this.positions.set(id, position);
       if (this.#mayBeStale) continue;
       assert.equal(await client.committedOffset(id, TOPIC, 0), this.positions.get(id) ?? -1, `offset of ${transfer}`);
     }
+
     client.close();
   }
 

@@ -148,6 +148,7 @@ test('moves replicas of leaders and followers between directories while records 
   const { cluster, write } = await start(t);
   let isWriting = true;
   let written = 0;
+
   const writing = (async () => {
     while (isWriting) {
       assert.equal(await write(0, `v${written}`), ErrorCode.NONE);
@@ -159,6 +160,7 @@ test('moves replicas of leaders and followers between directories while records 
     const target = await moveReplica(cluster, id);
     await cluster.until(() => directoryOf(cluster, id, 0) === target);
   }
+
   const before = written;
   await cluster.until(() => written > before + 20);
   isWriting = false;
@@ -196,6 +198,7 @@ test('continues a move after a crash, and cancels it when the replica is request
   for (let i = 0; i < 48; i++) assert.equal(await write(0, 'x'.repeat(MIB / 16)), ErrorCode.NONE);
   const { leader: id } = cluster.registration(TOPIC, 0)!;
   await throttleMoves(cluster, id, 100_000);
+
   const target = await moveReplica(cluster, id);
   const future = () => cluster.broker(id).server.logs.getFuture({ topic: TOPIC, partition: 0 });
   await cluster.until(() => (future()?.logEndOffset ?? 0) > 0);
@@ -203,6 +206,7 @@ test('continues a move after a crash, and cancels it when the replica is request
   await cluster.broker(id).start();
   assert.notEqual(directoryOf(cluster, id, 0), target);
   assert.equal(future()?.logDir, target);
+
   await throttleMoves(cluster, id, 100 * MIB);
   await cluster.until(() => directoryOf(cluster, id, 0) === target);
   await assertEqualReplicas(cluster, 0);
@@ -232,20 +236,24 @@ test('responds to DeleteRecords once all live replicas have deleted the records'
   const { leader, isr } = cluster.registration(TOPIC, 0)!;
   const connection = await connect({ host: '127.0.0.1', port: cluster.broker(leader).port });
   t.after(() => connection.close());
+
   const deleteBefore = async (offset: bigint, timeoutMs: number) => {
     const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset }] }];
     const response = await connection.send(deleteRecordsApi, newDeleteRecordsRequest({ topics, timeoutMs }), 20_000);
     const { errorCode, lowWatermark } = response.topics[0]!.partitions[0]!;
     return { errorCode, lowWatermark };
   };
+
   assert.deepEqual(await deleteBefore(3n, 10_000), { errorCode: ErrorCode.NONE, lowWatermark: 3n });
   assert.deepEqual(
     [...logsOf(cluster, TOPIC, 0).values()].map((log) => log.logStartOffset),
     [3, 3, 3],
   );
+
   const follower = isr.find((id) => id !== leader)!;
   for (const { id } of cluster.brokers) if (id !== follower) cluster.partition(follower, id);
   assert.deepEqual(await deleteBefore(4n, 100), { errorCode: ErrorCode.REQUEST_TIMED_OUT, lowWatermark: 3n });
+
   const waiting = deleteBefore(5n, 15_000);
   cluster.heal();
   assert.deepEqual(await waiting, { errorCode: ErrorCode.NONE, lowWatermark: 5n });

@@ -86,6 +86,7 @@ class Run {
       this.#resume();
       return;
     }
+
     const faults: Record<string, () => Promise<void> | void> = {
       kill: () => this.#kill(chosen.id, 'kill'),
       crash: () => this.#kill(chosen.id, 'crash'),
@@ -101,6 +102,7 @@ class Run {
       move: () => this.#move(),
       ambush: () => this.#ambush(),
     };
+
     const names = Object.keys(faults);
     const name = names[random.int(names.length)]!;
     this.history.push(`${Math.round(simulation.clock.monotonicMs())} ${name} ${chosen.id}`);
@@ -116,12 +118,14 @@ class Run {
     cluster.heal();
     await this.#restart();
     await simulation.run(Promise.all(this.producers.map((producer) => producer.stop())));
+
     const isWhole = (): boolean =>
       this.registrations().every(
         ({ isr, addingReplicas, removingReplicas }) =>
           isr.length === 3 && addingReplicas.length + removingReplicas.length === 0,
       );
     await simulation.run(cluster.until(isWhole, 60_000));
+
     const areEqual = (): boolean =>
       this.producers.every((_, i) => {
         const logs = [...logsOf(cluster, TOPIC, i).values()];

@@ -17,6 +17,7 @@ export class Invariants {
   check(): void {
     for (const broker of this.#cluster.brokers) {
       if (!broker.isRunning) continue;
+
       for (const partition of broker.server.replicas.all()) {
         if (partition.isOffline) continue;
         const { log, topic, index, leaderEpoch } = partition;
@@ -28,8 +29,10 @@ export class Invariants {
           [...offsets].sort((a, b) => a - b),
           `offsets of ${name} are in order`,
         );
+
         const { leadership } = partition;
         if (leadership === undefined) continue;
+
         const before = this.#highWatermarks.get(leadership) ?? 0;
         assert.ok(highWatermark >= before, `high watermark of ${name} epoch ${leaderEpoch} went back`);
         this.#highWatermarks.set(leadership, highWatermark);

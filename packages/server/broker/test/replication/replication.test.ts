@@ -193,6 +193,7 @@ test('moves a partition with all its records to another broker', async (t) => {
   const { leader } = fixture.registration;
   const target = (leader % 3) + 1;
   const partitions = [{ partitionIndex: 0, replicas: [target] }];
+
   const request = newAlterPartitionReassignmentsRequest({
     timeoutMs: 5000,
     topics: [newReassignableTopic({ name: 'orders', partitions })],
@@ -202,6 +203,7 @@ test('moves a partition with all its records to another broker', async (t) => {
     request,
   );
   assert.equal(response.errorCode, ErrorCode.NONE);
+
   await fixture.cluster.until(
     () => fixture.registration.replicas.join() === String(target) && fixture.registration.leader === target,
   );
@@ -218,9 +220,11 @@ test('sends a consumer to the replica in its rack, which rejects offsets and epo
   });
   t.after(() => cluster.close());
   await cluster.createTopic({ topic: 'orders', partitions: 1 });
+
   const topicId = cluster.controller.image.topics.byName.get('orders')!.id;
   const { leader } = cluster.registration('orders', 0)!;
   const other = (leader % 3) + 1;
+
   const fetchFrom = async (
     id: number,
     rackId: string,
@@ -239,6 +243,7 @@ test('sends a consumer to the replica in its rack, which rejects offsets and epo
     const { errorCode, preferredReadReplica, highWatermark, records } = response.responses[0]!.partitions[0]!;
     return { errorCode, preferredReadReplica, highWatermark, size: records?.byteLength ?? 0 };
   };
+
   const connection = await connect({ host: '127.0.0.1', port: cluster.broker(leader).port });
   t.after(() => connection.close());
   assert.equal((await produce(connection, { topicId, partition: 0, values: ['a'] })).errorCode, 0);
@@ -250,8 +255,10 @@ test('sends a consumer to the replica in its rack, which rejects offsets and epo
     highWatermark: 1n,
     size: 0,
   });
+
   const fromLeader = await fetchFrom(leader, `rack-${leader}`);
   assert.deepEqual([fromLeader.preferredReadReplica, fromLeader.size > 0], [-1, true]);
+
   const fromFollower = await fetchFrom(other, `rack-${other}`);
   assert.deepEqual(
     [fromFollower.preferredReadReplica, fromFollower.highWatermark, fromFollower.size],
@@ -268,17 +275,20 @@ test('a returning broker sets aside replicas of topics that were deleted or recr
   await cluster.createTopic({ topic: 'gone', partitions: 1 });
   await fixture.produce(['old']);
   await cluster.broker(follower).kill();
+
   const { controller } = cluster.controller;
   const access = { mayDescribe: () => true, mayDelete: () => true };
   const topics = ['orders', 'gone'].map((name) => ({ name, topicId: ZERO_UUID }));
   await controller.deleteTopics({ requestVersion: 6 }, newDeleteTopicsRequest({ timeoutMs: 5000, topics }), access);
   await cluster.until(() => cluster.registration('orders', 0) === undefined);
+
   // The assignment is explicit, because the controller places no replicas on a fenced broker.
   const assignments = [{ partitionIndex: 0, brokerIds: [1, 2, 3] }];
   const recreated = newCreatableTopic({ name: 'orders', numPartitions: -1, replicationFactor: -1, assignments });
   const request = newCreateTopicsRequest({ timeoutMs: 5000, topics: [recreated] });
   const response = await controller.createTopics({ requestVersion: 7 }, request, UNRESTRICTED);
   assert.equal(response.topics[0]?.errorCode, ErrorCode.NONE);
+
   await cluster.broker(follower).start();
   await fixture.untilIsr(3);
   const { topicId } = response.topics[0]!;
@@ -286,6 +296,7 @@ test('a returning broker sets aside replicas of topics that were deleted or recr
   assert.deepEqual([produced.errorCode, produced.baseOffset], [ErrorCode.NONE, 0n]);
   await fixture.assertEqualReplicas();
   assert.equal(fixture.partition(follower).log.topicId, topicId);
+
   const names = cluster
     .broker(follower)
     .storage.list('/memory')
@@ -354,11 +365,13 @@ test('limits the rate at which a replica catches up, throttled at the leader or 
     await cluster.broker(follower).kill();
     await fixture.untilIsr(1);
     for (let i = 0; i < 5; i++) await fixture.produce(['x'.repeat(2000)]);
+
     const starting = cluster.broker(follower).start();
     await cluster.until(() => fixture.follower === undefined && cluster.broker(follower).isRunning);
     const startMs = performance.now();
     await cluster.until(() => fixture.partition(follower).log.logEndOffset === 5);
     assert.ok(performance.now() - startMs > 1000, `${side}: 10 kB at 4 kB/s, after a burst`);
+
     await starting;
     await fixture.untilIsr(2);
     await cluster.close();

@@ -41,6 +41,7 @@ export class Simulation {
       const options = { nowMs: () => simulation.clock.nowMs() };
       simulation.storages.set(id, new FaultyStorage(seededRandom(seed * 31 + id), options));
     }
+
     simulation.#cluster = await simulation.run(
       BrokerCluster.start({
         brokers,
@@ -54,6 +55,7 @@ export class Simulation {
         ...(process.env['DEBUG'] !== undefined && { logger: consoleLogger(() => simulation.clock.monotonicMs()) }),
       }),
     );
+
     return simulation;
   }
 

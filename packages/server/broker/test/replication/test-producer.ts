@@ -53,6 +53,7 @@ export async function produce(connection: ClientConnection, batch: Produce): Pro
       headers: [],
     })),
   });
+
   const request = newProduceRequest({
     acks,
     timeoutMs,

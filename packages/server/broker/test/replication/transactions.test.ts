@@ -11,6 +11,7 @@ for (const protocol of PROTOCOLS) {
   test(`commits partitions of all brokers and the offsets of a group in one transaction (${protocol})`, async () => {
     const fixture = await TransactionCluster.start(11);
     const { simulation } = fixture;
+
     // Several transactional IDs, so that every broker is a coordinator.
     for (const id of ['a', 'b', 'c']) {
       const client = fixture.client(id, protocol);
@@ -27,8 +28,10 @@ for (const protocol of PROTOCOLS) {
       assert.equal(await simulation.run(client.committedOffset(GROUP, TOPIC, 0)), 7);
       client.close();
     }
+
     const expected = ['a', 'b', 'c'].flatMap((id) => fixture.partitions().map((i) => `${id} kept ${i}`));
     assert.deepEqual(await fixture.committed(), expected);
+
     const coordinators = ['a', 'b', 'c'].map((id) => fixture.coordinatorOf('__transaction_state', id));
     assert.equal(new Set(coordinators).size, BROKERS);
     await fixture.close();
@@ -39,6 +42,7 @@ for (const protocol of PROTOCOLS) {
     const { simulation } = fixture;
     const client = fixture.client('id', protocol);
     await simulation.run(client.producer.initialize());
+
     for (const partition of fixture.partitions())
       await simulation.run(client.producer.send(TOPIC, partition, [`1/${partition}`]));
     await fixture.kill(fixture.coordinatorOf('__transaction_state', 'id'));
@@ -48,6 +52,7 @@ for (const protocol of PROTOCOLS) {
     await fixture.restore();
     for (const partition of fixture.partitions())
       await simulation.run(client.producer.send(TOPIC, partition, [`3/${partition}`]));
+
     // The decision is committed and the markers are being written. The next coordinator completes them.
     await simulation.run(client.producer.end(true));
     await fixture.kill(fixture.coordinatorOf('__transaction_state', 'id'));
@@ -64,6 +69,7 @@ for (const protocol of PROTOCOLS) {
     const client = fixture.client('id', protocol);
     await simulation.run(client.producer.initialize());
     const coordinator = fixture.coordinatorOf('__transaction_state', 'id');
+
     for (const isCommit of [true, false]) {
       for (const i of fixture.partitions()) await simulation.run(client.producer.send(TOPIC, i, [`${isCommit} ${i}`]));
       const victim = fixture
@@ -74,6 +80,7 @@ for (const protocol of PROTOCOLS) {
       await simulation.run(client.producer.end(isCommit));
       await fixture.restore();
     }
+
     assert.deepEqual(
       await fixture.committed(),
       fixture.partitions().map((i) => `true ${i}`),
@@ -95,10 +102,12 @@ test('all brokers report the same coordinators, which move with the leaders of t
     assert.deepEqual(new Set(partitions.map(({ replicas }) => replicas.length)), new Set([BROKERS]));
     assert.equal(new Set(partitions.map(({ leader }) => leader)).size, BROKERS);
   }
+
   const named = async (type: CoordinatorType, key: string): Promise<number[]> => {
     const running = fixture.cluster.brokers.filter(({ isRunning }) => isRunning);
     return simulation.run(Promise.all(running.map(({ id }) => client.coordinatorNamedBy(id, type, key))));
   };
+
   const groupsBefore = fixture.coordinatorOf('__consumer_offsets', GROUP);
   assert.deepEqual(await named(CoordinatorType.GROUP, GROUP), [groupsBefore, groupsBefore, groupsBefore]);
   const before = fixture.coordinatorOf('__transaction_state', 'id');

@@ -47,6 +47,7 @@ async function known(r: Recorder): Promise<void> {
     (version) => newApiVersionsRequest(version >= 3 ? client : {}),
     { show: withoutTable },
   );
+
   await r.call<ApiVersionsResponse>('no software name', api, [3, 4], newApiVersionsRequest(), { show: withoutTable });
   await r.call<ApiVersionsResponse>(
     'a bad software name',
@@ -55,6 +56,7 @@ async function known(r: Recorder): Promise<void> {
     newApiVersionsRequest({ ...client, clientSoftwareName: 'no spaces' }),
     { show: withoutTable },
   );
+
   await r.call<ApiVersionsResponse>(
     'a bad software version',
     api,
@@ -78,6 +80,7 @@ async function unknownVersions(r: Recorder): Promise<void> {
     );
     connection.write(framed(Buffer.concat([header(ApiKey.API_VERSIONS, version, 4711, true), Buffer.from([0, 0, 0])])));
     r.note(`ApiVersions of the unknown version ${version}`, await response);
+
     if (!connection.isClosed) {
       const { brokers } = await connection.call<{ brokers: object[] }>(
         ApiKey.METADATA,

@@ -33,6 +33,7 @@ async function clusterAndQuorum(r: Recorder): Promise<void> {
     2,
     newDescribeClusterRequest({ includeClusterAuthorizedOperations: true }),
   );
+
   await r.call(
     'the cluster with fenced brokers',
     cluster,
@@ -41,6 +42,7 @@ async function clusterAndQuorum(r: Recorder): Promise<void> {
   );
   await r.call('the controllers, from a broker', cluster, [1, 2], newDescribeClusterRequest({ endpointType: 2 }));
   await r.call('an unknown type of endpoint', cluster, 2, newDescribeClusterRequest({ endpointType: 7 }));
+
   const quorum = (topicName: string, partitionIndex = 0) =>
     newDescribeQuorumRequest({
       topics: [
@@ -50,8 +52,10 @@ async function clusterAndQuorum(r: Recorder): Promise<void> {
         }),
       ],
     });
+
   type Partitions = DescribeQuorumResponse['topics'][number]['partitions'];
   const positive = (value: bigint | number): string => (Number(value) > 0 ? 'above 0' : String(value));
+
   const steadyPartitions = (partitions: Partitions): unknown[] =>
     partitions.map((partition) => ({
       ...partition,
@@ -62,10 +66,12 @@ async function clusterAndQuorum(r: Recorder): Promise<void> {
         logEndOffset: positive(voter.logEndOffset),
       })),
     }));
+
   const steady = ({ topics, ...rest }: DescribeQuorumResponse): unknown => ({
     ...rest,
     topics: topics.map(({ partitions, ...topic }) => ({ ...topic, partitions: steadyPartitions(partitions) })),
   });
+
   await r.call('the quorum', ApiKey.DESCRIBE_QUORUM, [0, 2], quorum('__cluster_metadata'), { show: steady });
   await r.call('the quorum of another topic', ApiKey.DESCRIBE_QUORUM, 2, quorum('cluster-none'));
   await r.call('the quorum of another partition', ApiKey.DESCRIBE_QUORUM, 2, quorum('__cluster_metadata', 4));
@@ -76,6 +82,7 @@ async function clusterAndQuorum(r: Recorder): Promise<void> {
     0,
     newUnregisterBrokerRequest({ brokerId: 77 }),
   );
+
   const elsewhere = { clusterId: 'elsewhere' };
   await r.call('add a voter of another cluster', ApiKey.ADD_RAFT_VOTER, [0, 1], newAddRaftVoterRequest(elsewhere));
   await r.call('add no voter', ApiKey.ADD_RAFT_VOTER, 1, newAddRaftVoterRequest());
@@ -91,6 +98,7 @@ async function features(r: Recorder): Promise<void> {
       validateOnly,
       featureUpdates: [newFeatureUpdateKey({ feature, maxVersionLevel, upgradeType })],
     });
+
   await r.call('an unknown feature, validate only', api, [1, 2], update('no.such', 1));
   await r.call('a level too high, validate only', api, [1, 2], update('metadata.version', 1000));
   await r.call('a negative level, validate only', api, 2, update('metadata.version', -1));
@@ -103,6 +111,7 @@ async function features(r: Recorder): Promise<void> {
   await r.call('transaction.version 0, validate only', api, 2, update('transaction.version', 0, 2));
   await r.call('the current level', api, 2, update('group.version', 1, 1, false));
   await r.call('an unknown feature', api, [1, 2], update('no.such', 1, 1, false));
+
   await r.call(
     'the oldest version of the request',
     api,
@@ -112,6 +121,7 @@ async function features(r: Recorder): Promise<void> {
       featureUpdates: [newFeatureUpdateKey({ feature: 'no.such', maxVersionLevel: 1 })],
     }),
   );
+
   const twice = update('group.version', 1);
   twice.featureUpdates.push(newFeatureUpdateKey({ feature: 'group.version', maxVersionLevel: 0, upgradeType: 2 }));
   await r.call('the same feature twice', api, 2, twice);
@@ -123,12 +133,14 @@ async function logDirs(r: Recorder, dataDir: string): Promise<void> {
   await makeTopic(r, topic);
   await r.prepare(ApiKey.PRODUCE, 12, produce({ topic, records: batch(['0', '1', '2']) }));
   const api = ApiKey.DESCRIBE_LOG_DIRS;
+
   const only = ({ results, ...rest }: DescribeLogDirsResponse): unknown => ({
     ...rest,
     results: [...results]
       .sort((a, b) => (a.logDir < b.logDir ? -1 : 1))
       .map((result) => ({ ...result, topics: result.topics.filter(({ name }) => name === topic) })),
   });
+
   const of = (name: string, ...partitions: number[]) =>
     newDescribeLogDirsRequest({ topics: [newDescribableLogDirTopic({ topic: name, partitions })] });
   const moveTo = (path: string, name = topic, partition = 0) =>
@@ -136,6 +148,7 @@ async function logDirs(r: Recorder, dataDir: string): Promise<void> {
       dirs: [newAlterReplicaLogDir({ path, topics: [newAlterReplicaLogDirTopic({ name, partitions: [partition] })] })],
     });
   const alter = ApiKey.ALTER_REPLICA_LOG_DIRS;
+
   const isIn =
     (path: string, settled = true) =>
     ({ results }: DescribeLogDirsResponse): boolean =>
@@ -146,6 +159,7 @@ async function logDirs(r: Recorder, dataDir: string): Promise<void> {
           (!settled || partitions.every(({ isFutureKey }) => !isFutureKey))
         );
       });
+
   // A broker chooses the first directory itself, so the replica is moved to a known one.
   await r.prepare(alter, 2, moveTo(`${dataDir}/a`));
   await r.prepare<DescribeLogDirsResponse>(api, 4, newDescribeLogDirsRequest({ topics: null }), isIn(`${dataDir}/a`));
@@ -153,6 +167,7 @@ async function logDirs(r: Recorder, dataDir: string): Promise<void> {
   await r.call('log directories of a topic', api, 4, of(topic, 0), { show: only });
   await r.call('log directories of an unknown partition', api, 4, of(topic, 9), { show: only });
   await r.call('log directories of no topics', api, 4, newDescribeLogDirsRequest({ topics: [] }), { show: only });
+
   await r.call('move to the current directory', alter, [1, 2], moveTo(`${dataDir}/a`));
   await r.call('move to an unknown directory', alter, 2, moveTo('/no/such'));
   await r.call('move an unknown topic', alter, 2, moveTo(`${dataDir}/b`, 'cluster-none'));
@@ -162,6 +177,7 @@ async function logDirs(r: Recorder, dataDir: string): Promise<void> {
     until: isIn(`${dataDir}/b`),
     show: only,
   });
+
   await r.call('records after the move', ApiKey.FETCH, 12, fetch({ topic }), {
     until: ({ responses }: { responses: { partitions: { errorCode: number }[] }[] }) =>
       responses[0]?.partitions[0]?.errorCode === 0,

@@ -88,18 +88,21 @@ async function topicConfigs(r: Recorder): Promise<void> {
     4,
     describe(TOPIC, name, ['retention.ms', 'retention.bytes'], false, true),
   );
+
   await r.call(
     'some configurations of a topic',
     api,
     [1, 4],
     describe(TOPIC, name, ['retention.ms', 'max.message.bytes']),
   );
+
   await r.call(
     'configurations without synonyms',
     api,
     4,
     describe(TOPIC, name, ['retention.ms', 'max.message.bytes'], false),
   );
+
   await r.call('unknown keys of a topic', api, 4, describe(TOPIC, name, ['no.such']));
   await r.call('no keys of a topic', api, 4, describe(TOPIC, name, []), {
     show: ({ results }: DescribeConfigsResponse) => results.map(({ configs }) => configs.length),
@@ -124,6 +127,7 @@ async function brokerConfigs(r: Recorder): Promise<void> {
     'log.dirs',
     'advertised.listeners',
   ];
+
   await r.call('some configurations of the broker', api, [1, 4], describe(BROKER, '1', keys));
   await r.call('dynamic defaults', api, 4, describe(BROKER, '', null));
   await r.call('another broker', api, 4, describe(BROKER, '7', null));
@@ -147,9 +151,11 @@ async function incrementally(r: Recorder): Promise<void> {
     changes: readonly Change[],
     versions: number | readonly [number, number] = 1,
   ): Promise<unknown> => r.call(title, api, versions, incremental(TOPIC, name, changes));
+
   await change('set', [[SET, 'retention.ms', '7000']], [0, 1]);
   await change('append to a list', [[APPEND, 'cleanup.policy', 'delete']]);
   await change('append an existing item', [[APPEND, 'cleanup.policy', 'delete']]);
+
   await r.call(
     'after setting and appending',
     ApiKey.DESCRIBE_CONFIGS,
@@ -159,10 +165,12 @@ async function incrementally(r: Recorder): Promise<void> {
       until: settledValue('cleanup.policy', 'compact,delete'),
     },
   );
+
   await change('subtract from a list', [[SUBTRACT, 'cleanup.policy', 'compact']]);
   await change('subtract a missing item', [[SUBTRACT, 'cleanup.policy', 'compact']]);
   await change('delete', [[DELETE, 'retention.ms', null]]);
   await change('delete a configuration that is not set', [[DELETE, 'segment.bytes', null]]);
+
   await r.call(
     'after subtracting and deleting',
     ApiKey.DESCRIBE_CONFIGS,
@@ -172,6 +180,7 @@ async function incrementally(r: Recorder): Promise<void> {
       until: settledValue('retention.ms', '604800000'),
     },
   );
+
   await change('append to a configuration that is not a list', [[APPEND, 'retention.ms', '5']]);
   await change('an unknown operation', [[9, 'retention.ms', '5']]);
   await change('an unknown key', [[SET, 'no.such', '5']]);
@@ -182,11 +191,13 @@ async function incrementally(r: Recorder): Promise<void> {
     [SET, 'retention.ms', '1'],
     [SET, 'retention.ms', '2'],
   ]);
+
   await change('one valid and one invalid value change nothing', [
     [SET, 'segment.bytes', '1048576'],
     [SET, 'retention.ms', 'x'],
   ]);
   await change('no changes', []);
+
   const of = (
     title: string,
     type: number,
@@ -194,12 +205,14 @@ async function incrementally(r: Recorder): Promise<void> {
     changes: readonly Change[],
     validateOnly = false,
   ): Promise<unknown> => r.call(title, api, 1, incremental(type, resource, changes, validateOnly));
+
   await of('validate only', TOPIC, name, [[SET, 'retention.ms', '4321']], true);
   await of('validate only, a bad value', TOPIC, name, [[SET, 'retention.ms', 'x']], true);
   await of('an unknown topic to alter', TOPIC, 'configs-none', [[SET, 'retention.ms', '1']]);
   await of('an unknown resource type to alter', 77, 'x', [[SET, 'retention.ms', '1']]);
   await of('set a configuration of the broker', BROKER, '1', [[SET, 'log.cleaner.threads', '2']]);
   await of('set a default of all brokers', BROKER, '', [[SET, 'log.retention.ms', '1209600000']]);
+
   await r.call(
     'the broker after setting',
     ApiKey.DESCRIBE_CONFIGS,
@@ -209,6 +222,7 @@ async function incrementally(r: Recorder): Promise<void> {
       until: settledValue('log.retention.ms', '1209600000'),
     },
   );
+
   await r.call(
     'a topic inherits the default of all brokers',
     ApiKey.DESCRIBE_CONFIGS,
@@ -218,11 +232,13 @@ async function incrementally(r: Recorder): Promise<void> {
       until: settledValue('retention.ms', '1209600000'),
     },
   );
+
   await of('a read-only key of the broker', BROKER, '1', [[SET, 'node.id', '5']]);
   await of('a key of one broker only, for all', BROKER, '', [[SET, 'listeners', 'PLAINTEXT://:1']]);
   await of('an unknown key of the broker', BROKER, '1', [[SET, 'no.such', '5']]);
   await of('a bad value of the broker', BROKER, '1', [[SET, 'log.cleaner.threads', '-5']]);
   await of('alter an unknown broker', BROKER, '9', [[SET, 'log.cleaner.threads', '2']]);
+
   await of('a broker with a non-numeric name', BROKER, 'one', [[SET, 'log.cleaner.threads', '2']]);
   await of('delete a configuration of the broker', BROKER, '1', [[DELETE, 'log.cleaner.threads', null]]);
   await of('delete a default of all brokers', BROKER, '', [[DELETE, 'log.retention.ms', null]]);
@@ -232,6 +248,7 @@ async function incrementally(r: Recorder): Promise<void> {
     [SET, 'interval.ms', '1000'],
     [SET, 'metrics', 'a,b'],
   ]);
+
   const twice = incremental(TOPIC, name, [[SET, 'retention.ms', '1']]);
   twice.resources.push(...incremental(TOPIC, name, [[SET, 'retention.ms', '2']]).resources);
   await r.call('the same resource twice', api, 1, twice);
@@ -247,6 +264,7 @@ async function loggers(r: Recorder): Promise<void> {
   await root('a logger');
   await of('a level of a logger, validate only', '1', [[SET, 'root', 'WARN']], true);
   await root('a logger after validating only');
+
   await r.call('an unknown logger', ApiKey.DESCRIBE_CONFIGS, 4, describe(BROKER_LOGGER, '1', ['no.such']));
   await r.call('loggers of an empty broker name', ApiKey.DESCRIBE_CONFIGS, 4, describe(BROKER_LOGGER, '', null));
   await of('an unknown level', '1', [[SET, 'root', 'LOUD']]);
@@ -256,6 +274,7 @@ async function loggers(r: Recorder): Promise<void> {
     [SET, 'root', 'TRACE'],
     [SET, 'no.such', 'INFO'],
   ]);
+
   await root('a logger after that');
   await of('delete the level of root', '1', [[DELETE, 'root', null]]);
   await of('delete the level of an unknown logger', '1', [[DELETE, 'no.such', null]]);
@@ -266,6 +285,7 @@ async function loggers(r: Recorder): Promise<void> {
     [SET, 'root', 'INFO'],
     [SET, 'root', 'WARN'],
   ]);
+
   await of('loggers of another broker to alter', '9', [[SET, 'root', 'INFO']]);
   await of('loggers of a broker with a non-numeric name', 'one', [[SET, 'root', 'INFO']]);
   await of('alter loggers of an empty broker name', '', [[SET, 'root', 'INFO']]);
@@ -296,10 +316,12 @@ async function wholly(r: Recorder): Promise<void> {
       until: settledValue('segment.bytes', '1048576'),
     },
   );
+
   await r.call('replace by a bad value', api, 2, alter(TOPIC, name, { 'segment.bytes': 'x' }));
   await r.call('replace by null', api, 2, alter(TOPIC, name, { 'segment.bytes': null }));
   await r.call('replace an unknown key', api, 2, alter(TOPIC, name, { 'no.such': '1' }));
   await r.call('replace, validate only', api, 2, alter(TOPIC, name, { 'segment.bytes': '2097152' }, true));
+
   await r.call(
     'replace the configuration of an unknown topic',
     api,

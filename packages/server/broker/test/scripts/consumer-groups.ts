@@ -63,12 +63,14 @@ async function topicId(r: Recorder): Promise<string> {
     newCreateTopicsRequest({ topics, timeoutMs: 5000 }),
     () => true,
   );
+
   let id = '';
   const request = newMetadataRequest({ topics: [newMetadataRequestTopic({ name: TOPIC })] });
   await r.prepare<MetadataResponse>(ApiKey.METADATA, 12, request, ({ topics: found }) => {
     id = found[0]?.topicId ?? '';
     return found[0]?.errorCode === 0 && found[0].partitions.length === 4;
   });
+
   // The coordinator sees new topics slightly later than the metadata cache.
   const probe = beat({ groupId: 'consumers-probe' });
   await r.prepare<ConsumerGroupHeartbeatResponse>(ApiKey.CONSUMER_GROUP_HEARTBEAT, 1, probe, ({ assignment }) => {
@@ -105,6 +107,7 @@ async function life(r: Recorder, id: string): Promise<void> {
   await r.call('a future epoch', api, BOTH, beat({ memberEpoch: 9 }));
   await r.call('a past epoch', api, BOTH, beat({ memberEpoch: 1 }));
   await r.call('another member', api, BOTH, beat({ memberEpoch: 2, memberId: 'unknown-member-00000000' }));
+
   const describe = newConsumerGroupDescribeRequest({ groupIds: ['', GROUP] });
   await r.call<ConsumerGroupDescribeResponse>('a description', ApiKey.CONSUMER_GROUP_DESCRIBE, BOTH, describe);
   await r.call(
@@ -113,6 +116,7 @@ async function life(r: Recorder, id: string): Promise<void> {
     1,
     newConsumerGroupDescribeRequest({ groupIds: [GROUP], includeAuthorizedOperations: true }),
   );
+
   await r.call('as a classic group', ApiKey.DESCRIBE_GROUPS, [5, 6], newDescribeGroupsRequest({ groups: [GROUP] }));
   await r.call(
     'in the list',
@@ -121,6 +125,7 @@ async function life(r: Recorder, id: string): Promise<void> {
     newListGroupsRequest({ typesFilter: ['consumer'], statesFilter: ['Stable'] }),
   );
   await offsets(r, id);
+
   await r.call(
     'deleting a group with members',
     ApiKey.DELETE_GROUPS,
@@ -130,6 +135,7 @@ async function life(r: Recorder, id: string): Promise<void> {
   await r.call('leaving', api, BOTH, (version) =>
     beat({ memberEpoch: -1, memberId: version === 0 ? 'nobody' : 'first-member-0000000000' }),
   );
+
   await r.call(
     'a description of an empty group',
     ApiKey.CONSUMER_GROUP_DESCRIBE,
@@ -153,12 +159,14 @@ async function offsets(r: Recorder, id: string): Promise<void> {
         } as object),
       ],
     });
+
   const member = 'first-member-0000000000';
   await r.call('committing in the current epoch', ApiKey.OFFSET_COMMIT, [9, 10], commit(member, 2));
   await r.call('committing in an old epoch', ApiKey.OFFSET_COMMIT, [9, 10], commit(member, 1));
   await r.call('committing in a future epoch', ApiKey.OFFSET_COMMIT, [9, 10], commit(member, 7));
   await r.call('committing as an old client', ApiKey.OFFSET_COMMIT, 8, commit(member, 2));
   await r.call('committing without a member ID', ApiKey.OFFSET_COMMIT, [9, 10], commit('', -1));
+
   const fetch = (memberEpoch: number) =>
     newOffsetFetchRequest({
       groups: [
@@ -170,6 +178,7 @@ async function offsets(r: Recorder, id: string): Promise<void> {
         }),
       ],
     });
+
   await r.call('fetching in the current epoch', ApiKey.OFFSET_FETCH, 9, fetch(2));
   await r.call('fetching in an old epoch', ApiKey.OFFSET_FETCH, 9, fetch(1));
 }
@@ -240,6 +249,7 @@ async function bothProtocols(r: Recorder): Promise<void> {
   writer.int16(1);
   encodeConsumerProtocolSubscription(writer, newConsumerProtocolSubscription({ topics: [TOPIC] }), 1);
   const protocols = [newJoinGroupRequestProtocol({ name: 'range', metadata: writer.toBytes() })];
+
   const join = (memberId: string) =>
     newJoinGroupRequest({
       groupId,
@@ -249,12 +259,14 @@ async function bothProtocols(r: Recorder): Promise<void> {
       protocolType: 'consumer',
       protocols,
     });
+
   const { memberId } = await r.call<JoinGroupResponse>(
     'a classic member requests its ID',
     ApiKey.JOIN_GROUP,
     9,
     join(''),
   );
+
   const { generationId } = await r.call<JoinGroupResponse>(
     'a classic member joins',
     ApiKey.JOIN_GROUP,
@@ -262,12 +274,14 @@ async function bothProtocols(r: Recorder): Promise<void> {
     join(memberId),
   );
   const identity = { groupId, memberId, generationId };
+
   await r.call(
     'it syncs',
     ApiKey.SYNC_GROUP,
     5,
     newSyncGroupRequest({ ...identity, protocolType: 'consumer', protocolName: 'range' }),
   );
+
   await r.call(
     'it syncs another protocol',
     ApiKey.SYNC_GROUP,
@@ -275,16 +289,19 @@ async function bothProtocols(r: Recorder): Promise<void> {
     newSyncGroupRequest({ ...identity, protocolType: 'consumer', protocolName: 'sticky' }),
   );
   await r.call('its heartbeat', ApiKey.HEARTBEAT, 4, newHeartbeatRequest({ ...identity, generationId: 9 }));
+
   const describe = newConsumerGroupDescribeRequest({ groupIds: [groupId] });
   await r.call('a group with members of both protocols', ApiKey.CONSUMER_GROUP_DESCRIBE, BOTH, describe, {
     show: membersByAssignment,
   });
+
   await r.call(
     'the member of the consumer protocol leaves',
     ApiKey.CONSUMER_GROUP_HEARTBEAT,
     1,
     beat({ groupId, memberEpoch: -1 }),
   );
+
   await r.call(
     'the group has become classic',
     ApiKey.DESCRIBE_GROUPS,

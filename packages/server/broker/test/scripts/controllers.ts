@@ -40,11 +40,13 @@ async function envelopes(r: Recorder): Promise<void> {
   const requestPrincipal = encodePrincipal({ type: 'User', name: 'somebody' });
   const clientHostAddress = Buffer.of(127, 0, 0, 1);
   const whole = { requestData, requestPrincipal, clientHostAddress };
+
   const inner = ({ responseData, ...rest }: EnvelopeResponse): unknown => {
     if (responseData === null || responseData.length === 0) return { ...rest, responseData };
     const { header, body } = decodeResponseFrame(responseData, ApiKey.CREATE_TOPICS, 5);
     return { ...rest, header, body: decodeCreateTopicsResponse(body, 5) };
   };
+
   const call = (title: string, fields: Partial<typeof whole>) =>
     r.call(title, ApiKey.ENVELOPE, 0, newEnvelopeRequest({ ...whole, ...fields }), { on, show: inner });
   await call('a topic in an envelope, validate only', {});

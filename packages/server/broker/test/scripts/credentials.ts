@@ -35,6 +35,7 @@ async function altered(r: Recorder): Promise<void> {
     const request = newAlterUserScramCredentialsRequest(fields);
     return r.call(title, ApiKey.ALTER_USER_SCRAM_CREDENTIALS, 0, request, { ...inOrder, on });
   };
+
   await alter('no alterations', {});
   await alter('credentials of two users', { upsertions: [upsertion('alice'), upsertion('bob', SHA_512, 8192)] });
   await alter('another mechanism, at the controller', { upsertions: [upsertion('alice', SHA_512)] }, 'controller');
@@ -45,12 +46,14 @@ async function altered(r: Recorder): Promise<void> {
     upsertions: [upsertion('carol', UNKNOWN), upsertion('dave', 3)],
     deletions: [{ name: 'alice', mechanism: 9 }],
   });
+
   await alter('an empty user name', { upsertions: [upsertion('')] });
   await alter('a user twice', { upsertions: [upsertion('carol'), upsertion('carol', SHA_512)] });
   await alter('set and deleted in one request', {
     upsertions: [upsertion('bob')],
     deletions: [{ name: 'bob', mechanism: SHA_512 }],
   });
+
   await alter('delete unknown credentials', {
     deletions: [
       { name: 'bob', mechanism: SHA_256 },

@@ -91,10 +91,12 @@ async function oddNames(r: Recorder): Promise<void> {
   ] as const) {
     await r.call(`feature ${feature} at level ${level}`, ApiKey.UPDATE_FEATURES, 2, setFeature(feature, level));
   }
+
   const topics = [{ topicName: TOPIC, partitions: [0] }];
   const groups = ['extremes-group', ''].map((groupId) => newDescribeShareGroupOffsetsRequestGroup({ groupId, topics }));
   const offsets = newDescribeShareGroupOffsetsRequest({ groups });
   await r.call('offsets of share groups, one with an empty ID', ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS, 1, offsets);
+
   const marker = { producerEpoch: 0, transactionResult: true, coordinatorEpoch: 0, transactionVersion: 0 };
   const markers = [{ ...marker, producerId: -1n, topics: [{ name: TOPIC, partitionIndexes: [0] }] }];
   await r.call(

@@ -39,6 +39,7 @@ async function versionsAndOffsets(r: Recorder): Promise<string> {
   await r.call('from within a batch', api, 12, fetch({ topic, offset: 4 }));
   await r.call('from the end', api, 12, fetch({ topic, offset: 6 }));
   await r.call('beyond the end', api, [4, 12], fetch({ topic, offset: 7 }));
+
   await r.call('a negative offset', api, 12, fetch({ topic, offset: -1 }));
   await r.call('far beyond the end', api, 12, fetch({ topic, offset: 1n << 40n }));
   await r.call('read committed', api, [4, 12], fetch({ topic, isolationLevel: 1 }));
@@ -61,6 +62,7 @@ async function bounds(r: Recorder): Promise<void> {
     12,
     fetch({ topic, partition: { partitionMaxBytes: 1 } }),
   );
+
   await r.call('a total limit of one byte', api, 12, fetch({ topic, maxBytes: 1 }));
   await r.call('limits of zero bytes', api, 12, fetch({ topic, maxBytes: 0, partition: { partitionMaxBytes: 0 } }));
   await r.call('negative limits', api, 12, fetch({ topic, maxBytes: -1, partition: { partitionMaxBytes: -1 } }));
@@ -70,10 +72,12 @@ async function bounds(r: Recorder): Promise<void> {
     12,
     fetch({ topic, partition: { partitionMaxBytes: 2 * size } }),
   );
+
   await makeTopic(r, 'fetch-two', { partitions: 2 });
   await append(r, 'fetch-two', ['p0 a']);
   await append(r, 'fetch-two', ['p0 b']);
   await append(r, 'fetch-two', ['p1 a'], 1);
+
   const both = (order: readonly number[], maxBytes: number): FetchRequest => ({
     ...fetch({ maxBytes }),
     topics: [
@@ -83,6 +87,7 @@ async function bounds(r: Recorder): Promise<void> {
       }),
     ],
   });
+
   await r.call('two partitions, a limit of one batch', api, 12, both([0, 1], 10));
   await r.call('two partitions in reverse order', api, 12, both([1, 0], 10));
   await r.call('two partitions, a high limit', api, 12, both([0, 1], 1 << 20));
@@ -91,6 +96,7 @@ async function bounds(r: Recorder): Promise<void> {
 async function waits(r: Recorder): Promise<void> {
   const topic = 'fetch-wait';
   await makeTopic(r, topic);
+
   const timed = async (request: FetchRequest, act?: () => Promise<void>): Promise<unknown> => {
     const started = performance.now();
     const response = r.start<FetchResponse>(api, 12, request, 'waiter');
@@ -100,14 +106,17 @@ async function waits(r: Recorder): Promise<void> {
     // A timer may be early by a millisecond.
     return { responses, responded: elapsedMs < request.maxWaitMs - 1 ? 'before max wait' : 'at max wait' };
   };
+
   const long = { topic, minBytes: 1, maxWaitMs: 50_000 };
   r.note('no records: responds at max wait', await timed(fetch({ topic, minBytes: 1, maxWaitMs: 300 })));
   r.note('no records, min bytes 0: responds at once', await timed(fetch({ ...long, minBytes: 0 })));
+
   const arrives = async (): Promise<void> => {
     // No response shows that a fetch is parked. One that is not parked yet has the same result.
     await simulateDelay(60);
     await append(r, topic, ['arrived']);
   };
+
   r.note('records arrive: responds at once', await timed(fetch(long), arrives));
   r.note('enough records: responds at once', await timed(fetch(long)));
   r.note('too few records: responds at max wait', await timed(fetch({ topic, minBytes: 10_000, maxWaitMs: 300 })));
@@ -133,6 +142,7 @@ async function sessions(r: Recorder): Promise<void> {
   const topic = 'fetch-session';
   await makeTopic(r, topic, { partitions: 2 });
   await append(r, topic, ['0']);
+
   const request = (
     sessionId: number,
     sessionEpoch: number,
@@ -153,6 +163,7 @@ async function sessions(r: Recorder): Promise<void> {
           ],
     forgottenTopicsData: forget.length === 0 ? [] : [newFetchRequestForgottenTopic({ topic, partitions: [...forget] })],
   });
+
   const both = [
     [0, 0],
     [1, 0],
@@ -164,6 +175,7 @@ async function sessions(r: Recorder): Promise<void> {
   await append(r, topic, ['new'], 1);
   await r.call('incremental, new records in one partition', api, 12, request(id, 3, []));
   await r.call('incremental, the same records again', api, 12, request(id, 4, []));
+
   await r.call('a wrong epoch', api, 12, request(id, 9, []));
   await r.call('an old epoch', api, 12, request(id, 4, []));
   await r.call('the session still exists', api, 12, request(id, 5, [[1, 1]]));
@@ -174,6 +186,7 @@ async function sessions(r: Recorder): Promise<void> {
     ...request(id, 8, []),
     topics: [newFetchRequestFetchTopic({ topic: 'fetch-none', partitions: [newFetchRequestFetchPartition({})] })],
   });
+
   await r.call('its error is repeated', api, 12, request(id, 9, []));
   await r.call('closing the session', api, 12, request(id, -1, []));
   await r.call('a closed session', api, 12, request(id, 10, []));
@@ -181,6 +194,7 @@ async function sessions(r: Recorder): Promise<void> {
   await r.call('an unknown session is closed', api, 12, request(987654, -1, both));
   await r.call('no session: epoch -1', api, 12, request(0, -1, both));
   await r.call('no session, but an epoch', api, 12, request(0, 5, both));
+
   const again = await r.call<FetchResponse>('another session', api, 12, request(0, 0, both));
   await r.call('replacing a session by a new one', api, 12, request(again.sessionId, 0, [[0, 0]]));
   await r.call('the replaced session is gone', api, 12, request(again.sessionId, 1, []));
@@ -189,6 +203,7 @@ async function sessions(r: Recorder): Promise<void> {
 async function sessionsById(r: Recorder, topicId: string): Promise<void> {
   const other = await makeTopic(r, 'fetch-session-id');
   await append(r, 'fetch-session-id', ['x']);
+
   const withSession = (
     sessionId: number,
     sessionEpoch: number,
@@ -200,6 +215,7 @@ async function sessionsById(r: Recorder, topicId: string): Promise<void> {
       newFetchRequestForgottenTopic({ topicId: forgotten, partitions: [0] }),
     ),
   });
+
   const { sessionId } = await r.call<FetchResponse>('a session by id', api, 16, withSession(0, 0, other));
   await r.call('adding an unknown id', api, 16, withSession(sessionId, 1, UNKNOWN_ID));
   await r.call('adding a known id', api, 16, withSession(sessionId, 2, topicId));
@@ -214,6 +230,7 @@ async function replicas(r: Recorder, topicId: string): Promise<void> {
   await r.call('as the debugging consumer', api, 12, fetch({ topic, replicaId: -2 }));
   const replicaState = newFetchRequestReplicaState({ replicaId: 7, replicaEpoch: 1n });
   await r.call('as an unknown replica with a broker epoch', api, 15, fetch({ topicId, replicaState }));
+
   for (const currentLeaderEpoch of [0, 5]) {
     const at = { topic, topicId, replicaId: 7, partition: { currentLeaderEpoch } };
     await r.call(`as an unknown replica, in leader epoch ${currentLeaderEpoch}`, api, 12, fetch(at));
@@ -225,6 +242,7 @@ async function replicas(r: Recorder, topicId: string): Promise<void> {
       fetch(later),
     );
   }
+
   await r.call('a rack', api, 12, fetch({ topic, rackId: 'rack-a' }));
   await r.call('a wrong cluster id', api, 12, fetch({ topic, clusterId: 'wrong' }));
 }

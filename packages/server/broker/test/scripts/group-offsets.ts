@@ -54,6 +54,7 @@ export async function commits(
   const api = ApiKey.OFFSET_COMMIT;
   const member = { memberId, generationIdOrMemberEpoch: generationId };
   const topicOf = (version: number): object => (version >= 10 ? { topicId } : { name: 'groups-topic' });
+
   await r.call('a commit', api, [2, 10], (version) =>
     commit(
       member,
@@ -64,10 +65,12 @@ export async function commits(
       topicOf(version),
     ),
   );
+
   await r.call('a commit of an unknown topic', api, 9, commit(member, [[0, 5, '']], { name: 'groups-none' }));
   await r.call('a commit of an unknown topic id', api, 10, commit(member, [[0, 5, '']], { topicId: UNKNOWN_ID }));
   await r.call('a commit of an unknown partition', api, 9, commit(member, [[44, 5, '']]));
   await r.call('a commit of a negative offset', api, 9, commit(member, [[0, -1, '']]));
+
   await r.call(
     'a commit with too much metadata',
     api,
@@ -77,6 +80,7 @@ export async function commits(
       [1, 7, 'fine'],
     ]),
   );
+
   await r.call('a commit of another generation', api, 9, commit({ ...member, generationIdOrMemberEpoch: 88 }));
   await r.call('a commit of an unknown member', api, 9, commit({ ...member, memberId: 'who' }));
   await r.call('a commit without a member ID to a group with members', api, 9, commit({}));
@@ -95,6 +99,7 @@ export async function fetches(r: Recorder): Promise<void> {
       groupId,
       topics: topics?.map(([name, partitionIndexes]) => newOffsetFetchRequestTopic({ name, partitionIndexes })) ?? null,
     });
+
   const groups = (
     names: readonly string[],
     topic: { name?: string; topicId?: string } | null,
@@ -112,16 +117,19 @@ export async function fetches(r: Recorder): Promise<void> {
         }),
       ),
     });
+
   await r.call('offsets of some partitions', api, [1, 7], old(GROUP, [['groups-topic', [0, 1, 2]]]));
   await r.call('offsets of all', api, [2, 7], old(GROUP, null));
   await r.call('offsets of an unknown topic', api, 7, old(GROUP, [['groups-none', [0]]]));
   await r.call('offsets of an unknown group', api, 7, old('groups-nobody', [['groups-topic', [0]]]));
   await r.call('all offsets of an unknown group', api, 7, old('groups-nobody', null));
   await r.call('offsets of an empty group ID', api, 7, old('', null));
+
   const topicOf = (version: number) => (version >= 10 ? { topicId } : { name: 'groups-topic' });
   await r.call('offsets of groups', api, [8, 10], (version) =>
     groups([GROUP, 'groups-simple', 'groups-nobody'], topicOf(version)),
   );
+
   await r.call('all offsets of groups', api, [8, 10], groups([GROUP, 'groups-simple', 'groups-nobody'], null));
   await r.call('offsets of an unknown topic id', api, 10, groups([GROUP], { topicId: UNKNOWN_ID }));
   await r.call(

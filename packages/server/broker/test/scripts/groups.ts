@@ -89,6 +89,7 @@ async function life(r: Recorder): Promise<{ memberId: string; generationId: numb
   await r.call('a join with another protocol type', api, 9, join({ protocolType: 'connect' }));
   await r.call('a join with no common protocol', api, 9, join({ protocols: ['sticky'] }));
   await r.call('a join of an unknown member', api, 9, join({ memberId: 'who' }));
+
   const beat = (title: string, fields: object, versions: Versions = 4): Promise<unknown> =>
     r.call(
       title,
@@ -97,6 +98,7 @@ async function life(r: Recorder): Promise<{ memberId: string; generationId: numb
       newHeartbeatRequest({ groupId: GROUP, generationId, memberId, groupInstanceId: null, ...fields }),
     );
   await beat('a heartbeat before the sync', {});
+
   const sync = (title: string, fields: object = {}, versions: Versions = 5): Promise<unknown> =>
     r.call(
       title,
@@ -113,12 +115,14 @@ async function life(r: Recorder): Promise<{ memberId: string; generationId: numb
         ...fields,
       }),
     );
+
   await sync('a sync of another generation', { generationId: 77 });
   await sync('a sync of an unknown member', { memberId: 'who' });
   await sync('a sync of another protocol', { protocolName: 'sticky' });
   await sync('a sync of another protocol type', { protocolType: 'connect' });
   await sync('a sync of another group', { groupId: 'groups-none' });
   await sync('a sync with an empty group ID', { groupId: '' });
+
   await sync('the sync');
   await sync('the sync at every version', {}, [0, 4]);
   await beat('a heartbeat', {}, [0, 4]);
@@ -142,22 +146,26 @@ async function describe(r: Recorder): Promise<void> {
       show: ({ groups }: DescribeGroupsResponse) => groups.map(({ authorizedOperations }) => authorizedOperations),
     },
   );
+
   await r.call('an unknown group', api, [4, 6], newDescribeGroupsRequest({ groups: ['groups-nobody'] }));
   await r.call('a group with offsets only', api, 6, newDescribeGroupsRequest({ groups: ['groups-simple'] }));
   await r.call('an empty group ID', api, 6, newDescribeGroupsRequest({ groups: [''] }));
   const list = ApiKey.LIST_GROUPS;
+
   const mine = ({ groups, ...rest }: ListGroupsResponse): unknown => ({
     ...rest,
     groups: groups
       .filter(({ groupId }) => groupId.startsWith('groups-'))
       .sort((a, b) => (a.groupId < b.groupId ? -1 : 1)),
   });
+
   await r.call('list groups', list, [0, 5], newListGroupsRequest(), { show: mine });
   for (const state of ['Stable', 'stable', 'Empty', 'Dead', 'Nonsense']) {
     await r.call(`list groups that are ${state}`, list, 5, newListGroupsRequest({ statesFilter: [state] }), {
       show: mine,
     });
   }
+
   for (const type of ['classic', 'Classic', 'consumer', 'nonsense']) {
     await r.call(`list groups of type ${type}`, list, 5, newListGroupsRequest({ typesFilter: [type] }), { show: mine });
   }
@@ -176,6 +184,7 @@ async function endings(r: Recorder, { memberId }: { memberId: string }): Promise
         ],
       }),
     );
+
   await remove('delete an offset of a group with members');
   await remove('delete an offset of an unknown group', { groupId: 'groups-nobody' });
   await remove('delete an offset of an empty group ID', { groupId: '' });
@@ -184,6 +193,7 @@ async function endings(r: Recorder, { memberId }: { memberId: string }): Promise
   await drop('delete a group with members', GROUP);
   await drop('delete an unknown group', 'groups-nobody');
   await drop('delete an empty group ID', '');
+
   const leave = (title: string, version: Versions, fields: object): Promise<unknown> =>
     r.call(title, ApiKey.LEAVE_GROUP, version, newLeaveGroupRequest({ groupId: GROUP, ...fields }));
   await leave('an unknown member leaves', [3, 5], {
@@ -192,6 +202,7 @@ async function endings(r: Recorder, { memberId }: { memberId: string }): Promise
   await leave('an unknown instance leaves', 5, {
     members: [newMemberIdentity({ memberId: '', groupInstanceId: 'static' })],
   });
+
   await leave('an unknown member leaves, older versions', [0, 2], { memberId: 'who' });
   await leave('a member leaves an unknown group', 5, {
     groupId: 'groups-nobody',
@@ -201,6 +212,7 @@ async function endings(r: Recorder, { memberId }: { memberId: string }): Promise
     groupId: '',
     members: [newMemberIdentity({ memberId: 'who', groupInstanceId: null })],
   });
+
   await leave('the member leaves', 5, { members: [newMemberIdentity({ memberId, groupInstanceId: null })] });
   await leave('the member leaves again', 5, { members: [newMemberIdentity({ memberId, groupInstanceId: null })] });
   await r.call('the group it left', ApiKey.DESCRIBE_GROUPS, 6, newDescribeGroupsRequest({ groups: [GROUP] }));
@@ -208,6 +220,7 @@ async function endings(r: Recorder, { memberId }: { memberId: string }): Promise
   await remove('delete an offset of an unknown topic', { name: 'groups-none' });
   await remove('delete an offset of an unknown partition', { partitionIndex: 77 });
   await drop('delete no groups');
+
   await r.call(
     'delete empty groups',
     ApiKey.DELETE_GROUPS,
@@ -226,6 +239,7 @@ async function staticMember(r: Recorder): Promise<void> {
   const joinStatic = (title: string, memberId = '') =>
     r.call<JoinGroupResponse>(title, ApiKey.JOIN_GROUP, 9, join({ groupId, memberId, groupInstanceId: 'one' }));
   const { memberId, generationId } = await joinStatic('a static member joins');
+
   await r.call(
     'a static member syncs',
     ApiKey.SYNC_GROUP,
@@ -240,6 +254,7 @@ async function staticMember(r: Recorder): Promise<void> {
       assignments: [newSyncGroupRequestAssignment({ memberId, assignment: Buffer.from('mine') })],
     }),
   );
+
   const second = await joinStatic('a static member returns');
   await r.call(
     'its old id is fenced',
@@ -247,12 +262,14 @@ async function staticMember(r: Recorder): Promise<void> {
     4,
     newHeartbeatRequest({ groupId, generationId, memberId, groupInstanceId: 'one' }),
   );
+
   await r.call(
     'its new id is not',
     ApiKey.HEARTBEAT,
     4,
     newHeartbeatRequest({ groupId, generationId, memberId: second.memberId, groupInstanceId: 'one' }),
   );
+
   await joinStatic('its old id joins', memberId);
   await r.call(
     'a static member leaves with its instance ID',

@@ -131,11 +131,13 @@ async function wrongLengths(r: Recorder, port: number): Promise<void> {
   whole.writeInt32BE(1, 4);
   const countAt = 10 + whole.readInt16BE(8);
   const nameAt = countAt + 4;
+
   const changed = (change: (frame: Buffer) => void): Buffer => {
     const frame = Buffer.from(whole);
     change(frame);
     return frame;
   };
+
   const frames: Readonly<Record<string, Buffer>> = {
     'a count of 2 for one topic': changed((frame) => frame.writeInt32BE(2, countAt)),
     'a count of 2147483647 topics': changed((frame) => frame.writeInt32BE(0x7fffffff, countAt)),

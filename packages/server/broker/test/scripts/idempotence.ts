@@ -35,17 +35,20 @@ async function sequences(r: Recorder): Promise<void> {
     newInitProducerIdRequest({ transactionalId: null, transactionTimeoutMs: 60_000 }),
     ({ errorCode }) => errorCode === 0,
   );
+
   const send = (title: string, baseSequence: number, count: number, producerEpoch = 0): Promise<unknown> => {
     const values = Array.from({ length: count }, (_, i) => `${title} ${i}`);
     const records = batch(values, { producerId: Number(producerId), producerEpoch, baseSequence });
     return r.call(title, ApiKey.PRODUCE, 12, produce({ topic, records }));
   };
+
   await send('first', 0, 3);
   await send('second', 3, 2);
   await send('duplicate of the second', 3, 2);
   await send('duplicate of the first', 0, 3);
   await send('part of a duplicate', 3, 1);
   await send('a gap', 6, 1);
+
   await send('an overlap', 4, 2);
   await send('third', 5, 1);
   for (let sequence = 6; sequence < 11; sequence++) await send(`batch at ${sequence}`, sequence, 1);
@@ -55,18 +58,21 @@ async function sequences(r: Recorder): Promise<void> {
   await send('a new epoch', 0, 1, 1);
   await send('an old epoch', 11, 1, 0);
   await send('a negative sequence', -1, 1, 1);
+
   await r.call(
     'an unknown producer that does not begin at 0',
     ApiKey.PRODUCE,
     12,
     produce({ topic, records: batch(['a'], { producerId: 98765, producerEpoch: 0, baseSequence: 5 }) }),
   );
+
   await r.call(
     'a sequence after an unknown producer',
     ApiKey.PRODUCE,
     12,
     produce({ topic, records: batch(['b'], { producerId: 98765, producerEpoch: 0, baseSequence: 6 }) }),
   );
+
   await r.call(
     'a producer id without an epoch',
     ApiKey.PRODUCE,

@@ -40,6 +40,7 @@ export async function makeTopic(recorder: Recorder, name: string, topic: NewTopi
   const configs = Object.entries(topic.configs ?? {}).map(([key, value]) =>
     newCreatableTopicConfig({ name: key, value }),
   );
+
   await recorder.prepare<CreateTopicsResponse>(
     ApiKey.CREATE_TOPICS,
     7,
@@ -49,6 +50,7 @@ export async function makeTopic(recorder: Recorder, name: string, topic: NewTopi
     }),
     ({ topics }) => topics[0]?.errorCode === 0 || topics[0]?.errorCode === 36,
   );
+
   const metadata = await recorder.prepare<MetadataResponse>(
     ApiKey.METADATA,
     12,
@@ -59,6 +61,7 @@ export async function makeTopic(recorder: Recorder, name: string, topic: NewTopi
           errorCode === 0 && partitions.length > 0 && partitions.every((partition) => partition.errorCode === 0),
       ),
   );
+
   // The broker may serve a partition slightly later than the metadata reports it as its leader.
   const partitions = metadata.topics[0]?.partitions.map(({ partitionIndex }) =>
     newFetchRequestFetchPartition({ partition: partitionIndex, partitionMaxBytes: 1 }),
@@ -123,6 +126,7 @@ interface FetchFrom extends Partial<Omit<FetchRequest, 'topics'>> {
 export function fetch(from: FetchFrom): FetchRequest {
   const { topic, topicId, offset = 0, partition = {}, ...request } = from;
   const hasTopic = topic !== undefined || topicId !== undefined;
+
   return newFetchRequest({
     maxWaitMs: 0,
     minBytes: 0,

@@ -36,6 +36,7 @@ async function metadata(r: Recorder): Promise<void> {
   await r.call('all topics (v0: empty list)', api, 0, newMetadataRequest({ topics: [] }), { show: own });
   await r.call('all topics (null)', api, [1, 13], newMetadataRequest({ topics: null }), { show: own });
   await r.call('no topics', api, [1, 13], newMetadataRequest({ topics: [] }));
+
   await r.call('authorized operations', api, [8, 13], (version) =>
     newMetadataRequest({
       topics: named('metadata-a'),
@@ -43,30 +44,35 @@ async function metadata(r: Recorder): Promise<void> {
       includeClusterAuthorizedOperations: version <= 10,
     }),
   );
+
   await r.call(
     'a topic by id',
     api,
     [12, 13],
     newMetadataRequest({ topics: [newMetadataRequestTopic({ name: null, topicId })] }),
   );
+
   await r.call(
     'a topic by id and name',
     api,
     12,
     newMetadataRequest({ topics: [newMetadataRequestTopic({ name: 'metadata-a', topicId })] }),
   );
+
   await r.call(
     'an unknown id',
     api,
     [12, 13],
     newMetadataRequest({ topics: [newMetadataRequestTopic({ name: null, topicId: UNKNOWN_ID })] }),
   );
+
   await r.call(
     'neither id nor name',
     api,
     12,
     newMetadataRequest({ topics: [newMetadataRequestTopic({ name: null })] }),
   );
+
   await r.call(
     'an id before v12',
     api,
@@ -75,10 +81,12 @@ async function metadata(r: Recorder): Promise<void> {
   );
   await r.call('an unknown topic, no creation', api, [4, 13], one('metadata-absent', false));
   await r.call('the same topic twice', api, 12, newMetadataRequest({ topics: named('metadata-a', 'metadata-a') }));
+
   const both = newMetadataRequest({ topics: named('metadata-absent', 'metadata-a'), allowAutoTopicCreation: false });
   await r.call<MetadataResponse>('known and unknown', api, 12, both, {
     show: ({ topics }) => topics.sort((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1)),
   });
+
   for (const name of [
     '',
     '.',
@@ -96,11 +104,13 @@ async function metadata(r: Recorder): Promise<void> {
       one(name, false),
     );
   }
+
   await r.call('bad name with creation', api, 12, one('metadata/slash'));
   await r.call('automatic creation, first response', api, 12, one('metadata-new'));
   await r.call<MetadataResponse>('automatic creation, completed', api, 12, one('metadata-new'), {
     until: ({ topics }) => topics[0]?.errorCode === 0 && topics[0].partitions[0]?.errorCode === 0,
   });
+
   await r.call<MetadataResponse>('automatic creation by v0', api, 0, one('metadata-new-v0'), {
     until: ({ topics }) => topics[0]?.errorCode === 0 && topics[0].partitions[0]?.errorCode === 0,
   });
@@ -113,6 +123,7 @@ async function describeTopicPartitions(r: Recorder): Promise<void> {
   await makeTopic(r, 'metadata-b', { partitions: 3 });
   const api = ApiKey.DESCRIBE_TOPIC_PARTITIONS;
   const topics = (...names: string[]) => names.map((name) => newDescribeTopicPartitionsRequestTopicRequest({ name }));
+
   const describe = (names: string[], limit = 2000, cursor: readonly [string, number] | null = null) =>
     newDescribeTopicPartitionsRequest({
       topics: topics(...names),
@@ -122,6 +133,7 @@ async function describeTopicPartitions(r: Recorder): Promise<void> {
           ? null
           : newDescribeTopicPartitionsRequestCursor({ topicName: cursor[0], partitionIndex: cursor[1] }),
     });
+
   await r.call('partitions of a topic', api, 0, describe(['metadata-b']));
   await r.call('partitions of unknown and bad names', api, 0, describe(['metadata-none', 'metadata/slash']));
   await r.call('topics are sorted', api, 0, describe(['metadata-b', 'metadata-a']));
@@ -131,6 +143,7 @@ async function describeTopicPartitions(r: Recorder): Promise<void> {
   await r.call('from a cursor', api, 0, describe(['metadata-a', 'metadata-b'], 2, ['metadata-b', 1]));
   await r.call('from a cursor after the last partition', api, 0, describe(['metadata-b'], 2, ['metadata-b', 9]));
   await r.call('from a cursor with a negative partition', api, 0, describe(['metadata-b'], 2, ['metadata-b', -1]));
+
   await r.call(
     'from a cursor with a topic that is not requested',
     api,

@@ -56,6 +56,7 @@ async function listOffsets(r: Recorder): Promise<void> {
   await makeTopic(r, 'offsets-empty');
   await append(r, topic, ['0', '1', '2']);
   await append(r, topic, ['3', '4'], 'gzip');
+
   const api = ApiKey.LIST_OFFSETS;
   const special = {
     latest: -1,
@@ -66,10 +67,12 @@ async function listOffsets(r: Recorder): Promise<void> {
     'earliest pending upload': -6,
     'no such special': -7,
   };
+
   for (const [what, timestamp] of Object.entries(special)) {
     await r.call(what, api, [1, 11], list(timestamp));
     await r.call(`${what} of an empty log`, api, 11, list(timestamp, { name: 'offsets-empty' }));
   }
+
   await r.call('by the time of the first record', api, [1, 11], list(T0));
   await r.call('by a time before all records', api, 11, list(T0 - 1));
   await r.call('by a time within a batch', api, 11, list(T0 + 2));
@@ -79,6 +82,7 @@ async function listOffsets(r: Recorder): Promise<void> {
   await r.call('latest, read committed', api, [2, 11], list(-1, { isolationLevel: 1 }));
   await r.call('by time, read committed', api, 11, list(T0, { isolationLevel: 1 }));
   await r.call('unknown topic', api, [1, 11], list(-1, { name: 'offsets-none' }));
+
   await r.call('unknown partition', api, 11, list(-1, { partitionIndex: 5 }));
   await r.call('bad topic name', api, 11, list(-1, { name: 'offsets/none' }));
   await r.call('the current epoch', api, 11, list(-1, { currentLeaderEpoch: 0 }));
@@ -102,6 +106,7 @@ async function deleteRecords(r: Recorder): Promise<void> {
         }),
       ],
     });
+
   await r.call('delete up to 1', api, [0, 2], remove(1));
   await r.call('delete up to an earlier offset', api, 2, remove(0));
   await r.call('delete beyond the high watermark', api, 2, remove(9));
@@ -111,6 +116,7 @@ async function deleteRecords(r: Recorder): Promise<void> {
   await r.call('delete in a bad topic name', api, 2, remove(1, 'offsets/none'));
   await r.call('delete in an internal topic', api, 2, remove(0, '__consumer_offsets'));
   await makeTopic(r, 'offsets-compact', { configs: { 'cleanup.policy': 'compact' } });
+
   await r.call('delete in a compacted topic', api, 2, remove(0, 'offsets-compact'));
   await r.call('earliest after the deletion', ApiKey.LIST_OFFSETS, 11, list(-2));
   await r.call('fetch below the start', ApiKey.FETCH, 12, fetch({ topic, offset: 0 }));
@@ -136,6 +142,7 @@ async function leaderEpochs(r: Recorder): Promise<void> {
         }),
       ],
     });
+
   await r.call('end of epoch 0', api, 4, request(0));
   await r.call('end of epoch 0, older versions', api, [2, 3], request(0));
   await r.call('end of a future epoch', api, 4, request(7));

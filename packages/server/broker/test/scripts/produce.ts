@@ -63,6 +63,7 @@ async function destinations(r: Recorder): Promise<void> {
   await send('a negative partition', 12, { topic: 'produce-a', partition: -1, records: batch(['a']) });
   await send('a bad topic name', 12, { topic: 'produce/a', records: batch(['a']) });
   await send('an empty topic name', 12, { topic: '', records: batch(['a']) });
+
   await r.prepare<{ coordinators: { errorCode: number }[] }>(
     ApiKey.FIND_COORDINATOR,
     4,
@@ -70,9 +71,11 @@ async function destinations(r: Recorder): Promise<void> {
     ({ coordinators }) => coordinators[0]?.errorCode === 0,
   );
   await send('an internal topic', 12, { topic: '__consumer_offsets', records: batch(['a']) });
+
   const data = (name: string, index: number): ReturnType<typeof newTopicProduceData> =>
     newTopicProduceData({ name, partitionData: [newPartitionProduceData({ index, records: batch(['multi']) })] });
   await makeTopic(r, 'produce-multi', { partitions: 2 });
+
   const many = [data('produce-multi', 1), data('produce-none', 0), data('produce-multi', 0)];
   const several = newProduceRequest({ acks: -1, timeoutMs: 5000, topicData: many });
   await r.call<ProduceResponse>('several topics, one unknown', api, 12, several, { show: sorted });
@@ -98,6 +101,7 @@ async function batches(r: Recorder): Promise<void> {
       corrupted((bytes) => bytes.writeInt8(magic, MAGIC_POSITION), false),
     );
   }
+
   await send('two batches', Buffer.concat([batch(['a']), batch(['b'])]));
   // JVM Kafka never responds.
   await r.call('no records field', api, 12, produce({ topic: 'produce-b', records: null }), { timeoutMs: 700 });
@@ -106,6 +110,7 @@ async function batches(r: Recorder): Promise<void> {
     'a wrong checksum',
     corrupted((bytes) => bytes.writeInt32BE(1, 17), false),
   );
+
   await send(
     'a wrong checksum, v3',
     corrupted((bytes) => bytes.writeInt32BE(1, 17), false),
@@ -116,6 +121,7 @@ async function batches(r: Recorder): Promise<void> {
     corrupted((bytes) => bytes.writeInt32BE(1, 17), false),
     13,
   );
+
   await send('a truncated batch', batch(['a', 'b']).subarray(0, 70));
   await send('a batch and a truncated one', Buffer.concat([batch(['a']), batch(['b']).subarray(0, 40)]));
   await send('garbage', Buffer.from('this is not a batch of records, not at all, and it is long enough for one'));
@@ -123,10 +129,12 @@ async function batches(r: Recorder): Promise<void> {
     'a batch length too small',
     corrupted((bytes) => bytes.writeInt32BE(10, BATCH_LENGTH_POSITION), false),
   );
+
   await send(
     'a negative batch length',
     corrupted((bytes) => bytes.writeInt32BE(-1, BATCH_LENGTH_POSITION), false),
   );
+
   await send(
     'a record count too high',
     corrupted((bytes) => bytes.writeInt32BE(3, RECORD_COUNT_POSITION)),
@@ -135,6 +143,7 @@ async function batches(r: Recorder): Promise<void> {
     'a record count too low',
     corrupted((bytes) => bytes.writeInt32BE(1, RECORD_COUNT_POSITION)),
   );
+
   await send(
     'a last offset delta that does not fit',
     corrupted((bytes) => bytes.writeInt32BE(9, LAST_OFFSET_DELTA_POSITION)),
@@ -144,6 +153,7 @@ async function batches(r: Recorder): Promise<void> {
     'a control batch',
     buildBatch({ isControlBatch: true, producerId: 1, producerEpoch: 0, records: [record('x')] }),
   );
+
   await send('a transactional batch', buildBatch({ ...idempotent, isTransactional: true, records: [record('x')] }));
   await send('a base offset', batch(['offset 77'], { baseOffset: 77 }));
   await send('a leader epoch', batch(['epoch 9'], { partitionLeaderEpoch: 9 }));
@@ -165,6 +175,7 @@ async function topicDemands(r: Recorder): Promise<void> {
   await r.call('too large a batch', api, [9, 12], produce({ topic: 'produce-small', records: large }));
   await r.call('a batch that is small enough', api, 12, produce({ topic: 'produce-small', records: batch(['x']) }));
   await makeTopic(r, 'produce-compact', { configs: { 'cleanup.policy': 'compact' } });
+
   const keyless = batch(['a', 'b'], { key: null });
   await r.call('no key in a compacted topic', api, [3, 12], produce({ topic: 'produce-compact', records: keyless }));
   await makeTopic(r, 'produce-append-time', { configs: { 'message.timestamp.type': 'LogAppendTime' } });
@@ -172,6 +183,7 @@ async function topicDemands(r: Recorder): Promise<void> {
     produce({ topic: 'produce-append-time', records: batch(['a', 'b'], { compression }) });
   await r.call('log append time', api, [3, 12], stamped('none'));
   await r.call('log append time, compressed', api, 12, stamped('gzip'));
+
   await r.call<FetchResponse>(
     'log append time, fetched',
     ApiKey.FETCH,
@@ -206,6 +218,7 @@ async function compressions(r: Recorder): Promise<void> {
   for (const wanted of ['producer', 'uncompressed', 'gzip', 'snappy', 'lz4', 'zstd']) {
     const topic = `produce-to-${wanted}`;
     await makeTopic(r, topic, { configs: { 'compression.type': wanted } });
+
     for (const compression of compressionTypes) {
       await r.call(
         `${compression} to ${wanted}`,
@@ -220,8 +233,10 @@ async function compressions(r: Recorder): Promise<void> {
         },
       );
     }
+
     await showLog(r, `the log of ${wanted}`, topic);
   }
+
   await makeTopic(r, 'produce-zstd');
   await r.call(
     'zstd before v7',
@@ -229,6 +244,7 @@ async function compressions(r: Recorder): Promise<void> {
     [3, 7],
     produce({ topic: 'produce-zstd', records: batch(['z'], { compression: 'zstd' }) }),
   );
+
   const bytes = Buffer.from(batch(['a', 'b'], { compression: 'gzip' }));
   bytes.fill(0x55, 61);
   new RecordBatch(bytes).stampCrc();

@@ -67,6 +67,7 @@ async function altered(r: Recorder): Promise<void> {
     ['producer_byte_rate', 1024],
     ['consumer_byte_rate', 2048],
   ];
+
   await r.call('quotas of a user', api, [0, 1], alter(alice, rates), inOrder);
   await change('quotas of a client of a user', alter(aliceApp, [['request_percentage', 12.5]]));
   await change('a quota of an address', alter(unusedIp, [['connection_creation_rate', 5]]));
@@ -74,6 +75,7 @@ async function altered(r: Recorder): Promise<void> {
   await change('remove a quota that is not set', alter([['user', 'bob']], [['producer_byte_rate', null]]));
   await change('no entity', alter([], rates));
   await change('an empty name', alter([['user', '']], rates));
+
   await change('an unknown type', alter([['group', 'g']], rates));
   await change('an address and a user', alter([...unusedIp, ...alice], [['connection_creation_rate', 5]]));
   await change('an invalid address', alter([['ip', 'no address']], [['connection_creation_rate', 5]]));
@@ -95,6 +97,7 @@ async function described(r: Recorder): Promise<void> {
   await look('of a user', describe([component('user', EXACT, 'alice')]));
   await look('of a user alone', describe([component('user', EXACT, 'alice')], true));
   await look('of clients of users', describe([component('user', SPECIFIED), component('client-id', SPECIFIED)], true));
+
   await look('of the default user', describe([component('user', DEFAULT)]));
   await look('of an address', describe([component('ip', EXACT, '192.0.2.1')]));
   await look('of addresses and users', describe([component('ip', SPECIFIED), component('user', SPECIFIED)]));

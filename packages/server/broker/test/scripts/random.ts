@@ -120,6 +120,7 @@ class RandomScript {
       key: keyless ? null : Buffer.from(`key ${this.#random.int(5)}`),
       value: this.#oneIn(8) ? null : Buffer.from('v'.repeat(this.#random.int(120))),
     }));
+
     // With few producers and sequence numbers, duplicates, gaps and valid batches all occur.
     const topic = this.#topic();
     const idempotent =
@@ -232,6 +233,7 @@ class RandomScript {
       ? null
       : [newOffsetFetchRequestTopics({ name: this.#topic(), partitionIndexes: [0, 1, 2] })];
     const groups = [newOffsetFetchRequestGroup({ groupId: this.#pick(this.#groups), memberId: null, topics })];
+
     await this.#r.call(this.#title, ApiKey.OFFSET_FETCH, this.#version(8, 9), newOffsetFetchRequest({ groups }), {
       show: ({
         groups: fetched,

@@ -69,6 +69,7 @@ async function members(r: Recorder): Promise<void> {
   await r.call('it joins until it has partitions', api, 1, beat({ memberEpoch: 0, subscribedTopicNames }), {
     until: hasAll(2),
   });
+
   await r.call('a heartbeat', api, 1, beat({ memberEpoch: 2 }));
   await r.call('a heartbeat with an old epoch', api, 1, beat({ memberEpoch: 1 }));
   await r.call('a heartbeat with a future epoch', api, 1, beat({ memberEpoch: 9 }));
@@ -79,6 +80,7 @@ async function members(r: Recorder): Promise<void> {
     until: hasAll(1),
     show: withoutAssignment,
   });
+
   await r.call('the first member has fewer partitions', api, 1, beat({ memberEpoch: 2, subscribedTopicNames }), {
     until: hasAll(1),
     show: withoutAssignment,
@@ -121,6 +123,7 @@ async function administration(r: Recorder): Promise<void> {
         { topicName, partitions: partitions.map(([partitionIndex, startOffset]) => ({ partitionIndex, startOffset })) },
       ],
     });
+
   const forget = (groupId: string, ...names: string[]) =>
     newDeleteShareGroupOffsetsRequest({ groupId, topics: names.map((topicName) => ({ topicName })) });
   const [describing, altering, deleting] = [
@@ -128,10 +131,12 @@ async function administration(r: Recorder): Promise<void> {
     ApiKey.ALTER_SHARE_GROUP_OFFSETS,
     ApiKey.DELETE_SHARE_GROUP_OFFSETS,
   ];
+
   const begins = (startOffset: bigint) => ({
     until: ({ groups }: DescribeShareGroupOffsetsResponse) =>
       groups[0]?.topics[0]?.partitions[0]?.startOffset === startOffset,
   });
+
   const first = offsets(GROUP, [{ topicName: TOPIC, partitions: [0] }]);
   await r.call(
     'offsets altered',
@@ -142,6 +147,7 @@ async function administration(r: Recorder): Promise<void> {
       [7, 1n],
     ]),
   );
+
   await r.call('offsets after that', describing, 1, first, begins(2n));
   await r.call('offsets of an unknown topic altered', altering, 0, alter(GROUP, 'share-g-no', [[0, 2n]]));
   await r.call('offsets of an empty group ID altered', altering, 0, alter('', TOPIC, [[0, 2n]]));
@@ -151,11 +157,13 @@ async function administration(r: Recorder): Promise<void> {
     1,
     offsets(GROUP, [{ topicName: 'share-g-no', partitions: [0] }]),
   );
+
   await r.call('offsets deleted', deleting, 0, forget(GROUP, TOPIC));
   await r.call('offsets after their deletion', describing, 1, first);
   await r.call('all offsets after their deletion', describing, 1, offsets(GROUP, null));
   await r.call('offsets deleted again', deleting, 0, forget(GROUP, TOPIC));
   await r.call('offsets of an unknown topic deleted', deleting, 0, forget(GROUP, 'share-g-no'));
+
   await r.call('offsets of an empty group ID deleted', deleting, 0, forget('', TOPIC));
   await r.call('offsets of an unknown group deleted', deleting, 0, forget('share-g-none', TOPIC));
   await r.call('offsets of an unknown group', describing, 1, offsets('share-g-none', null));
@@ -177,18 +185,21 @@ export const shareGroupsScript: Script = {
       newFindCoordinatorRequest({ keyType: 2, coordinatorKeys: [`${GROUP}:${topicId}:0`] }),
       ({ coordinators }) => coordinators[0]?.errorCode === 0,
     );
+
     await r.prepare<FindCoordinatorResponse>(
       ApiKey.FIND_COORDINATOR,
       6,
       newFindCoordinatorRequest({ keyType: 0, coordinatorKeys: [GROUP] }),
       ({ coordinators }) => coordinators[0]?.errorCode === 0,
     );
+
     await r.prepare<ShareGroupDescribeResponse>(
       ApiKey.SHARE_GROUP_DESCRIBE,
       1,
       describe(GROUP),
       ({ groups }) => groups[0]?.errorCode === ErrorCode.GROUP_ID_NOT_FOUND,
     );
+
     await r.prepare(ApiKey.PRODUCE, 9, produce({ topic: TOPIC, records: batch(['a', 'b', 'c']) }));
     await rejectedHeartbeats(r);
     await members(r);

@@ -44,6 +44,7 @@ async function coordinator(r: Recorder, topicId: string): Promise<void> {
     find(`${GROUP}:${topicId}:0`),
     ({ coordinators }) => coordinators[0]?.errorCode === 0,
   );
+
   await r.call('the coordinator of a share partition', api, [4, 6], find('g:AAAAAAAAAAAAAAAAAAAAAQ:0'));
   await r.call(
     'the coordinator of a share partition, key in the field of older versions',
@@ -51,6 +52,7 @@ async function coordinator(r: Recorder, topicId: string): Promise<void> {
     [1, 3],
     newFindCoordinatorRequest({ keyType: 2, key: 'g:AAAAAAAAAAAAAAAAAAAAAQ:0' }),
   );
+
   for (const key of [
     '',
     'g',
@@ -69,6 +71,7 @@ async function states(r: Recorder, topicId: string): Promise<void> {
     newReadShareGroupStateSummaryRequest(of(id, { partition, leaderEpoch: -1 }));
   const initialize = (partition = 0, stateEpoch = 1, startOffset = -1n, id = topicId) =>
     newInitializeShareGroupStateRequest(of(id, { partition, stateEpoch, startOffset }));
+
   const write = (fields: object, stateBatches: WriteShareGroupStateRequestStateBatch[] = []) =>
     newWriteShareGroupStateRequest(
       of(topicId, {
@@ -81,18 +84,21 @@ async function states(r: Recorder, topicId: string): Promise<void> {
         ...fields,
       }),
     );
+
   const stateBatch = (firstOffset: bigint, lastOffset: bigint, deliveryState: number, deliveryCount: number) => ({
     firstOffset,
     lastOffset,
     deliveryState,
     deliveryCount,
   });
+
   await r.prepare<ReadShareGroupStateSummaryResponse>(
     ApiKey.READ_SHARE_GROUP_STATE_SUMMARY,
     0,
     summary(),
     ({ results }) => results[0]?.partitions[0]?.errorCode === 0,
   );
+
   await r.call('a summary of a missing state', ApiKey.READ_SHARE_GROUP_STATE_SUMMARY, [0, 1], summary());
   await r.call('a read of a missing state', ApiKey.READ_SHARE_GROUP_STATE, 0, read());
   await r.call('a write to a missing state', ApiKey.WRITE_SHARE_GROUP_STATE, [0, 1], write({}));
@@ -102,6 +108,7 @@ async function states(r: Recorder, topicId: string): Promise<void> {
     0,
     newDeleteShareGroupStateRequest(of(topicId, { partition: 0 })),
   );
+
   await r.call('a first state', ApiKey.INITIALIZE_SHARE_GROUP_STATE, 0, initialize());
   await r.call(
     'a first state of an unknown topic',
@@ -109,18 +116,21 @@ async function states(r: Recorder, topicId: string): Promise<void> {
     0,
     initialize(0, 1, -1n, UNKNOWN_ID),
   );
+
   await r.call('a first state of an unknown partition', ApiKey.INITIALIZE_SHARE_GROUP_STATE, 0, initialize(7));
   await r.call('a first state of a negative partition', ApiKey.INITIALIZE_SHARE_GROUP_STATE, 0, initialize(-1));
   await r.call('a first state in an older epoch', ApiKey.INITIALIZE_SHARE_GROUP_STATE, 0, initialize(0, 0));
   await r.call('a read by a leader', ApiKey.READ_SHARE_GROUP_STATE, 0, read(0, 3));
   await r.call('a read by an older leader', ApiKey.READ_SHARE_GROUP_STATE, 0, read(0, 2));
   await r.call('a write by an older leader', ApiKey.WRITE_SHARE_GROUP_STATE, [0, 1], write({ leaderEpoch: 2 }));
+
   await r.call(
     'a write in an older state epoch',
     ApiKey.WRITE_SHARE_GROUP_STATE,
     [0, 1],
     write({ leaderEpoch: 3, stateEpoch: 0 }),
   );
+
   await r.call(
     'a write',
     ApiKey.WRITE_SHARE_GROUP_STATE,
@@ -130,6 +140,7 @@ async function states(r: Recorder, topicId: string): Promise<void> {
       stateBatch(8n, 12n, 0, 2),
     ]),
   );
+
   await r.call('a read after the write', ApiKey.READ_SHARE_GROUP_STATE, 0, read());
   await r.call('a summary after the write', ApiKey.READ_SHARE_GROUP_STATE_SUMMARY, [0, 1], summary());
   await r.call(
@@ -138,6 +149,7 @@ async function states(r: Recorder, topicId: string): Promise<void> {
     0,
     write({ leaderEpoch: 3 }, [stateBatch(6n, 6n, 4, 1)]),
   );
+
   await r.call('a read after the second write', ApiKey.READ_SHARE_GROUP_STATE, 0, read());
   await r.call('a second initialization', ApiKey.INITIALIZE_SHARE_GROUP_STATE, 0, initialize(0, 2, 100n));
   await r.call('a read after the second initialization', ApiKey.READ_SHARE_GROUP_STATE, 0, read());
@@ -148,6 +160,7 @@ async function states(r: Recorder, topicId: string): Promise<void> {
     0,
     newDeleteShareGroupStateRequest(of(topicId, { partition: 0 })),
   );
+
   await r.call('a read after the deletion', ApiKey.READ_SHARE_GROUP_STATE, 0, read());
   await r.call(
     'a read with an empty group ID',
@@ -155,12 +168,14 @@ async function states(r: Recorder, topicId: string): Promise<void> {
     0,
     newReadShareGroupStateRequest(of(topicId, { partition: 0, leaderEpoch: -1 }, '')),
   );
+
   await r.call(
     'a write of no partitions',
     ApiKey.WRITE_SHARE_GROUP_STATE,
     1,
     newWriteShareGroupStateRequest({ groupId: GROUP, topics: [{ topicId, partitions: [] }] }),
   );
+
   await r.call(
     'a first state of no partitions',
     ApiKey.INITIALIZE_SHARE_GROUP_STATE,
@@ -184,6 +199,7 @@ function fetchOf(topicId: string, { epoch, partitions = [0], acknowledge = [], f
     lastOffset,
     acknowledgeTypes: [...types],
   }));
+
   return newShareFetchRequest({
     groupId: GROUP,
     memberId: MEMBER,
@@ -217,6 +233,7 @@ async function fetches(r: Recorder, topicId: string): Promise<void> {
     ['e', 'f', 'g', 'h', 'i', 'j'],
   ])
     await r.prepare(ApiKey.PRODUCE, 9, produce({ topic: 'share-topic', records: batch(values) }));
+
   const renew = { isRenewAck: true, maxBytes: 0, minBytes: 0, maxRecords: 0, maxWaitMs: 0 };
   await r.call('a fetch without a session', api, [1, 2], fetchOf(topicId, { epoch: 5 }));
   await r.call('the end of an unknown session', api, 2, fetchOf(topicId, { epoch: -1 }));
@@ -226,6 +243,7 @@ async function fetches(r: Recorder, topicId: string): Promise<void> {
     2,
     fetchOf(topicId, { epoch: 0, acknowledge: [[0n, 0n, [1]]] }),
   );
+
   await r.call('a fetch with an empty member ID', api, 2, fetchOf(topicId, { epoch: 0, fields: { memberId: '' } }));
   await r.call(
     'a fetch with a long member ID',
@@ -233,6 +251,7 @@ async function fetches(r: Recorder, topicId: string): Promise<void> {
     2,
     fetchOf(topicId, { epoch: 0, fields: { memberId: 'x'.repeat(37) } }),
   );
+
   await r.call('a fetch without a group ID', api, 2, fetchOf(topicId, { epoch: 0, fields: { groupId: null } }));
   await r.prepare<ShareFetchResponse>(
     api,
@@ -240,18 +259,21 @@ async function fetches(r: Recorder, topicId: string): Promise<void> {
     fetchOf(topicId, { epoch: 0, fields: { maxRecords: 2, shareAcquireMode: 1, maxWaitMs: 2000 } }),
     ({ responses }) => (responses[0]?.partitions[0]?.acquiredRecords.length ?? 0) > 0,
   );
+
   await r.call(
     'a strict limit of one record',
     api,
     2,
     fetchOf(topicId, { epoch: 1, fields: { maxRecords: 1, shareAcquireMode: 1 } }),
   );
+
   await r.call(
     'further records, aligned to batches',
     api,
     2,
     fetchOf(topicId, { epoch: 2, partitions: [], fields: { maxRecords: 3 } }),
   );
+
   await r.call('all remaining records', api, 2, fetchOf(topicId, { epoch: 3, partitions: [] }));
   await r.call('no records remain', api, 2, fetchOf(topicId, { epoch: 4, partitions: [] }));
   await r.call('an old epoch', api, 2, fetchOf(topicId, { epoch: 4, partitions: [] }));
@@ -261,6 +283,7 @@ async function fetches(r: Recorder, topicId: string): Promise<void> {
     2,
     fetchOf(topicId, { epoch: 5, acknowledge: [[0n, 3n, [1, 2, 3, 1]]], fields: { maxWaitMs: 2000 } }),
   );
+
   await r.call('no records remain after that', api, 2, fetchOf(topicId, { epoch: 6, partitions: [] }));
   await r.call('acknowledged twice', api, 2, fetchOf(topicId, { epoch: 7, acknowledge: [[0n, 0n, [1]]] }));
   await r.call('acknowledged beyond the end', api, 2, fetchOf(topicId, { epoch: 8, acknowledge: [[9n, 12n, [1]]] }));
@@ -270,18 +293,21 @@ async function fetches(r: Recorder, topicId: string): Promise<void> {
     2,
     fetchOf(topicId, { epoch: 9, acknowledge: [[5n, 4n, [1]]] }),
   );
+
   await r.call(
     'acknowledged with too many types',
     api,
     2,
     fetchOf(topicId, { epoch: 10, acknowledge: [[4n, 5n, [1, 1, 1]]] }),
   );
+
   await r.call(
     'acknowledged with an unknown type',
     api,
     2,
     fetchOf(topicId, { epoch: 11, acknowledge: [[4n, 5n, [9]]] }),
   );
+
   await r.call('renewed without isRenewAck', api, 2, fetchOf(topicId, { epoch: 12, acknowledge: [[4n, 5n, [4]]] }));
   await r.call(
     'renewed with limits for records',
@@ -291,6 +317,7 @@ async function fetches(r: Recorder, topicId: string): Promise<void> {
   );
   await r.call('renewed', api, 2, fetchOf(topicId, { epoch: 13, acknowledge: [[4n, 5n, [4]]], fields: renew }));
   await r.call('an unknown topic', api, 2, fetchOf(UNKNOWN_ID, { epoch: 14 }));
+
   await r.call(
     'an unknown topic, forgotten',
     api,
@@ -301,6 +328,7 @@ async function fetches(r: Recorder, topicId: string): Promise<void> {
       fields: { forgottenTopicsData: [newShareFetchRequestForgottenTopic({ topicId: UNKNOWN_ID, partitions: [0] })] },
     }),
   );
+
   await r.call('an unknown partition', api, 2, fetchOf(topicId, { epoch: 16, partitions: [44] }));
   await r.call(
     'a partition without a state',
@@ -315,6 +343,7 @@ async function fetches(r: Recorder, topicId: string): Promise<void> {
 
 async function acknowledgements(r: Recorder, topicId: string): Promise<void> {
   const api = ApiKey.SHARE_ACKNOWLEDGE;
+
   const acknowledge = (
     epoch: number,
     first: bigint,
@@ -340,6 +369,7 @@ async function acknowledgements(r: Recorder, topicId: string): Promise<void> {
       ],
       ...fields,
     });
+
   await r.call('acknowledged at the beginning', api, [1, 2], acknowledge(0, 4n, 4n, [1]));
   await r.call('acknowledged in another epoch', api, [1, 2], acknowledge(99, 4n, 4n, [1]));
   await r.call('acknowledged by an unknown member', api, [1, 2], acknowledge(18, 4n, 4n, [1], { memberId: 'who' }));
@@ -365,6 +395,7 @@ async function outcome(r: Recorder, topicId: string): Promise<void> {
         results[0]?.partitions[0]?.stateBatches.length === 4,
     },
   );
+
   await r.call(
     'records that were released',
     ApiKey.SHARE_FETCH,

@@ -76,6 +76,7 @@ async function invalid(r: Recorder): Promise<void> {
   const changelog = (name: string, partitions: number) => ({
     stateChangelogTopics: [newStreamsGroupHeartbeatRequestTopicInfo({ name, partitions })],
   });
+
   const wrong: Readonly<Record<string, Partial<StreamsGroupHeartbeatRequest>>> = {
     'a heartbeat without a group': { groupId: '' },
     'a heartbeat without a member': { memberId: ' ' },
@@ -97,6 +98,7 @@ async function invalid(r: Recorder): Promise<void> {
     'a heartbeat to an unknown group': { memberEpoch: 3 },
     'leaving an unknown group': { memberEpoch: -1 },
   };
+
   for (const [name, fields] of Object.entries(wrong)) await r.call(name, BEAT, 0, beat(fields));
 }
 
@@ -105,6 +107,7 @@ async function life(r: Recorder): Promise<void> {
     newStreamsGroupDescribeRequest({ groupIds, includeAuthorizedOperations });
   await r.call('joining', BEAT, 0, beat({ clientTags: [{ key: 'zone', value: 'z' }], rackId: 'r' }));
   await r.call('joining again', BEAT, 0, beat({}));
+
   await r.call('another topology', BEAT, 0, beat({ topology: topology({ subtopologyId: '1' }) }));
   await r.call('a future epoch', BEAT, 0, beat({ memberEpoch: 9 }));
   await r.call('a past epoch', BEAT, 0, beat({ memberEpoch: 1 }));
@@ -114,6 +117,7 @@ async function life(r: Recorder): Promise<void> {
   await r.call('as a classic group', ApiKey.DESCRIBE_GROUPS, 6, newDescribeGroupsRequest({ groups: [GROUP] }));
   const filters = { typesFilter: ['streams'], statesFilter: ['Stable'] };
   await r.call('in the list', ApiKey.LIST_GROUPS, 5, newListGroupsRequest(filters));
+
   const commit = (memberEpoch: number) =>
     newOffsetCommitRequest({
       groupId: GROUP,
@@ -121,6 +125,7 @@ async function life(r: Recorder): Promise<void> {
       generationIdOrMemberEpoch: memberEpoch,
       topics: [newOffsetCommitRequestTopic({ name: TOPIC, partitions: [newOffsetCommitRequestPartition()] })],
     });
+
   await r.call('committing in a future epoch', ApiKey.OFFSET_COMMIT, 9, commit(9));
   await r.call('committing as an old client', ApiKey.OFFSET_COMMIT, 8, commit(2));
   await r.call(
@@ -129,6 +134,7 @@ async function life(r: Recorder): Promise<void> {
     2,
     newDeleteGroupsRequest({ groupsNames: [GROUP] }),
   );
+
   await r.call('leaving', BEAT, 0, beat({ memberEpoch: -1 }));
   await r.call('a description of an empty group', ApiKey.STREAMS_GROUP_DESCRIBE, 0, describe(false));
   await r.call('deleting an empty group', ApiKey.DELETE_GROUPS, 2, newDeleteGroupsRequest({ groupsNames: [GROUP] }));

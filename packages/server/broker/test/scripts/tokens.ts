@@ -71,6 +71,7 @@ async function forward<Response extends Outcome>(
     requestPrincipal: encodePrincipal(principal),
     clientHostAddress: Buffer.of(127, 0, 0, 1),
   });
+
   const inner = ({ responseData }: EnvelopeResponse): Response =>
     codec.response.decode(decodeResponseFrame(responseData!, apiKey, version).body, version) as Response;
   const response = await r.call<EnvelopeResponse>(title, ApiKey.ENVELOPE, 0, envelope, {
@@ -109,6 +110,7 @@ async function made(r: Recorder): Promise<Uint8Array> {
       by,
       newCreateDelegationTokenRequest(fields),
     );
+
   const renewers = [{ principalType: 'User', principalName: 'bob' }];
   await create('a token', 1, {});
   await create('a token with a long lifetime', 2, { maxLifetimeMs: 1000n * 24n * HOUR_MS });
@@ -117,6 +119,7 @@ async function made(r: Recorder): Promise<Uint8Array> {
   await create('a token with a group as its renewer', 3, {
     renewers: [{ principalType: 'Group', principalName: 'g' }],
   });
+
   await create(
     'a token for a client that is authenticated by a token',
     3,
@@ -132,10 +135,12 @@ async function used(r: Recorder, hmac: Uint8Array): Promise<void> {
     const request = newRenewDelegationTokenRequest({ hmac, renewPeriodMs, ...fields });
     return forward(r, title, [ApiKey.RENEW_DELEGATION_TOKEN, 2], by, request, until);
   };
+
   const expire = (title: string, by: Principal, expiryTimePeriodMs: bigint, fields = {}) => {
     const request = newExpireDelegationTokenRequest({ hmac, expiryTimePeriodMs, ...fields });
     return forward(r, title, [ApiKey.EXPIRE_DELEGATION_TOKEN, 2], by, request);
   };
+
   // The controller of JVM Kafka finds a new token only after a moment.
   await renew('a renewal by its owner for an hour', alice, HOUR_MS, {}, ErrorCode.NONE);
   await renew('a renewal by its renewer up to the maximum lifetime', bob, 5n * HOUR_MS);
@@ -147,11 +152,13 @@ async function used(r: Recorder, hmac: Uint8Array): Promise<void> {
     { ...alice, isTokenAuthenticated: true },
     HOUR_MS,
   );
+
   await expire('an expiry in half an hour', bob, HOUR_MS / 2n);
   await expire('an expiry after the maximum lifetime', alice, 2n ** 63n - 1n);
   await expire('an expiry by another user', carol, -1n);
   await expire('an expiry of an unknown token', alice, -1n, { hmac: someHmac });
   await expire('an immediate expiry', bob, -1n);
+
   // For another moment, it finds an expired token and would recreate it.
   await sleep(EXPIRY_DELAY_MS);
   await renew('a renewal after the expiry', alice, HOUR_MS);

@@ -70,12 +70,14 @@ async function createTopics(r: Recorder): Promise<void> {
     request: CreateTopicsRequest,
     versions: number | readonly [number, number] = 7,
   ): Promise<unknown> => r.call<CreateTopicsResponse>(title, api, versions, request, { show: withoutConfigs });
+
   await r.call(
     'configurations in the response',
     api,
     7,
     create('topics-echo', { configs: { 'retention.ms': '1000', 'cleanup.policy': 'compact' } }),
   );
+
   await r.call<CreateTopicsResponse>(
     'every version',
     api,
@@ -83,6 +85,7 @@ async function createTopics(r: Recorder): Promise<void> {
     (version) => create(`topics-v${version}`, { partitions: 1, replicas: 1 }),
     { show: withoutConfigs },
   );
+
   await r.call('defaults before v4', api, [2, 3], create('topics-defaults-old'));
   await attempt('defaults', create('topics-defaults'));
   await attempt('an existing topic', create('topics-defaults'), [2, 7]);
@@ -93,12 +96,14 @@ async function createTopics(r: Recorder): Promise<void> {
     'manual assignment and numbers',
     create('topics-both', { partitions: 2, replicas: 1, assignments: { 0: [1] } }),
   );
+
   await attempt('manual assignment to an unknown broker', create('topics-x', { assignments: { 0: [5] } }));
   await attempt('manual assignment to the same broker twice', create('topics-x', { assignments: { 0: [1, 1] } }));
   await attempt('manual assignment without partition 0', create('topics-x', { assignments: { 1: [1] } }));
   await attempt('manual assignment with a gap', create('topics-x', { assignments: { 0: [1], 2: [1] } }));
   await attempt('manual assignment without brokers', create('topics-x', { assignments: { 0: [] } }));
   await attempt('too many replicas', create('topics-x', { partitions: 1, replicas: 3 }));
+
   await attempt('no replicas', create('topics-x', { partitions: 1, replicas: 0 }));
   await attempt('minus two replicas', create('topics-x', { partitions: 1, replicas: -2 }));
   await attempt('no partitions', create('topics-x', { partitions: 0, replicas: 1 }));
@@ -108,6 +113,7 @@ async function createTopics(r: Recorder): Promise<void> {
   for (const name of ['', '.', '..', 'topics/slash', 'topics space', 'x'.repeat(250)]) {
     await attempt(`bad name ${name.length > 20 ? `of ${name.length} letters` : JSON.stringify(name)}`, create(name));
   }
+
   await attempt('an internal name', create('__consumer_offsets_2'));
   await attempt('the name of the metadata topic', create('__cluster_metadata'));
   await attempt('a name with dots', create('topics.dots.a'));
@@ -118,6 +124,7 @@ async function createTopics(r: Recorder): Promise<void> {
   await attempt('a value that is not allowed', create('topics-x', { configs: { 'cleanup.policy': 'shred' } }));
   await attempt('a null value', create('topics-x', { configs: { 'retention.ms': null } }));
   await attempt('min.insync.replicas of zero', create('topics-x', { configs: { 'min.insync.replicas': '0' } }));
+
   const twice = create('topics-twice');
   twice.topics.push(...create('topics-twice').topics, ...create('topics-once').topics);
   await attempt('the same name twice in a request', twice);
@@ -131,6 +138,7 @@ async function createPartitions(r: Recorder): Promise<void> {
   const api = ApiKey.CREATE_PARTITIONS;
   const name = 'topics-grow';
   await makeTopic(r, name);
+
   const grow = (
     count: number,
     assignments: readonly (readonly number[])[] | null = null,
@@ -149,6 +157,7 @@ async function createPartitions(r: Recorder): Promise<void> {
         }),
       ],
     });
+
   await r.call('grow to 2', api, 3, grow(2));
   await r.call('grow to the same count', api, [0, 3], grow(2));
   await r.call('shrink', api, 3, grow(1));
@@ -160,6 +169,7 @@ async function createPartitions(r: Recorder): Promise<void> {
   await r.call('grow by assignment of two replicas', api, 3, grow(5, [[1, 2]]));
   await r.call('grow by an empty assignment', api, 3, grow(5, [[]]));
   await r.call('grow an unknown topic', api, 3, grow(2, null, 'topics-none'));
+
   const twice = grow(7);
   twice.topics.push(...grow(8).topics);
   await r.call('grow the same topic twice', api, 3, twice);
@@ -180,10 +190,12 @@ async function leadersAndReassignments(r: Recorder): Promise<void> {
       timeoutMs: 5_000,
       topicPartitions: topic === null ? null : [newElectLeadersRequestTopicPartitions({ topic, partitions })],
     });
+
   await r.call('elect the preferred leader, which already leads', ApiKey.ELECT_LEADERS, [0, 2], elect(0, name));
   await r.call('elect an unclean leader of a partition with a leader', ApiKey.ELECT_LEADERS, [1, 2], elect(1, name));
   await r.call('elect leaders of an unknown topic', ApiKey.ELECT_LEADERS, 2, elect(0, 'topics-none'));
   await r.call('elect the leader of an unknown partition', ApiKey.ELECT_LEADERS, 2, elect(0, name, [77]));
+
   await r.call('elect leaders of all partitions', ApiKey.ELECT_LEADERS, 2, elect(0, null), {
     show: ({ replicaElectionResults, ...rest }: ElectLeadersResponse) => ({
       ...rest,
@@ -191,6 +203,7 @@ async function leadersAndReassignments(r: Recorder): Promise<void> {
     }),
   });
   await r.call('elect with an unknown election type', ApiKey.ELECT_LEADERS, 2, elect(5, name));
+
   const move = (topic: string, replicas: number[] | null, partitionIndex = 0) =>
     newAlterPartitionReassignmentsRequest({
       timeoutMs: 5_000,
@@ -198,6 +211,7 @@ async function leadersAndReassignments(r: Recorder): Promise<void> {
         newReassignableTopic({ name: topic, partitions: [newReassignablePartition({ partitionIndex, replicas })] }),
       ],
     });
+
   const api = ApiKey.ALTER_PARTITION_REASSIGNMENTS;
   await r.call('reassign to the current replicas', api, [0, 1], move(name, [1]));
   await r.call('reassign to an unknown broker', api, 0, move(name, [9]));
@@ -206,6 +220,7 @@ async function leadersAndReassignments(r: Recorder): Promise<void> {
   await r.call('cancel without a reassignment in progress', api, 0, move(name, null));
   await r.call('reassign an unknown topic', api, 0, move('topics-none', [1]));
   await r.call('reassign an unknown partition', api, 0, move(name, [1], 99));
+
   const list = ApiKey.LIST_PARTITION_REASSIGNMENTS;
   await r.call(
     'list all reassignments',
@@ -213,6 +228,7 @@ async function leadersAndReassignments(r: Recorder): Promise<void> {
     0,
     newListPartitionReassignmentsRequest({ timeoutMs: 5_000, topics: null }),
   );
+
   const some = [
     newListPartitionReassignmentsTopics({ name, partitionIndexes: [0] }),
     newListPartitionReassignmentsTopics({ name: 'topics-none', partitionIndexes: [0] }),
@@ -236,6 +252,7 @@ async function deleteTopics(r: Recorder): Promise<void> {
     await makeTopic(r, `topics-gone-v${version}`);
     await r.call('delete by name', api, version, byName(`topics-gone-v${version}`));
   }
+
   await r.call('delete by id', api, 6, byState({ name: null, topicId }));
   await r.call('delete by id again', api, 6, byState({ name: null, topicId }));
   await r.call('delete by name, v6', api, 6, byState({ name: 'topics-gone-2' }));
@@ -246,6 +263,7 @@ async function deleteTopics(r: Recorder): Promise<void> {
   await makeTopic(r, 'topics-gone-3');
   await r.call('delete the same name twice', api, 6, byState({ name: 'topics-gone-3' }, { name: 'topics-gone-3' }));
   await r.call('delete no topics', api, 6, byState());
+
   await r.call<MetadataResponse>(
     'a deleted topic is unknown',
     ApiKey.METADATA,

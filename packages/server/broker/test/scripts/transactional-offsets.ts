@@ -45,6 +45,7 @@ async function old(r: Recorder): Promise<void> {
   await r.call('adding offsets', addApi, [0, 4], addOffsets(p, group));
   await r.call('adding offsets with an old epoch', addApi, [0, 4], addOffsets({ ...p, producerEpoch: -1 }, group));
   await r.call('adding offsets with an unknown id', addApi, 4, addOffsets({ ...p, producerId: 9999999n }, group));
+
   await r.call(
     'adding offsets to an unknown transactional id',
     addApi,
@@ -52,6 +53,7 @@ async function old(r: Recorder): Promise<void> {
     addOffsets({ ...p, transactionalId: 'txn-none' }, group),
   );
   await r.call('offsets', commitApi, [0, 4], (version) => commitOffset(p, group, [[TOPIC, 0, 10 + version]]));
+
   await r.call(
     'offsets of unknown partitions',
     commitApi,
@@ -62,6 +64,7 @@ async function old(r: Recorder): Promise<void> {
       [TOPIC, 1, 7],
     ]),
   );
+
   await r.call(
     'offsets with too much metadata',
     commitApi,
@@ -71,6 +74,7 @@ async function old(r: Recorder): Promise<void> {
       [TOPIC, 1, 8, 'fine'],
     ]),
   );
+
   await r.call('offsets with an empty group ID', commitApi, 3, commitOffset(p, '', [[TOPIC, 0, 1]]));
   await r.call(
     'offsets of an unknown generation',
@@ -78,18 +82,21 @@ async function old(r: Recorder): Promise<void> {
     3,
     commitOffset(p, group, [[TOPIC, 0, 1]], { generationId: 5, memberId: 'm' }),
   );
+
   await r.call(
     'offsets of an unknown group, with a generation',
     commitApi,
     3,
     commitOffset(p, 'txn-group-none', [[TOPIC, 0, 1]], { generationId: 5 }),
   );
+
   await r.call(
     'offsets with an old epoch',
     commitApi,
     [3, 5],
     commitOffset({ ...p, producerEpoch: -1 }, group, [[TOPIC, 0, 1]]),
   );
+
   await r.call('reading offsets of an open transaction', ApiKey.OFFSET_FETCH, 9, offsets(group, false));
   await r.call('reading stable offsets of an open transaction', ApiKey.OFFSET_FETCH, 9, offsets(group, true));
   await r.call('committing offsets', ApiKey.END_TXN, 4, end(p, true));
@@ -115,6 +122,7 @@ async function recent(r: Recorder): Promise<void> {
     ]),
   );
   await r.call('stable offsets of a new producer', ApiKey.OFFSET_FETCH, 9, offsets(group, true));
+
   const { producerEpoch, producerId } = await r.call<EndTxnResponse>(
     'a new producer commits',
     ApiKey.END_TXN,
@@ -124,12 +132,14 @@ async function recent(r: Recorder): Promise<void> {
   const next = { ...p, producerEpoch, producerId };
   await settled(r, p);
   await r.call('stable offsets once they are committed', ApiKey.OFFSET_FETCH, 9, offsets(group, true));
+
   await r.call(
     'offsets with the previous epoch',
     ApiKey.TXN_OFFSET_COMMIT,
     5,
     commitOffset(p, group, [[TOPIC, 0, 50]]),
   );
+
   await r.call(
     'offsets of the next transaction',
     ApiKey.TXN_OFFSET_COMMIT,

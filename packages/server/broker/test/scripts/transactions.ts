@@ -74,6 +74,7 @@ async function oldTransactions(r: Recorder): Promise<void> {
   await r.call('aborting without a transaction', ApiKey.END_TXN, 4, end(p, false));
   await r.call('writing before adding', ApiKey.PRODUCE, [9, 11], write(p, { topic }, 0, ['too early']));
   await r.call('adding partitions', ApiKey.ADD_PARTITIONS_TO_TXN, [0, 3], add(p, { [topic]: [0, 1] }));
+
   await r.call(
     'adding unknown partitions',
     ApiKey.ADD_PARTITIONS_TO_TXN,
@@ -81,6 +82,7 @@ async function oldTransactions(r: Recorder): Promise<void> {
     add(p, { [topic]: [0, 9], 'transactions-none': [0] }),
     { show: inOrder },
   );
+
   await r.call('adding an internal topic', ApiKey.ADD_PARTITIONS_TO_TXN, 3, add(p, { __transaction_state: [0] }));
   await r.call(
     'adding with an unknown id',
@@ -88,58 +90,68 @@ async function oldTransactions(r: Recorder): Promise<void> {
     3,
     add(other({ producerId: 9999999n }), { [topic]: [0] }),
   );
+
   await r.call(
     'adding with an old epoch',
     ApiKey.ADD_PARTITIONS_TO_TXN,
     [0, 3],
     add(other({ producerEpoch: -1 }), { [topic]: [0] }),
   );
+
   await r.call(
     'adding to an unknown transactional id',
     ApiKey.ADD_PARTITIONS_TO_TXN,
     3,
     add(other({ transactionalId: 'txn-none' }), { [topic]: [0] }),
   );
+
   await r.call(
     'adding to an empty transactional ID',
     ApiKey.ADD_PARTITIONS_TO_TXN,
     3,
     add(other({ transactionalId: '' }), { [topic]: [0] }),
   );
+
   await r.call('writing', ApiKey.PRODUCE, [3, 11], (version) => write(p, { topic }, version - 3, [`value ${version}`]));
   await r.call('writing without a transactional id', ApiKey.PRODUCE, 11, {
     ...write(p, { topic }, 9, ['nobody']),
     transactionalId: null,
   });
+
   await r.call('the transaction', ApiKey.DESCRIBE_TRANSACTIONS, 0, describe('txn-b'), { show: described });
   await r.call('its producer', ApiKey.DESCRIBE_PRODUCERS, 0, producersOf(topic, 0));
   await r.call('reading uncommitted records', ApiKey.FETCH, 12, fetch({ topic }));
   await r.call('reading committed records', ApiKey.FETCH, [4, 12], fetch({ topic, isolationLevel: READ_COMMITTED }));
   await r.call('ending it with an old epoch', ApiKey.END_TXN, [0, 4], end(other({ producerEpoch: -1 }), true));
   await r.call('ending it with an unknown id', ApiKey.END_TXN, 4, end(other({ producerId: 9999999n }), true));
+
   await r.call(
     'ending an unknown transactional id',
     ApiKey.END_TXN,
     4,
     end(other({ transactionalId: 'txn-none' }), true),
   );
+
   await r.call('ending an empty transactional ID', ApiKey.END_TXN, 4, end(other({ transactionalId: '' }), true));
   await r.call('committing', ApiKey.END_TXN, 4, end(p, true));
   await settled(r, p);
   await r.call('committing again', ApiKey.END_TXN, [0, 4], end(p, true));
   await r.call('aborting a committed transaction', ApiKey.END_TXN, 4, end(p, false));
+
   await r.call(
     'reading committed records after the commit',
     ApiKey.FETCH,
     12,
     fetch({ topic, isolationLevel: READ_COMMITTED }),
   );
+
   await r.call(
     'the marker in a partition without records',
     ApiKey.FETCH,
     12,
     fetch({ topic, partition: { partition: 1 } }),
   );
+
   for (const version of [0, 1, 2, 3, 4]) {
     const isCommit = version % 2 === 1;
     await r.prepare(ApiKey.ADD_PARTITIONS_TO_TXN, 3, add(p, { [topic]: [0] }));
@@ -149,6 +161,7 @@ async function oldTransactions(r: Recorder): Promise<void> {
     });
     await settled(r, p);
   }
+
   await r.call('aborting again', ApiKey.END_TXN, 4, end(p, false));
   await r.call('committing an aborted transaction', ApiKey.END_TXN, 4, end(p, true));
   await r.call('reading over aborted transactions', ApiKey.FETCH, 12, fetch({ topic, isolationLevel: READ_COMMITTED }));
@@ -161,6 +174,7 @@ async function newTransactions(r: Recorder): Promise<void> {
   const topicId = await makeTopic(r, topic);
   let p = await started(r, 'txn-c');
   const bumped = ({ producerId, producerEpoch }: EndTxnResponse): Producer => ({ ...p, producerId, producerEpoch });
+
   const api = ApiKey.END_TXN;
   await r.call('committing an empty transaction', api, 5, end(p, true));
   p = bumped(await r.call<EndTxnResponse>('aborting an empty transaction', api, 5, end(p, false)));
@@ -170,6 +184,7 @@ async function newTransactions(r: Recorder): Promise<void> {
   await r.call('the transaction that writing has started', ApiKey.DESCRIBE_TRANSACTIONS, 0, describe('txn-c'), {
     show: described,
   });
+
   const first = p;
   p = bumped(await r.call<EndTxnResponse>('committing with a new epoch', api, 5, end(p, true)));
   await settled(r, p);
@@ -179,6 +194,7 @@ async function newTransactions(r: Recorder): Promise<void> {
   await r.call('writing with the old epoch', ApiKey.PRODUCE, [9, 12], write(first, { topic }, 3, ['late']));
   await r.call('writing that does not begin at 0', ApiKey.PRODUCE, 12, write(p, { topic }, 5, ['gap']));
   await r.call('writing the next', ApiKey.PRODUCE, 12, write(p, { topic }, 0, ['d']));
+
   const second = p;
   p = bumped(await r.call<EndTxnResponse>('aborting with a new epoch', api, 5, end(p, false)));
   await settled(r, p);
@@ -187,17 +203,20 @@ async function newTransactions(r: Recorder): Promise<void> {
   p = bumped(
     await r.call<EndTxnResponse>('aborting the next transaction before it has started', api, 5, end(p, false)),
   );
+
   await settled(r, p);
   await r.call('ending with a much older epoch', api, 5, end(first, true));
   await r.call('ending with a future epoch', api, 5, end({ ...p, producerEpoch: p.producerEpoch + 5 }, false));
   await r.call('ending with an unknown id', api, 5, end({ ...p, producerId: 9999999n }, false));
   await r.call('ending an unknown transactional ID, v5', api, 5, end({ ...p, transactionalId: 'txn-none' }, false));
+
   await r.call(
     'writing for an unknown transactional id',
     ApiKey.PRODUCE,
     12,
     write({ ...p, transactionalId: 'txn-none' }, { topic }, 0, ['x']),
   );
+
   await r.call(
     'writing for an empty transactional ID',
     ApiKey.PRODUCE,
@@ -219,11 +238,13 @@ async function fencing(r: Recorder): Promise<void> {
   await r.call('the abort of the open transaction', ApiKey.DESCRIBE_TRANSACTIONS, 0, describe('txn-d'), {
     show: described,
   });
+
   await r.call('the second producer initializes again', ApiKey.INIT_PRODUCER_ID, 5, init('txn-d'));
   await r.call('the first one adds', ApiKey.ADD_PARTITIONS_TO_TXN, [0, 3], add(p, { [topic]: [0] }));
   await r.call('the first one writes', ApiKey.PRODUCE, [10, 12], write(p, { topic }, 1, ['zombie again']));
   await r.call('the first one commits', ApiKey.END_TXN, [0, 5], end(p, true));
   await r.call('the first one continues', ApiKey.INIT_PRODUCER_ID, [3, 5], init('txn-d', p));
+
   await r.call(
     'committed records after the fencing',
     ApiKey.FETCH,
@@ -240,6 +261,7 @@ async function batches(r: Recorder): Promise<void> {
   const api = ApiKey.ADD_PARTITIONS_TO_TXN;
   const sorted = { show: inOrder };
   await r.call('verifying before adding', api, [4, 5], addBatch([[a, { [topic]: [0] }, true]]), sorted);
+
   await r.call(
     'adding to two transactions',
     api,
@@ -251,6 +273,7 @@ async function batches(r: Recorder): Promise<void> {
     sorted,
   );
   await r.call('verifying', api, [4, 5], addBatch([[a, { [topic]: [0, 1, 2] }, true]]), sorted);
+
   await r.call(
     'partly invalid',
     api,
@@ -262,6 +285,7 @@ async function batches(r: Recorder): Promise<void> {
     ]),
     sorted,
   );
+
   await r.call(
     'an old epoch, verified',
     api,
@@ -269,6 +293,7 @@ async function batches(r: Recorder): Promise<void> {
     addBatch([[{ ...a, producerEpoch: -1 }, { [topic]: [0] }, true]]),
     sorted,
   );
+
   await r.call(
     'another producer ID, verified',
     api,
@@ -276,6 +301,7 @@ async function batches(r: Recorder): Promise<void> {
     addBatch([[{ ...a, producerId: 1n }, { [topic]: [0] }, true]]),
     sorted,
   );
+
   await r.call(
     'an empty transactional ID, verified',
     api,
@@ -293,6 +319,7 @@ async function markers(r: Recorder): Promise<void> {
   await r.prepare(ApiKey.ADD_PARTITIONS_TO_TXN, 3, add(p, { [topic]: [0] }));
   await r.prepare(ApiKey.PRODUCE, 11, write(p, { topic }, 0, ['hanging']));
   const api = ApiKey.WRITE_TXN_MARKERS;
+
   const marker = (fields: object, partitions: Readonly<Record<string, number[]>> = { [topic]: [0] }) =>
     newWritableTxnMarker({
       producerId: p.producerId,
@@ -304,6 +331,7 @@ async function markers(r: Recorder): Promise<void> {
       ),
       ...fields,
     });
+
   const markersOf = (...all: ReturnType<typeof marker>[]) => newWriteTxnMarkersRequest({ markers: all });
   await r.call('no markers', api, [1, 2], markersOf());
   await r.call(
@@ -312,11 +340,13 @@ async function markers(r: Recorder): Promise<void> {
     1,
     markersOf(marker({}, { [topic]: [5], 'transactions-none': [0] })),
   );
+
   await r.call('a marker of an old epoch', api, 1, markersOf(marker({ producerEpoch: 0 })));
   await r.call('a marker of version 2 with the same epoch', api, 2, markersOf(marker({ transactionVersion: 2 })));
   await r.call('a marker that aborts', api, 1, markersOf(marker({ coordinatorEpoch: 3 })));
   await r.call('a marker of an old coordinator', api, 1, markersOf(marker({ coordinatorEpoch: 2 })));
   await r.call('the marker again', api, [1, 2], markersOf(marker({ coordinatorEpoch: 3 })));
+
   await r.call(
     'several markers',
     api,
@@ -341,12 +371,14 @@ async function listing(r: Recorder): Promise<void> {
   await r.prepare(ApiKey.ADD_PARTITIONS_TO_TXN, 3, add(done, { [topic]: [0] }));
   await r.prepare(ApiKey.END_TXN, 4, end(done, true));
   await settled(r, done);
+
   const api = ApiKey.LIST_TRANSACTIONS;
   const by = (fields: Parameters<typeof newListTransactionsRequest>[0] = {}) =>
     newListTransactionsRequest({ durationFilter: -1n, transactionalIdPattern: null, ...fields });
   const show = { show: listed };
   await r.call<ListTransactionsResponse>('all transactions', api, [0, 2], by(), show);
   await r.call('open transactions', api, 2, by({ stateFilters: ['Ongoing'] }), show);
+
   await r.call('by two states, one unknown', api, 2, by({ stateFilters: ['Empty', 'Unheard'] }), show);
   await r.call('by unknown states', api, 2, by({ stateFilters: ['Unheard', 'Of', 'Of'] }), show);
   await r.call('by producer id', api, 2, by({ producerIdFilters: [idle.producerId, 777777n] }), show);
@@ -356,6 +388,7 @@ async function listing(r: Recorder): Promise<void> {
   await r.call('by part of a name', api, 2, by({ transactionalIdPattern: 'list' }), show);
   await r.call('by an empty pattern', api, 2, by({ transactionalIdPattern: '' }), show);
   await r.call('by an invalid pattern', api, 2, by({ transactionalIdPattern: 'list-(' }), show);
+
   await r.call(
     'descriptions',
     ApiKey.DESCRIBE_TRANSACTIONS,

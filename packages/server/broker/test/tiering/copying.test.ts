@@ -53,6 +53,7 @@ test('deletes no local segment while the store fails, and copies nothing of an o
   const tiered = await TieredCluster.start(t);
   tiered.store.script = () => 'error';
   await tiered.produce(2 * PER_SEGMENT);
+
   const client = new TransactionClient(clientOf(tiered.simulation), 'id', 'addedByBrokers');
   t.after(() => client.close());
   await tiered.run(client.producer.initialize());
@@ -62,10 +63,12 @@ test('deletes no local segment while the store fails, and copies nothing of an o
   assert.equal(tiered.log().localStartOffset, 0);
   assert.ok(tiered.log().tier.copyLag.segments >= 4);
   assert.match(tiered.warnings.join('\n'), /cannot copy a segment to remote storage.*injected fault/);
+
   tiered.store.script = () => undefined;
   await tiered.untilRemote(10);
   await tiered.simulation.pass(1000);
   assert.deepEqual([tiered.stored.length, tiered.log().localStartOffset], [2, 10]);
+
   await tiered.run(client.producer.end(true));
   await tiered.untilRemote(22);
   assert.deepEqual(await tiered.consume(), valuesUpTo(21));
@@ -140,6 +143,7 @@ test('waits for remote.log.manager.task.interval.ms between rounds, and for the 
   };
   const tiered = await TieredCluster.start(t, { properties });
   await tiered.simulation.pass(1000);
+
   const startMs = tiered.simulation.clock.monotonicMs();
   const attempts: number[] = [];
   tiered.store.script = (_, key) => {
@@ -149,6 +153,7 @@ test('waits for remote.log.manager.task.interval.ms between rounds, and for the 
   };
   await tiered.produce(PER_SEGMENT + 1);
   await tiered.until(() => attempts.length === 4);
+
   const pauses = attempts.slice(1).map((atMs, index) => Math.floor((atMs - attempts[index]!) / 200));
   assert.ok(attempts[0]! - startMs > 1500);
   assert.deepEqual(pauses, [1, 2, 2]);

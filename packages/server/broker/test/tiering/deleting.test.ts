@@ -63,6 +63,7 @@ test('has made the log start offset durable when it deletes the first object', a
   const tiered = await TieredCluster.start(t);
   await tiered.produce(4 * PER_SEGMENT);
   await tiered.untilRemote(20);
+
   const [{ delete: before }, { logDir }] = [tiered.store.counts, tiered.log()];
   tiered.store.script = (operation) => (operation === 'delete' ? 'hang' : undefined);
   await tiered.alter({ 'retention.bytes': '1500' });
@@ -75,6 +76,7 @@ test('has made the log start offset durable when it deletes the first object', a
     ).toString(),
     /orders 0 10/,
   );
+
   await tiered.restart(1);
   await tiered.until(() => tiered.segments().length === 2);
   assert.deepEqual([tiered.stored.length, await tiered.consume(10)], [2, valuesUpTo(20, 10)]);

@@ -189,6 +189,7 @@ test('continues after its remote segments as a sole replica that has lost its di
   tiered.store.script = () => 'error';
   await whileDown(tiered, 1, (disk) => disk.remove(directory));
   await tiered.simulation.pass(500);
+
   const rejected = [
     await tiered.run(tiered.send([valueAt(0, 'early')])),
     await tiered.fetch(5),

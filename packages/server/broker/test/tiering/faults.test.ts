@@ -29,12 +29,14 @@ test('serves no aborted record from a follower while the segment with its marker
   await tiered.produce(2 * PER_SEGMENT);
   await tiered.run(client.producer.end(false));
   await tiered.untilRemote(12, 2);
+
   // The follower has not heard of the new log start offset yet, and has received the records when the deletion begins.
   t.mock.method(tiered.cluster.broker(2).server.replicas.get(TOPIC, 0)!, 'onLeaderOffsets', () => {});
   const { store } = tiered.tiering(2);
   const [read, gate] = [store.read, Promise.withResolvers<void>()];
   t.mock.method(store, 'read', (...request: Parameters<typeof read>) => read(...request).then(() => gate.promise));
   await tiered.fetch(0, { isolationLevel: 1 }, 2);
+
   const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset: 12n }] }];
   await tiered.call(deleteRecordsApi, newDeleteRecordsRequest({ timeoutMs: 1, topics }));
   await tiered.until(() => tiered.segments(2).length === 0);
@@ -120,6 +122,7 @@ test('retries to delete an object that it has stored after the next leader had d
     if (key === lateKey) await late.promise;
     return apply();
   };
+
   await tiered.produce(PER_SEGMENT);
   await tiered.until(() => lateKey !== undefined);
   await tiered.reassign([2]);

@@ -120,6 +120,7 @@ export class TieringScript {
     await this.#untilOffset(topic, LATEST_TIERED, 11);
     await this.#phase(topic, 'copied');
     await change('local.retention.bytes=3000');
+
     await this.#untilOffset(topic, EARLIEST_LOCAL, 8);
     await this.#phase(topic, 'partly local');
     await this.#deleteRecords(topic, 5);
@@ -129,6 +130,7 @@ export class TieringScript {
     await this.#untilConfigured(topic, 'remote.log.copy.disable');
     await this.#append(topic, 7, 11);
     await this.#phase(topic, 'read-only');
+
     await change('remote.log.copy.disable=false');
     await this.#untilOffset(topic, LATEST_TIERED, 19);
     await this.#phase(topic, 'copying again');
@@ -138,6 +140,7 @@ export class TieringScript {
     await this.#phase(topic, 'disabled');
     await change(ON);
     await this.#append(topic, 11, 13);
+
     await this.#untilOffset(topic, LATEST_TIERED, 23);
     await change('local.retention.bytes=3000');
     await this.#untilOffset(topic, EARLIEST_LOCAL, 20);

@@ -55,10 +55,12 @@ test('refuses to delete the metadata topic or its records until no tiered topic 
   await tiered.produce(PER_SEGMENT);
   await tiered.untilRemote(5);
   const topicId = tiered.cluster.controller.image.topics.byName.get(METADATA)!.id;
+
   const deleteTopic = async (topic: Parameters<typeof newDeleteTopicState>[0]) => {
     const request = newDeleteTopicsRequest({ topics: [newDeleteTopicState(topic)], timeoutMs: 1000 });
     return (await tiered.call(deleteTopicsApi, request, 1)).responses[0]!.errorCode;
   };
+
   const deleteRecords = async () => {
     const topics = [{ name: METADATA, partitions: [{ partitionIndex: 0, offset: -1n }] }];
     const response = await tiered.call(deleteRecordsApi, newDeleteRecordsRequest({ topics, timeoutMs: 1000 }), 1);
@@ -68,6 +70,7 @@ test('refuses to delete the metadata topic or its records until no tiered topic 
     [await deleteTopic({ name: METADATA }), await deleteTopic({ name: null, topicId }), await deleteRecords()],
     Array(3).fill(ErrorCode.POLICY_VIOLATION),
   );
+
   await deleteTopic({ name: TOPIC });
   await tiered.until(() => tiered.stored.length === 0);
   assert.deepEqual([await deleteRecords(), await deleteTopic({ name: METADATA })], [ErrorCode.NONE, ErrorCode.NONE]);
@@ -77,12 +80,14 @@ test('rejects configurations that would shorten the metadata topic, also by fall
   const tiered = await TieredCluster.start(t);
   await tiered.produce(PER_SEGMENT);
   await tiered.untilRemote(5);
+
   const alter = async (name: string, value: string | null) => {
     const configs = [{ name, value, configOperation: value === null ? 1 : 0 }];
     const resources = [{ resourceType: ConfigResourceType.TOPIC, resourceName: METADATA, configs }];
     const request = newIncrementalAlterConfigsRequest({ resources });
     return (await tiered.call(incrementalAlterConfigsApi, request)).responses[0]!.errorCode;
   };
+
   const shortening = {
     'retention.ms': '1',
     'retention.bytes': '1',
@@ -93,12 +98,14 @@ test('rejects configurations that would shorten the metadata topic, also by fall
     [await alter(unclean, 'true'), await alter(unclean, null), await alter(unclean, 'false')],
     [ErrorCode.NONE, ErrorCode.INVALID_CONFIG, ErrorCode.NONE],
   );
+
   for (const [name, value] of Object.entries(shortening))
     assert.deepEqual(
       [await alter(name, value), await alter(name, null)],
       Array(2).fill(ErrorCode.INVALID_CONFIG),
       name,
     );
+
   assert.deepEqual(
     [await alter('retention.ms', ' -1'), await alter('segment.ms', '60000')],
     [ErrorCode.NONE, ErrorCode.NONE],

@@ -20,6 +20,7 @@ test('hides aborted records whose markers are in later segments of either tier',
     await tiered.run(producer.initialize());
     await tiered.run(producer.send(TOPIC, 0, [`transaction ${index}`]));
   }
+
   const expected = ['transaction 2'];
   for (const [producer, commits] of [
     [first!, false],
@@ -32,6 +33,7 @@ test('hides aborted records whose markers are in later segments of either tier',
     await tiered.run(producer.end(commits));
     await tiered.until(() => tiered.log().logEndOffset === logEndOffset + 2 * PER_SEGMENT + 1);
   }
+
   await tiered.untilRemote(25);
   assert.ok(tiered.log().localStartOffset < tiered.log().logEndOffset - 1);
   assert.deepEqual(await tiered.consume(), expected);
@@ -157,18 +159,22 @@ test('keeps indexes within remote.log.index.file.cache.total.size.bytes and ttl.
   await tiered.produce(6 * PER_SEGMENT);
   await tiered.untilRemote(30);
   const { indexes } = tiered.tiering().store.stats.caches;
+
   const loadAll = async (skipped: number): Promise<void> => {
     for (const segment of times(6)) await tiered.fetch(segment * PER_SEGMENT + skipped);
   };
+
   const limit = async (size: number): Promise<void> => {
     await tiered.alter({ 'remote.log.index.file.cache.total.size.bytes': String(size) }, ConfigResourceType.BROKER);
     await tiered.simulation.pass(1000);
   };
+
   await loadAll(1);
   assert.ok(indexes.size > 0 && indexes.size <= 3000, `${indexes.size}`);
   await limit(100_000);
   await loadAll(2);
   assert.ok(indexes.size > 6000, `${indexes.size}`);
+
   await limit(4000);
   assert.ok(indexes.size > 0 && indexes.size <= 4000, `${indexes.size}`);
   await tiered.until(() => indexes.size === 0, 25_000);

@@ -112,12 +112,14 @@ test('reads each offset once and none of the lost branch after an unclean electi
   const configs = { 'unclean.leader.election.enable': 'true', 'local.retention.bytes': '-2' };
   const tiered = await TieredCluster.start(t, { brokers: 3, replicas: [[1, 2]], configs });
   await tiered.produce(3);
+
   // The replicas roll at different offsets.
   await tiered.until(() => tiered.log(2).logEndOffset === 3);
   tiered.log(2).roll();
   await tiered.produce(4);
   await tiered.run(tiered.cluster.broker(2).stop());
   await tiered.produce(14, { prefix: 'lost' });
+
   await tiered.alter({ 'local.retention.bytes': '0' });
   await tiered.untilRemote(21);
   await tiered.run(tiered.cluster.broker(1).kill());
@@ -127,6 +129,7 @@ test('reads each offset once and none of the lost branch after an unclean electi
   await tiered.untilRemote(17, 2);
   assert.deepEqual(await tiered.consume(), valuesUpTo(17));
   assert.match(tiered.warnings.join('\n'), /^the store has records after the end of this log/m);
+
   // The former leader diverges below its local start offset.
   await tiered.restart(1);
   await tiered.restart(2);

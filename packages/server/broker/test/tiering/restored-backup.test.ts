@@ -16,6 +16,7 @@ async function restored(t: TestContext, properties: Record<string, string> = {})
   const openDisk = () => tiered.simulation.storages.get(1)!.openForProcess();
   await tiered.produce(7);
   await tiered.untilRemote(5);
+
   const directories = [
     tiered.log(),
     ...replicasOf(tiered)
@@ -24,6 +25,7 @@ async function restored(t: TestContext, properties: Record<string, string> = {})
   ].map(({ directory }) => directory);
   const { logDir } = tiered.log();
   await tiered.run(broker.stop());
+
   let disk = openDisk();
   const files = [logDir, ...directories].flatMap((directory) =>
     disk
@@ -31,6 +33,7 @@ async function restored(t: TestContext, properties: Record<string, string> = {})
       .filter(({ isDirectory }) => !isDirectory)
       .map(({ name }) => [`${directory}/${name}`, disk.readFile(`${directory}/${name}`)!] as const),
   );
+
   const start = async (): Promise<void> => {
     await tiered.run(broker.start());
     await tiered.until(() => replicasOf(tiered).get(TOPIC, 0)?.isLeader === true);

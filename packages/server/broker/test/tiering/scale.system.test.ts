@@ -16,9 +16,11 @@ test('advances 200 remote partitions and a busy local one in responses within fe
   await tiered.until(() => times(count).every((partition) => tiered.log(1, partition).localStartOffset === 3));
   await tiered.alter({ 'local.retention.bytes': '-2' });
   tiered.store.delayMs = 20;
+
   const offsets: number[] = times(count).map((partition) => (partition === 0 ? 3 : 0));
   // Like a fetch session, the client moves the partitions that had records to the end.
   let order = times(count);
+
   while (offsets.slice(1).some((offset) => offset < 3)) {
     await tiered.produce(1);
     const partitions = order.map((partition) =>
@@ -27,12 +29,14 @@ test('advances 200 remote partitions and a busy local one in responses within fe
     const topics = [{ topic: TOPIC, topicId: tiered.log().topicId!, partitions }];
     const results = await tiered.run(tiered.startFetch({}, { topics, maxBytes: 5000 }));
     assert.ok(results.reduce((sum, { records }) => sum + records.length, 0) <= 5000);
+
     const served = results.filter(({ records }) => [...iterateBatches(records)].length > 0);
     for (const { partitionIndex, records } of served)
       offsets[partitionIndex] = [...iterateBatches(records)].at(-1)!.nextOffset;
     const last = served.map(({ partitionIndex }) => partitionIndex);
     order = [...order.filter((partition) => !last.includes(partition)), ...last];
   }
+
   assert.ok(offsets[0]! > tiered.log().logEndOffset - 5);
 });
 

@@ -33,22 +33,27 @@ async function join(tiered: TieredCluster, settings: Readonly<Record<string, str
   const find = newFindCoordinatorRequest({ keyType: 2, coordinatorKeys: [`${GROUP}:${topicId}:0`] });
   const partitions = [{ partition: 0, stateEpoch: 1, startOffset: -1n }];
   const initialize = newInitializeShareGroupStateRequest({ groupId: GROUP, topics: [{ topicId, partitions }] });
+
   for (let left = 100; left > 0; left--) {
     await tiered.call(findCoordinatorApi, find);
     const { results } = await tiered.call(initializeShareGroupStateApi, initialize);
     if (results[0]!.partitions[0]!.errorCode === ErrorCode.NONE) break;
     await tiered.simulation.pass(20);
   }
+
   const errors = new Set<ErrorCode>();
   let epoch = 0;
+
   const acquire = async (endOffset: number, maxFetches = 30): Promise<string[]> => {
     const values: string[] = [];
+
     for (let offset = 0, left = maxFetches; offset < endOffset && left > 0; left--) {
       const topics = [{ topicId, partitions: [newShareFetchRequestFetchPartition({ partitionIndex: 0 })] }];
       const limits = { maxWaitMs: 400, minBytes: 1, maxBytes: 100_000, maxRecords: 100, batchSize: 100 };
       const member = { groupId: GROUP, memberId: 'anna', shareSessionEpoch: epoch++ };
       const response = await tiered.call(shareFetchApi, newShareFetchRequest({ ...member, ...limits, topics }));
       assert.equal(response.errorCode, ErrorCode.NONE);
+
       for (const { errorCode, records, acquiredRecords } of response.responses.flatMap((topic) => topic.partitions)) {
         errors.add(errorCode);
         for (const batch of iterateBatches(toBytes(records ?? new Uint8Array()))) {
@@ -60,8 +65,10 @@ async function join(tiered: TieredCluster, settings: Readonly<Record<string, str
         }
       }
     }
+
     return values;
   };
+
   return { acquire, errors };
 }
 

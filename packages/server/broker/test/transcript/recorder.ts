@@ -62,6 +62,7 @@ export class Recorder {
     const [first, last] = typeof versions === 'number' ? [versions, versions] : versions;
     const results: { version: number; text: string }[] = [];
     let response: Response | undefined;
+
     for (let version = first; version <= last; version++) {
       const message = typeof request === 'function' ? (request as (version: number) => object)(version) : request;
       const outcome = await this.#attempt<Response>(apiKey, version, message, options);
@@ -70,6 +71,7 @@ export class Recorder {
       const shown = response === undefined ? undefined : (options.show?.(response) ?? response);
       results.push({ version, text: outcome.failure ?? render(this.#normaliser.normalise(shown)) });
     }
+
     this.#record(title, apiInfo(apiKey)?.name ?? `API ${apiKey}`, results);
     return response as Response;
   }
@@ -127,6 +129,7 @@ export class Recorder {
     { until: isSettled, on = 'main', timeoutMs = RESPONSE_TIMEOUT_MS }: CallOptions<Response>,
   ): Promise<{ response?: Response; failure?: string }> {
     let response: Response;
+
     const attempt = async () => {
       const client = await this.client(on);
       try {
@@ -143,6 +146,7 @@ export class Recorder {
       }
       return (isSettled?.(response) ?? true) && { response };
     };
+
     return until(attempt, { what: () => `a response other than ${render(this.#normaliser.normalise(response))}` });
   }
 

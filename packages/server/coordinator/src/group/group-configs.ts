@@ -56,6 +56,7 @@ export function brokerGroupConfigs(config: GroupCoordinatorConfig): GroupConfigs
     heartbeatIntervalMs: config.shareHeartbeatIntervalMs,
     assignmentIntervalMs: config.shareAssignmentIntervalMs,
   };
+
   const streams: StreamsGroupConfig = {
     sessionTimeoutMs: config.streamsSessionTimeoutMs,
     heartbeatIntervalMs: config.streamsHeartbeatIntervalMs,

@@ -132,6 +132,7 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
     this.#image = options.image ?? EMPTY_CLUSTER;
     const assignors = assignorsFrom(config.consumerAssignors);
     assert(assignors.size > 0, 'group.consumer.assignors lists no known assignor');
+
     const groupConfigs = options.groupConfigs ?? brokerGroupConfigs(config);
     const settings = { config, groupConfigs, assignors, random, image: () => this.#image };
     this.runtime = new CoordinatorRuntime({
@@ -143,6 +144,7 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
       emit: (effect) => this.emit(effect),
       logger,
     });
+
     this.#router = {
       runtime: this.runtime,
       config,

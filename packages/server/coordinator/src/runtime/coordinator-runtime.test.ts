@@ -48,6 +48,7 @@ function fixture(options: { appendLingerMs?: number; maxBatchBytes?: number } = 
   const shards: WordShard[] = [];
   const effects: RuntimeEffect[] = [];
   const outcomes: string[] = [];
+
   const runtime = new CoordinatorRuntime<WordShard, string>({
     createShard: (environment) => {
       const shard = new WordShard(environment);
@@ -71,15 +72,18 @@ function fixture(options: { appendLingerMs?: number; maxBatchBytes?: number } = 
     emit: (effect) => effects.push(effect),
     logger: silentLogger,
   });
+
   const take = (): RuntimeEffect[] => {
     runtime.flush();
     return effects.splice(0);
   };
+
   const note =
     (name: string) =>
     (error: ErrorCode, response: unknown, nowMs: number): void => {
       outcomes.push(`${name} ${errorName(error)} ${String(response)} at ${nowMs}`);
     };
+
   const say = (word: string, nowMs: number): void =>
     runtime.write(0, () => decided([word], word.length), note(word), nowMs);
   const load = (): WordShard => {
@@ -125,6 +129,7 @@ test('a failed append reverts its records and everything decided on top of them'
   runtime.onAppended(0, 2, 1, 1);
   say('lost', 2);
   take();
+
   say('built on it', 3);
   runtime.write(0, () => answered('read after it'), note('reader'), 3);
   runtime.onAppendFailed(0, 3, ErrorCode.NOT_ENOUGH_REPLICAS, 4);
@@ -134,6 +139,7 @@ test('a failed append reverts its records and everything decided on top of them'
     'built on it NOT_ENOUGH_REPLICAS null at 4',
     'reader NOT_ENOUGH_REPLICAS null at 4',
   ]);
+
   say('again', 5);
   assert.deepEqual(appendsOf(take()), ['5 1: again@5']);
   runtime.onAppended(0, 5, 2, 6);
@@ -250,6 +256,7 @@ test('a load replays records, skips unknown types and ends transactions; request
   const control = { baseOffset: 15, producerId: 7, producerEpoch: 0, isTransactional: true, isControlBatch: true };
   load.replay(new RecordBatch(buildBatch({ records: [marker], ...control })), 12);
   load.complete(12, 16, 20);
+
   const shard = shards[0]!;
   assert.deepEqual(
     [...shard.words],
@@ -258,9 +265,11 @@ test('a load replays records, skips unknown types and ends transactions; request
       ['b', 12],
     ],
   );
+
   runtime.onCommitted(0, 15, 20);
   say('early', 20);
   assert.deepEqual(outcomes, ['early COORDINATOR_LOAD_IN_PROGRESS null at 20']);
+
   runtime.onCommitted(0, 16, 21);
   assert.deepEqual(shard.events, ['end of transaction 7 true', 'loaded at 21']);
   say('c', 22);
@@ -316,6 +325,7 @@ test('checkpoints are not replayed, and onWritten gets the outcome of their writ
   runtime.onAppended(0, 2, 1, 2);
   runtime.onCommitted(0, 1, 2);
   runtime.write(0, () => checkpoint('bad'), note('bad'), 3);
+
   take();
   runtime.onAppendFailed(0, 3, ErrorCode.MESSAGE_TOO_LARGE, 4);
   assert.equal(shard.words.size, 0);
@@ -374,6 +384,7 @@ test('records of a transaction get their own batch, and its end marker follows a
   const end = { producerId: 7, producerEpoch: 1, coordinatorEpoch: 0, isCommit: true, transactionVersion: 0 };
   runtime.endTransaction(0, end, note('end'), 1);
   say('last', 1);
+
   const effects = take();
   assert.deepEqual(appendsOf(effects), [
     '2 0: before@1',
@@ -382,6 +393,7 @@ test('records of a transaction get their own batch, and its end marker follows a
     '5 3: commit of 7',
     '6 4: last@1',
   ]);
+
   const producers = effects.map((effect) => (effect.type === 'append' ? effect.producer : undefined));
   assert.deepEqual(producers, [null, producer, null, undefined, null]);
   for (const [i, appendId] of [2, 3, 4, 5, 6].entries()) runtime.onAppended(0, appendId, i + 1, 2);
@@ -418,6 +430,7 @@ test('an exception fails its request and those in the same batch; the partition 
   const fail = (): never => {
     throw new Error('a bug');
   };
+
   say('kept', 1);
   take();
   say('beside', 2);
@@ -425,11 +438,13 @@ test('an exception fails its request and those in the same batch; the partition 
   runtime.read(0, fail, note('reader'), 2);
   say('poison', 3);
   assert.deepEqual([...shard.words.keys()], ['kept']);
+
   const failAtFirst = (error: ErrorCode, _response: unknown, nowMs: number): void =>
     error === ErrorCode.NONE ? fail() : note('listener')(error, null, nowMs);
   runtime.write(0, () => answered('lost'), failAtFirst, 4);
   say('next', 4);
   assert.deepEqual(appendsOf(take()), ['4 1: next@4']);
+
   runtime.onAppended(0, 2, 1, 5);
   runtime.onAppended(0, 4, 2, 5);
   runtime.onCommitted(0, 2, 5);

@@ -102,6 +102,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     this.#timeline = new Timeline();
     this.#deferred = new DeferredWrites(this.#options.writeTimeoutMs);
     this.#firstAppendId = this.#options.nextAppendId();
+
     const { createShard, serde, emit } = this.#options;
     const logger = this.#options.logger.child({ partition: this.partition });
     const timers = this.#shardTimers();
@@ -112,6 +113,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
       timers,
       logger,
     });
+
     const load = new PartitionLoad({
       shard: this.#shard,
       serde,
@@ -175,10 +177,12 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
       } else this.#complete(complete, ErrorCode.UNKNOWN_SERVER_ERROR, null, nowMs);
       return;
     }
+
     if (verdict.kind === 'rejection') {
       this.#complete(complete, verdict.error, null, nowMs, verdict.message);
       return;
     }
+
     this.#defer(verdict, complete, nowMs);
     this.#maybeFlush(nowMs);
   }
@@ -244,10 +248,12 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     if (producer !== null) this.flush();
     const encoded = decision.records.map((record) => this.#options.serde.encode(record));
     if (decision.isAtomic) this.#makeRoomFor(sizeUpperBound(encoded));
+
     for (const [index, record] of decision.records.entries()) {
       const bytes = encoded[index]!;
       if (!decision.isAtomic) this.#makeRoomFor(sizeUpperBound([bytes]));
       const offset = this.#timeline.nextOffset;
+
       this.#open ??= new PendingBatch(
         this.#options.nextAppendId(),
         offset,
@@ -258,9 +264,11 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
       if (decision.replayRecords) {
         this.#shard.replay(record, { offset, producerId: producer?.producerId ?? -1 });
       }
+
       this.#open.append(bytes, nowMs);
       this.#timeline.advanceTo(offset + 1);
     }
+
     if (producer !== null) this.flush();
   }
 

@@ -11,6 +11,7 @@ test('changes are visible immediately, and in the committed state once their off
   timeline.advanceTo(1);
   map.set('a', 2);
   map.set('b', 3);
+
   timeline.advanceTo(2);
   assert.deepEqual(
     [...map],
@@ -20,6 +21,7 @@ test('changes are visible immediately, and in the committed state once their off
     ],
   );
   assert.deepEqual([...map.committedEntries()], []);
+
   timeline.commitTo(1);
   assert.deepEqual([...map.committedEntries()], [['a', 1]]);
   timeline.commitTo(2);
@@ -77,10 +79,12 @@ test('random changes, commits and reverts match a snapshot taken at each offset'
     const random = seededRandom(seed);
     const timeline = new Timeline();
     const map = new TimelineMap<number, number>(timeline);
+
     // The content of the map when the next offset was the key.
     const states = new Map<number, Map<number, number>>([[0, new Map()]]);
     let next = 0;
     let committed = 0;
+
     for (let step = 0; step < 200; step++) {
       const dice = random.int(10);
       if (dice < 7) {
@@ -96,6 +100,7 @@ test('random changes, commits and reverts match a snapshot taken at each offset'
         next = committed + random.int(next - committed + 1);
         timeline.revertTo(next);
       }
+
       const sorted = (entries: Iterable<[number, number]>) => [...entries].sort(([a], [b]) => a - b);
       assert.deepEqual(sorted(map), sorted(states.get(next)!), `seed ${seed} step ${step}`);
       assert.deepEqual(sorted(map.committedEntries()), sorted(states.get(committed)!), `seed ${seed} step ${step}`);

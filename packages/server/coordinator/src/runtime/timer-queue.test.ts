@@ -48,6 +48,7 @@ test('random schedules fire in the order of a sorted list', () => {
     const timers = new TimerQueue<string>();
     const model = new Map<string, { deadlineMs: number; order: number }>();
     let nowMs = 0;
+
     for (let step = 0; step < 300; step++) {
       const key = `k${random.int(12)}`;
       if (random.int(5) === 0) {
@@ -58,6 +59,7 @@ test('random schedules fire in the order of a sorted list', () => {
         timers.schedule(key, deadlineMs, String(step));
         model.set(key, { deadlineMs, order: step });
       }
+
       if (random.int(4) === 0) {
         nowMs += random.int(30);
         const due = [...model].filter(([, timer]) => timer.deadlineMs <= nowMs);
@@ -66,6 +68,7 @@ test('random schedules fire in the order of a sorted list', () => {
         const expected = due.map(([name, timer]) => `${name}:${timer.order}`);
         assert.deepEqual(drain(timers, nowMs), expected, `seed ${seed} step ${step}`);
       }
+
       const earliest = model.size === 0 ? null : Math.min(...[...model.values()].map((timer) => timer.deadlineMs));
       assert.equal(timers.nextDeadlineMs(), earliest, `seed ${seed} step ${step}`);
     }

@@ -50,6 +50,7 @@ export class TimerQueue<T> {
       entry.sequence = sequence;
       return;
     }
+
     this.cancel(key);
     const fresh = {
       key,

@@ -69,15 +69,18 @@ function acknowledgeInBatch(
 ): ShareProblem | null {
   const { whole } = batch;
   const { firstOffset, lastOffset, acknowledgeTypes } = acknowledged;
+
   if (whole !== null) {
     if (whole.memberId === NO_MEMBER)
       return invalidState('The batch cannot be acknowledged. The batch is not in the acquired state.');
     if (whole.memberId !== memberId) return invalidState('Member is not the owner of batch record');
     if (whole.isChanging) return invalidState(CHANGING);
+
     const isSimple =
       batch.isWithin(firstOffset, lastOffset) &&
       acknowledgeTypes.length === 1 &&
       !inFlightRecords.startsInside(batch.firstOffset, batch.lastOffset);
+
     if (isSimple) {
       if (whole.state !== RecordState.ACQUIRED)
         return invalidState('The batch cannot be acknowledged. The batch is not in the acquired state.');
@@ -91,10 +94,12 @@ function acknowledgeInBatch(
         nowMs,
       );
     }
+
     if (whole.state !== RecordState.ACQUIRED)
       return invalidState('The batch cannot be acknowledged. The subset batch is not in the acquired state.');
     batch.split(inFlightRecords.locks);
   }
+
   for (const { firstOffset: offset, state } of batch.states()) {
     if (offset < firstOffset || offset < inFlightRecords.startOffset) continue;
     if (offset > lastOffset) break;
@@ -103,6 +108,7 @@ function acknowledgeInBatch(
       checkOffset(state, memberId) ?? acknowledgeState(inFlightRecords, state, offset, offset, type, changes, nowMs);
     if (problem !== null) return problem;
   }
+
   return null;
 }
 
@@ -129,6 +135,7 @@ function acknowledgeState(
     state.setLock(inFlightRecords.locks.add(state.memberId, firstOffset, lastOffset, nowMs + recordLockDurationMs));
     return null;
   }
+
   if (!state.startLeaving(stateAfter[type]!, deliveryCountLimit))
     return invalidState('Unable to acknowledge records for the batch');
   changes.push(stateChange(firstOffset, lastOffset, state));

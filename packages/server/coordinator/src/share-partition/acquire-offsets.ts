@@ -20,6 +20,7 @@ export function acquireOffsets(
   const limit = throttleLimit(deliveryCountLimit);
   const single: AcquiredRecords[] = [];
   let throttledTo: number | null = null;
+
   for (const { firstOffset: offset, state } of batch.states()) {
     if (offset < firstOffset) continue;
     if (offset > lastOffset) break;
@@ -33,5 +34,6 @@ export function acquireOffsets(
     single.push({ firstOffset: offset, lastOffset: offset, deliveryCount: state.deliveryCount });
     if (isLast || (isRecordLimit && single.length === maxRecords) || single.length === throttledTo) break;
   }
+
   return { records: mergeAdjacent(single), count: single.length };
 }

@@ -24,16 +24,20 @@ export function acquire(
   const last = fetched.batches.at(-1);
   if (acquisition.maxRecords <= 0 || first === undefined || last === undefined) return nothingAcquired;
   if (last.lastOffset < inFlightRecords.startOffset) return nothingAcquired;
+
   const { maxRecords, lastOffset } = limits(inFlightRecords, acquisition, last.lastOffset);
   if (maxRecords <= 0) return nothingAcquired;
+
   const run = { ...acquisition, maxRecords, inFlightRecords, batches: fetched.batches, nowMs };
   archiveStale(inFlightRecords, acquisition.fetchOffset, first.baseOffset);
   const baseOffset = adjustedBase(inFlightRecords, first.baseOffset);
   // When the limit of record locks is reached, only records that are already in flight may be acquired. If the fetch returned none of those records, they are gone from the log.
   if (lastOffset < baseOffset) return nothingAcquired;
+
   const inFlight = inFlightRecords.batches.range(Math.min(first.baseOffset, baseOffset), lastOffset);
   if (inFlight.length === 0)
     return withoutAborted(inFlightRecords, acquireNew(run, baseOffset, lastOffset, maxRecords), fetched);
+
   const acquired = acquireAmong(run, inFlight, first.baseOffset, baseOffset, lastOffset);
   if (acquired.records.length === 0) return acquired;
   inFlightRecords.closeGapTo(acquired.records.at(-1)!.lastOffset + 1);
@@ -72,6 +76,7 @@ function acquireAmong(
   let { maxRecords } = run;
   let count = 0;
   let gapOffset = baseOffset;
+
   for (const batch of inFlight) {
     if (count >= maxRecords) break;
     if (inFlightRecords.isGapOpen) {
@@ -83,12 +88,14 @@ function acquireAmong(
       gapOffset = batch.lastOffset + 1;
       if (count >= maxRecords) break;
     }
+
     const limit = throttleLimit(inFlightRecords.settings.deliveryCountLimit);
     const isThrottledBatch = isThrottled(batch, firstOffset, lastOffset, limit);
     if (isThrottledBatch && count > 0) {
       maxRecords = 0;
       break;
     }
+
     const remaining = maxRecords - count;
     const isPart = !batch.isWithin(firstOffset, lastOffset) || (run.isRecordLimit && batch.length > remaining);
     if (isPart || batch.whole === null || isThrottledBatch) {
@@ -96,6 +103,7 @@ function acquireAmong(
         if (!batch.whole.isAcquirable) continue;
         batch.split(inFlightRecords.locks);
       }
+
       const found = acquireOffsets(run, batch, firstOffset, lastOffset, remaining);
       records.push(...found.records);
       count += found.count;
@@ -103,8 +111,10 @@ function acquireAmong(
         maxRecords = 0;
         break;
       }
+
       continue;
     }
+
     if (!acquireWhole(run, batch)) continue;
     records.push({
       firstOffset: batch.firstOffset,
@@ -113,12 +123,14 @@ function acquireAmong(
     });
     count += batch.length;
   }
+
   const end = inFlight.at(-1)!.lastOffset;
   if (count < maxRecords && end < lastOffset) {
     const found = acquireNew(run, end + 1, lastOffset, maxRecords - count);
     records.push(...found.records);
     count += found.count;
   }
+
   return { records, count };
 }
 

@@ -30,6 +30,7 @@ export function archiveRecords(
       isAny = true;
     }
   }
+
   return isAny;
 }
 

@@ -126,6 +126,7 @@ export class InFlightRecords {
     if (!this.#canMoveStart()) return false;
     const { lastOffset, count } = this.#completedPrefix();
     if (lastOffset === -1) return false;
+
     const end = this.batches.last!.lastOffset;
     if (lastOffset === end) {
       this.startOffset = end + 1;
@@ -134,12 +135,14 @@ export class InFlightRecords {
       this.deliveryCompleteCount = 0;
       return true;
     }
+
     const at = this.batches.floor(lastOffset)!;
     const isWhole = lastOffset === at.lastOffset;
     const next = isWhole ? this.batches.higher(lastOffset)!.firstOffset : lastOffset + 1;
     this.startOffset = Math.max(next, this.startOffset);
     if (isWhole && this.isGapOpen) this.startOffset = Math.min(this.gap!.startOffset, this.startOffset);
     this.deliveryCompleteCount -= count;
+
     // Only whole batches are removed. If a batch is completed in part, the start offset lies inside it.
     const lastGone = isWhole ? at : this.batches.lower(at.firstOffset);
     if (lastGone !== undefined) this.batches.removeTo(lastGone.firstOffset);

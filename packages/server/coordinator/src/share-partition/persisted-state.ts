@@ -35,6 +35,7 @@ export function restoreInFlightRecords(
   inFlightRecords.endOffset = startOffset;
   let gapOffset = -1;
   let lastOffset = startOffset - 1;
+
   for (const batch of stateBatches) {
     const { deliveryState } = batch;
     if (batch.firstOffset < startOffset || batch.lastOffset < batch.firstOffset || !isRecordState(deliveryState))
@@ -42,6 +43,7 @@ export function restoreInFlightRecords(
         error: ErrorCode.UNKNOWN_SERVER_ERROR,
         message: 'The persisted state of the share partition is invalid',
       };
+
     if (gapOffset === -1 && batch.firstOffset > lastOffset + 1) gapOffset = lastOffset + 1;
     ({ lastOffset } = batch);
     const state = new InFlightState(inFlightRecords.locks, deliveryState, batch.deliveryCount, NO_MEMBER, null);
@@ -49,6 +51,7 @@ export function restoreInFlightRecords(
     inFlightRecords.batches.put(inFlight);
     if (isTerminal(deliveryState)) inFlightRecords.deliveryCompleteCount += inFlight.length;
   }
+
   if (inFlightRecords.batches.size === 0) return null;
   inFlightRecords.mayHaveAvailable = true;
   inFlightRecords.endOffset = lastOffset;

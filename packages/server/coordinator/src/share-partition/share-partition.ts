@@ -229,6 +229,7 @@ export class SharePartition {
     const write = this.#writes.get(writeId);
     assert(write !== undefined, 'write has already completed');
     this.#writes.delete(writeId);
+
     const { changes, complete } = write;
     const problem = failure === null ? null : persisterProblem(failure);
     if (complete === null) {
@@ -236,6 +237,7 @@ export class SharePartition {
       this.#inFlightRecords.moveStart();
       return;
     }
+
     let hasAvailable = false;
     if (problem === null) {
       for (const { state } of changes) {
@@ -246,6 +248,7 @@ export class SharePartition {
       const hasMoved = this.#inFlightRecords.moveStart();
       if (hasMoved || hasAvailable) this.#effects.push({ type: 'wake' });
     } else this.#revert(changes);
+
     complete(problem);
   }
 

@@ -120,6 +120,7 @@ export class ShareCoordinator extends Coordinator<ShareStateShard, ShareRecord, 
     let missing = results.reduce((count, { partitions }) => count + partitions.length, 0);
     const finish = (): void => respond({ results } as ShareStateResponse<K>);
     if (missing === 0) finish();
+
     for (const [topicIndex, { topicId, partitions }] of topics.entries()) {
       for (const [index, data] of partitions.entries()) {
         const key = { groupId: request.groupId, topicId, partition: data.partition };

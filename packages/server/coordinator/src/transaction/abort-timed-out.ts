@@ -19,6 +19,7 @@ export function abortTimedOut(deps: TransactionDependencies, nowMs: number): Dec
   startAllMarkers(deps, nowMs);
   const records: TransactionRecord[] = [];
   const listeners: Decision<null, TransactionRecord>['onWritten'][] = [];
+
   for (const [transactionalId, view] of deps.store.entries()) {
     if (!isTimedOut(view, nowMs)) continue;
     const verdict = fenceAndAbort(deps, transactionalId, view, null, nowMs);
@@ -28,6 +29,7 @@ export function abortTimedOut(deps: TransactionDependencies, nowMs: number): Dec
     records.push(...verdict.records);
     listeners.push(verdict.onWritten);
   }
+
   return {
     ...decidedNonAtomically(records),
     onWritten: (error, endMs) => {

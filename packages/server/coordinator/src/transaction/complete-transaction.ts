@@ -77,6 +77,7 @@ export function onMarkersWritten(
   const done = results.filter(({ errorCode }) => doneErrors.has(errorCode));
   const metadata = markers.onWritten(transactionalId, attempt, done);
   if (metadata === null) return nothing;
+
   const fenced = results.find(({ errorCode }) => fencedErrors.has(errorCode));
   if (fenced !== undefined) {
     const { topic, partition, errorCode } = fenced;
@@ -87,6 +88,7 @@ export function onMarkersWritten(
     markers.giveUp(transactionalId);
     return nothing;
   }
+
   if (markers.remaining(transactionalId, metadata).isEmpty)
     return completeTransaction(deps, transactionalId, metadata, nowMs);
   timers.schedule(markersTimer(transactionalId), nowMs + MARKER_RETRY_MS, null, () => {

@@ -25,6 +25,7 @@ export function describeTransaction(
       errorCode: ErrorCode.TRANSACTIONAL_ID_NOT_FOUND,
     });
   }
+
   return newDescribeTransactionsResponseTransactionState({
     transactionalId,
     transactionState: metadata.state,

@@ -58,9 +58,11 @@ function endWithEpochBump(deps: TransactionDependencies, call: EndTransactionCal
   const { transactionalId, producerId, producerEpoch, isCommit } = call;
   const view = deps.store.get(transactionalId);
   if (view === undefined) return rejected(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+
   const { metadata, isPending } = view;
   // Check for a pending change before the producer ID: the producer may have received its new ID before that change is committed.
   if (isPending) return rejected(ErrorCode.CONCURRENT_TRANSACTIONS);
+
   const isEnded = metadata.state === 'CompleteCommit' || metadata.state === 'CompleteAbort';
   const isRepeatedOverReplacement =
     metadata.previousProducerId === producerId &&
@@ -71,6 +73,7 @@ function endWithEpochBump(deps: TransactionDependencies, call: EndTransactionCal
     return rejected(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
   if (producerEpoch !== metadata.producerEpoch && !(isEnded && isRepeated)) return rejected(ErrorCode.PRODUCER_FENCED);
   if (metadata.state === 'Ongoing') return bumpAndEnd(deps, call, metadata, nowMs);
+
   if (isRepeated && hasOutcome(metadata, isCommit)) {
     return answered({
       errorCode: ErrorCode.NONE,
@@ -78,6 +81,7 @@ function endWithEpochBump(deps: TransactionDependencies, call: EndTransactionCal
       producerEpoch: metadata.producerEpoch,
     });
   }
+
   // Accept an abort even without an open transaction. A client that does not know whether its transaction has begun aborts it to be safe.
   if (!isCommit && !(isEnded && isRepeated)) return bumpAndEnd(deps, call, metadata, nowMs);
   return rejectInvalidState(deps, call, metadata);

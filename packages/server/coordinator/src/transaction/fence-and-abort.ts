@@ -39,6 +39,7 @@ export function fenceAndAbort<R>(
     const onFailed = (): void => deps.store.keepFailedFence(transactionalId, producerEpoch);
     return decideEnd(deps, transactionalId, after, response, onFailed);
   }
+
   const nextProducerId = isEpochExhausted(metadata.producerEpoch) ? deps.takeProducerId() : NO_PRODUCER_ID;
   if (nextProducerId === null) return rejected(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
   const after = prepared(metadata, { ...end, transactionVersion, nextProducerId }, nowMs);

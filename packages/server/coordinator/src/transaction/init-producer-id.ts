@@ -34,13 +34,16 @@ export function initProducerId(
   const timeoutMs = call.enableTwoPhaseCommit ? NO_TIMEOUT_MS : call.timeoutMs;
   const known = deps.store.get(transactionalId);
   if (known?.isPending) return rejected(ErrorCode.CONCURRENT_TRANSACTIONS);
+
   const metadata = known?.metadata ?? created(deps, timeoutMs, nowMs);
   if (metadata === null) return rejected(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
   if (expected !== null && !isOwnProducer(metadata, expected)) return rejected(ErrorCode.PRODUCER_FENCED);
   if (known !== undefined && metadata.state === 'Ongoing')
     return fenceAndAbort(deps, transactionalId, known, noProducer(ErrorCode.CONCURRENT_TRANSACTIONS), nowMs);
+
   const next = nextProducer(deps, metadata, expected);
   if (typeof next === 'number') return rejected(next);
+
   const { producerId, producerEpoch } = next;
   const after = initialized(metadata, { ...next, timeoutMs }, nowMs);
   deps.logger.info({ transactionalId, producerId, producerEpoch }, 'initialized a transactional producer');
@@ -84,6 +87,7 @@ function nextProducer(
     const last = expected === null ? NO_PRODUCER_EPOCH : producerEpoch;
     return { producerId: fresh, producerEpoch: 0, lastProducerEpoch: last };
   }
+
   if (expected === null) return { producerId, producerEpoch: producerEpoch + 1, lastProducerEpoch: NO_PRODUCER_EPOCH };
   if (producerEpoch === NO_PRODUCER_EPOCH || isCurrent)
     return { producerId, producerEpoch: producerEpoch + 1, lastProducerEpoch: producerEpoch };

@@ -60,6 +60,7 @@ export class PendingMarkers {
     if (markers === undefined || markers.isGivenUp) return;
     const { metadata, remaining } = markers;
     markers.attempt = this.#options.nextAttempt();
+
     this.#options.emit({
       type: 'writeMarkers',
       partition: this.#options.partition,

@@ -137,6 +137,7 @@ function list(
     transactionalIdPattern === null || transactionalIdPattern === '' ? null : compileRe2(transactionalIdPattern);
   if (typeof pattern === 'string')
     return newListTransactionsResponse({ errorCode: ErrorCode.INVALID_REGULAR_EXPRESSION, unknownStateFilters: [] });
+
   const filter: TransactionFilter = {
     states: stateFilters.length === 0 ? null : new Set(states),
     producerIds: producerIdFilters.length === 0 ? null : new Set(producerIdFilters.map(Number)),
@@ -144,6 +145,7 @@ function list(
     pattern,
   };
   const response = newListTransactionsResponse({ unknownStateFilters });
+
   for (const partition of runtime.partitions()) {
     runtime.read(
       partition,
@@ -152,6 +154,7 @@ function list(
       nowMs,
     );
   }
+
   return response;
 }
 

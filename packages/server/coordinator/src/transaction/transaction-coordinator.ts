@@ -48,6 +48,7 @@ export class TransactionCoordinator extends Coordinator<
     const emit = (effect: TransactionCoordinatorEffect): void => this.emit(effect);
     let lastMarkerAttempt = 0;
     const nextMarkerAttempt = (): number => ++lastMarkerAttempt;
+
     this.runtime = new CoordinatorRuntime({
       createShard: (environment) =>
         new TransactionShard(environment, { config, takeProducerId, transactionVersion, nextMarkerAttempt, emit }),
@@ -58,6 +59,7 @@ export class TransactionCoordinator extends Coordinator<
       emit,
       logger,
     });
+
     const partitionFor = (transactionalId: string): number => this.partitionFor(transactionalId);
     this.#router = { runtime: this.runtime, config, partitionFor };
   }

@@ -106,9 +106,11 @@ export function prepared(
   const { producerEpoch } = current;
   const isLastEpoch = producerEpoch === MAX_PRODUCER_EPOCH;
   assert(end.isCommit ? !isLastEpoch : true, 'cannot commit in the last epoch');
+
   const epochs = supportsEpochBump(end.transactionVersion)
     ? { producerEpoch: isLastEpoch ? producerEpoch : producerEpoch + 1, lastProducerEpoch: producerEpoch }
     : {};
+
   return change(current, {
     ...epochs,
     state: end.isCommit ? 'PrepareCommit' : 'PrepareAbort',

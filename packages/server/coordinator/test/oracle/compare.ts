@@ -21,6 +21,7 @@ export async function compareWithJvm(jvm: KafkaJvm, hosts: readonly NamedHost[])
   const className = 'org.apache.kafka.coordinator.group.GroupCoordinatorOracle';
   const outputs = await runOracle(jvm, className, commands, 120_000);
   let index = 0;
+
   for (const { name, host } of hosts) {
     const kinds = new Map<number, GroupRequestKind>();
     const answered = tokensOf(outputs.slice(index, index + host.steps.length));
@@ -36,6 +37,7 @@ export async function compareWithJvm(jvm: KafkaJvm, hosts: readonly NamedHost[])
       index++;
     }
   }
+
   return index;
 }
 

@@ -122,6 +122,7 @@ export function eventsOf(effects: readonly GroupCoordinatorEffect[], answered: R
     apiCodecs.get(apiKey)!.response.encode(writer, message, version);
     return [responseText(token, kind, writer.toBytes())];
   });
+
   return events.sort();
 }
 

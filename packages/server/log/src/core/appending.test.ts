@@ -12,6 +12,7 @@ describe('appending as a leader', () => {
     const fixture = new LogFixture();
     const log = fixture.open();
     const result = log.appendAsLeader(batchOf(['a', 'b']), { leaderEpoch: 3 });
+
     assert.deepEqual(result, {
       errorCode: ErrorCode.NONE,
       errorMessage: null,
@@ -27,9 +28,11 @@ describe('appending as a leader', () => {
       sizeInBytes: result.sizeInBytes,
       lastLeaderEpoch: 3,
     });
+
     const second = log.appendAsLeader(batchOf(['c']), { leaderEpoch: 3 });
     assert.equal(second.firstOffset, 2);
     assert.deepEqual([log.logEndOffset, log.size, fixture.appended.length], [0, 0, 0]);
+
     fixture.endTurn();
     assert.deepEqual(fixture.appended, ['t-0:3']);
     assert.equal(log.size, result.sizeInBytes + second.sizeInBytes);
@@ -68,6 +71,7 @@ describe('appending as a leader', () => {
     const log = fixture.open();
     const corrupt = batchOf(['a']);
     corrupt[40]! ^= 1;
+
     const codes = [
       corrupt,
       batchOf(['a'.repeat(1000)]),
@@ -75,6 +79,7 @@ describe('appending as a leader', () => {
       batchOf(['a'], { baseOffset: 7 }),
       batchOf(['a'], { timestamp: START_MS + 2 * 3_600_000 }),
     ].map((bytes) => log.appendAsLeader(bytes, { leaderEpoch: 0 }).errorCode);
+
     assert.deepEqual(codes, [
       ErrorCode.CORRUPT_MESSAGE,
       ErrorCode.MESSAGE_TOO_LARGE,
@@ -82,6 +87,7 @@ describe('appending as a leader', () => {
       ErrorCode.INVALID_RECORD,
       ErrorCode.INVALID_TIMESTAMP,
     ]);
+
     fixture.endTurn();
     assert.deepEqual(fixture.appended, []);
     assert.deepEqual([log.logEndOffset, log.size, log.segmentCount], [0, 0, 1]);
@@ -94,14 +100,17 @@ describe('appending as a leader', () => {
     const producer = { producerId: 5, producerEpoch: 0 };
     appendValues(fixture, log, ['a', 'b'], { ...producer, baseSequence: 0 });
     appendValues(fixture, log, ['c'], { ...producer, baseSequence: 2 });
+
     const again = appendValues(fixture, log, ['a', 'b'], { ...producer, baseSequence: 0 });
     assert.deepEqual(
       [again.errorCode, again.isDuplicate, again.firstOffset, again.lastOffset, again.logAppendTimeMs],
       [ErrorCode.NONE, true, 0, 1, START_MS],
     );
+
     const gap = appendValues(fixture, log, ['d'], { ...producer, baseSequence: 9 });
     assert.equal(gap.errorCode, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER);
     assert.deepEqual(readValues(log), ['0:a', '1:b', '2:c']);
+
     assert.deepEqual(log.activeProducers(), [
       {
         producerId: 5,

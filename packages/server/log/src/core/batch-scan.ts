@@ -67,6 +67,7 @@ export class BatchScan {
     const position = this.#next;
     const at = this.#locate(position);
     if (at < 0) return false;
+
     const length = readInt32(this.#block, at + 8);
     const isBatch = this.#block[at + 16]! >= MAGIC_V2;
     if (length < MIN_RECORD_SIZE || (isBatch && length < RECORD_BATCH_OVERHEAD - LOG_OVERHEAD)) {
@@ -75,6 +76,7 @@ export class BatchScan {
         position,
       });
     }
+
     this.position = position;
     this.size = LOG_OVERHEAD + length;
     this.#next = position + this.size;
@@ -85,6 +87,7 @@ export class BatchScan {
         position,
       });
     }
+
     this.#previousOffset = this.lastOffset;
     return true;
   }

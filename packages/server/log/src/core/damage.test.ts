@@ -68,12 +68,14 @@ describe('wrong index entries', () => {
           before.set(path, old);
           overwrite(fixture, path, make(random, old.length, old));
         }
+
         const reopened = fixture.open();
         assert.deepEqual(readAll(reopened), allValues, `seed ${seed}`);
         for (let offset = 0; offset < VALUES; offset++) {
           assert.deepEqual(readAt(reopened, offset), { errorCode: ErrorCode.NONE, first: `${offset}:v${offset}` });
         }
         assert.equal(appendValues(fixture, reopened, ['more']).firstOffset, VALUES);
+
         // Zeros and random bytes may also lead to the start of the segment, which is not wrong.
         if (name.startsWith('position')) {
           for (const [path, old] of before) assert.deepEqual(bytesOf(fixture, path), old, `seed ${seed}: ${path}`);

@@ -124,11 +124,13 @@ test('encodes and decodes meta.properties like Java', () => {
     nodeId: 7,
     directoryId: null,
   });
+
   const odd = { ...properties, clusterId: ' a:b=c\\é' };
   const escaped = encodeMetaProperties(odd, '');
   assert.match(text(escaped), /^cluster\.id=\\ a\\:b\\=c\\\\\\u00e9$/m);
   assert.deepEqual(decodeMetaProperties(escaped, 'f'), odd);
   assert.throws(() => decodeMetaProperties(Buffer.from('a=\\u1'), 'f'), CorruptDataError);
+
   const broken = ['version=1\nnode.id=1', 'version=1\ncluster.id=x', 'version=2', 'version=1\ncluster.id=x\nnode.id=y'];
   for (const content of broken) assert.throws(() => decodeMetaProperties(Buffer.from(content), 'f'), CorruptDataError);
 });

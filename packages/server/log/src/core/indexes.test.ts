@@ -70,12 +70,15 @@ test('an offset index removes the entries from an offset on', () => {
     [1014, 30],
   ] as const)
     index.append(offset, position);
+
   index.entries.writePending();
   index.truncateTo(1010);
   assert.equal(index.lastOffset, 1009);
+
   index.truncateTo(1009);
   assert.equal(index.lastOffset, 1004);
   assert.equal(hexOf('/i'), '000000040000000a');
+
   index.append(1005, 15);
   index.entries.writePending();
   assert.equal(hexOf('/i'), '000000040000000a' + '000000050000000f');
@@ -129,6 +132,7 @@ test('an index with many entries returns the same results from memory and from t
   let index = newOffsetIndex();
   const entries: [number, number][] = [];
   let offset = 1000;
+
   for (let i = 0; i < 5000; i++) {
     offset += 1 + random.int(10);
     entries.push([offset, i * 4096]);
@@ -140,14 +144,17 @@ test('an index with many entries returns the same results from memory and from t
       while (entries.length > 0 && entries.at(-1)![0] >= cut) entries.pop();
       offset = entries.at(-1)?.[0] ?? 1000;
     }
+
     if (random.int(1500) === 0) {
       index.entries.writePending();
       index.entries.releaseMemory();
     }
+
     if (random.int(1500) === 0) {
       index.entries.writePending();
       index = newOffsetIndex(false);
     }
+
     const wanted = 1000 + random.int(offset - 998);
     assert.equal(index.lookup(wanted), entries.findLast((entry) => entry[0] <= wanted)?.[1] ?? 0);
     assert.equal(index.entries.count, entries.length);
@@ -165,11 +172,13 @@ test('a transaction index returns the overlapping transactions, and whether late
   const index = new TransactionIndex(storage.file('/x'), true);
   const all = [txn(1, 1000, 1010, 1005), txn(2, 1005, 1020, 1021), txn(3, 1030, 1040, 1035), txn(4, 1035, 1050, 1051)];
   for (const entry of all) index.append(entry);
+
   const collect = (from: number, to: number): [number[], boolean] => {
     const found: AbortedTxn[] = [];
     const isComplete = index.collect(from, to, found);
     return [found.map((entry) => entry.producerId), isComplete];
   };
+
   assert.deepEqual(collect(1000, 1100), [[1, 2, 3, 4], false]);
   assert.deepEqual(collect(1000, 1005), [[1], true]);
   assert.deepEqual(collect(1000, 1006), [[1, 2], true]);
@@ -177,11 +186,13 @@ test('a transaction index returns the overlapping transactions, and whether late
   assert.deepEqual(collect(1041, 1045), [[4], true]);
   assert.deepEqual(collect(1051, 1052), [[], false]);
   assert.deepEqual(collect(1045, 1020), [[], true]);
+
   index.entries.writePending();
   assert.equal(
     hexOf('/x').slice(0, 68),
     '0000' + '0000000000000001' + '00000000000003e8' + '00000000000003f2' + '00000000000003ed',
   );
+
   index.truncateTo(1040);
   assert.deepEqual(new TransactionIndex(storage.file('/x'), false).all(), all.slice(0, 2).concat());
   assert.throws(() => index.check(1011), CorruptDataError);

@@ -24,21 +24,25 @@ test('records an epoch once, and removes entries that contradict it', () => {
     [2, 10],
   ]);
   assert.equal(changes(), 2);
+
   epochs.assign(3, 10);
   assert.deepEqual(listOf(epochs), [
     [0, 0],
     [3, 10],
   ]);
+
   epochs.assign(4, 3);
   assert.deepEqual(listOf(epochs), [
     [0, 0],
     [4, 3],
   ]);
+
   epochs.assign(1, 7);
   assert.deepEqual(listOf(epochs), [
     [0, 0],
     [1, 7],
   ]);
+
   epochs.assign(1, 2);
   assert.deepEqual(listOf(epochs), [
     [0, 0],
@@ -67,21 +71,25 @@ test('removes epochs when the log is truncated or its start advances', () => {
   epochs.truncateFromEnd(31);
   epochs.truncateFromStart(9);
   assert.equal(changes(), 0);
+
   epochs.truncateFromEnd(30);
   assert.deepEqual(listOf(epochs), [
     [2, 10],
     [4, 20],
   ]);
+
   epochs.truncateFromStart(15);
   assert.deepEqual(listOf(epochs), [
     [2, 15],
     [4, 20],
   ]);
+
   epochs.truncateFromStart(20);
   assert.deepEqual(listOf(epochs), [[4, 20]]);
   epochs.truncateFromStart(25);
   assert.deepEqual(listOf(epochs), [[4, 25]]);
   assert.equal(changes(), 4);
+
   epochs.clear();
   epochs.clear();
   assert.equal(changes(), 5);

@@ -251,6 +251,7 @@ describe('after an unclean shutdown', () => {
     const { fixture, log } = await tenRecords();
     const last = fixture.storage.file(file('00000000000000000008.log'));
     last.truncate(last.size() - 10);
+
     const progress: number[] = [];
     const reopened = await openPartitionLog(fixture.host, `${LOG_DIR}/t-0`, {
       config: log.config,

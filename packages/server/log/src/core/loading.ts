@@ -106,6 +106,7 @@ function finishSwaps(state: LogState, names: readonly string[]): readonly string
   const { storage } = state.environment;
   const transient = names.filter((name) => /\.(deleted|cleaned|swap)$/.test(name));
   if (transient.length === 0) return names;
+
   const cleaned = names.filter((name) => name.endsWith(CLEANED_SUFFIX));
   const firstCleaned = Math.min(...cleaned.map((name) => offsetOfFileName(name) ?? Number.POSITIVE_INFINITY));
   const swaps = names.filter((name) => name.endsWith(SWAP_SUFFIX));
@@ -113,6 +114,7 @@ function finishSwaps(state: LogState, names: readonly string[]): readonly string
   const isKept = (name: string): boolean =>
     name.endsWith(CHECKPOINT_DELETED_SUFFIX) || name === STALE_CHECKPOINTS_MARKER;
   names.filter((name) => name.endsWith(DELETED_SUFFIX) && !isKept(name)).forEach(remove);
+
   // Files are renamed to .swap from the last to the first. So a .swap file that follows a .cleaned file belongs to an incomplete swap.
   swaps.filter((name) => (offsetOfFileName(name) ?? -1) >= firstCleaned).forEach(remove);
   cleaned.forEach(remove);
@@ -134,14 +136,17 @@ function completeSwaps(state: LogState, swaps: readonly string[]): void {
     to = Math.max(to, nextOffsetOf(segment));
     segment.closeFiles();
   }
+
   for (const name of fileNamesIn(storage, state.directory)) {
     const offset = offsetOfFileName(name) ?? -1;
     if (!name.endsWith(SWAP_SUFFIX) && offset >= from && offset < to) storage.delete(`${state.directory}/${name}`);
   }
+
   for (const name of swaps) {
     const path = `${state.directory}/${name}`;
     storage.rename(path, path.slice(0, -SWAP_SUFFIX.length));
   }
+
   if (swaps.length > 0)
     state.environment.logger.info({ log: state.name, swaps }, 'completed an interrupted segment swap');
 }
@@ -162,6 +167,7 @@ function* openSegments(
   const { storage, logger } = state.environment;
   const names = new Set(fileNames);
   const hasLostAborts = txnIndexBytes(state, fileNames) < (options.summary?.[1] ?? 0);
+
   for (const name of names) {
     const offset = offsetOfFileName(name);
     if (offset === null) continue;
@@ -169,6 +175,7 @@ function* openSegments(
       logger.warn({ log: state.name, name }, 'removing an index file without its log file');
       storage.delete(`${state.directory}/${name}`);
     }
+
     if (!name.endsWith(LOG_SUFFIX)) continue;
     const hasTxnIndex = names.has(segmentFileName(offset, TXN_INDEX_SUFFIX));
     const segment = openSegment(state, offset, hasTxnIndex);
@@ -177,12 +184,14 @@ function* openSegments(
       !names.has(segmentFileName(offset, INDEX_SUFFIX)) ||
       (hasTxnIndex && !isIntact(() => segment.txnIndex.check(offset)));
     if (!names.has(segmentFileName(offset, TIME_INDEX_SUFFIX))) segment.timeIndex.reset();
+
     // Rebuild the indexes here only for segments that recovery will not reach. Recovery rebuilds the indexes of the other segments anyway.
     if (isDamaged && (options.isClean || offset < options.recoveryPoint)) {
       logger.warn({ log: state.name, baseOffset: offset }, 'rebuilding missing or damaged segment indexes');
       if (hasTxnIndex) segment.txnIndex.entries.reset();
       yield* recoverOne(state, segment, { logStartOffset: options.logStartOffset, isLast: false, damaged });
     }
+
     state.segments.add(segment);
   }
 }
@@ -221,6 +230,7 @@ function* recover(state: LogState, options: LoadOptions, damaged: Quarantine): S
   const { segments, environment } = state;
   let wasCompacted = options.wasCompacted || state.config.compact;
   const unflushed = segments.range(recoveryPoint, Number.POSITIVE_INFINITY);
+
   for (const [index, segment] of unflushed.entries()) {
     onProgress?.(unflushed.length - index);
     const later = unflushed.slice(index + 1);
@@ -232,6 +242,7 @@ function* recover(state: LogState, options: LoadOptions, damaged: Quarantine): S
     wasCompacted ||= isSparse;
     if (removedBytes === 0 && (wasCompacted || !options.mayHaveLostPower || !isFollowedByGap(segment, later[0])))
       continue;
+
     environment.logger.warn(
       { log: state.name, baseOffset: segment.baseOffset, removedBytes, laterSegments: later.length },
       'truncated log at its first incomplete, damaged or missing batch',
@@ -317,6 +328,7 @@ function* recoverOne(
   for (const offset of snapshots.offsets.filter((offset) => offset > segment.baseOffset))
     deleteSnapshotLater(state, offset);
   const targets = { logStartOffset, epochs, indexIntervalBytes, nowMs, beforeTruncation };
+
   for (let isDone = false; !isDone; ) {
     const producers = new ProducerState(state.name);
     rebuildProducers(state, segment.baseOffset, { producers, logStartOffset, nowMs });
@@ -328,6 +340,7 @@ function* recoverOne(
     // Unlike JVM Kafka, do not take and reload a snapshot after the last segment. A snapshot has only each producer's last batch. The recovered state also has the earlier batches, which clients may resend after a crash.
     if (isDone && !isLast) snapshots.take(producers);
   }
+
   segment.closeFiles();
   return { removedBytes, isSparse };
 }

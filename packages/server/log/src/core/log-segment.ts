@@ -79,6 +79,7 @@ export class LogSegment {
     this.log = fileOf(LOG_SUFFIX);
     this.offsetIndex = new OffsetIndex(fileOf(INDEX_SUFFIX), baseOffset, config.segmentIndexBytes, isNew);
     this.timeIndex = new TimeIndex(fileOf(TIME_INDEX_SUFFIX), baseOffset, config.segmentIndexBytes, isNew);
+
     this.txnIndex = new TransactionIndex(fileOf(TXN_INDEX_SUFFIX), isNew || options.hasTxnIndex !== true);
     this.rollJitterMs = options.rollJitterMs;
     this.size = existingSize ?? 0;

@@ -172,9 +172,11 @@ export class LogTier {
     if (nextOffset === undefined || nextOffset > lastStableOffset) return undefined;
     // Wait until the segment's timestamps are verified, because its largest timestamp decides when remote retention deletes the copy.
     if (!this.#state.onStorage(() => hasVerifiedTimestamps(this.#state, segment))) return undefined;
+
     const later = epochs.entries.filter((entry) => entry.startOffset > startOffset && entry.startOffset < nextOffset);
     // The segment's first offset may have no epoch: records of the oldest formats have none, and deleted records no longer have an epoch entry.
     const firstEpoch = epochs.epochAt(startOffset) ?? (later.length === 0 ? 0 : null);
+
     return this.#state.onStorage(() => ({
       startOffset,
       nextOffset,

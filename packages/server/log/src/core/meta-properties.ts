@@ -36,6 +36,7 @@ export function decodeMetaProperties(bytes: Uint8Array, file: string): MetaPrope
   const fail = (what: string): never => {
     throw new CorruptDataError(`Error loading ${file}: ${what}`, { file });
   };
+
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8');
   let texts = new Map<string, string>();
   try {
@@ -44,11 +45,13 @@ export function decodeMetaProperties(bytes: Uint8Array, file: string): MetaPrope
     if (!(error instanceof KafkaError)) throw error;
     fail(error.message);
   }
+
   const number = (name: string): number | null => {
     const text = texts.get(name);
     if (text === undefined) return null;
     return /^-?\d+$/.test(text) ? Number(text) : fail(`Unable to read ${name} as a base-10 number.`);
   };
+
   const version = number('version') ?? 0;
   if (version !== 0 && version !== 1) fail(`Unknown meta.properties version number ${version}`);
   const clusterId = texts.get('cluster.id') ?? null;

@@ -99,22 +99,26 @@ export class ProducerAppend {
       this.#epochFailure(producerEpoch, baseOffset, TRANSACTION_VERSION_UNKNOWN) ??
       (this.#origin === 'client' ? this.#sequenceFailure(producerEpoch, baseSequence, baseOffset) : null);
     if (failure !== null) return failure;
+
     this.updated.addBatch(producerEpoch, {
       lastSequence,
       lastOffset,
       offsetDelta: lastOffset - baseOffset,
       timestamp: batch.maxTimestamp,
     });
+
     if (this.updated.currentTxnFirstOffset !== null && !isTransactional) {
       return {
         errorCode: ErrorCode.INVALID_TXN_STATE,
         message: `Expected transactional write from producer ${this.producerId} at offset ${baseOffset} in partition ${this.#topicPartition}`,
       };
     }
+
     if (this.updated.currentTxnFirstOffset === null && isTransactional) {
       this.updated.currentTxnFirstOffset = baseOffset;
       this.startedTxns.push(baseOffset);
     }
+
     return null;
   }
 
@@ -173,12 +177,14 @@ export class ProducerAppend {
         `${sequence} (incoming seq. number). Expected sequence 0 for transactions v2 idempotent producer with no existing state.`,
       );
     }
+
     if (verification !== undefined && sequence > verification.lowestSequence) {
       return this.#outOfOrder(
         offset,
         `${sequence} (incoming seq. number), ${verification.lowestSequence} (earliest seen sequence)`,
       );
     }
+
     const current = this.updated.producerEpoch;
     if (producerEpoch !== current) {
       if (sequence === 0 || current === NO_PRODUCER_EPOCH) return null;
@@ -187,6 +193,7 @@ export class ProducerAppend {
         `${producerEpoch} (request epoch), ${sequence} (seq. number), ${current} (current producer epoch)`,
       );
     }
+
     const last = this.#lastSequence(producerEpoch);
     // Any sequence is valid for a producer without state, for example because all its records have been deleted.
     if (this.#current.producerEpoch === NO_PRODUCER_EPOCH || isNext(last, sequence)) return null;

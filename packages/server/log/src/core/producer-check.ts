@@ -43,11 +43,13 @@ export function checkProducers(
 ): ProducerCheck {
   let appends: Map<number, ProducerAppend> | null = null;
   const completed: CompletedTxn[] = [];
+
   for (const batch of batches) {
     const { producerId } = batch;
     if (producerId < 0) continue;
     const first = context.origin === 'client' ? findDuplicate(state, producerId, batch) : undefined;
     if (first !== undefined) return { outcome: 'duplicate', first };
+
     const unverified = verificationFailure(state, producerId, batch, context);
     if (unverified !== null) return { outcome: 'rejected', failure: unverified };
     appends ??= new Map();
@@ -56,10 +58,12 @@ export function checkProducers(
       append = state.producers.prepareUpdate(producerId, context.origin);
       appends.set(producerId, append);
     }
+
     const failure = append.append(batch, context.transactionVersion ?? TRANSACTION_VERSION_UNKNOWN);
     if (failure !== null) return { outcome: 'rejected', failure };
     if (append.completedTxn !== null) completed.push(append.completedTxn);
   }
+
   return appends === null ? noChanges : { outcome: 'accepted', changes: { appends: [...appends.values()], completed } };
 }
 
@@ -78,6 +82,7 @@ export function applyProducers(state: LogState, batches: readonly RecordBatch[],
     }
     producers.completeTxn(txn);
   }
+
   for (const batch of batches) {
     if (batch.isTransactional) {
       producers.onTransactionalBatch(batch.producerId, batch.producerEpoch, batch.isControlBatch);
@@ -100,6 +105,7 @@ function verificationFailure(
   if (!batch.isTransactional || (origin !== 'client' && origin !== 'coordinator')) return null;
   const { producers, environment } = state;
   if (producers.hasOngoingTransaction(producerId, batch.producerEpoch)) return null;
+
   const known = producers.producers.get(producerId);
   if (known !== undefined && batch.producerEpoch < known.producerEpoch) {
     return {
@@ -109,6 +115,7 @@ function verificationFailure(
         `which is smaller than the last seen epoch ${known.producerEpoch}`,
     };
   }
+
   if (!environment.settings.transactionPartitionVerificationEnable || batch.isControlBatch) return null;
   if (producers.isVerifiedBy(producerId, verificationGuard ?? VerificationGuard.none)) return null;
   return { errorCode: ErrorCode.INVALID_TXN_STATE, message: 'Record was not part of an ongoing transaction' };

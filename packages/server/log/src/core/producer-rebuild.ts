@@ -41,6 +41,7 @@ export function rebuildProducers(state: LogState, endOffset: number, options: Re
   } = options;
   const active = segments.all().at(-1);
   const previous = active === undefined ? undefined : segments.lower(active.baseOffset);
+
   const offsetsToSnapshot = [previous?.baseOffset, active?.baseOffset, endOffset].filter(
     (offset) => offset !== undefined,
   );
@@ -51,6 +52,7 @@ export function rebuildProducers(state: LogState, endOffset: number, options: Re
     }
     return;
   }
+
   const wasEmpty = producers.isEmpty && producers.mapEndOffset >= endOffset;
   truncateAndReload(state, endOffset, { producers, logStartOffset, nowMs });
   if (endOffset > producers.mapEndOffset && !wasEmpty) {
@@ -61,6 +63,7 @@ export function rebuildProducers(state: LogState, endOffset: number, options: Re
       applyIntact(state, segment, producers, [startOffset, endOffset]);
     }
   }
+
   producers.mapEndOffset = endOffset;
   snapshots.take(producers);
   if (options.removesExpired === true) producers.removeExpired(nowMs, environment.settings.producerIdExpirationMs);

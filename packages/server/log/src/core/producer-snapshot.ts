@@ -44,6 +44,7 @@ export function decodeSnapshot(bytes: Uint8Array, file: string): ProducerStateEn
   const version = readInt16(bytes, 0);
   if (version !== VERSION)
     throw new CorruptDataError(`Snapshot contained an unknown file version ${version}`, { file });
+
   const stored = readInt32(bytes, CRC_POSITION) >>> 0;
   const computed = crc32c(bytes, ENTRIES_POSITION);
   if (stored !== computed) {
@@ -52,6 +53,7 @@ export function decodeSnapshot(bytes: Uint8Array, file: string): ProducerStateEn
       { file },
     );
   }
+
   try {
     const reader = new Reader(bytes, CRC_POSITION, Math.ceil(bytes.length / ENTRY_SIZE));
     return decodeProducerSnapshot(reader, VERSION).producerEntries.map(toStateEntry);

@@ -88,6 +88,7 @@ export class ProducerSnapshots {
         this.delete(offset);
       }
     }
+
     state.mapEndOffset = logStartOffset;
     this.#lastSnapshotOffset = logStartOffset;
   }

@@ -183,6 +183,7 @@ test('a snapshot contains the last batch and the open transaction of a producer'
   const state = new ProducerState('t-0');
   append(state, data({ epoch: 1, sequence: 0, count: 3, offset: 20, timestamp: 1234 }));
   append(state, data({ epoch: 1, sequence: 3, count: 2, offset: 23, isTransactional: true, timestamp: 1235 }));
+
   const bytes = encodeSnapshot(state.producers.values());
   const [entry] = decodeSnapshot(bytes, 'f');
   assert.deepEqual(
@@ -196,6 +197,7 @@ test('a snapshot contains the last batch and the open transaction of a producer'
       batches: [{ lastSequence: 4, lastOffset: 24, offsetDelta: 1, timestamp: 1235 }],
     },
   );
+
   bytes[20]! ^= 1;
   assert.throws(() => decodeSnapshot(bytes, 'f'), CorruptDataError);
   for (const broken of [[], [0, 9, 0, 0, 0, 0], [0, 1]]) {
@@ -211,10 +213,12 @@ test('takes one snapshot per offset, loads the newest readable one, and deletes 
   append(state, data({ offset: 4 }));
   assert.equal(snapshots.take(state), '/00000000000000000005.snapshot');
   assert.equal(snapshots.take(state), null);
+
   for (const offset of [10, 20, 30]) {
     state.mapEndOffset = offset;
     snapshots.take(state);
   }
+
   storage.file('/00000000000000000030.snapshot').write([Uint8Array.of(9, 9)], 0);
   const names = storage.list('/').map((entry) => entry.name);
   const reopened = new ProducerSnapshots(storage, silentLogger, '', names);
@@ -223,6 +227,7 @@ test('takes one snapshot per offset, loads the newest readable one, and deletes 
   assert.equal(loaded.mapEndOffset, 20);
   assert.deepEqual([...loaded.producers.keys()], [PID]);
   assert.deepEqual(reopened.offsets, [5, 10, 20]);
+
   reopened.deleteStray([10, 15]);
   assert.deepEqual(reopened.offsets, [10, 20]);
   reopened.deleteStray([10, 25]);

@@ -37,6 +37,7 @@ describe('reading', () => {
       minOneMessage: false,
       upperBound: 'logEnd',
     });
+
     const position = new RecordBatch(records as Uint8Array).sizeInBytes;
     assert.deepEqual(result, {
       errorCode: ErrorCode.NONE,
@@ -50,6 +51,7 @@ describe('reading', () => {
     });
     assert.ok(position > 10);
     assert.equal((records as Uint8Array).length, 10);
+
     const beyond = log.read({ startOffset: 4, maxBytes: 10, minOneMessage: true, upperBound: 'highWatermark' });
     assert.deepEqual([beyond.records.byteLength, beyond.fetchOffset.position], [0, result.fetchOffset.position]);
     assert.deepEqual(findOffset(log.state, 3), result.fetchOffset);
@@ -123,13 +125,16 @@ describe('transactions', () => {
     log.updateHighWatermark(4);
     assert.deepEqual([log.lastStableOffset, log.firstUnstableOffset], [1, 1]);
     assert.deepEqual(readValues(log, { upperBound: 'lastStable' }), ['0:a']);
+
     end(fixture, log, 0);
     assert.equal(log.lastStableOffset, 1);
     log.updateHighWatermark(5);
     assert.deepEqual([log.lastStableOffset, log.firstUnstableOffset], [5, null]);
+
     const read = log.read({ startOffset: 0, maxBytes: 10_000, minOneMessage: true, upperBound: 'lastStable' });
     const aborted = { producerId: 5, firstOffset: 1, lastOffset: 4, lastStableOffset: 5 };
     assert.deepEqual(read.abortedTransactions, [aborted]);
+
     const later = log.read({ startOffset: 5, maxBytes: 10_000, minOneMessage: true, upperBound: 'lastStable' });
     assert.deepEqual(later.abortedTransactions, []);
     appendValues(fixture, log, ['z'], { ...producer, baseSequence: 2 });
@@ -181,6 +186,7 @@ describe('finding offsets by timestamp', () => {
     at.forEach((timestamp, i) => {
       appendValues(fixture, log, [`v${i}`], { timestamp });
     });
+
     const find = (timestamp: number): number | null => log.offsetForTimestamp(timestamp)?.offset ?? null;
     assert.deepEqual(
       [5, 10, 11, 20, 21, 40, 41].map((ms) => find(START_MS + ms)),
@@ -189,6 +195,7 @@ describe('finding offsets by timestamp', () => {
     assert.deepEqual(log.offsetForTimestamp(EARLIEST_TIMESTAMP), { timestamp: -1, offset: 0, leaderEpoch: 0 });
     assert.deepEqual(log.offsetForTimestamp(LATEST_TIMESTAMP), { timestamp: -1, offset: 6, leaderEpoch: 0 });
     assert.deepEqual(log.offsetForTimestamp(MAX_TIMESTAMP), { timestamp: START_MS + 40, offset: 4, leaderEpoch: 0 });
+
     log.updateHighWatermark(6);
     log.maybeIncrementLogStartOffset(2);
     assert.deepEqual([find(START_MS + 5), find(START_MS + 20)], [2, 2]);

@@ -49,9 +49,11 @@ function planWholeRead(state: LogState, options: ReadOptions): ReadResult {
   if (startOffset < state.logStartOffset || startOffset > state.stagedEndOffset) {
     return newResult(state, ErrorCode.OFFSET_OUT_OF_RANGE, unknownPlace(startOffset));
   }
+
   // The offset is beyond the records that this replica has made visible, so the reader got the preceding records from another replica. This replica has already staged those records and will soon make them visible. So the offset is not out of range.
   if (upperBound !== 'written' && startOffset > state.logEnd.offset)
     return noRecords(state, unknownPlace(startOffset), upperBound);
+
   const bound = boundOffset(state, upperBound);
   if (startOffset >= bound) {
     return noRecords(
@@ -62,6 +64,7 @@ function planWholeRead(state: LogState, options: ReadOptions): ReadResult {
   }
   if (startOffset < state.localStartOffset)
     return newResult(state, ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE, unknownPlace(startOffset));
+
   const start = findStart(state, startOffset);
   // Compaction may have removed everything from the start offset on.
   if (start === null) return noRecords(state, state.logEnd, upperBound);
@@ -79,6 +82,7 @@ function readFrom(state: LogState, start: Start, bound: LogOffsetMetadata, optio
   const isBeyond = segment.baseOffset > bound.segmentBaseOffset || endPosition <= place.position;
   const maxBytes = options.minOneMessage ? Math.max(options.maxBytes, place.size) : options.maxBytes;
   if (maxBytes === 0 || isBeyond) return noRecords(state, fetchOffset, options.upperBound);
+
   const length = Math.min(endPosition - place.position, maxBytes);
   const abortedTransactions =
     options.upperBound === 'lastStable' ? findAborted(state, start, options.startOffset, length) : null;

@@ -113,6 +113,7 @@ function deleteWhile(
     else state.dueOffset = Math.max(state.dueOffset, endOffset);
     if (index + 1 - deletable.length >= MAX_DUE_SEGMENTS) break;
   }
+
   return deletable.length > 0 && deleteSegments(state, deletable, reason) ? deletable.length : 0;
 }
 

@@ -39,13 +39,16 @@ export function roll(state: LogState, expectedNextOffset = 0): LogSegment {
   const baseOffset = Math.max(expectedNextOffset, state.writtenEndOffset);
   const { active } = segments;
   assert(baseOffset >= active.baseOffset, `cannot roll ${state.name} back to ${baseOffset} from ${active.baseOffset}`);
+
   if (baseOffset === active.baseOffset) {
     assert(active.size === 0, `cannot roll ${state.name}: segment ${baseOffset} is not empty`);
     return active;
   }
+
   active.becomeInactive();
   const segment = createSegment(state, baseOffset);
   segments.add(segment);
+
   // The snapshot is named after the new segment's base offset, even if that is beyond the last record.
   producers.mapEndOffset = baseOffset;
   snapshots.take(producers);

@@ -56,17 +56,20 @@ export function* recoverSegment(segment: LogSegment, targets: RecoveryTargets): 
   const fileSize = segment.size;
   let misplaced: { readonly position: number; readonly offset: number } | null = null;
   let overflow: SegmentOverflow | null = null;
+
   const validSize = yield* eachWholeBatch(segment.log, 0, fileSize, (batch, position, size, bytes, at) => {
     if (batch === null) {
       index.add(batchAt(bytes, at), position);
       return true;
     }
+
     if (!isValidBatch(batch, size)) return false;
     if (!order.isAfterLast(batch)) {
       misplaced = order.gapBefore(batch);
       if (misplaced === null) order.check(batch, position);
       return false;
     }
+
     if (overflow !== null) throw overflow;
     if (!segment.offsetIndex.canAppendOffset(batch.lastOffset)) {
       // Do not throw the overflow error yet, because the next batch may show that this batch's offset is merely corrupt.
@@ -74,14 +77,17 @@ export function* recoverSegment(segment: LogSegment, targets: RecoveryTargets): 
       order.add(batch, position);
       return true;
     }
+
     if (!applyBatch(batch, segment, targets)) return false;
     order.add(batch, position);
     index.add(batch, position);
     return true;
   });
+
   const cut = misplaced as { readonly position: number; readonly offset: number } | null;
   if (cut === null && overflow !== null) throw overflow;
   if (cut !== null) targets.epochs.truncateFromEnd(cut.offset);
+
   const size = cut?.position ?? validSize;
   if (size < fileSize) yield* targets.beforeTruncation(size);
   segment.truncateFile(size, targets.nowMs);
@@ -171,6 +177,7 @@ export function applyReplicated(batch: RecordBatch, producers: ProducerState, se
     append.append(batch, TRANSACTION_VERSION_UNKNOWN);
     producers.update(append);
     const completed = append.completedTxn;
+
     if (completed !== null) {
       if (completed.isAborted) {
         segment?.txnIndex.append({
@@ -183,5 +190,6 @@ export function applyReplicated(batch: RecordBatch, producers: ProducerState, se
       producers.completeTxn(completed);
     }
   }
+
   producers.mapEndOffset = batch.lastOffset + 1;
 }

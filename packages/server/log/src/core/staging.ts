@@ -55,13 +55,16 @@ export function stageAsLeader(state: LogState, bytes: Uint8Array, options: Appen
   const origin = options.origin ?? 'client';
   if (origin === 'raftLeader' || origin === 'replication')
     return stageWithOffsets(state, bytes, options.leaderEpoch, origin);
+
   const { config } = state;
   if (origin === 'client' && isHanging(state)) {
     return rejected(state, ErrorCode.KAFKA_STORAGE_ERROR, `The disk of ${state.name} does not complete its writes.`);
   }
+
   const valid = validate(state, bytes, options, origin);
   if (valid === null) return { ...rejected(state, ErrorCode.NONE, null), needsInspection: true };
   if (!valid.ok) return { ...rejected(state, valid.error, valid.message), recordErrors: valid.recordErrors };
+
   const accepted: Accepted = {
     batches: [new RecordBatchView(valid.bytes)],
     firstOffset: valid.baseOffset,
@@ -71,6 +74,7 @@ export function stageAsLeader(state: LogState, bytes: Uint8Array, options: Appen
     recordCount: valid.recordCount,
     sizeInBytes: valid.bytes.length,
   };
+
   if (accepted.sizeInBytes > config.segmentBytes) {
     return rejected(
       state,
@@ -79,6 +83,7 @@ export function stageAsLeader(state: LogState, bytes: Uint8Array, options: Appen
         `which exceeds the maximum configured segment size of ${config.segmentBytes}.`,
     );
   }
+
   const { verificationGuard, transactionVersion } = options;
   return stageAccepted(state, accepted, { origin, verificationGuard, transactionVersion });
 }
@@ -128,6 +133,7 @@ export function stageWithOffsets(
       `${state.stagedEndOffset}. Last offset in append: ${lastOffset}. Log start offset = ${state.logStartOffset}`;
     return { ...rejected(state, ErrorCode.OFFSET_OUT_OF_RANGE, message), firstOffset, lastOffset };
   }
+
   const fitsOneSegment =
     accepted.sizeInBytes <= state.config.segmentBytes &&
     accepted.lastOffset - accepted.firstOffset <= MAX_RELATIVE_OFFSET;
@@ -163,6 +169,7 @@ function readBatches(
   let maxTimestamp = -1;
   let recordCount = 0;
   let sizeInBytes = 0;
+
   try {
     for (const batch of iterateBatches(bytes)) {
       if (origin === 'replication' && batch.partitionLeaderEpoch > leaderEpoch) break;
@@ -178,6 +185,7 @@ function readBatches(
     if (error instanceof CorruptDataError) return rejected(state, ErrorCode.CORRUPT_MESSAGE, error.message);
     throw error;
   }
+
   const firstOffset = batches[0]?.baseOffset ?? -1;
   return { batches, firstOffset, lastOffset, maxTimestamp, logAppendTimeMs: -1, recordCount, sizeInBytes };
 }
@@ -197,6 +205,7 @@ function checkBatch(
         `but the batch has ${batch.partitionLeaderEpoch}`,
     );
   }
+
   if (origin === 'raftLeader' && batch.sizeInBytes > state.config.maxMessageBytes) {
     return rejected(
       state,
@@ -205,13 +214,16 @@ function checkBatch(
         `which exceeds the maximum configured value of ${state.config.maxMessageBytes}).`,
     );
   }
+
   if (!batch.isValidCrc()) {
     const message = `Record is corrupt (stored crc = ${batch.crc}) in topic partition ${state.name}.`;
     return rejected(state, ErrorCode.CORRUPT_MESSAGE, message);
   }
+
   if (batch.lastOffset <= lastOffset || batch.lastOffset < batch.baseOffset || batch.baseOffset <= lastOffset) {
     return rejected(state, ErrorCode.CORRUPT_MESSAGE, `Out of order offsets found in append to ${state.name}`);
   }
+
   return null;
 }
 
@@ -219,10 +231,12 @@ function stageAccepted(state: LogState, accepted: Accepted, context: ProducerCon
   const check = checkProducers(state, accepted.batches, context);
   if (check.outcome === 'rejected') return rejected(state, check.failure.errorCode, check.failure.message);
   if (check.outcome === 'duplicate') return duplicate(state, accepted, check.first);
+
   maybeRoll(state, accepted);
   for (const batch of accepted.batches) stageBatch(state, batch);
   if (check.changes !== null) applyProducers(state, accepted.batches, check.changes);
   state.producers.mapEndOffset = accepted.lastOffset + 1;
+
   return {
     errorCode: ErrorCode.NONE,
     errorMessage: null,

@@ -57,6 +57,7 @@ export function offsetForTimestamp(state: LogState, timestamp: number, fromOffse
     offset,
     leaderEpoch: offset === -1 ? -1 : epochs.epochAt(offset),
   });
+
   switch (timestamp) {
     case EARLIEST_TIMESTAMP:
       return at(logStartOffset);

@@ -27,6 +27,7 @@ describe('truncating', () => {
     assert.deepEqual([log.logEndOffset, log.highWatermark], [5, 5]);
     assert.deepEqual(log.segmentBaseOffsets, [0, 2, 4]);
     assert.deepEqual(log.epochEntries, [{ epoch: 0, startOffset: 0 }]);
+
     log.appendAsLeader(batchOf(['new']), { leaderEpoch: 2 });
     fixture.endTurn();
     assert.deepEqual(readValues(log, { startOffset: 4 }), ['4:v4', '5:new']);
@@ -35,6 +36,7 @@ describe('truncating', () => {
       { epoch: 2, startOffset: 5 },
     ]);
     assert.equal(namesIn(fixture.storage, log.directory).filter((name) => name.endsWith('.log.deleted')).length, 2);
+
     fixture.clock.advance(60_000);
     await fixture.settle();
     assert.deepEqual(

@@ -21,6 +21,7 @@ export function truncateTo(state: LogState, targetOffset: number): boolean {
     state.epochs.truncateFromEnd(state.writtenEndOffset);
     return false;
   }
+
   const removed = state.segments.all().filter((segment) => segment.baseOffset > targetOffset);
   preparedFor(state, targetOffset)?.quarantine.take(removed);
   if (state.segments.first!.baseOffset > targetOffset) {
@@ -28,6 +29,7 @@ export function truncateTo(state: LogState, targetOffset: number): boolean {
     startAfter(state, noHistory(Math.min(targetOffset, state.logStartOffset)));
     return true;
   }
+
   assert(state.unfinishedWrites === 0, `cannot truncate ${state.name} before a background write has ended`);
   const { segments, environment } = state;
   // Remove from the last segment to the first, so that a crash in between leaves no gap.
@@ -72,6 +74,7 @@ export function startAfter(state: LogState, history: LogHistory): void {
   deleteSnapshotsLater(state, removed);
   removeSegments(state, removed.toReversed());
   state.snapshots.deleteAll();
+
   // Write the producer snapshot and the epochs before creating the segment, so that a crash in between never leaves a segment without them.
   if (producerSnapshot !== null) state.snapshots.put(endOffset, producerSnapshot);
   state.epochs.replaceWith(history.epochs.filter(({ startOffset }) => startOffset < endOffset));
@@ -80,6 +83,7 @@ export function startAfter(state: LogState, history: LogHistory): void {
     const path = `${state.directory}/${LEADER_EPOCH_CHECKPOINT}`;
     state.environment.storage.replaceFile(path, encodeEpochs(state.epochs.entries));
   }
+
   state.segments.add(createSegment(state, endOffset));
   state.producers.clear(producerSnapshot === null ? endOffset : logStartOffset);
   state.logStartOffset = logStartOffset;

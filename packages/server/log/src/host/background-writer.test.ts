@@ -54,6 +54,7 @@ test('an operation that needs the file up to date supersedes the write, whose me
     new Uint8Array(buffer).fill(0);
   });
   memory.hold();
+
   const batch = new Uint8Array(memory.buffer);
   batch.set(bytes);
   log.appendAsLeader(batch, { leaderEpoch: 0 });
@@ -64,6 +65,7 @@ test('an operation that needs the file up to date supersedes the write, whose me
   assert.deepEqual([log.state.writtenEndOffset, log.segmentCount], [1, 2]);
   assert.deepEqual([isFree, log.isBeingWritten], [false, true]);
   assert.throws(() => log.truncateTo(0), /before a background write has ended/);
+
   storage.endWrites();
   await fixture.settle();
   assert.deepEqual([isFree, log.isBeingWritten, log.logEndOffset], [true, false, 2]);

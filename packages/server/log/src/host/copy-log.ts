@@ -105,15 +105,18 @@ function appendCopy(host: LogHost, { log, future }: LogCopy, bytes: Uint8Array):
       else future.truncateTo(result.firstOffset);
       result = append();
     }
+
     if (result.errorCode !== ErrorCode.NONE) {
       throw new StateError(
         `Cannot copy offset ${future.stagedEndOffset} of ${log.name}: ${errorName(result.errorCode)}`,
       );
     }
+
     host.writer.writeNow(future);
   } else if (future.stagedEndOffset < log.state.writtenEndOffset) {
     // Compaction or a truncation has removed all remaining records before the log's end, so move the future log's end there directly.
     future.state.setEnd(log.state.writtenEndOffset);
   }
+
   future.followStart(log);
 }

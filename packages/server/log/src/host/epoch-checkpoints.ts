@@ -55,6 +55,7 @@ export class EpochCheckpoints {
 
   async #write(log: PartitionLog): Promise<void> {
     const { state } = log;
+
     try {
       while (this.#dirty.delete(log) && !state.isClosed) {
         const { directory } = state;

@@ -55,14 +55,17 @@ export async function loadDirectory(
   directory.unmarkClean();
   if (directory.wasClean) directory.closedOffsets = offsetsOf;
   const logs: PartitionLog[] = [];
+
   // Shared by all partitions of a topic.
   const configs = new Map<string, LogConfig>();
   const configOf = (topic: string): LogConfig => {
     return getOrInsert(configs, topic, () => options.configFor(topic));
   };
+
   // Ignore the checkpoints of a log that has the stale checkpoints marker. After a clean shutdown they can still be used, because a clean shutdown rewrites them.
   const checkpointed = (path: string, log: string): CheckpointedOffsets =>
     directory.wasClean || host.storage.status(markerOf(path)) === null ? offsetsOf(log) : NOT_CHECKPOINTED;
+
   const prepare = ({ path, topic, partition }: PartitionDirectory) => {
     const { recoveryPoint, logStartOffset, wasCompacted, summary } = checkpointed(path, `${topic}-${partition}`);
     const onProgress = (segmentsLeft: number): void =>
@@ -72,11 +75,13 @@ export async function loadDirectory(
     const found = { recoveryPoint, logStartOffset, wasCompacted, summary, isClean, mayHaveLostPower };
     return { path, options: { ...found, config, onProgress, allowsBackgroundWrites: true } };
   };
+
   const add = (log: PartitionLog): void => {
     const { highWatermark } = checkpointed(log.directory, log.name);
     if (highWatermark !== null) log.updateHighWatermark(highWatermark);
     logs.push(log);
   };
+
   const slow: PartitionDirectory[] = directory.wasClean ? [] : toLoad;
   if (directory.wasClean) {
     await mapSliced(host.clock, toLoad, (entry) => {
@@ -89,10 +94,12 @@ export async function loadDirectory(
       }
     });
   }
+
   for (const entry of slow) {
     const prepared = prepare(entry);
     add(await openPartitionLog(host, prepared.path, prepared.options));
   }
+
   options.onProgress?.({ logDir: directory.path, logsLoaded: logs.length, logCount: toLoad.length, segmentsLeft: 0 });
   await directory.markOpened(host.clock.nowMs());
   directory.isLoaded = true;

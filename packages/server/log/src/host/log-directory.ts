@@ -150,6 +150,7 @@ export class LogDirectory {
     const recoveryPoints = this.#read(this.recoveryPoints);
     const isLong = recoveryPoints !== null && recoveryPoints.size > MAX_LOGS_PER_TURN;
     if (isLong) yield;
+
     const logStartOffsets = this.#read(this.logStartOffsets);
     if (isLong) yield;
     const highWatermarks = this.#read(this.highWatermarks);
@@ -158,6 +159,7 @@ export class LogDirectory {
       new OffsetCheckpoint(this.#storage, `${this.path}/${CLEANER_OFFSET_CHECKPOINT}`, () => []),
     );
     if (isLong) yield;
+
     const summaries = this.#readSummaries();
     return (log) => ({
       summary: summaries?.get(log),

@@ -62,14 +62,17 @@ export class LogFlusher {
 
   async #flushOnce(log: PartitionLog): Promise<StorageError | null> {
     const { state } = log;
+
     try {
       this.#checkOnline(log);
       const plan = state.isClosed ? null : planFlush(state);
       await this.#epochs.settled(log);
       if (plan !== null) await this.#sync(log, plan);
+
       // Fail if the log directory went offline meanwhile. After another sync in the directory has failed, data that this flush covers may be lost as well.
       this.#checkOnline(log);
       if (plan === null) return null;
+
       const { offset } = state.logEnd;
       completeFlush(state, plan);
       if (!state.isClosed && plan.truncationCount === state.truncationCount) completeAppend(state, plan.end);

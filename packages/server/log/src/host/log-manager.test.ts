@@ -15,6 +15,7 @@ describe('LogManager', () => {
     const manager = await fixture.open();
     const log = manager.getOrCreate(at('t', 1), { topicId: IDS.b });
     assert.equal(manager.getOrCreate(at('t', 1)), log);
+
     fixture.append(manager, 't', 1, 'x', 'y');
     fixture.append(manager, 'u', 0, 'z');
     log.updateHighWatermark(2);
@@ -24,10 +25,12 @@ describe('LogManager', () => {
     assert.equal(fixture.text('/a/recovery-point-offset-checkpoint'), '0\n2\nt 1 2\nu 0 1\n');
     assert.equal(fixture.text('/a/log-start-offset-checkpoint'), '0\n1\nt 1 1\n');
     assert.equal(fixture.text('/a/replication-offset-checkpoint'), '0\n2\nt 1 2\nu 0 0\n');
+
     fixture.storage.crash();
     const again = await fixture.open();
     assert.equal(again.directories.previousBrokerEpoch, 17);
     assert.equal(fixture.storage.status('/a/.kafka_cleanshutdown'), null);
+
     const reopened = again.get(at('t', 1))!;
     assert.deepEqual(
       [reopened.topicId, reopened.logStartOffset, reopened.highWatermark, reopened.recoveryPoint, readValues(reopened)],
@@ -37,6 +40,7 @@ describe('LogManager', () => {
       again.logs().map((found) => found.name),
       ['t-1', 'u-0'],
     );
+
     await again.close();
   });
 
@@ -45,20 +49,24 @@ describe('LogManager', () => {
     const first = await fixture.open();
     for (const partition of [0, 1, 2]) fixture.append(first, 't', partition, 'a');
     await first.close();
+
     const second = await fixture.open();
     const log = second.get(at('t'))!;
     log.appendAsLeader(batchOf(['b']), { leaderEpoch: 1 });
     fixture.clock.runSoon();
     log.abandon();
     for (const directory of second.directories.all) directory.release();
+
     const look = () => [
       namesIn(fixture.storage, '/a/t-0').filter((name) => name.endsWith('.snapshot.deleted')).length,
       fixture.text('/a/t-0/leader-epoch-checkpoint'),
     ];
+
     const clock = new ManualClock(fixture.clock.nowMs());
     await fixture.open({ clock, onProgress: () => clock.advance(fixture.config.fileDeleteDelayMs) });
     await fixture.settle();
     assert.deepEqual(look(), [1, '0\n1\n0 0\n']);
+
     clock.advance(fixture.config.fileDeleteDelayMs);
     await fixture.settle();
     assert.deepEqual(look(), [0, '0\n2\n0 0\n1 1\n']);
@@ -73,6 +81,7 @@ describe('LogManager', () => {
     await manager.checkpoint();
     fixture.append(manager, 't', 0, 'f');
     fixture.storage.crash();
+
     const progress: [number, number, number][] = [];
     const again = await fixture.open({
       onProgress: ({ logsLoaded, logCount, segmentsLeft }) => progress.push([logsLoaded, logCount, segmentsLeft]),
@@ -81,6 +90,7 @@ describe('LogManager', () => {
       [0, 1, 1],
       [1, 1, 0],
     ]);
+
     const log = again.get(at('t'))!;
     assert.equal(log.recoveryPoint, 5);
     assert.ok(log.logEndOffset >= 5);
@@ -97,19 +107,23 @@ describe('LogManager', () => {
     assert.equal(manager.delete(at('t')), false);
     assert.throws(() => readValues(log), StorageError);
     assert.match(log.directory, /^\/a\/t-0\.[0-9a-f]{32}-delete$/);
+
     await fixture.settle();
     assert.equal(fixture.text('/a/recovery-point-offset-checkpoint'), '0\n0\n');
     assert.equal(manager.getOrCreate(at('t')).logEndOffset, 0);
+
     fixture.clock.advance(60_000);
     await fixture.settle();
     assert.deepEqual(
       namesIn(fixture.storage, '/a').filter((name) => name.startsWith('t-')),
       ['t-0'],
     );
+
     manager.delete(at('t'));
     await manager.close();
     const again = await fixture.open();
     assert.deepEqual(again.logs(), []);
+
     fixture.clock.advance(60_000);
     await fixture.settle();
     assert.deepEqual(
@@ -143,8 +157,10 @@ describe('LogManager', () => {
     const current = manager.get(at('t'))!;
     current.updateHighWatermark(2);
     assert.throws(() => manager.moves.begin(at('t'), '/a'), StateError);
+
     const future = manager.moves.begin(at('t'), IDS.b);
     assert.equal(future.isFuture, true);
+
     const { records } = current.read({ startOffset: 0, maxBytes: 10_000, minOneMessage: true, upperBound: 'logEnd' });
     future.appendAsFollower(Buffer.from(records as Uint8Array), { leaderEpoch: 0 });
     fixture.clock.runSoon();
@@ -152,6 +168,7 @@ describe('LogManager', () => {
     assert.deepEqual([future.directory, future.isFuture, future.highWatermark], ['/b/t-0', false, 2]);
     assert.equal(manager.get(at('t')), future);
     assert.deepEqual(readValues(future), ['0:a', '1:b']);
+
     fixture.append(manager, 't', 0, 'c');
     await manager.close();
     const again = await fixture.open({ logDirs: ['/a', '/b'] });
@@ -254,18 +271,21 @@ describe('LogManager', () => {
     fixture.config = { ...defaultLogConfig, retentionMs: 100_000, flushMs: 2000 };
     const manager = await fixture.open();
     fixture.append(manager, 't', 0, 'a', 'b');
+
     const log = manager.get(at('t'))!;
     log.updateHighWatermark(2);
     for (let i = 0; i < 6; i++) {
       fixture.clock.advance(1000);
       await fixture.settle();
     }
+
     assert.equal(log.recoveryPoint, 2);
     assert.equal(fixture.text('/a/replication-offset-checkpoint'), '0\n1\nt 0 2\n');
     for (let i = 0; i < 20; i++) {
       fixture.clock.advance(30_000);
       await fixture.settle();
     }
+
     assert.deepEqual([log.logStartOffset, log.size], [2, 0]);
     assert.equal(fixture.text('/a/recovery-point-offset-checkpoint'), '0\n1\nt 0 2\n');
     await manager.close();
@@ -274,6 +294,7 @@ describe('LogManager', () => {
   test('runs each task at its own interval, at first after the initial delay', async () => {
     const fixture = new Fixture();
     fixture.config = { ...defaultLogConfig, retentionMs: 1 };
+
     const manager = await fixture.open({
       settings: { producerIdExpirationMs: 1000 },
       intervals: {
@@ -283,11 +304,13 @@ describe('LogManager', () => {
         producerExpirationCheckMs: 30_000,
       },
     });
+
     const [expired, producer, trimmed] = ['a', 'b', 'c'].map((topic) => manager.getOrCreate(at(topic))) as [
       PartitionLog,
       PartitionLog,
       PartitionLog,
     ];
+
     /** Gives each task something to do. */
     const fill = (): void => {
       const timestamp = fixture.clock.nowMs();
@@ -299,11 +322,13 @@ describe('LogManager', () => {
       for (const log of [expired, trimmed]) log.updateHighWatermark(log.logEndOffset);
       trimmed.maybeIncrementLogStartOffset(trimmed.logEndOffset - 1);
     };
+
     const isDone = {
       retention: () => expired.size === 0,
       offsets: () => fixture.text('/a/log-start-offset-checkpoint').includes(`c 0 ${trimmed.logStartOffset}\n`),
       producers: () => producer.state.producers.producers.size === 0,
     };
+
     /** Returns after how many seconds each task has run. */
     const run = async (): Promise<Record<string, number>> => {
       fill();
@@ -315,6 +340,7 @@ describe('LogManager', () => {
       }
       return tookSeconds;
     };
+
     assert.deepEqual(await run(), { retention: 4, offsets: 4, producers: 4 });
     assert.deepEqual(await run(), { retention: 10, offsets: 20, producers: 30 });
     await manager.close();
@@ -325,16 +351,19 @@ describe('LogManager', () => {
     fixture.config = { ...defaultLogConfig, indexIntervalBytes: 1 };
     const manager = await fixture.open();
     for (let i = 0; i < 250; i++) fixture.append(manager, 't', i, 'a', 'b', 'c');
+
     const sizes = (suffix: string): number =>
       manager.logs().reduce((sum, { directory }) => {
         return sum + fixture.storage.readFile(`${directory}/00000000000000000000.${suffix}`)!.length;
       }, 0);
+
     const entries: number[][] = [];
     for (let i = 0; i < 3; i++) {
       entries.push([sizes('index') / 8, sizes('timeindex') / 12]);
       fixture.clock.advance(1000);
       await fixture.settle();
     }
+
     assert.deepEqual(entries, [
       [0, 0],
       [400, 200],
@@ -367,6 +396,7 @@ describe('compaction in LogManager', () => {
       segmentBytes: 200,
       minCleanableDirtyRatio: 0,
     };
+
     const manager = await fixture.open();
     fixture.append(manager, 't', 0, 'a', 'b', 'a', 'a', 'b', 'c', 'd');
     const log = manager.get(at('t'))!;
@@ -383,6 +413,7 @@ describe('compaction in LogManager', () => {
     const fixture = new Fixture();
     const config = { ...defaultLogConfig, segmentBytes: 200, minCleanableDirtyRatio: 0 };
     fixture.config = { ...config, compact: true, delete: false };
+
     const manager = await fixture.open();
     fixture.append(manager, 't', 0, 'x', 'a', 'a', 'b', 'c', 'd', 'e');
     const log = manager.get(at('t'))!;
@@ -392,6 +423,7 @@ describe('compaction in LogManager', () => {
     await fixture.settle();
     const cleaned = ['0:x', '2:a', '3:b', '4:c', '5:d', '6:e'];
     assert.deepEqual([readAll(log), log.segmentBaseOffsets], [cleaned, [0, 2, 4, 6]]);
+
     fixture.config = config;
     for (let i = 0; i < 2; i++) {
       fixture.storage.crash();

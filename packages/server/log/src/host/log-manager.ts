@@ -46,11 +46,13 @@ export class LogManager implements MaintenanceOwner {
       this.#abandonLogsIn(logDir);
       onFailure?.(logDir, error);
     });
+
     this.host.onTruncated = (log) => {
       const directory = this.directories.get(log.logDir);
       directory?.recoveryPoints.write().catch((error: StorageError) => this.onStorageError(log.logDir, error));
       this.#cleaner?.onTruncated(log);
     };
+
     const directories = options.logDirs.map(
       (path) =>
         new LogDirectory(path, options.storage, this.host.logger, () =>
@@ -58,6 +60,7 @@ export class LogManager implements MaintenanceOwner {
         ),
     );
     this.directories = new LogDirectories(directories, (path) => this.isOnline(path));
+
     const parts = { host: this.host, directories: this.directories };
     const [current, future] = [this.#current, this.#future];
     this.#partitionDirectories = new PartitionDirectories({
@@ -65,6 +68,7 @@ export class LogManager implements MaintenanceOwner {
       options,
       countIn: (path) => current.countIn(path) + future.countIn(path),
     });
+
     this.moves = new LogMoves({
       ...parts,
       partitionDirectories: this.#partitionDirectories,
@@ -273,6 +277,7 @@ export class LogManager implements MaintenanceOwner {
     for (const [path, error] of this.#options.failedLogDirs ?? []) this.onStorageError(path, error);
     for (const directory of this.onlineLogDirectories())
       this.#partitionDirectories.onDirectory(directory, () => directory.open());
+
     const duplicates: PartitionLog[] = [];
     const loads = this.onlineLogDirectories().map(async (directory) => {
       try {
@@ -286,10 +291,12 @@ export class LogManager implements MaintenanceOwner {
     });
     await Promise.all(loads);
     await this.moves.resolveLoaded(duplicates, this.#options.isAssigned ?? (() => true));
+
     // Rewrite the checkpoints after an unclean shutdown. If a log was truncated just before the crash, its checkpointed recovery point may be too high, and new records below it would wrongly count as durable.
     const unclean = this.onlineLogDirectories().filter(({ wasClean }) => !wasClean);
     await Promise.all(unclean.map(({ path }) => this.#partitionDirectories.renewCheckpoints(path, this.logsIn(path))));
     if (this.onlineDirectories().length > 0) return;
+
     const reasons = this.host.failures.join('; ');
     const message = `All log directories are offline: ${reasons}`;
     throw new StorageError(this.#options.logDirs.join(','), 'OFFLINE', message);
@@ -307,10 +314,12 @@ export class LogManager implements MaintenanceOwner {
       if (logs.get(log.name) === undefined) logs.set(log.name, log);
       else duplicates.push(log);
     }
+
     // Set the strays aside last. Setting a log aside writes the checkpoints of all known logs, so the other logs must be registered first.
     for (const log of strays) this.setAsideStray(log);
     directory.forgetClosed(new Set(Array.from(strays, ({ name }) => name)));
     for (const path of found.quarantined) this.host.quarantined.add(path);
+
     if (found.quarantined.length > 0) {
       const fields = { logDir: directory.path, count: found.quarantined.length };
       this.logger.warn(
@@ -318,6 +327,7 @@ export class LogManager implements MaintenanceOwner {
         'a log directory has quarantined records; inspect its *-stray directories, then delete them',
       );
     }
+
     for (const path of found.deleted) this.#partitionDirectories.removeLater(path, directory.path);
     return duplicates;
   }

@@ -197,20 +197,24 @@ export class LogMoves {
   async #resolveDuplicate(log: PartitionLog, isAssigned: IsAssigned): Promise<void> {
     const { host, directories, current, future } = this.#deps;
     if (!host.isOnline(log.logDir)) return;
+
     const logs = log.isFuture ? future : current;
     const other = logs.get(log.name);
     if (other !== undefined) checkSameTopic(log, other);
+
     // If both logs end at the same offset, prefer the larger log, because the smaller one may be an incomplete manual copy.
     const isBetter = (candidate: PartitionLog): boolean =>
       isAhead(log, candidate) ||
       (!isAhead(candidate, log) &&
         (log.size > candidate.size ||
           (log.size === candidate.size && !isAssigned(candidate, directories.get(candidate.logDir)!.id))));
+
     const [kept, replaced] = other === undefined || isBetter(other) ? [log, other] : [other, log];
     const isRedundant = replaced !== undefined && includes(kept, replaced);
     // Adopt the other log's start offset only if it results from a deletion of records, not from missing segments.
     if (isRedundant && replaced.logStartOffset > replaced.segmentBaseOffsets[0]!) keepBounds(kept, replaced);
     else if (isRedundant) kept.updateHighWatermark(Math.max(kept.highWatermark, replaced.highWatermark));
+
     // Flush the kept log first, so that it is at least as durable as the log that is deleted.
     if (!(await this.#isFlushed(kept))) return;
     logs.set(log.name, kept);
@@ -234,6 +238,7 @@ export class LogMoves {
     const directory = directories.get(future.logDir)!;
     const isReplacement = log === undefined ? isAssigned(future, directory.id) : isAhead(future, log);
     if (isReplacement && !(await this.#isFlushed(future))) return;
+
     partitionDirectories.onDirectory(directory, () => {
       if (isReplacement) {
         const isRedundant = log !== undefined && includes(future, log);

@@ -27,18 +27,22 @@ test('a slice remains readable after its segment was deleted, and a closed log c
     log.appendAsLeader(batchOf([value], { timestamp: Date.now() }), { leaderEpoch: 0 });
     if (value === 'b') log.roll();
   }
+
   host.writer.flushStaged();
   const read = log.read({ startOffset: 1, maxBytes: 1000, minOneMessage: true, upperBound: 'logEnd' });
   assert.ok(read.records instanceof FileSlice);
+
   const region = read.records.fileRegion();
   assert.ok(region !== undefined && region.fd > 0 && region.position === read.fetchOffset.position);
   log.truncateFullyAndStartAt(10);
   const target = Buffer.alloc(read.records.byteLength + 5);
   assert.equal(await read.records.readInto(0, target), read.records.byteLength);
+
   const rest = Buffer.alloc(10);
   assert.equal(await read.records.readInto(read.records.byteLength - 3, rest), 3);
   assert.deepEqual(rest.subarray(0, 3), target.subarray(-8, -5));
   assert.deepEqual(valuesOf(target), ['1:b']);
+
   read.records.release();
   await closePartitionLog(host, log);
   const again = await openPartitionLog(host, `${directory}/t-0`);
@@ -55,25 +59,30 @@ test(
     const clock = new ManualClock(START_MS);
     const host = new LogHost({ storage, clock, tailCacheBytes: 0 });
     const log = await openPartitionLog(host, `${directory}/t-0`, { topicId: '5L6g3nShT-eMCtK--X86sw' });
+
     const openFiles = (): string[] =>
       readdirSync('/proc/self/fd')
         .map((fd) => readlinkIfThere(`/proc/self/fd/${fd}`))
         .filter((path) => path.startsWith(directory))
         .map((path) => path.slice(directory.length + 1).replace(/0{19}/, ''));
+
     log.appendAsLeader(batchOf(['x'.repeat(10_000)], { producerId: 1, producerEpoch: 0, baseSequence: 0 }), {
       leaderEpoch: 0,
     });
     host.writer.flushStaged();
     const { records } = log.read({ startOffset: 0, maxBytes: 20_000, minOneMessage: true, upperBound: 'logEnd' });
     assert.ok(records instanceof FileSlice);
+
     log.roll();
     await host.flushed(log);
     log.updateHighWatermark(1);
     log.maybeIncrementLogStartOffset(1);
     assert.equal(log.deleteOldSegments(), 1);
+
     await host.flushed(log);
     clock.advance(60_000);
     assert.deepEqual(openFiles().sort(), ['t-0/0.log.deleted', 't-0/1.log']);
+
     records.release();
     await until(() => openFiles().length <= 1);
     assert.deepEqual([openFiles(), storage.openFileCount], [['t-0/1.log'], 1]);

@@ -94,11 +94,13 @@ function prepare(host: LogHost, directory: string, options: OpenLogOptions): { l
   if (topicPartition === null) {
     throw new CorruptDataError(`${directory} is not in the form of topic-partition`, { file: directory });
   }
+
   const isNew = storage.makeDirectory(directory);
   const fileNames = isNew ? [] : fileNamesIn(storage, directory);
   const { topic, partition } = topicPartition;
   const stored = isNew ? [] : readEpochs(host, directory);
   const epochs = new LeaderEpochs(() => host.onEpochsChanged(log), stored ?? []);
+
   const state = new LogState(
     {
       topicPartition: { topic, partition },
@@ -114,6 +116,7 @@ function prepare(host: LogHost, directory: string, options: OpenLogOptions): { l
     },
     host,
   );
+
   const log = new PartitionLog(state, host);
   const topicId = options.topicId ?? null;
   if (topicId !== null && !log.assignTopicId(topicId)) {
@@ -123,6 +126,7 @@ function prepare(host: LogHost, directory: string, options: OpenLogOptions): { l
       { file: `${directory}/${PARTITION_METADATA}` },
     );
   }
+
   const steps = loadLog(state, {
     fileNames,
     isClean: options.isClean ?? true,

@@ -50,6 +50,7 @@ export class PartitionDirectories {
         `Can not create log for ${name} because log directory ${offline.path} is offline`,
       );
     }
+
     const assigned = options.directory ? directories.find(options.directory) : undefined;
     const directory = directories.takePreferred(name) ?? assigned ?? directories.emptiest(countIn);
     return this.onDirectory(directory, () => {

@@ -40,12 +40,14 @@ test('a hanging disk delays only its own logs, which roll, change their epoch an
     fixture.clock.advance(5000);
     await fixture.settle();
   }
+
   assert.deepEqual([readAll(healthy), slow.logEndOffset], [['0:x'], 0]);
   assert.match(fixture.text('/a/replication-offset-checkpoint'), /healthy 0 1/);
   assert.deepEqual(
     warnings.map(({ logDir }) => logDir),
     ['/b', '/b'],
   );
+
   slowDisk.resume();
   await fixture.settle();
   assert.deepEqual([readAll(slow), slow.segmentCount], [['0:a', '1:b', '2:c'], 3]);
@@ -69,6 +71,7 @@ for (const flushMessages of [1, Number.POSITIVE_INFINITY]) {
   test(`a move ends although records arrive during each of its steps; flush.messages=${flushMessages}`, async () => {
     const { fixture, manager, healthy, slowDisk } = await twoDisks({ flushMessages });
     const large = 'x'.repeat(400_000);
+
     const underLoad = async (step: () => Promise<unknown>): Promise<void> => {
       slowDisk.isHanging = true;
       const running = step();
@@ -77,11 +80,13 @@ for (const flushMessages of [1, Number.POSITIVE_INFINITY]) {
       slowDisk.resume();
       await running;
     };
+
     manager.moves.begin(at('healthy'), '/b');
     await underLoad(() => manager.moves.copy(at('healthy'), 1 << 20));
     await underLoad(() => manager.moves.settle(at('healthy')));
     await underLoad(() => manager.moves.catchUp(at('healthy')));
     assert.equal(healthy.logEndOffset, 4, 'the last records are not acknowledged during the pause');
+
     const moved = manager.moves.maybeReplace(at('healthy'));
     await fixture.settle();
     assert.deepEqual([moved?.logDir, moved?.logEndOffset], ['/b', 6]);

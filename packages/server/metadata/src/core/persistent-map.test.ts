@@ -8,6 +8,7 @@ test('behaves like a Map for random updates, and keeps old versions unchanged', 
   const expected = new Map<string, number>();
   let map = PersistentMap.empty<number>();
   const kept: { map: PersistentMap<number>; copy: Map<string, number> }[] = [];
+
   for (let i = 0; i < 10_000; i++) {
     const key = `topic-${random.int(700)}`;
     if (random.int(3) === 0) {
@@ -19,6 +20,7 @@ test('behaves like a Map for random updates, and keeps old versions unchanged', 
     }
     if (i % 1000 === 0) kept.push({ map, copy: new Map(expected) });
   }
+
   kept.push({ map, copy: expected });
   for (const version of kept) {
     assert.equal(version.map.size, version.copy.size);

@@ -35,6 +35,7 @@ test('the tip includes uncommitted batches; commitTo returns each committed step
   machine.apply(batch(1, topic('b'), topic('c')));
   machine.apply(batch(3, noOp));
   assert.deepEqual(topicsOf(machine), [[], ['a', 'b', 'c']]);
+
   const [first, ...others] = machine.commitTo(2);
   assert.deepEqual(others.length, 1);
   assert.deepEqual([...first!.image.topics.byName.keys()], ['a']);
@@ -45,11 +46,13 @@ test('the tip includes uncommitted batches; commitTo returns each committed step
     lastContainedLogTimeMs: 0,
     isOffsetBatchAligned: true,
   });
+
   assert.deepEqual(topicsOf(machine), [
     ['a', 'b', 'c'],
     ['a', 'b', 'c'],
   ]);
   assert.deepEqual(machine.commitTo(2), []);
+
   const [idle] = machine.commitTo(3);
   assert.deepEqual([idle?.delta.topics, idle?.sizeInBytes], [null, 100]);
 });
@@ -113,12 +116,14 @@ test('a snapshot replaces everything', () => {
   machine.apply(batch(0, topic('a'), topic('b')));
   machine.commitTo(1);
   machine.apply(batch(2, topic('lost')));
+
   const provenance = {
     lastContainedOffset: 9,
     lastContainedEpoch: 4,
     lastContainedLogTimeMs: 1,
     isOffsetBatchAligned: true,
   };
+
   const update = finishNow(
     machine.loadSnapshot([featureLevelRecord('metadata.version', 30), topic('b'), topic('c')], provenance),
   );

@@ -62,6 +62,7 @@ export class ControllerRegistrar {
   #registerIfNeeded(): void {
     const controller = this.#controller;
     if (controller === undefined || this.#isRegistered || !this.#isSupported || this.#isPending) return;
+
     const { nodeId, endpoints, supportedFeatures, clock, logger } = this.#options;
     const request = newControllerRegistrationRequest({
       controllerId: nodeId,
@@ -72,6 +73,7 @@ export class ControllerRegistrar {
     });
     this.#isPending = true;
     this.#retry?.cancel();
+
     controller.registerController({ requestVersion: 0 }, request).then(
       () => {
         this.#isPending = false;

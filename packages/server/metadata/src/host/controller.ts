@@ -312,21 +312,25 @@ export class Controller implements ControllerApi {
     if (busy !== null) return busy.then(() => this.#write(makeDecision, onAppended));
     const epoch = this.#epoch;
     if (epoch === null) return Promise.reject(this.#notController());
+
     try {
       const decision = makeDecision();
       if (!decision.ok) return Promise.reject(new ApiError(decision.error.code, decision.error.message));
+
       const { records, atomic, response } = decision;
       if (records.length === 0) {
         onAppended?.(response, this.#options.raft.logEndOffset - 1);
         // Even without records of its own, the response may depend on uncommitted records of earlier requests.
         return this.#whenCommitted(this.#pending.highestOffset, response);
       }
+
       const respond = (lastOffset: number): Promise<T> => {
         onAppended?.(response, lastOffset);
         return this.#whenCommitted(lastOffset, response);
       };
       const appended = atomic ? this.#writer.appendAtomically(epoch, records) : this.#writer.appendAll(epoch, records);
       if (typeof appended === 'number') return respond(appended);
+
       // Compare the epoch, because this controller may have lost the leadership and become active again in a later epoch.
       const errorOf = (error: unknown): ApiError =>
         this.#epoch === epoch ? this.#unexpected(error) : this.#notController();

@@ -61,6 +61,7 @@ export async function formatDirectories(
     print('All of the log directories are already formatted.');
     return;
   }
+
   print(`Bootstrap metadata: ${describeBootstrap(bootstrap)}`);
   const taken = new Set([...formatted.values()].map(({ directoryId }) => directoryId));
   for (const directory of empty) {
@@ -108,6 +109,7 @@ async function writeFirstSnapshot(
       kraftVersions: SUPPORTED_KRAFT_VERSIONS,
     })),
   );
+
   const batches = new SnapshotBatches(BOOTSTRAP_SNAPSHOT_ID.epoch);
   const header = batches.header({ lastContainedLogTimestampMs: nowMs, kraftVersion, voters }, nowMs);
   const logDirectory = raftLogDirectory(directory);
@@ -135,6 +137,7 @@ function examine(
   const formatted = new Map<string, MetaProperties>();
   const empty: string[] = [];
   const unreadable: string[] = [];
+
   for (const directory of directories) {
     const file = `${directory}/${META_PROPERTIES}`;
     try {
@@ -145,6 +148,7 @@ function examine(
       unreadable.push(directory);
     }
   }
+
   verify(formatted, request);
   const [first] = formatted.keys();
   if (first !== undefined && !request.ignoreFormatted) {
@@ -152,37 +156,44 @@ function examine(
       `Log directory ${first} is already formatted. Use --ignore-formatted to ignore this directory and format the others.`,
     );
   }
+
   for (const directory of unreadable) print(`I/O error trying to read log directory ${directory}. Ignoring...`);
   if (unreadable.length > 0 && empty.length === 0 && formatted.size === 0) {
     throw new StateError('No available log directories to format.');
   }
+
   return { formatted, empty };
 }
 
 function verify(formatted: ReadonlyMap<string, MetaProperties>, { clusterId, nodeId }: FormatRequest): void {
   const owners = new Map<Uuid, string>();
+
   for (const [directory, properties] of formatted) {
     const path = `${directory}/${META_PROPERTIES}`;
     if (properties.clusterId !== null && properties.clusterId !== clusterId) {
       throw new StateError(`Invalid cluster.id in: ${path}. Expected ${clusterId}, but read ${properties.clusterId}`);
     }
+
     if (properties.nodeId !== null && properties.nodeId !== nodeId) {
       throw new StateError(
         `Stored node id ${properties.nodeId} doesn't match previous node id ${nodeId} in ${path}. If you moved your data, make sure ` +
           'your configured node id matches. If you intend to create a new node, you should remove all data in your data directories.',
       );
     }
+
     const { directoryId } = properties;
     if (directoryId === null) continue;
     if (isReservedDirectory(directoryId)) {
       throw new StateError(`Invalid reserved directory ID ${directoryId} found in ${directory}`);
     }
+
     const owner = owners.get(directoryId);
     if (owner !== undefined) {
       throw new StateError(
         `Duplicate directory ID Optional[${directoryId}] found. It was the ID of ${owner}, but also of ${directory}`,
       );
     }
+
     owners.set(directoryId, directory);
   }
 }

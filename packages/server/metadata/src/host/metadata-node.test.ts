@@ -83,6 +83,7 @@ test('brokers and topics survive a restart', async () => {
   const { node, storage } = running;
   const epoch = await joinBroker(running);
   assert.equal(node.image.cluster.brokers.get(1)?.fenced, false);
+
   const created = await node.controller.createTopics(v(7), topicsRequest(['a', 'b'], 3), access);
   assert.deepEqual(
     created.topics.map(({ name, errorCode, numPartitions, replicationFactor }) => [
@@ -96,6 +97,7 @@ test('brokers and topics survive a restart', async () => {
       ['b', 0, 3, 1],
     ],
   );
+
   const partition = node.image.topics.byName.get('a')?.partitions[2];
   assert.deepEqual(partition, {
     replicas: [1],
@@ -110,11 +112,13 @@ test('brokers and topics survive a restart', async () => {
     leaderEpoch: 0,
     partitionEpoch: 0,
   });
+
   await node.controller.deleteTopics(
     v(6),
     newDeleteTopicsRequest({ timeoutMs: 5_000, topics: [{ name: 'b', topicId: 'AAAAAAAAAAAAAAAAAAAAAA' }] }),
     access,
   );
+
   const ids = await node.controller.allocateProducerIds(v(0), { brokerId: 1, brokerEpoch: epoch });
   assert.deepEqual([ids.producerIdStart, ids.producerIdLen], [0n, 1000]);
   const before = [...imageRecords(node.image)];
@@ -139,12 +143,14 @@ test('a response is sent once the records it depends on are committed and publis
   assert.equal(manifest.kind, 'snapshot');
   assert.equal(delta.image, EMPTY_IMAGE);
   assert.deepEqual([...(delta.cluster?.changedBrokers.keys() ?? [])], [1]);
+
   const create = node.controller.createTopics(v(7), topicsRequest(['a']), access);
   // Depends on the first request, which is not committed yet.
   const again = node.controller.createTopics(v(7), topicsRequest(['a']), access);
   assert.equal(node.image.topics.byName.get('a'), undefined);
   assert.equal((await again).topics[0]?.errorCode, ErrorCode.TOPIC_ALREADY_EXISTS);
   assert.equal(publisher.updates.length, 1);
+
   const [update] = publisher.updates;
   assert.equal(update?.manifest.kind, 'log');
   assert.equal(update?.image, node.image);
@@ -159,6 +165,7 @@ test('a controlled shutdown moves leadership; without heartbeats the session exp
   const { node } = running;
   const epoch = await joinBroker(running);
   await node.controller.createTopics(v(7), topicsRequest(['a']), access);
+
   const beat = (wantShutDown: boolean) =>
     node.controller.processBrokerHeartbeat(
       v(1),
@@ -169,6 +176,7 @@ test('a controlled shutdown moves leadership; without heartbeats the session exp
         wantShutDown,
       }),
     );
+
   const replies = [await beat(true), await beat(true)];
   assert.deepEqual(
     replies.map(({ isFenced, shouldShutDown }) => [isFenced, shouldShutDown]),
@@ -177,6 +185,7 @@ test('a controlled shutdown moves leadership; without heartbeats the session exp
       [true, true],
     ],
   );
+
   const leadership = () => {
     const partition = node.image.topics.byName.get('a')?.partitions[0];
     return [partition?.leader, partition?.isr, partition?.elr];
@@ -286,6 +295,7 @@ test('writes snapshots, and loads them after a restart', async () => {
     await node.controller.createTopics(v(7), topicsRequest([`t${i}`], 5), access);
     for (let turn = 0; turn < 10; turn++) await new Promise(setImmediate);
   }
+
   await node.controller.alterClientQuotas(
     v(1),
     newAlterClientQuotasRequest({
@@ -297,10 +307,12 @@ test('writes snapshots, and loads them after a restart', async () => {
       ],
     }),
   );
+
   const before = [...imageRecords(node.image)];
   await node.close();
   const snapshots = storage.list('/data/__cluster_metadata-0').filter(({ name }) => name.endsWith('.checkpoint'));
   assert.ok(snapshots.length >= 2, `${snapshots.map(({ name }) => name)}`);
+
   const again = await startNode({ storage });
   assert.deepEqual(
     [...imageRecords(again.node.image)].filter(({ type }) => type !== 'RegisterControllerRecord'),
@@ -327,17 +339,20 @@ test('records that cannot be replayed are not written, and the controller restar
   t.after(() => {
     ControllerState.prototype.apply = apply;
   });
+
   const pending = node.controller.createTopics(v(7), topicsRequest(['a']), access);
   ControllerState.prototype.apply = () => {
     ControllerState.prototype.apply = apply;
     throw new Error('a mistake');
   };
+
   const rejection = { errorCode: ErrorCode.NOT_CONTROLLER };
   await Promise.all([
     assert.rejects(node.controller.createTopics(v(7), topicsRequest(['b']), access), rejection),
     // It is in the log and will be committed, but the controller can't know that yet.
     assert.rejects(pending, rejection),
   ]);
+
   while (node.leader.epoch < 2 || node.leader.leaderId === null) await new Promise(setImmediate);
   await node.controller.createTopics(v(7), topicsRequest(['c']), access);
   assert.deepEqual([...node.image.topics.byName.keys()].sort(), ['a', 'c']);

@@ -154,6 +154,7 @@ export class MetadataNode implements RaftListener {
     this.#state = new ControllerState(times.brokerSessionTimeoutMs);
     this.#raft = this.#createRaft();
     const supportedFeatures = supportedFeatureRanges(options.areUnstableFeaturesEnabled);
+
     this.#controller = new Controller({
       nodeId,
       state: this.#state,
@@ -166,9 +167,11 @@ export class MetadataNode implements RaftListener {
       clock,
       logger: logger.child({ component: 'controller' }),
     });
+
     this.#publishers = new Publishers(logger);
     const limits = { ...DEFAULT_SNAPSHOTS, ...options.snapshots };
     this.#snapshots = new SnapshotGenerator(limits, (id, ms) => this.#raft.createSnapshot(id, ms), clock, logger);
+
     const { endpoints } = options;
     this.#registrar = new ControllerRegistrar({
       nodeId,
@@ -417,6 +420,7 @@ export class MetadataNode implements RaftListener {
   #createRaft(): RaftNode {
     const { endpoints, staticVoters, isController = true, logger, onFault } = this.#options;
     const listenerName = this.#options.controllerListener ?? endpoints[0]?.name ?? '';
+
     return new RaftNode(
       {
         ...this.#options,
@@ -440,6 +444,7 @@ export class MetadataNode implements RaftListener {
     const { nodeId, clusterId, configSchema, staticConfig, topicDefaults, isTopicDeletionEnabled, random } =
       this.#options;
     const raft = this.#raft;
+
     return new Deciders(this.#state, {
       clusterId,
       configuration: { nodeId, schema: configSchema, staticConfig },

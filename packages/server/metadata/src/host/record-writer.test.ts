@@ -12,6 +12,7 @@ const records = (count: number) =>
 function writerOf(maxBatches: number): { writer: RecordWriter; sizes: number[] } {
   const sizes: number[] = [];
   let endOffset = 0;
+
   const raft = {
     append: (_epoch: number, values: readonly Uint8Array[], prepare: (batch: object) => void) => {
       if (sizes.length === maxBatches) throw new StateError('not the leader');
@@ -27,6 +28,7 @@ function writerOf(maxBatches: number): { writer: RecordWriter; sizes: number[] }
     },
     resign: () => {},
   };
+
   const state = { apply: (batch: MetadataBatch) => void sizes.push(batch.records.length) };
   const deps = { state, raft, clock: systemClock, logger: silentLogger } as unknown as RecordWriterDependencies;
   return { writer: new RecordWriter(deps), sizes };

@@ -68,6 +68,7 @@ export class SnapshotGenerator {
   async #write(image: MetadataImage): Promise<void> {
     const { lastContainedOffset, lastContainedEpoch, lastContainedLogTimeMs } = image.provenance;
     let builder: SnapshotBuilder | null = null;
+
     try {
       builder = this.#begin({ offset: lastContainedOffset + 1, epoch: lastContainedEpoch }, lastContainedLogTimeMs);
       if (builder === null) return;

@@ -77,6 +77,7 @@ class Fuzzer {
       [2, () => this.#register(this.#broker())],
       [1, () => this.#allocateProducerIds(this.#broker())],
     ];
+
     let left = this.#random.int(actions.reduce((sum, [weight]) => sum + weight, 0));
     for (const [weight, action] of actions) {
       left -= weight;
@@ -134,11 +135,13 @@ class Fuzzer {
   #alterPartition() {
     const topic = this.#topic();
     if (topic === undefined) return Promise.resolve();
+
     const partitionIndex = this.#random.int(topic.partitions.length);
     const partition = topic.partitions[partitionIndex]!;
     const brokerId = this.#chance(0.9) ? partition.leader : this.#broker();
     const isr = this.#subset(partition.replicas);
     const newIsr = isr.includes(brokerId) || this.#chance(0.1) ? isr : [brokerId, ...isr];
+
     return this.#controllers.call(ApiKey.ALTER_PARTITION, 3, (idOf) =>
       newAlterPartitionRequest({
         ...this.#identity(brokerId),

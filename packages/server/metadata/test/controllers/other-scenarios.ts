@@ -28,6 +28,7 @@ export const otherScenarios: readonly Scenario[] = [
 
 async function configurationsChange(cluster: Cluster): Promise<void> {
   type Change = [string, number, string | null];
+
   const alter = (resources: [number, string, Change[]][], validateOnly = false) =>
     cluster.call(ApiKey.INCREMENTAL_ALTER_CONFIGS, 1, () =>
       newIncrementalAlterConfigsRequest({
@@ -39,6 +40,7 @@ async function configurationsChange(cluster: Cluster): Promise<void> {
         })),
       }),
     );
+
   const topic = 2;
   const broker = 4;
   await alter([
@@ -51,6 +53,7 @@ async function configurationsChange(cluster: Cluster): Promise<void> {
       ],
     ],
   ]);
+
   await alter([
     [topic, 'a', [['cleanup.policy', 2, 'compact']]],
     [topic, 'd', [['cleanup.policy', 3, 'delete']]],
@@ -59,6 +62,7 @@ async function configurationsChange(cluster: Cluster): Promise<void> {
     [topic, 'a', [['cleanup.policy', 3, 'delete']]],
     [topic, 'nowhere', [['retention.ms', 0, '5']]],
   ]);
+
   await alter([
     [topic, 'a', [['retention.ms', 2, '5']]],
     [topic, 'd', [['no.such', 0, '5']]],
@@ -67,6 +71,7 @@ async function configurationsChange(cluster: Cluster): Promise<void> {
     [topic, 'a', [['retention.ms', 0, 'x']]],
     [topic, 'd', [['retention.ms', 0, null]]],
   ]);
+
   await alter([
     [
       topic,
@@ -78,10 +83,12 @@ async function configurationsChange(cluster: Cluster): Promise<void> {
     ],
     [topic, '', [['retention.ms', 0, '5']]],
   ]);
+
   await alter([
     [topic, 'a', [['retention.ms', 0, '6']]],
     [topic, 'a', [['retention.ms', 0, '7']]],
   ]);
+
   await alter([
     [
       topic,
@@ -92,17 +99,20 @@ async function configurationsChange(cluster: Cluster): Promise<void> {
       ],
     ],
   ]);
+
   await alter([[topic, 'a', [['retention.ms', 0, '8']]]], true);
   await alter([
     [broker, '', [['log.cleaner.threads', 0, '2']]],
     [broker, '1', [['log.cleaner.threads', 0, '3']]],
     [broker, '99', [['log.cleaner.threads', 0, '3']]],
   ]);
+
   await alter([
     [broker, 'x', [['log.cleaner.threads', 0, '3']]],
     [broker, '', [['min.insync.replicas', 1, null]]],
     [broker, '2', [['min.insync.replicas', 0, '2']]],
   ]);
+
   await alter([[broker, '', [['min.insync.replicas', 0, '2']]]]);
   await alter([
     [broker, '', [['min.insync.replicas', 0, '1']]],
@@ -112,6 +122,7 @@ async function configurationsChange(cluster: Cluster): Promise<void> {
   await alter([[broker, '', [['unclean.leader.election.enable', 0, 'true']]]]);
   await alter([[broker, '', [['unclean.leader.election.enable', 1, null]]]]);
   await alter([]);
+
   const replace = (resources: [number, string, [string, string | null][]][], validateOnly = false) =>
     cluster.call(ApiKey.ALTER_CONFIGS, 2, () =>
       newAlterConfigsRequest({
@@ -123,6 +134,7 @@ async function configurationsChange(cluster: Cluster): Promise<void> {
         })),
       }),
     );
+
   await replace([[topic, 'a', [['segment.bytes', '2000000']]]]);
   await replace(
     [
@@ -137,6 +149,7 @@ async function configurationsChange(cluster: Cluster): Promise<void> {
     ],
     true,
   );
+
   await replace([
     [topic, 'a', []],
     [topic, 'nowhere', []],
@@ -162,6 +175,7 @@ async function replicasGoToDirectories(cluster: Cluster): Promise<void> {
         })),
       }),
     );
+
   await assign(3, [
     [directoryOf(33), 'a', [0, 1, 9]],
     [directoryOf(3), 'nowhere', [0]],
@@ -170,6 +184,7 @@ async function replicasGoToDirectories(cluster: Cluster): Promise<void> {
     [directoryOf(33), 'd', [0]],
     [directoryOf(3), 'a', [1]],
   ]);
+
   await assign(2, [
     [directoryOf(3), 'a', [0]],
     [directoryOf(77), 'a', [1]],
@@ -181,6 +196,7 @@ async function replicasGoToDirectories(cluster: Cluster): Promise<void> {
 
 async function quotasChange(cluster: Cluster): Promise<void> {
   type Entity = [string, string | null][];
+
   const alter = (entries: [Entity, [string, number | null][]][], validateOnly = false) =>
     cluster.call(ApiKey.ALTER_CLIENT_QUOTAS, 1, () =>
       newAlterClientQuotasRequest({
@@ -191,6 +207,7 @@ async function quotasChange(cluster: Cluster): Promise<void> {
         })),
       }),
     );
+
   await alter([
     [
       [['user', 'alice']],
@@ -200,6 +217,7 @@ async function quotasChange(cluster: Cluster): Promise<void> {
       ],
     ],
   ]);
+
   await alter([
     [
       [
@@ -210,6 +228,7 @@ async function quotasChange(cluster: Cluster): Promise<void> {
     ],
     [[['user', null]], [['producer_byte_rate', 7]]],
   ]);
+
   await alter([
     [
       [['user', 'alice']],
@@ -219,10 +238,12 @@ async function quotasChange(cluster: Cluster): Promise<void> {
       ],
     ],
   ]);
+
   await alter([
     [[['user', 'bob']], [['no_such', 1]]],
     [[['user', 'bob']], [['producer_byte_rate', 1]]],
   ]);
+
   await alter([
     [
       [['user', 'w']],
@@ -235,6 +256,7 @@ async function quotasChange(cluster: Cluster): Promise<void> {
     [[['user', 'y']], [['producer_byte_rate', -1]]],
     [[['user', 'z']], [['producer_byte_rate', 0]]],
   ]);
+
   await alter([
     [[['ip', '1.2.3.4']], [['connection_creation_rate', 5]]],
     [[['ip', null]], [['producer_byte_rate', 5]]],
@@ -246,6 +268,7 @@ async function quotasChange(cluster: Cluster): Promise<void> {
       [['connection_creation_rate', 5]],
     ],
   ]);
+
   await alter([
     [[['nonsense', 'x']], [['producer_byte_rate', 5]]],
     [[], [['producer_byte_rate', 5]]],
@@ -264,6 +287,7 @@ async function credentialsChange(cluster: Cluster): Promise<void> {
     saltedPassword: new Uint8Array(32).fill(9),
     ...changes,
   });
+
   const alter = (fields: Parameters<typeof newAlterUserScramCredentialsRequest>[0]) =>
     cluster.call(ApiKey.ALTER_USER_SCRAM_CREDENTIALS, 0, () => newAlterUserScramCredentialsRequest(fields));
   await alter({
@@ -274,6 +298,7 @@ async function credentialsChange(cluster: Cluster): Promise<void> {
   });
   await alter({ upsertions: [upsertion('odd', { mechanism: 0 }), upsertion('odder', { mechanism: 3 })] });
   await alter({ upsertions: [upsertion('twice'), upsertion('twice', { mechanism: 2 })] });
+
   await alter({
     deletions: [
       { name: 'nobody', mechanism: 1 },
@@ -282,6 +307,7 @@ async function credentialsChange(cluster: Cluster): Promise<void> {
       { name: '', mechanism: 1 },
     ],
   });
+
   await alter({ deletions: [{ name: 'alice', mechanism: 1 }], upsertions: [upsertion('alice')] });
   await alter({ deletions: [{ name: 'alice', mechanism: 1 }], upsertions: [upsertion('carol')] });
   await alter({});
@@ -298,6 +324,7 @@ async function aclsChange(cluster: Cluster): Promise<void> {
     permissionType: 3,
     ...changes,
   });
+
   const create = (creations: ReturnType<typeof creation>[]) =>
     cluster.call(ApiKey.CREATE_ACLS, 3, () => newCreateAclsRequest({ creations }));
   await create([creation('a'), creation('b', { resourcePatternType: 4 }), creation('*', { principal: 'User:*' })]);
@@ -309,6 +336,7 @@ async function aclsChange(cluster: Cluster): Promise<void> {
     creation('x', { principal: '' }),
   ]);
   await create([]);
+
   const filter = (changes = {}) => ({
     resourceTypeFilter: 2,
     resourceNameFilter: null,
@@ -319,6 +347,7 @@ async function aclsChange(cluster: Cluster): Promise<void> {
     permissionType: 1,
     ...changes,
   });
+
   const remove = (filters: ReturnType<typeof filter>[]) =>
     cluster.call(ApiKey.DELETE_ACLS, 3, () => newDeleteAclsRequest({ filters }));
   await remove([filter({ resourceNameFilter: 'nothing' }), filter({ resourceNameFilter: 'c' })]);
@@ -340,12 +369,14 @@ async function featuresAndMembersChange(cluster: Cluster): Promise<void> {
         })),
       }),
     );
+
   await update([['metadata.version', 30, 1]]);
   await update([['metadata.version', 29, 1]]);
   await update([['metadata.version', 29, 2]]);
   await update([['metadata.version', 25, 3]]);
   await update([['metadata.version', 31, 1]]);
   await update([['metadata.version', 6, 3]]);
+
   await update(
     [
       ['group.version', 0, 2],
@@ -353,6 +384,7 @@ async function featuresAndMembersChange(cluster: Cluster): Promise<void> {
     ],
     true,
   );
+
   await update([['group.version', 0, 1]]);
   await update([['group.version', 0, 2]], false, 1);
   await update([['group.version', 1, 2]]);
@@ -360,6 +392,7 @@ async function featuresAndMembersChange(cluster: Cluster): Promise<void> {
     ['group.version', 1, 1],
     ['transaction.version', 9, 1],
   ]);
+
   await update([['no.such', 1, 1]]);
   await update([['group.version', 1, 0]]);
   await update([['group.version', 1, 1]]);
@@ -368,12 +401,14 @@ async function featuresAndMembersChange(cluster: Cluster): Promise<void> {
   await update([['kraft.version', 1, 1]]);
   await update([['kraft.version', 0, 2]]);
   await update([['kraft.version', 2, 1]]);
+
   for (const brokerId of [2, 9]) {
     await cluster.call(ApiKey.ALLOCATE_PRODUCER_IDS, 0, () => ({
       brokerId,
       brokerEpoch: cluster.epochs.get(brokerId) ?? 5n,
     }));
   }
+
   await cluster.call(ApiKey.ALLOCATE_PRODUCER_IDS, 0, () => ({ brokerId: 2, brokerEpoch: 1n }));
   await cluster.call(ApiKey.CONTROLLER_REGISTRATION, 0, () =>
     newControllerRegistrationRequest({
@@ -383,6 +418,7 @@ async function featuresAndMembersChange(cluster: Cluster): Promise<void> {
       features: registration(1, '').features,
     }),
   );
+
   await update([['group.version', 0, 2]]);
   for (const brokerId of [4, 4, 99]) await cluster.call(ApiKey.UNREGISTER_BROKER, 0, () => ({ brokerId }));
   await cluster.beat(4);

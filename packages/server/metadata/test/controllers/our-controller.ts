@@ -108,6 +108,7 @@ export class OurController {
     const staticConfig = new Map(
       Object.entries({ ...propertiesAt(port), 'node.id': '1', 'controller.listener.names': 'CONTROLLER' }),
     );
+
     this.#running = await startNode({
       storage: this.#storage,
       random: systemRandom,
@@ -117,6 +118,7 @@ export class OurController {
       endpoints: [{ name: 'CONTROLLER', host: '127.0.0.1', port, securityProtocol: 0 }],
       times: { brokerSessionTimeoutMs: 3_600_000 },
     });
+
     const before = this.logEndOffset;
     while (this.image.features.metadataVersion === null) await new Promise(setImmediate);
     // Older metadata versions have no controller registrations.

@@ -38,6 +38,7 @@ async function brokersRegister(cluster: Cluster): Promise<void> {
   await cluster.register(2, 'INCARNATION0000000002A', { logDirs: [directoryOf(2), directoryOf(2)] });
   await cluster.register(2, 'INCARNATION0000000002A', { logDirs: [NO_ID] });
   await cluster.register(2, 'INCARNATION0000000002A', { features: [] });
+
   await cluster.register(2, 'INCARNATION0000000002A', {
     features: registration(2, '').features.map((feature) => ({
       ...feature,
@@ -45,6 +46,7 @@ async function brokersRegister(cluster: Cluster): Promise<void> {
       minSupportedVersion: 0,
     })),
   });
+
   await cluster.register(2, 'INCARNATION0000000002A', { isMigratingZkBroker: true });
   await cluster.register(2, 'INCARNATION0000000002A', { rack: 'r2' });
   await cluster.register(3, 'INCARNATION0000000003A', { logDirs: [directoryOf(3), directoryOf(33)] }, 3);
@@ -68,6 +70,7 @@ async function topicsAreCreated(cluster: Cluster): Promise<void> {
     { name: 'x'.repeat(250) },
   ]);
   await cluster.createTopics([{ name: '__cluster_metadata' }, { name: 'a' }]);
+
   await cluster.createTopics([
     { name: 'e1', replicationFactor: 0 },
     { name: 'e2', replicationFactor: -2 },
@@ -88,6 +91,7 @@ async function topicsAreCreated(cluster: Cluster): Promise<void> {
     { name: 'e17', configs: [{ name: 'cleanup.policy', value: 'compact,nonsense' }] },
     { name: 'e18', assignments: assignments([-1]) },
   ]);
+
   await cluster.createTopics([{ name: 'dry', assignments: assignments([1]) }], true);
   await cluster.createTopics([
     {
@@ -113,6 +117,7 @@ async function topicsAreDeleted(cluster: Cluster): Promise<void> {
     { name: 'gone', assignments: assignments([1], [2]) },
     { name: 'gone2', assignments: assignments([1]) },
   ]);
+
   const remove = (topics: { name: string | null; topic?: string }[]) =>
     cluster.call(ApiKey.DELETE_TOPICS, 6, (idOf) =>
       newDeleteTopicsRequest({
@@ -120,6 +125,7 @@ async function topicsAreDeleted(cluster: Cluster): Promise<void> {
         topics: topics.map(({ name, topic }) => ({ name, topicId: topic === undefined ? NO_ID : idOf(topic) })),
       }),
     );
+
   await remove([
     { name: 'gone' },
     { name: 'nowhere' },
@@ -143,6 +149,7 @@ async function partitionsAreAdded(cluster: Cluster): Promise<void> {
         timeoutMs: 10_000,
       }),
     );
+
   await add([{ name: 'a', count: 4, assignments: [[1, 2, 3]] }]);
   await add([
     { name: 'a', count: 4, assignments: null },
@@ -153,6 +160,7 @@ async function partitionsAreAdded(cluster: Cluster): Promise<void> {
     { name: 'c', count: 2, assignments: [[1]] },
     { name: 'd', count: 3, assignments: [[1, 2]] },
   ]);
+
   await add([
     { name: 'a', count: 5, assignments: [[1, 1, 2]] },
     {
@@ -164,6 +172,7 @@ async function partitionsAreAdded(cluster: Cluster): Promise<void> {
       ],
     },
   ]);
+
   await add([
     { name: 'a', count: 5, assignments: [] },
     { name: 'd', count: 4, assignments: [[1, 2], [2]] },
@@ -172,6 +181,7 @@ async function partitionsAreAdded(cluster: Cluster): Promise<void> {
     { name: 'a', count: 5, assignments: null },
     { name: 'a', count: 6, assignments: null },
   ]);
+
   await add(
     [
       {
@@ -185,6 +195,7 @@ async function partitionsAreAdded(cluster: Cluster): Promise<void> {
     ],
     true,
   );
+
   await add([
     {
       name: 'd',
@@ -230,6 +241,7 @@ async function inSyncReplicasChange(cluster: Cluster): Promise<void> {
         ],
       }),
     );
+
   await alter(1, 'a', 0, [1, 2]);
   await alter(1, 'a', 0, [1, 2]);
   await alter(1, 'a', 0, [1, 2, 3], {}, 2);
@@ -240,6 +252,7 @@ async function inSyncReplicasChange(cluster: Cluster): Promise<void> {
   await alter(1, 'a', 0, [1, 1]);
   await alter(1, 'a', 9, [1]);
   await alter(1, 'nowhere', 0, [1]);
+
   for (const changes of [
     { leaderEpoch: 99 },
     { leaderEpoch: -1 },
@@ -249,6 +262,7 @@ async function inSyncReplicasChange(cluster: Cluster): Promise<void> {
   ]) {
     await alter(1, 'a', 0, [1], changes);
   }
+
   await alter(1, 'a', 0, [1], { newIsrWithEpochs: [{ brokerId: 1, brokerEpoch: 5n }] });
   await alter(4, 'c', 0, [4]);
   await alter(9, 'c', 0, [4]);
@@ -260,6 +274,7 @@ async function leadersAreElected(cluster: Cluster): Promise<void> {
     cluster.call(ApiKey.ELECT_LEADERS, 2, () =>
       newElectLeadersRequest({ electionType, topicPartitions, timeoutMs: 1000 }),
     );
+
   await cluster.beat(2, { wantFence: true });
   await cluster.beat(4, { wantFence: true });
   await cluster.beat(3, { wantFence: true });
@@ -267,6 +282,7 @@ async function leadersAreElected(cluster: Cluster): Promise<void> {
     { topic: 'c', partitions: [0, 1] },
     { topic: 'nowhere', partitions: [0] },
   ]);
+
   await elect(0, [{ topic: 'a', partitions: [0, 1, 2, 3] }]);
   await cluster.beat(1, { wantFence: true });
   await elect(1, null);
@@ -278,6 +294,7 @@ async function leadersAreElected(cluster: Cluster): Promise<void> {
     { topic: 'a', partitions: [0, 1] },
     { topic: 'd', partitions: [0] },
   ]);
+
   await elect(0, []);
   await elect(7, [{ topic: 'a', partitions: [0] }]);
   await cluster.beat(3, { offlineLogDirs: [directoryOf(33)] });
@@ -297,12 +314,14 @@ async function replicasAreMoved(cluster: Cluster): Promise<void> {
         topics: [{ name, partitions: partitions.map(([partitionIndex, replicas]) => ({ partitionIndex, replicas })) }],
       }),
     );
+
   await reassign('a', [
     [0, [2, 4, 3]],
     [1, [2, 3]],
     [9, [1]],
     [2, null],
   ]);
+
   await reassign('nowhere', [
     [0, [1]],
     [1, null],
@@ -312,6 +331,7 @@ async function replicasAreMoved(cluster: Cluster): Promise<void> {
     [1, [2, 2]],
     [2, [9]],
   ]);
+
   await reassign(
     'd',
     [
@@ -320,6 +340,7 @@ async function replicasAreMoved(cluster: Cluster): Promise<void> {
     ],
     false,
   );
+
   await cluster.call(ApiKey.LIST_PARTITION_REASSIGNMENTS, 0, () => ({ timeoutMs: 1000, topics: null }));
   await cluster.call(ApiKey.LIST_PARTITION_REASSIGNMENTS, 0, () => ({
     timeoutMs: 1000,
@@ -328,6 +349,7 @@ async function replicasAreMoved(cluster: Cluster): Promise<void> {
       { name: 'nowhere', partitionIndexes: [0] },
     ],
   }));
+
   await reassign('a', [
     [0, null],
     [1, null],

@@ -98,6 +98,7 @@ export function* controlMessages(batch: RecordBatch): Generator<LocatedControlMe
 
 function decodeControlMessage(type: ControlRecordType, value: Uint8Array): ControlMessage | null {
   const reader = new Reader(value);
+
   switch (type) {
     case ControlRecordType.LEADER_CHANGE: {
       const { leaderId, voters, grantingVoters } = decodeLeaderChangeMessage(reader, VERSION);

@@ -31,9 +31,11 @@ export function describeQuorum(
   if (!isMetadataTopic || topic.partitions.length !== 1 || topic.partitions[0]?.partitionIndex !== 0) {
     return failedQuorum(request, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   }
+
   if (role.kind !== 'leader') return failedQuorum(request, ErrorCode.NOT_LEADER_OR_FOLLOWER);
   const stateOf = (state: ReplicaState) => describeReplica(state, localId, nowMs);
   const voters = [...role.voters];
+
   return newDescribeQuorumResponse({
     topics: [
       {

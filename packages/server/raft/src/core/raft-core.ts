@@ -72,6 +72,7 @@ export class RaftCore {
     const quorum = this.#quorum;
     quorum.nowMs = nowMs;
     this.#deadlineMs = nowMs;
+
     switch (input.kind) {
       case 'start':
         quorum.hasLostRecords = input.hasLostRecords ?? false;
@@ -104,6 +105,7 @@ export class RaftCore {
         this.#deadlineMs = poll(quorum);
         break;
     }
+
     this.#maybeCompleteShutdown();
     return quorum.takeEffects();
   }
@@ -115,9 +117,11 @@ export class RaftCore {
     const { role, history } = this.#quorum;
     const current = this.kraftVersion;
     if (version === current) return [];
+
     const from = `Invalid upgrade of kraft.version from version ${current} to ${version}`;
     if (version < current) return { reason: `${from} because the new version is a downgrade` };
     if (role.kind !== 'leader') return { reason: `${from} because this node does not lead the quorum` };
+
     const voters = history.kraftVersion === 0 ? role.volatileVoters : history.voters;
     const isUnsupported = [...voters].some(
       ({ kraftVersions, key }) => kraftVersions.max < version || key.directoryId === null,
@@ -125,6 +129,7 @@ export class RaftCore {
     if (isUnsupported)
       return { reason: `Invalid upgrade of kraft.version to ${version} because not all of the voters support it` };
     if (validateOnly) return [];
+
     role.requestedKraftVersion = version;
     const messages: ControlMessage[] = [
       { type: 'KraftVersion', version },
@@ -179,6 +184,7 @@ export class RaftCore {
   /** Handles a request; returns null if the response follows later. */
   #handle(token: number, context: RequestContext, { apiKey, message }: RaftRequest): RaftResponse | null {
     const quorum = this.#quorum;
+
     switch (apiKey) {
       case ApiKey.VOTE:
         return { apiKey, message: handleVoteRequest(quorum, message, context) };

@@ -35,11 +35,13 @@ export function voterChangeRejection(
   });
   if (pendingChange !== null) return timedOut('leader to handle previous voter change request');
   if (highWatermark === null) return timedOut('leader to establish HWM and fence previous voter changes');
+
   const { kraftVersion, votersOffset } = history;
   if (kraftVersion < 1) {
     const message = `Cluster doesn't support ${what} voter because the kraft.version feature is ${kraftVersion}`;
     return { errorCode: ErrorCode.UNSUPPORTED_VERSION, message };
   }
+
   if (votersOffset !== null && votersOffset < highWatermark) return null;
   const at = votersOffset === null ? 'Optional.empty' : `Optional[${votersOffset}]`;
   return timedOut(`voters to commit the latest voter change at ${at} with HWM ${highWatermark}`);

@@ -92,6 +92,7 @@ export class CoreRunner {
   #run(): void {
     if (this.#isRunning) return;
     this.#isRunning = true;
+
     try {
       let ticks = 0;
       while (this.#isStarted && !this.#isWaiting && !this.#isStopped) {
@@ -100,12 +101,14 @@ export class CoreRunner {
           this.#executeOne(effect);
           continue;
         }
+
         const input = this.#inbox.shift();
         if (input === undefined) {
           if (this.#core.nextDeadlineMs() > this.nowMs()) break;
           ticks++;
           assert(ticks < MAX_TICKS, 'the raft core keeps requesting ticks');
         }
+
         this.stepNow(input ?? { kind: 'tick' });
       }
     } catch (error) {
@@ -113,6 +116,7 @@ export class CoreRunner {
     } finally {
       this.#isRunning = false;
     }
+
     this.#armTimer();
   }
 

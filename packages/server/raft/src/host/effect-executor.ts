@@ -77,6 +77,7 @@ export class EffectExecutor {
   #executeNow(effect: Exclude<RaftEffect, { kind: 'storeElection' | 'finishSnapshot' }>): void {
     const { replica, flusher, progress } = this.#targets;
     const { logger, log } = this.#options;
+
     switch (effect.kind) {
       case 'beginEpoch':
         log.beginEpoch(effect.epoch, effect.startOffset);
@@ -135,9 +136,11 @@ export class EffectExecutor {
     replica.appendControl(bytes, epoch, located);
     stepNow({ kind: 'appended' });
     flusher.schedule(appendLingerMs);
+
     const { leader } = leaderNotifier;
     const isActive = leader.leaderId === this.#options.nodeId && leader.epoch === epoch;
     if (!isActive || delivery.nextOffset !== baseOffset) return;
+
     // On the leader, the listener receives control batches immediately, so that the next batch that the listener appends follows without a gap in the offsets.
     const lastOffset = baseOffset + messages.length - 1;
     delivery.deliverControl({

@@ -43,10 +43,12 @@ test('appends with a linger time share a flush, and an append without one flushe
   append(1);
   flusher.schedule(25);
   assert.equal(log.pendingFlushes, 0);
+
   clock.advance(1);
   assert.equal(log.pendingFlushes, 1);
   log.completeFlush();
   assert.deepEqual(durable, [2]);
+
   append(1);
   flusher.schedule(25);
   flusher.schedule();

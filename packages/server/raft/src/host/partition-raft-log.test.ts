@@ -29,6 +29,7 @@ test('stores batches unchanged in the files of a partition', async () => {
   const log = await open(storage);
   log.beginEpoch(3, 0);
   append(log, 3, 'a', 'b');
+
   append(log, 3, 'c');
   assert.equal(log.endOffset, 3, 'staged batches count');
   assert.equal(await flushed(log), 3);
@@ -39,6 +40,7 @@ test('stores batches unchanged in the files of a partition', async () => {
     'at least one batch, starting with the one that contains the offset',
   );
   assert.equal(log.read(3, 1000).length, 0);
+
   await log.close();
   assert.deepEqual(
     storage
@@ -53,6 +55,7 @@ test('stores batches unchanged in the files of a partition', async () => {
       'partition.metadata',
     ],
   );
+
   const again = await open(storage);
   assert.deepEqual([again.startOffset, again.endOffset, again.lastEpoch], [0, 3, 3]);
 });

@@ -34,6 +34,7 @@ function nodeOfTwo(respond: (request: RaftRequest) => Promise<RaftResponse>) {
     `${DIRECTORY}/${snapshotName(BOOTSTRAP_SNAPSHOT_ID)}.checkpoint`,
     Buffer.concat([header, batches.footer(0)]),
   );
+
   const clock = new ManualClock(1_700_000_000_000);
   const events: string[] = [];
   const listener: RaftListener = {
@@ -47,6 +48,7 @@ function nodeOfTwo(respond: (request: RaftRequest) => Promise<RaftResponse>) {
   };
   const log = new MemoryRaftLog();
   const sent: number[] = [];
+
   const node = new RaftNode(
     {
       nodeId: 1,
@@ -73,6 +75,7 @@ function nodeOfTwo(respond: (request: RaftRequest) => Promise<RaftResponse>) {
     },
     listener,
   );
+
   const pass = async (ms: number): Promise<void> => {
     for (let i = 0; i < ms; i++) {
       clock.advance(1);
@@ -133,12 +136,14 @@ test('responds to requests once the log is loaded, and rejects them after the no
     lastOffset: 0n,
     preVote: false,
   };
+
   const topics = [{ topicName: '__cluster_metadata', partitions: [partition] }];
   const request = { clusterId: 'cluster', voterId: 1, topics };
   const early = node.handle(ApiKey.VOTE, request, CONTEXT);
   node.start().catch(() => {});
   await pass(5);
   assert.equal((await early).topics[0]?.partitions[0]?.voteGranted, true);
+
   const closing = node.close();
   await pass(400);
   await closing;

@@ -78,6 +78,7 @@ async function started(
 ): Promise<Setup> {
   const listener = new RecordingListener();
   const faults: Error[] = [];
+
   const node = new RaftNode(
     {
       nodeId: 1,
@@ -98,6 +99,7 @@ async function started(
     },
     listener,
   );
+
   await node.start();
   return { node, log, storage, listener, faults };
 }
@@ -143,6 +145,7 @@ test('appends of one event-loop turn share a flush and are committed after it', 
   const { node, log, listener } = await started();
   listener.take();
   log.flushesAutomatically = false;
+
   const first = node.append(1, values('a', 'b'));
   const second = node.append(1, values('c'));
   assert.deepEqual(
@@ -152,12 +155,15 @@ test('appends of one event-loop turn share a flush and are committed after it', 
       [5, 5, NOW_MS],
     ],
   );
+
   await turn();
   assert.equal(log.pendingFlushes, 1);
   assert.deepEqual(listener.take(), [], 'not committed before the flush');
+
   node.append(1, values('d'));
   await turn();
   assert.equal(log.pendingFlushes, 1, 'the next flush waits for this one');
+
   log.completeFlush();
   assert.deepEqual(listener.take(), ['committed 6']);
   log.completeFlush();
@@ -252,6 +258,7 @@ test('a snapshot replaces the log before it', async () => {
   builder.append(values('z'));
   await builder.freeze();
   assert.equal(before.node.createSnapshot({ offset: 5, epoch: 1 }, NOW_MS), null, 'it exists');
+
   before.node.append(1, values('c'));
   await before.node.close();
   assert.deepEqual(
@@ -263,6 +270,7 @@ test('a snapshot replaces the log before it', async () => {
       'quorum-state',
     ],
   );
+
   const { node, listener } = await started(before.log, before.storage);
   assert.deepEqual(listener.take(), [
     'snapshot 00000000000000000005-0000000001 [x,y,z]',

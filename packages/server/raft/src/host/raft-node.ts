@@ -94,18 +94,21 @@ export class RaftNode {
     this.#committed = new CommittedOffsetFile(storage, directory);
     this.#replica = new ReplicaLog(log, this.#snapshots, this.#history);
     this.#core = new RaftCore(replicaOptions(options), this.#history, this.#replica);
+
     this.#runner = new CoreRunner(
       this.#core,
       clock,
       (effect) => this.#execute(effect),
       (error) => this.#fail(error),
     );
+
     this.#flusher = new FlushBatcher(log, clock, (error, endOffset) => {
       if (error !== null) return this.#fail(error);
       this.#durableOffset = endOffset;
       this.#runner.submit({ kind: 'flushed', endOffset });
       this.#storeCommittedOffset();
     });
+
     const delivery = new LogDelivery(log, this.#snapshots, listener, logger);
     this.#progress = new Progress({
       log,
@@ -115,6 +118,7 @@ export class RaftNode {
       clock,
       onFailed: (error) => this.#fail(error),
     });
+
     this.#effects = new EffectExecutor({
       options,
       history: this.#history,
@@ -223,6 +227,7 @@ export class RaftNode {
         `Batch of ${bytes.length} bytes exceeds the metadata log's maximum of ${MAX_BATCH_SIZE_BYTES}`,
       );
     }
+
     const lastOffset = baseOffset + values.length - 1;
     const batch = { baseOffset, lastOffset, timestampMs, sizeInBytes: bytes.length };
     prepare?.(batch);
@@ -277,12 +282,14 @@ export class RaftNode {
         `Cannot create a snapshot up to offset ${id.offset}: the high watermark is ${this.highWatermark}`,
       );
     }
+
     const lastOffset = id.offset - 1;
     const header = {
       lastContainedLogTimestampMs,
       kraftVersion: this.#history.kraftVersionAt(lastOffset),
       voters: this.#history.votersAt(lastOffset) ?? null,
     };
+
     return new SnapshotBuilder(this.#snapshots.create(id), id, header, clock, () => {
       // Delete the new snapshot if a snapshot from the leader has replaced the log while this one was being written.
       if (id.offset < log.startOffset) this.#snapshots.remove(id);
@@ -323,6 +330,7 @@ export class RaftNode {
       else if (await isQuorumPossible()) await this.#waitAtMost(shutdownTimeoutMs, committed);
       else committed.catch(() => {});
     }
+
     if (!isCatchingUp && !this.#isFailed) {
       const done = new Promise<void>((resolve) => {
         this.#onShutdown = resolve;
@@ -330,6 +338,7 @@ export class RaftNode {
       this.#runner.submit({ kind: 'shutdown', deadlineMs: this.#runner.nowMs() + shutdownTimeoutMs });
       await this.#waitAtMost(2 * shutdownTimeoutMs, done);
     }
+
     this.#stop(new StateError('The raft node has been closed'));
     await log.close();
   }

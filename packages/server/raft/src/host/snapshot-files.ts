@@ -59,6 +59,7 @@ export class SnapshotFiles {
       if (parsed.state === 'finished' && parsed.id.offset >= logStartOffset) this.#ids.push(parsed.id);
       else obsolete.push(name);
     }
+
     this.#ids.sort(compareOffsetAndEpoch);
     if (logStartOffset > 0 && this.#ids.length === 0) {
       throw new CorruptDataError(
@@ -68,6 +69,7 @@ export class SnapshotFiles {
         },
       );
     }
+
     for (const name of obsolete) this.#storage.delete(`${this.#directory}/${name}`);
   }
 
@@ -151,6 +153,7 @@ export class SnapshotFiles {
     const partial = `${this.#directory}/${snapshotName(id)}-${this.#random.int(2 ** 31)}${PARTIAL_SUFFIX}`;
     const file = this.#storage.file(partial);
     let size = 0;
+
     return {
       append: (bytes) => {
         file.write([bytes], size);
@@ -232,6 +235,7 @@ export function* readBatches(file: StorageFile): Generator<RecordBatch> {
   const size = file.size();
   let position = 0;
   let wanted = READ_SIZE;
+
   while (position < size) {
     const chunk = new Uint8Array(Math.min(wanted, size - position));
     file.read(chunk, position);
@@ -241,9 +245,11 @@ export function* readBatches(file: StorageFile): Generator<RecordBatch> {
       yield batch;
       consumed += batch.sizeInBytes;
     }
+
     if (consumed === 0 && position + chunk.length === size) {
       throw new CorruptDataError('truncated last batch', { file: file.path, position });
     }
+
     wanted = consumed === 0 ? wanted * 2 : READ_SIZE;
     position += consumed;
   }

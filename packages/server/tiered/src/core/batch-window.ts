@@ -37,6 +37,7 @@ interface BatchWindow {
 export function scanWindow(bytes: Uint8Array, cursor: Cursor, wanted: WantedBatches): BatchWindow {
   let [start, end, offset] = [0, 0, cursor.offset];
   let [hasTransactions, isAtBound] = [false, false];
+
   for (const batch of iterateBatches(bytes)) {
     batch.ensureValid();
     const { baseOffset, nextOffset, sizeInBytes } = batch;
@@ -44,6 +45,7 @@ export function scanWindow(bytes: Uint8Array, cursor: Cursor, wanted: WantedBatc
     // The batch CRC does not cover the base offset, so the offset is validated separately.
     if (baseOffset < offset || nextOffset > wanted.segmentEnd || skipsRecords)
       throw new CorruptDataError(`The batch at position ${cursor.position + end} has the wrong offset ${baseOffset}`);
+
     isAtBound = nextOffset > wanted.boundOffset;
     if (isAtBound) break;
     end += sizeInBytes;
@@ -51,6 +53,7 @@ export function scanWindow(bytes: Uint8Array, cursor: Cursor, wanted: WantedBatc
     if (nextOffset <= wanted.startOffset) start = end;
     else hasTransactions ||= batch.isTransactional;
   }
+
   return {
     records: bytes.subarray(start, end),
     hasTransactions,

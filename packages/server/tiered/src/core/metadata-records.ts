@@ -53,6 +53,7 @@ export function encodeSegmentEvent(segment: RemoteSegment, brokerId: number, now
   const isNew = state === SegmentState.COPY_STARTED;
   const writer = new Writer(256);
   for (const field of [FRAME_VERSION, isNew ? ADDED : UPDATED, 0]) writer.unsignedVarint(field);
+
   if (!isNew) encodeRemoteLogSegmentMetadataUpdateRecord(writer, update, 0);
   else {
     const record: RemoteLogSegmentMetadataRecord = {
@@ -69,6 +70,7 @@ export function encodeSegmentEvent(segment: RemoteSegment, brokerId: number, now
     };
     encodeRemoteLogSegmentMetadataRecord(writer, record, 0);
   }
+
   return writer.toBytes();
 }
 
@@ -80,9 +82,11 @@ export function encodeSegmentEvent(segment: RemoteSegment, brokerId: number, now
 export function decodeSegmentEvent(value: Uint8Array): SegmentEvent | undefined {
   const reader = new Reader(value);
   if (reader.unsignedVarint() !== FRAME_VERSION) throw new CorruptDataError('The record has an unknown frame version');
+
   const [type, version] = [reader.unsignedVarint(), reader.unsignedVarint()];
   if (type === UPDATED) return updateOf(decodeRemoteLogSegmentMetadataUpdateRecord(reader, version));
   if (type !== ADDED) return undefined;
+
   const record = decodeRemoteLogSegmentMetadataRecord(reader, version);
   return {
     ...updateOf(record),

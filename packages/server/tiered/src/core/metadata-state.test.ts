@@ -32,6 +32,7 @@ test('equals a plain map after random records, also repeated and late ones, and 
   let state = new MetadataState();
   const expected = new Map<string, RemoteSegment>();
   const seen: RemoteSegment[] = [];
+
   for (let step = 0; step < 3000; step++) {
     const isNew = seen.length === 0 || random.next() < 0.15;
     if (isNew) seen.push(newSegment(random.int(500), 2 + random.int(30)));
@@ -39,12 +40,14 @@ test('equals a plain map after random records, also repeated and late ones, and 
     const next = (isNew ? 0 : random.int(4)) as SegmentState;
     const customMetadata = next > 0 && random.next() < 0.1 ? Uint8Array.of(step % 256) : null;
     apply(state, { ...base, state: next, customMetadata });
+
     const known = expected.get(base.id);
     if (known === undefined && next === SegmentState.COPY_STARTED) expected.set(base.id, base);
     else if (known !== undefined && isValidTransition(known.state, next)) {
       if (next === SegmentState.DELETE_FINISHED) expected.delete(base.id);
       else expected.set(base.id, { ...known, state: next, customMetadata: customMetadata ?? known.customMetadata });
     }
+
     if (step % 100 !== 0) continue;
     state = MetadataState.fromSnapshot(state.toSnapshot(METADATA_ID), METADATA_ID)!;
     const [table, offset] = [state.tableOf(AT), random.int(500)];

@@ -25,6 +25,7 @@ function remoteLog(ranges: readonly (readonly [number, number, Partial<RemoteSeg
     { epoch: 0, startOffset: 0 },
     { epoch: 2, startOffset: 15 },
   ];
+
   const remote = new RemoteLog(() => table, {
     epochEntries,
     logStartOffset: 0,
@@ -53,6 +54,7 @@ test('relies on a rebuilt segment only for offsets that neither the log nor the 
     [7, 12, rebuilt],
     [10, 15, rebuilt],
   ] as const;
+
   const { remote, move } = remoteLog(ranges);
   for (const index of ranges.keys()) move(index, SegmentState.COPY_FINISHED);
   assert.deepEqual(
@@ -63,6 +65,7 @@ test('relies on a rebuilt segment only for offsets that neither the log nor the 
       [7, 10],
     ],
   );
+
   assert.equal(remote.highestOffset, 9);
   assert.deepEqual(
     [...remote.withAbortsFrom(0)].map(({ startOffset }) => startOffset),

@@ -55,6 +55,7 @@ const MAX_DELETIONS = 1000;
 export function* retainedFrom(remote: RemoteLog, log: RetainedLog): Steps<number> {
   const { config, logStartOffset, highWatermark } = log;
   if (!config.delete) return logStartOffset;
+
   let visited = 0;
   let excess = Number.NEGATIVE_INFINITY;
   if (config.retentionBytes >= 0) {
@@ -66,6 +67,7 @@ export function* retainedFrom(remote: RemoteLog, log: RetainedLog): Steps<number
     }
     excess = size + log.localBytesFrom(countedOffset) - config.retentionBytes;
   }
+
   let startOffset = logStartOffset;
   for (const piece of remote.piecesFrom(logStartOffset)) {
     if (piece.nextOffset > highWatermark || !(isExpired(piece.segment, log) || excess >= sizeOf(piece))) break;
@@ -73,6 +75,7 @@ export function* retainedFrom(remote: RemoteLog, log: RetainedLog): Steps<number
     startOffset = piece.nextOffset;
     if (++visited % SEGMENTS_PER_STEP === 0) yield;
   }
+
   return startOffset;
 }
 

@@ -199,6 +199,7 @@ export class SegmentTable {
     const [rows, position] = [this.#rows, this.#position(index)];
     const [id, startOffset] = [this.#id(index), this.#start(index)];
     const extras = this.#extras.get(id);
+
     return {
       topic: this.at.topic,
       topicId: this.at.topicId,

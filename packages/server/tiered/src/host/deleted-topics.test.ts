@@ -17,6 +17,7 @@ async function deletedStates(t: TestContext, wasKnown: boolean, returnsAtCatchUp
   const warnings: string[] = [];
   let ids = new Set(wasKnown ? ['id'] : []);
   const catchUp = async () => void (returnsAtCatchUp && ids.add('id'));
+
   const environment = {
     config: () => ({ get: () => INTERVAL_MS }),
     cluster: { topicIds: () => ids, hasTopic: (id: string) => ids.has(id), catchUp },
@@ -26,6 +27,7 @@ async function deletedStates(t: TestContext, wasKnown: boolean, returnsAtCatchUp
     clock,
   } as unknown as TieringEnvironment;
   const segments = new Set([{ state: SegmentState.COPY_FINISHED }, { state: SegmentState.DELETE_STARTED }]);
+
   const table = { at: { topicId: 'id' }, all: () => segments.values() };
   const source = { isReady: true, state: { tables: () => [table], tableOf: () => table } };
   const metadata = { led: [source], ready: [source], partitionFor: () => source } as unknown as MetadataTopic;

@@ -57,6 +57,7 @@ export class DeletedTopics {
     this.#running.add(key);
     const done = new AbortController();
     const signal = AbortSignal.any([this.#environment.signal, done.signal]);
+
     const run = async (): Promise<boolean> => {
       // `skarab rebuild-tiered` may have recreated the topic, so catch up with the controller before deleting.
       if (this.#deletable(at).length > 0) await this.#environment.cluster.catchUp();
@@ -65,6 +66,7 @@ export class DeletedTopics {
       else await this.#transfers.delete(segments, signal);
       return true;
     };
+
     const failure = 'cannot delete the remote segments of a deleted topic';
     void repeat(this.#environment, signal, { failure, fields: { ...at }, run }).then(() => {
       this.#running.delete(key);
@@ -86,6 +88,7 @@ export class DeletedTopics {
   #search(): boolean {
     const { cluster, logger } = this.#environment;
     const [led, sightings] = [this.#metadata.led, new Map<string, number>()];
+
     for (const source of this.#metadata.ready) {
       for (const { at } of source.state.tables()) {
         if (cluster.hasTopic(at.topicId)) continue;
@@ -104,6 +107,7 @@ export class DeletedTopics {
         }
       }
     }
+
     this.#sightings = sightings;
     return false;
   }

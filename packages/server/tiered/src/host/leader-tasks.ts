@@ -46,6 +46,7 @@ export class LeaderTasks {
     this.#transfers = transfers;
     this.#partition = partition;
     this.#sinceMs = environment.clock.monotonicMs();
+
     const fields = { topic, partition: index };
     this.#reportLostRecords();
     void repeat(environment, this.#stopping.signal, {
@@ -53,6 +54,7 @@ export class LeaderTasks {
       fields,
       run: () => this.#expire(),
     });
+
     void repeat(environment, this.#stopping.signal, {
       failure: 'cannot copy a segment to remote storage; it stays on disk',
       fields,
@@ -88,9 +90,11 @@ export class LeaderTasks {
     const { replica, remote } = this.#partition;
     const { log, topic, topicId, index: partition } = replica;
     if (remote === undefined || !this.#isCurrent || !log.config.copiesToRemote) return false;
+
     this.#partition.refresh();
     const closed = log.tier.nextToCopy() ?? this.#nextToReplace(remote);
     if (closed === undefined) return false;
+
     const { random, counts, logger } = this.#environment;
     const { signal } = this.#stopping;
     const id = randomUuid(random.bytes);
@@ -98,6 +102,7 @@ export class LeaderTasks {
     const segment = { ...closed, topic, topicId, partition, id, state, customMetadata: null };
     const attempt: CopyAttempt = { segment, phase: 'starting' };
     this.#copying = id;
+
     try {
       await this.#transfers.copy(attempt, replica, signal);
     } catch (error) {
@@ -107,6 +112,7 @@ export class LeaderTasks {
     } finally {
       this.#copying = undefined;
     }
+
     const { startOffset, nextOffset, size } = closed;
     logger.info({ topic, partition, startOffset, nextOffset, size }, 'copied a segment to remote storage');
     // Continue immediately only if this copy has made progress. A copy that does not match this log's epochs would otherwise be repeated in a tight loop.
@@ -134,6 +140,7 @@ export class LeaderTasks {
   async #expire(): Promise<boolean> {
     const { replica, remote } = this.#partition;
     if (remote === undefined || !this.#isCurrent || replica.isAwaitingHistory) return false;
+
     const { cluster, clock, store } = this.#environment;
     const { config } = replica.log;
     const { isTiered } = config;
@@ -144,6 +151,7 @@ export class LeaderTasks {
       if (!this.#isCurrent || replica.log.config !== config) return false;
       replica.deleteRecordsBefore(startOffset);
     }
+
     // If tiering was disabled with deletion, an infinite log start offset makes every remote segment deletable.
     const log = { ...this.#retained(), ...(config.deletesRemote && { logStartOffset: Number.POSITIVE_INFINITY }) };
     const leader = {
@@ -154,13 +162,16 @@ export class LeaderTasks {
       faulty: this.#partition.faulty,
       isBeingCopied: (id: Uuid) => id === this.#copying,
     };
+
     const { segments, count, bytes, storedBytes } = await finishInTurns(findGarbage(remote, log, leader), clock);
     const computationMs = clock.monotonicMs() - startMs;
     Object.assign(this.status, { storedBytes, deleteLagSegments: count, deleteLagBytes: bytes, computationMs });
     if (count === 0) return false;
+
     // Catch up with the controller before deleting. A stale leader may have a stale configuration, and would delete segments that the new leader relies on.
     await Promise.all([cluster.catchUp(), cluster.persistLogStart(replica)]);
     if (!this.#isCurrent || replica.log.config !== config) return false;
+
     this.isDeletingAll = !isTiered;
     await this.#transfers.delete(segments, this.#stopping.signal).finally(() => {
       this.isDeletingAll = false;

@@ -66,6 +66,7 @@ export class LocalRetention {
             startOffset < log.localStartOffset || log.tier.sizeBetween(startOffset, nextOffset) >= size,
         );
       partition.faulty = new Map(replaceable.map((segment) => [segment.id, segment]));
+
       const [first] = current;
       log.deleteOldSegments(first?.segment.startOffset ?? to);
       if (first !== undefined)
@@ -86,6 +87,7 @@ export class LocalRetention {
   ): Promise<string | undefined> {
     const { store, cluster } = this.#environment;
     const { log } = replica;
+
     try {
       await store.confirm(segment, signal);
       // The sizes of local and remote records are comparable only in a log that was never compacted, because each replica runs its own log cleaner.

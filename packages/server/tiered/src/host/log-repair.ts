@@ -123,10 +123,12 @@ export class LogRepair {
     if (log.latestEpoch === null) await this.#requireAllListed(partition, Number.POSITIVE_INFINITY, signal);
     else await this.#requireEndListed(partition, signal);
     if (!isUnchanged()) return;
+
     const { remote } = partition;
     const newest = newestOf(remote?.table.all() ?? []);
     if (remote === undefined || newest === undefined || newest.nextOffset <= log.logEndOffset)
       return replica.resumeAfter(null);
+
     const hasDiverged =
       newest.isRebuilt === true && log.logEndOffset > 0 && (await this.#hasDiverged(log, remote.table));
     if (!isUnchanged()) return;
@@ -145,12 +147,14 @@ export class LogRepair {
     const history = await this.historyAfter(newest, 0);
     if (!isUnchanged()) return;
     if (!continues(log, history.epochs)) return replica.resumeAfter(null);
+
     // The local records are about to be deleted, so first confirm that the store has their copies.
     for (let offset = log.localStartOffset; offset < log.logEndOffset; ) {
       const [segment] = remote.table.containing(offset);
       if (segment !== undefined) await this.#environment.store.confirm(segment, signal);
       offset = segment?.nextOffset ?? remote.table.startAbove(offset) ?? log.logEndOffset;
     }
+
     if (!isUnchanged()) return;
     const logStartOffset = Math.max(log.logStartOffset, resumedStartOffset(remote.table, history.epochs));
     await replica.resumeAfter({ ...history, logStartOffset });
@@ -241,6 +245,7 @@ export class LogRepair {
       clock.monotonicMs() - this.#waitingSinceMs.get(log)! >= store.unverifiedStartTimeoutMs;
     const hasJustFailed = clock.monotonicMs() - this.#failedAtMs < FAILURE_VALIDITY_MS;
     let last: SegmentObject[] | undefined;
+
     try {
       if (!(hasJustFailed && isOverdue())) last = await this.#lastManifests(at, signal);
     } catch (error) {
@@ -248,6 +253,7 @@ export class LogRepair {
       this.#failedAtMs = clock.monotonicMs();
       if (!isOverdue()) throw new StateError(`${UNLISTED}: ${error.message}`, { cause: error });
     }
+
     if (last === undefined)
       return logger.warn(
         { topic: at.topic, partition: at.partition, logEndOffset: log.logEndOffset },

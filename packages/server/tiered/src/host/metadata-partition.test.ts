@@ -18,6 +18,7 @@ test('is ready only once it has read up to the high watermark, and no longer whe
     clock: new ManualClock(0),
     logger: silentLogger,
   };
+
   const partition = new MetadataPartition(0, segment.topicId, options);
   const readiness = [partition.isReady];
   partition.onBounds(0, 2);
@@ -26,6 +27,7 @@ test('is ready only once it has read up to the high watermark, and no longer whe
     const value = encodeSegmentEvent({ ...segment, state }, 1, 0);
     await partition.apply(buildBatch({ baseOffset: state, records: [{ timestamp: 0, key: null, value }] }));
   }
+
   readiness.push(partition.isReady);
   partition.onDiverged();
   assert.deepEqual([...readiness, partition.isReady], [false, false, false, true, false]);

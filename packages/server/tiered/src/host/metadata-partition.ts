@@ -90,6 +90,7 @@ export class MetadataPartition {
     const { onChanged, clock } = this.#options;
     const [state, wasReady, slice] = [this.#state, this.isReady, new TimeSlice(clock)];
     const changed = new Set<TopicIdPartition | undefined>();
+
     for (const batch of iterateBatches(bytes)) {
       batch.ensureValid();
       for (const { offset, value } of batch.isControlBatch ? [] : batch.records()) {
@@ -102,6 +103,7 @@ export class MetadataPartition {
       state.nextOffset = Math.max(state.nextOffset, batch.nextOffset);
       if (slice.isOver) await slice.renew();
     }
+
     if (!this.isReady) return;
     for (const at of wasReady ? changed : [undefined]) onChanged(at);
     for (const { offset, resolve } of this.#waiting) if (offset < state.nextOffset) resolve();

@@ -88,12 +88,14 @@ export class MetadataTopic {
     const { config, appendTimeoutMs, clock } = this.#options;
     const partition = this.partitionFor(segments[0]!);
     if (partition === undefined) throw new StateError(`The topic ${REMOTE_LOG_METADATA_TOPIC} does not exist`);
+
     const [timestamp, { nodeId }] = [clock.nowMs(), config()];
     const batch = buildBatch({
       records: segments.map((one) => ({ timestamp, key: null, value: encodeSegmentEvent(one, nodeId, timestamp) })),
     });
     const ended = new AbortController();
     const both = AbortSignal.any([signal, ended.signal]);
+
     const attempt: { error?: unknown } = {};
     const applied = this.#produceUntilAcknowledged(partition, batch, both, attempt).then((baseOffset) =>
       partition.whenApplied(baseOffset + segments.length - 1, both),
@@ -128,6 +130,7 @@ export class MetadataTopic {
     const { writers, clock } = this.#options;
     const topicData = [{ name: REMOTE_LOG_METADATA_TOPIC, topicId, partitionData: [{ index, records }] }];
     const request = newProduceRequest({ acks: -1, timeoutMs: PRODUCE_TIMEOUT_MS, topicData });
+
     for (let failures = 0; ; failures++) {
       signal.throwIfAborted();
       try {
@@ -213,6 +216,7 @@ export class MetadataTopic {
     const request = newFetchRequest({ maxWaitMs: FETCH_WAIT_MS, minBytes: 1, maxBytes: 4 * FETCH_BYTES, topics });
     const { responses } = checked(await this.#options.readers.send(brokerId, fetchApi, request));
     const errorCodes: ErrorCode[] = [];
+
     for (const { partitionIndex, errorCode, records, divergingEpoch } of responses.flatMap(
       (topic) => topic.partitions,
     )) {
@@ -222,6 +226,7 @@ export class MetadataTopic {
       else if (divergingEpoch.endOffset >= 0n) partition?.onDiverged();
       else if (records !== null && records.byteLength > 0) await partition?.apply(toBytes(records));
     }
+
     return errorCodes;
   }
 }

@@ -27,18 +27,21 @@ async function withFullBudget() {
   } as unknown as TieringEnvironment);
   const replica = { topic: 't', log: { tier: { version: 0 } } } as TieredReplica;
   const loaded: Uint8Array[] = [];
+
   const load = async (memory: Uint8Array) => {
     const records = Buffer.from(memory.buffer).fill(0, 0, 100);
     records.writeInt32BE(88, 8);
     loaded.push(records);
     return { records, abortedTransactions: null, origin: { segment: {} as RemoteSegment, position: 40 } };
   };
+
   const take = (startOffset: number) =>
     reads.take(replica, { startOffset, maxBytes: MAX_BYTES, minOneMessage: true, isCommitted: false }, load);
   const pass = async (ms: number): Promise<void> => {
     clock.advance(ms);
     await settled();
   };
+
   for (let offset = 0; offset <= FULL; offset++) take(offset);
   await settled();
   const sources = Array.from({ length: FULL }, (_, offset) => (take(offset) as { records: ByteSource }).records);

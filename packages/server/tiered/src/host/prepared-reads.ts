@@ -92,6 +92,7 @@ export class PreparedReads {
     const { topic, topicId, index, leaderEpoch, log } = replica;
     const key = `${topicId} ${index} ${leaderEpoch} ${log.tier.version} ${request.startOffset} ${request.isCommitted}`;
     const entry = this.#entries.get(key);
+
     if (entry === undefined) {
       const size = Math.min(Math.max(request.maxBytes, MIN_READ_BYTES), MAX_READ_BYTES);
       return this.#enqueue({
@@ -105,11 +106,14 @@ export class PreparedReads {
         watchers: new Set(),
       });
     }
+
     const { result } = entry;
     if (result === undefined) return entry;
+
     // Failures and empty results are not cached, so that the next fetch tries again. A result is empty if the high watermark was too low.
     if (result === 'failed' || result.records.length === 0) this.#remove(entry);
     if (result === 'failed') return ErrorCode.KAFKA_STORAGE_ERROR;
+
     const firstSize = Math.max(0, nextBatchSize(result.records, 0));
     const maxBytes = request.minOneMessage ? Math.max(request.maxBytes, firstSize) : request.maxBytes;
     const size = maxBytes < firstSize ? 0 : Math.min(maxBytes, result.records.length);
@@ -157,6 +161,7 @@ export class PreparedReads {
     this.#usedBytes += entry.size;
     this.#inFlight++;
     counts.add(topic, 'fetchRequests');
+
     const result = await entry
       .load(this.#memoryOf(entry.size))
       .catch((error: unknown) => this.reportFailure(topic, error));
@@ -165,6 +170,7 @@ export class PreparedReads {
     this.#usedBytes += records.buffer.byteLength - entry.size;
     entry.size = records.buffer.byteLength;
     quotas.fetch.record(records.length, clock.monotonicMs());
+
     counts.add(topic, 'fetchBytes', records.length);
     counts.add(topic, 'fetchMs', clock.monotonicMs() - startMs);
     this.#startQueued();
@@ -235,6 +241,7 @@ export class PreparedReads {
   #sourceOf(entry: Entry, { records, origin }: RemoteRecords, byteLength: number): ByteSource {
     const { clock, store, quotas } = this.#environment;
     if (entry.senders++ === 0) entry.expiresMs = clock.monotonicMs() + SENDING_MS;
+
     return {
       byteLength,
       isRecent: true,

@@ -63,6 +63,7 @@ export async function planRebuild(options: RebuildOptions): Promise<TopicPlan[]>
   const plans: TopicPlan[] = [];
   const progress = { done: 0, total: stored.reduce((sum, { segments }) => sum + segments.size, 0) };
   const onSegment = (): void => options.onProgress('Reading manifests', ++progress.done, progress.total);
+
   for (const topic of stored) {
     const { name, topicId } = topic;
     const present = existing.find((one) => one.name === name);
@@ -93,6 +94,7 @@ export async function planRebuild(options: RebuildOptions): Promise<TopicPlan[]>
     const action = present === undefined ? 'create' : 'repair';
     plans.push({ name, topicId, action, reason, partitionCount, leaderEpoch: leaderEpoch + 1, partitions });
   }
+
   return plans;
 }
 
@@ -121,6 +123,7 @@ async function planPartition(
 ): Promise<PartitionPlan> {
   const [added, problems] = [[] as RemoteSegment[], [] as string[]];
   const counts = { unfinished: 0, passed: 0 };
+
   const examine = async ({ objectCount, hasManifest, ...named }: Listed): Promise<void> => {
     if (metadata.deleted.has(named.id) || metadata.state.tableOf(named).get(named.id) !== undefined) return;
     if (!hasManifest) return void counts.unfinished++;
@@ -138,6 +141,7 @@ async function planPartition(
         problems.push(`${error.message}; restore it, or move it out of the store`);
     }
   };
+
   const limit = new ConcurrencyLimit(CONCURRENCY);
   await Promise.all(listed.map((one) => limit.run(() => examine(one).then(onSegment))));
 

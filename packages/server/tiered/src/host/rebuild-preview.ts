@@ -49,6 +49,7 @@ export async function previewRebuild(
     notes.push(
       `the log ends at offset ${log.endOffset}, so the records from there to ${end - 1} in the store are not served`,
     );
+
   if (history !== undefined) {
     const lineage = { epochEntries: history.epochs, logStartOffset: start, localStartOffset: end, logEndOffset: end };
     const remote = new RemoteLog(() => table, lineage);
@@ -57,6 +58,7 @@ export async function previewRebuild(
     const count = finished.filter(isDivergent).length;
     if (count > 0)
       notes.push(`${count} segments have records that an unclean election has replaced; those are not served`);
+
     // Open transactions are reported only if the log ends with this segment. A local log that is longer also has the markers that end those transactions.
     for (const offset of log === undefined || log.endOffset === end ? history.openTransactions : [])
       problems.push(
@@ -64,6 +66,7 @@ export async function previewRebuild(
           `wait there until you run kafka-transactions.sh abort --start-offset ${offset}`,
       );
   }
+
   return { segmentCount: finished.length, offsets: newest === undefined ? null : { start, end }, problems, notes };
 }
 

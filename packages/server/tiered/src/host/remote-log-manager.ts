@@ -78,6 +78,7 @@ export class RemoteLogManager {
     };
     this.#metadata.onClusterChanged();
     this.#deletedTopics.onClusterChanged();
+
     const gone = new Set(this.#partitions.values());
     for (const replica of replicas) {
       if (!replica.log.config.isTiered && !replica.log.config.deletesRemote) continue;
@@ -87,6 +88,7 @@ export class RemoteLogManager {
       this.#partitions.set(keyOf(partition.at), partition);
       partition.applyRole();
     }
+
     for (const partition of gone) this.#remove(partition);
   }
 

@@ -70,6 +70,7 @@ export class RemoteReader {
     const { log, remote } = tiers;
     // `read_committed` stops at the last stable offset for remote records too. A lagging follower may still lack the abort markers for records that the leader copied long ago.
     const boundOffset = isCommitted ? log.lastStableOffset : log.highWatermark;
+
     // Loop over the segments, because a segment may have no batch from this offset on if the topic was compacted before it was tiered.
     let offset = startOffset;
     while (offset < Math.min(boundOffset, log.localStartOffset)) {
@@ -82,6 +83,7 @@ export class RemoteReader {
         return { records: found.records, abortedTransactions, origin };
       }
     }
+
     const isGap = offset > startOffset && offset < boundOffset;
     return {
       records: EMPTY_BYTES,
@@ -117,6 +119,7 @@ export class RemoteReader {
     const slice = new TimeSlice(this.#clock);
     const partial: Piece[] = [];
     let largest = -1;
+
     for (let offset = log.logStartOffset; offset < log.localStartOffset; ) {
       const piece = pieceAt(remote, offset);
       const { segment, nextOffset } = piece;
@@ -126,6 +129,7 @@ export class RemoteReader {
       if (slice.isOver) await slice.renew();
       offset = Math.max(nextOffset, log.logStartOffset);
     }
+
     for (const piece of partial) {
       if (piece.segment.maxTimestamp <= largest) continue;
       const isInPiece = (await this.#searchPiece(piece, piece.segment.maxTimestamp, slice)) !== null;
@@ -134,6 +138,7 @@ export class RemoteReader {
         isInPiece ? piece.segment.maxTimestamp : await this.#scanTimestamps(piece, slice, signal),
       );
     }
+
     return largest;
   }
 
@@ -174,10 +179,12 @@ export class RemoteReader {
     const memory = Buffer.allocUnsafeSlow(SEARCH_BYTES);
     const pause = () => (slice.isOver ? slice.renew() : undefined);
     let largest = -1;
+
     const visit = ({ offset, timestamp }: { readonly timestamp: number; readonly offset: number }): boolean => {
       if (offset >= piece.startOffset) largest = Math.max(largest, timestamp);
       return false;
     };
+
     for (let { startOffset } = piece; startOffset < piece.nextOffset; await pause()) {
       signal.throwIfAborted();
       const found = await this.#batches({ ...piece, startOffset }, piece.nextOffset, memory);
@@ -188,6 +195,7 @@ export class RemoteReader {
       }
       startOffset = found.nextOffset;
     }
+
     return largest;
   }
 
@@ -198,6 +206,7 @@ export class RemoteReader {
     const pause = () => (slice.isOver ? slice.renew() : undefined);
     const matches = (record: { readonly timestamp: number; readonly offset: number }): boolean =>
       record.timestamp >= timestamp && record.offset >= piece.startOffset;
+
     for (let startOffset = Math.max(indexed, piece.startOffset); startOffset < nextOffset; ) {
       const found = await this.#batches({ segment, startOffset, nextOffset }, nextOffset, memory);
       if (found === undefined) break;
@@ -211,6 +220,7 @@ export class RemoteReader {
       startOffset = found.nextOffset;
       await pause();
     }
+
     return null;
   }
 
@@ -222,6 +232,7 @@ export class RemoteReader {
     following?: Iterable<RemoteSegment>,
   ): Promise<Batches | undefined> {
     const wanted = { startOffset, boundOffset: Math.min(boundOffset, nextOffset), segmentEnd: segment.nextOffset };
+
     try {
       let cursor = await this.#cursorAt(segment, startOffset);
       for (let size = memory.length; cursor.position !== segment.size; ) {
@@ -233,12 +244,14 @@ export class RemoteReader {
           this.#remember(segment, next);
           return { records, position: next.position - records.length, hasTransactions, nextOffset: next.offset };
         }
+
         if (isAtBound) break;
         if (next.position === cursor.position && (nextSize < 0 || nextSize > left))
           throw new CorruptDataError(`The batch at position ${cursor.position} ends after the segment`);
         size = Math.max(memory.length, nextSize);
         cursor = next;
       }
+
       return undefined;
     } catch (error) {
       if (!(error instanceof CorruptDataError)) throw error;
@@ -277,6 +290,7 @@ export class RemoteReader {
     const searched = new Set<Uuid>();
     let isComplete = false;
     let searchedOffset = startOffset;
+
     while (!isComplete) {
       // Search from `startOffset` again in each iteration, because new segments can become relevant while a transaction index is loading. Local retention may delete abort markers meanwhile, whose only copy is then in an earlier remote segment.
       const segment = remote.withAbortsFrom(startOffset).find(({ id }) => !searched.has(id));
@@ -286,10 +300,12 @@ export class RemoteReader {
       const index = await this.#store.index(segment, 'transaction');
       isComplete = collectAbortedIn(index, remote.validEnd(segment), range, found);
     }
+
     // Check the remote segments for gaps. A segment that was deleted meanwhile, or that is missing from the metadata, may have had an abort marker.
     const gap = remote.table.firstGap(startOffset, isComplete ? searchedOffset + 1 : log.localStartOffset);
     if (gap !== undefined)
       throw new StateError(`No remote segment has the offset ${gap}, so aborted transactions are unknown`);
+
     if (!isComplete) found.push(...log.tier.collectAborted(...range));
     // Remove duplicate transactions, which occur because remote segments overlap.
     return [...new Map(found.map((txn) => [txn.lastOffset, txn])).values()];

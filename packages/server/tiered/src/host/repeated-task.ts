@@ -21,6 +21,7 @@ export async function repeat(
     initialMs: config().get('remote.log.manager.task.retry.backoff.ms'),
     maxMs: Math.min(config().get('remote.log.manager.task.retry.backoff.max.ms'), intervalMs),
   };
+
   for (let failures = 0; !signal.aborted; ) {
     try {
       const hasMore = await task.run();

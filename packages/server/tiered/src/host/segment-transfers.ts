@@ -233,12 +233,14 @@ export class SegmentTransfers {
     const { store, counts } = this.#environment;
     requireLocal(segment, log);
     const files = log.tier.open(segment);
+
     try {
       const [offset, timestamp, transaction] = await Promise.all([
         readBytes(files.offsetIndex),
         readBytes(files.timeIndex),
         readBytes(files.txnIndex),
       ]);
+
       const indexes = {
         offset,
         timestamp,

@@ -53,6 +53,7 @@ async function classOf({
   const suspect = { ...segment, id: sampleSegment(10, 1).segment.id };
   for (const one of [segment, suspect]) await store.copy(one, files, unpaced);
   if (!isComplete) await bucket.delete(store.keysOf(suspect)[2]!, signal);
+
   const events = [
     ...[COPY_STARTED, COPY_FINISHED].map((state) => ({ ...segment, state, isRebuilt })),
     ...states.map((state) => ({ ...suspect, state })),

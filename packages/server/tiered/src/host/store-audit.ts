@@ -100,6 +100,7 @@ export async function auditStore({ store, cluster, onListed, onChecked, signal }
   const audit = { segmentCount: 0, segmentBytes: 0, unfinishedCount: 0 };
   const absent: Finding[] = [];
   const complete: RemoteSegment[] = [];
+
   for (const segment of segmentsOf(state)) {
     if (segment.state !== SegmentState.COPY_FINISHED) {
       audit.unfinishedCount++;

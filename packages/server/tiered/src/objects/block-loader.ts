@@ -27,6 +27,7 @@ export class BlockLoader {
     const [from, to] = positions === undefined ? [start, end] : [positions[block]!, positions[block + 1]!];
     const pages = this.#cache.take(to - from - (dataKey === undefined ? 0 : IV_SIZE + TAG_SIZE));
     const stored = dataKey === undefined ? pages : [new Uint8Array(IV_SIZE), ...pages, new Uint8Array(TAG_SIZE)];
+
     try {
       await this.#bucket.readInto(keys.log, from, stored);
       if (positions === undefined)
@@ -40,6 +41,7 @@ export class BlockLoader {
       for (const page of pages) this.#cache.recycle(page);
       throw error;
     }
+
     return isCompressed ? this.#decompressions.run(() => this.#decompress(segment, block, pages, end - start)) : pages;
   }
 

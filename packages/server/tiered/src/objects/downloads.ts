@@ -64,6 +64,7 @@ export class Downloads {
   async read(segment: OpenSegment, position: number, target: Uint8Array, loadEnd: number, step: number): Promise<void> {
     const { cache, queue, stats } = this.#deps;
     const end = position + target.length;
+
     const copy = (page: number): boolean => {
       const key = keyOf(segment, page);
       const bytes = cache.get(key);
@@ -72,9 +73,11 @@ export class Downloads {
       if (page + bytes.length <= end) cache.markRead(key);
       return true;
     };
+
     const missing = [...pageStarts(segment, position, end)].filter((page) => !copy(page));
     stats[missing.length === 0 ? 'hits' : 'misses']++;
     if (missing.length === 0) return;
+
     this.request(segment, missing[0]!, loadEnd, step, true);
     const awaited = new Set<Promise<void>>();
     for (const page of missing) {
@@ -83,6 +86,7 @@ export class Downloads {
       awaited.add(download.done);
       queue.demand(download);
     }
+
     for (const result of await Promise.allSettled(awaited)) if (result.status === 'rejected') throw result.reason;
   }
 
@@ -97,6 +101,7 @@ export class Downloads {
     const { promise: done, resolve, reject } = Promise.withResolvers<void>();
     // A prefetch has no caller to report to. A reader that needs the pages later retries, and gets the error then.
     done.catch(() => {});
+
     const run = async (): Promise<void> => {
       try {
         const pages = await this.#load(segment, start, end, keys);
@@ -108,6 +113,7 @@ export class Downloads {
       }
       for (const key of keys) if (this.#byPage.get(key) === download) this.#byPage.delete(key);
     };
+
     const download: Download = { size: end - start, deliveries: [], done, run };
     for (const key of keys) this.#byPage.set(key, download);
     return download;

@@ -38,11 +38,13 @@ for (const [name, format] of Object.entries(FORMATS)) {
       });
       const sample = sampleSegment(size, size % 2);
       await store.copy(sample.segment, sample.files, unpaced);
+
       const length = Math.ceil(size / 7);
       for (let position = 0; position < size; position += length) {
         const expected = sample.log.subarray(position, position + length);
         assert.ok(expected.equals(await readRange(store, sample.segment, position, expected.length, [])));
       }
+
       await assertReadable(store, sample);
       await store.close();
       assert.equal(store.stats.caches.memory.size, 0);
@@ -53,9 +55,11 @@ for (const [name, format] of Object.entries(FORMATS)) {
     const { store, bucket } = await openTestStore({ ...format, 'chunk.size': '200' });
     const sample = sampleSegment(300, 1);
     await store.copy(sample.segment, sample.files, unpaced);
+
     for (const key of store.keysOf(sample.segment)) {
       const intact = bucket.memory.objects.get(key)!;
       const isManifest = key.endsWith('manifest');
+
       for (
         let position = 0;
         position < intact.size;

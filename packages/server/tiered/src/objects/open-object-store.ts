@@ -23,17 +23,21 @@ export async function openObjectStore(
     const { DirectoryStore } = await import('@skarab/object-store/directory');
     return new DirectoryStore({ root: provider.root!, clock, timeoutMs });
   }
+
   if (provider.kind === 'gs') {
     const { GcsStore } = await import('@skarab/object-store/gcs').catch(needs('@googleapis/storage'));
     return new GcsStore({ ...provider, bucket: provider.bucket!, clock, timeoutMs });
   }
+
   if (provider.kind === 'azure') {
     const explain = needs('@azure/storage-blob @azure/identity');
     const { AzureStore } = await import('@skarab/object-store/azure').catch(explain);
     return AzureStore.open({ ...provider, container: provider.container!, clock, timeoutMs }).catch(explain);
   }
+
   const { S3Store } = await import('@skarab/object-store/s3').catch(needs('@aws-sdk/client-s3'));
   const { accessKeyId, secretAccessKey, sessionToken, credentialsFile } = provider;
+
   return new S3Store({
     ...provider,
     bucket: provider.bucket!,

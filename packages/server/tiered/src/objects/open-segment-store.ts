@@ -43,6 +43,7 @@ async function open(settings: StoreSettings, context: SegmentStoreContext): Prom
   const { clock, random, logger } = context;
   const { prefix } = settings;
   for (const note of settings.notes) logger.warn({}, note);
+
   const stats = newStats();
   const keyRing = await KeyRing.read(settings.keyPairs);
   const objects = context.objectStore ?? (await openObjectStore(settings, clock, logger));
@@ -53,10 +54,12 @@ async function open(settings: StoreSettings, context: SegmentStoreContext): Prom
   const masked = <Result>(call: Promise<Result>): Promise<Result> =>
     settings.masksPrefix && prefix !== '' ? withoutPrefix(call, prefix) : call;
   const keysOf = (segment: StoredSegment): string[] => Object.values(buildObjectKeys(segment, prefix));
+
   const forget = (segment: StoredSegment): void => {
     metadataCache.forget(segment);
     reader.forget(segment);
   };
+
   return {
     stats,
     timeoutMs: settings.timeoutMs,

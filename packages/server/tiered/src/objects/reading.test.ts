@@ -15,6 +15,7 @@ const MIB = 1 << 20;
 async function setUp(samples: readonly Sample[], properties: Record<string, string> = {}) {
   const [clock, storage] = [new ManualClock(0), new MemoryStorage()];
   const { store, bucket } = await openTestStore(properties, { clock, storage });
+
   /** Advances the clock until the work has ended. */
   const finish = async <Result>(work: Promise<Result>, stepMs = 2): Promise<Result> => {
     let hasEnded = false;
@@ -28,6 +29,7 @@ async function setUp(samples: readonly Sample[], properties: Record<string, stri
     }
     return watched;
   };
+
   for (const { segment, files } of samples) await finish(store.copy(segment, files, unpaced), 0);
   [bucket.delayMs, bucket.bytesPerMs] = [50, 80_000];
   return { clock, storage, store, bucket, finish };
@@ -61,6 +63,7 @@ test('one reader gets over 300 MB/s across segments, and no byte is downloaded t
   for (const { segment } of samples)
     for (const [index, key] of store.keysOf(segment).entries()) bucket.memory.objects.set(key, objects[index]!);
   await finish(consume(store, samples));
+
   const megabytesPerSecond = (512 * MIB) / clock.monotonicMs() / 1000;
   t.diagnostic(
     `${Math.round(megabytesPerSecond)} MB/s, ${store.stats.readRequests} requests, ${store.stats.downloadedBytes / MIB} MiB`,
@@ -161,11 +164,13 @@ test('a request without a response fails at its deadline, and the next read succ
 
 test('readers that retry get the right bytes from a store with all faults, and the same seed gives the same run', async () => {
   const samples = segments(3, 700_000);
+
   const run = async (): Promise<unknown> => {
     const { store, bucket, clock, finish } = await setUp(samples, {
       'chunk.size': '1000',
       'fetch.chunk.cache.size': `${MIB}`,
     });
+
     bucket.probabilities = {
       error: 0.03,
       hang: 0.01,
@@ -175,6 +180,7 @@ test('readers that retry get the right bytes from a store with all faults, and t
       damage: 0.1,
       missing: 0.03,
     };
+
     const persist = async (sample: Sample): Promise<void> => {
       const error = await consume(store, [sample], Buffer.allocUnsafe(200_000)).catch((thrown: Error) => thrown);
       if (error === undefined) return;
@@ -182,10 +188,12 @@ test('readers that retry get the right bytes from a store with all faults, and t
       await sleep(clock, 100);
       await persist(sample);
     };
+
     await finish(Promise.all([...samples, ...samples].map(persist)), 200);
     assert.ok(store.stats.failedRequests + store.stats.damagedReads > 0);
     return [clock.monotonicMs(), store.stats];
   };
+
   assert.deepEqual(await run(), await run());
 });
 
@@ -197,16 +205,19 @@ test('the cache on disk serves what has left the memory, within its limit, and n
     'fetch.chunk.cache.prefetch.max.size': '0',
   };
   const { store, storage, clock, finish } = await setUp(samples, disk);
+
   const requestsFor = async (sample: Sample): Promise<number> => {
     const before = store.stats.readRequests;
     await finish(consume(store, [sample]));
     clock.advance(61_000);
     return store.stats.readRequests - before;
   };
+
   for (const sample of samples) await requestsFor(sample);
   const file = storage.file('/cache/skarab-chunks');
   assert.equal(file.size(), 3 * MIB);
   assert.equal(await requestsFor(samples[1]!), 0);
+
   file.write([Buffer.from('damage')], 100);
   assert.ok((await requestsFor(samples[1]!)) > 0);
   await store.close();

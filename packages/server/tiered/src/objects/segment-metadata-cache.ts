@@ -48,6 +48,7 @@ export class SegmentMetadataCache {
     this.#bucket = bucket;
     this.#keyRing = keyRing;
     this.#clock = clock;
+
     this.#manifests = new LoadingCache({
       clock,
       stats: stats.caches.manifests,
@@ -56,6 +57,7 @@ export class SegmentMetadataCache {
       retentionMs: caches.manifestRetentionMs,
       sizeOf: ({ positions, checksums }) => ENTRY_OVERHEAD + (positions?.byteLength ?? 0) + (checksums?.length ?? 0),
     });
+
     this.#indexes = new LoadingCache({
       clock,
       stats: stats.caches.indexes,

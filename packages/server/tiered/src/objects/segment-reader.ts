@@ -56,6 +56,7 @@ export class SegmentReader {
       new DiskCache({ ...context, ...limits.disk, retentionMs: limits.chunkRetentionMs, stats: stats.caches.disk });
     this.#queue = new DownloadQueue(limits.maxDownloads, limits.memorySize);
     this.#readers = new Readers(AHEAD_SHARE * limits.memorySize);
+
     const loader = new BlockLoader(bucket, this.#cache, clock);
     this.#downloads = new Downloads({
       cache: this.#cache,
@@ -77,11 +78,13 @@ export class SegmentReader {
     assert(position >= 0 && end <= segment.size, 'a read lies within its segment');
     if (target.length === 0) return;
     const reader = this.#readers.advance(segment, position, end, this.#clock.monotonicMs());
+
     try {
       const open = await this.#metadataCache.open(segment);
       const step = this.#stepOf(open);
       const window = following === undefined ? 0 : Math.min(this.#readers.windowOf(reader), this.#limits.prefetchSize);
       const stepEnd = Math.ceil(end / step) * step;
+
       // A new reader waits only for a small download. The following bytes are prefetched in parallel.
       const isNewReader = open.positions === undefined && reader.progress <= FIRST_BYTES;
       const loadEnd = isNewReader ? Math.max(end, position + Math.min(step, FIRST_BYTES)) : stepEnd;

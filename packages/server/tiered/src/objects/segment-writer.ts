@@ -81,6 +81,7 @@ export class SegmentWriter {
     if (log.byteLength !== segment.size) throw cannotStore(keys.log, `its file does not have ${segment.size} bytes`);
     if ((isCompressed || encrypts) && segment.size / chunkSize > MAX_CHUNK_COUNT)
       throw cannotStore(keys.log, `it would have more than ${MAX_CHUNK_COUNT} chunks; raise chunk.size`);
+
     const upload: Upload = {
       ...options,
       log,
@@ -92,8 +93,10 @@ export class SegmentWriter {
     const { parts, places } = await this.#indexesOf(indexes, dataKey);
     if (Object.values(places).some((place) => place !== null && place.size > MAX_INDEX_SIZE))
       throw cannotStore(keys.indexes, `an index has more than ${MAX_INDEX_SIZE} bytes`);
+
     let size = await this.#bucket.upload(keys.log, this.#blocksOf(upload), signal);
     size += await this.#bucket.put(keys.indexes, parts, signal);
+
     const manifest = encodeManifest(segment, {
       chunkSize,
       blocks: upload.blocks,
@@ -152,6 +155,7 @@ export class SegmentWriter {
     const parts: Uint8Array[] = [];
     const places = new Map<IndexKind, IndexPlace>();
     let position = 0;
+
     for (const kind of INDEX_KINDS) {
       if (indexes[kind] === null && kind === 'transaction') continue;
       const bytes = indexes[kind] ?? new Uint8Array();
@@ -164,6 +168,7 @@ export class SegmentWriter {
       parts.push(...pieces);
       position += size;
     }
+
     return { parts, places: byKind((kind) => places.get(kind) ?? null) };
   }
 }

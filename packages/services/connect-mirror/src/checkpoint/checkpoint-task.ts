@@ -50,6 +50,7 @@ export class CheckpointTask implements SourceTask {
       createFilter(settings.topics, settings['topics.exclude']),
       createConfinementFilter(settings),
     ];
+
     this.#context = context;
     this.#groups = readAssignedNames(properties, GROUPS_PROPERTY);
     this.#policy = createReplicationPolicy(settings);
@@ -59,6 +60,7 @@ export class CheckpointTask implements SourceTask {
       source: createAdmin(context, 'source', 'checkpoint'),
       target: createAdmin(context, 'target', 'checkpoint'),
     };
+
     this.#followers = [
       new TopicFollower(context, side, syncs, (record) => {
         const sync = decodeSync(record);
@@ -69,6 +71,7 @@ export class CheckpointTask implements SourceTask {
         for (const run of found.runs) this.#translatorOf(found).runs.add(run);
       }),
     ];
+
     this.#roundMs = clock.monotonicMs();
     const help = 'The time since the offsets of the groups were last translated';
     metrics.gauge('kafka_connect_mirror_checkpoint_connector_age_ms', help, () => clock.monotonicMs() - this.#roundMs);
@@ -127,6 +130,7 @@ export class CheckpointTask implements SourceTask {
       await follower.catchUp(this.#admins[settings['offset-syncs.topic.location']]);
     const slice = new TimeSlice(clock);
     const translated: Checkpoint[] = [];
+
     for (const { groupId: group, offsets } of groups) {
       for (const { topic, partition, offset: upstreamOffset, metadata } of offsets) {
         const downstreamOffset = this.#translators.get(nameOf({ topic, partition }))?.translate(upstreamOffset);
@@ -140,8 +144,10 @@ export class CheckpointTask implements SourceTask {
           metadata,
         });
       }
+
       if (slice.isOver) await slice.renew();
     }
+
     const ends = await this.#fetchEndOffsets(translated);
     this.#roundMs = clock.monotonicMs();
     return translated.filter((checkpoint) => this.#checkpoints.advance(checkpoint, ends));

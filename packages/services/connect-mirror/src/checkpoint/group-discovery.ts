@@ -15,6 +15,7 @@ export async function* checkpointTasks(
   await using source = createAdmin(context, 'source', 'checkpoint');
   const isGroup = createFilter(settings.groups, settings['groups.exclude']);
   const isTopic = createFilter(settings.topics, settings['topics.exclude']);
+
   const find = async () => {
     const listed = (await source.listGroups({ signal }))
       .filter(({ groupId, protocolType }) => isGroup(groupId) && (protocolType === 'consumer' || protocolType === ''))
@@ -32,6 +33,7 @@ export async function* checkpointTasks(
     const reading = groups.filter(({ offsets }) => offsets.some(({ topic }) => isTopic(topic)));
     return { names: reading.map(({ groupId }) => groupId), isComplete: true };
   };
+
   const intervalMs = intervalMsOf(settings, 'refresh.groups');
   yield* generateTaskConfigs(context, { property: GROUPS_PROPERTY, maxTasks, intervalMs, find });
 }

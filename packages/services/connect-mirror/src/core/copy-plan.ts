@@ -70,6 +70,7 @@ export function* groupBatches(
   });
   let group: RecordBatch[] = [];
   let groupBytes = 0;
+
   for (const batch of batches) {
     const { sizeInBytes, isCompressed, compressionType } = batch;
     const mayMerge = !isIntact(batch) || sizeInBytes < (isCompressed ? sizes.compressedBytes : sizes.uncompressedBytes);
@@ -83,5 +84,6 @@ export function* groupBatches(
       groupBytes += sizeInBytes;
     } else yield copyOf([batch]);
   }
+
   if (group.length > 0) yield copyOf(group);
 }

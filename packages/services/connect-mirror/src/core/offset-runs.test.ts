@@ -64,6 +64,7 @@ test('never passes an unread record, whatever is repeated, lost or dropped for l
     /** The source offset at each offset of the copy, or -1 for a marker. */
     const copy: number[] = [];
     const translator = new OffsetTranslator(8);
+
     for (let next = 0; next < source.length; next++) {
       if (random.int(40) === 0) next -= random.int(Math.min(next, 20) + 1);
       if (random.int(10) === 0) copy.push(-1);
@@ -72,6 +73,7 @@ test('never passes an unread record, whatever is repeated, lost or dropped for l
       copy.push(source[next]!);
       assert.ok(translator.runs.length <= 8);
     }
+
     for (let offset = 0; offset <= 301; offset += 3) {
       const downstreamOffset = translator.translate(offset) ?? 0;
       const ahead = new Set(copy.slice(downstreamOffset));

@@ -16,12 +16,14 @@ test('changes only configurations that differ, and leaves excluded and unknown o
     entry('excluded', '4'),
     entry('unknown', '5'),
   ];
+
   const target = [entry('same', '1'), entry('other', '0'), entry('unset', '0'), entry('excluded', '0')];
   assert.deepEqual(configChange(source, target, rules), { set: { other: '2' }, delete: ['unset'] });
   assert.deepEqual(configChange(source, target, { ...rules, usesSourceDefaults: true })?.set, {
     other: '2',
     unset: '3',
   });
+
   const changed = [
     entry('same', '1'),
     entry('other', '2'),
@@ -47,6 +49,7 @@ test('syncs no WRITE permission, turns ALL into READ, and finds nothing in a sec
       permissionType,
     };
   };
+
   const source = [
     acl('t', 'ALL'),
     acl('t', 'READ'),

@@ -33,15 +33,18 @@ test('releases no run that passes a record, however tasks overlap and crash', ()
     const copy: number[] = [];
     const released: Run[] = [];
     let [stored, end] = [{ next: 0, baseOffset: 0 }, 0];
+
     const start = () => ({
       next: stored.next,
       withheld: Object.assign(new WithheldRuns(8), { baseOffset: stored.baseOffset }),
     });
     const tasks = [start(), start()];
+
     for (let step = 0; step < 200; step++) {
       const [index, action] = [random.int(5) === 0 ? 1 : 0, random.int(10)];
       const task = tasks[index]!;
       end += random.int(2);
+
       if (action === 0) tasks[index] = start();
       else if (action === 1) stored = { next: task.next, baseOffset: task.withheld.baseOffset };
       else if (action === 2) {
@@ -51,6 +54,7 @@ test('releases no run that passes a record, however tasks overlap and crash', ()
         released.push(...task.withheld.add(createRun(task.next, copy.length, 1)));
         copy.push(task.next++);
       }
+
       if (step % 10 > 0) continue;
       for (const { upstreamOffset, downstreamOffset } of released.splice(0))
         assert.ok(

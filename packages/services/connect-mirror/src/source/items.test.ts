@@ -25,12 +25,14 @@ test('encodes old messages and the rest of a compacted batch again, and keeps tr
   );
   const place = { topic: 't', partition: 0 };
   const offsets = { topicId: ZERO_UUID, offset: 3, nextOffset: 12, endOffset: 12 };
+
   const items = await toBatches(
     { kind: 'batches', ...place, ...offsets, batches: [compacted, oldMessage(10), oldMessage(11)] },
     new MirroredPartition('A', place, 'A.t', 8),
     { compressedBytes: 0, uncompressedBytes: 0, maxBytes: 1000 },
     { clock, slice: new TimeSlice(clock) },
   );
+
   const described = items.map(({ value, writeContext, sourceOffset }) => {
     const batch = new RecordBatch(value);
     assert.ok(isCopyable(batch) && batch.isValidCrc());

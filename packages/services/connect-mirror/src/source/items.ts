@@ -51,6 +51,7 @@ export async function toBatches(
   const items: (MirroredItem & SourceBatch)[] = [];
   const add = (value: Uint8Array, ranges: Ranges, recordCount: number, timestamp: number): void =>
     void items.push(Object.assign(partition.createItem(ranges, value.length, timestamp), { value, recordCount }));
+
   for (const { batches, isWhole } of groupBatches(fetched.batches, fetched.offset, sizes)) {
     const { view, baseOffset, recordCount, maxTimestamp } = batches[0]!;
     if (isWhole) add(view, [{ offset: baseOffset, length: recordCount }], recordCount, maxTimestamp);
@@ -62,6 +63,7 @@ export async function toBatches(
       }
     if (scheduling.slice.isOver) await scheduling.slice.renew();
   }
+
   return items;
 }
 
@@ -70,11 +72,13 @@ async function* merged(batches: readonly RecordBatch[], offset: number, maxBytes
   const compression = batches[0]!.compressionType;
   const limit = compression === 'none' ? maxBytes : MAX_UNCOMPRESSED_BYTES;
   let unread = batches.reduce((sum, batch) => sum + batch.sizeInBytes + batch.recordCount * DELTA_BYTES, 0);
+
   const begin = () => ({
     builder: new BatchBuilder({ compression }, Math.min(RECORD_BATCH_OVERHEAD + unread, limit)),
     ranges: [] as Ranges,
   });
   let part = begin();
+
   for (const batch of batches) {
     for (const record of batch.records()) {
       if (record.offset < offset) continue;
@@ -89,8 +93,10 @@ async function* merged(batches: readonly RecordBatch[], offset: number, maxBytes
       if (last !== undefined && last.offset + last.length === record.offset) last.length++;
       else part.ranges.push({ offset: record.offset, length: 1 });
     }
+
     unread -= batch.sizeInBytes;
     if (slice.isOver) await slice.renew();
   }
+
   if (part.ranges.length > 0) yield part;
 }

@@ -53,6 +53,7 @@ export class MirrorTask implements SourceTask {
   constructor(context: Context) {
     const { settings, properties, signal, clock } = context;
     const [policy, classify] = [createReplicationPolicy(settings), createTopicClassifier(settings)];
+
     for (const name of readAssignedNames(properties, PARTITIONS_PROPERTY)) {
       const dash = name.lastIndexOf('-');
       const [topic, partition] = [name.slice(0, dash), Number(name.slice(dash + 1))];
@@ -64,12 +65,14 @@ export class MirrorTask implements SourceTask {
         );
         continue;
       }
+
       const cluster = settings['source.cluster.alias'];
       this.#partitions.set(
         name,
         new MirroredPartition(cluster, { topic, partition }, policy.remote(topic), settings['offset.runs.max']),
       );
     }
+
     this.#context = context;
     this.#slice = new TimeSlice(clock);
     this.#reader = new BatchReader(createKafka(context, 'source', 'consumer', 'replication-consumer'));
@@ -178,6 +181,7 @@ export class MirrorTask implements SourceTask {
     const committed = group === undefined ? [] : (await this.#admin.listGroupOffsets(group, { signal })).offsets;
     const ofGroup = new Map(committed.map((one) => [nameOf(one), one.offset]));
     const ends = await this.#target.fetchEndOffsets(fresh);
+
     return fresh.flatMap((partition, index) => {
       const offset = ofGroup.get(nameOf(partition)) ?? starts[index]!;
       const isAtStart = end === 'earliest' && offset === starts[index];
@@ -208,14 +212,17 @@ export class MirrorTask implements SourceTask {
     const busyPartitions = [...this.#partitions.values()].filter(({ lag }) => lag > 0).length;
     let items: SourceItem[] = [];
     this.#sizeFetches();
+
     for (const fetched of results) {
       const partition = this.#partitions.get(nameOf(fetched))!;
       if (fetched.kind !== 'batches') {
         items.push(await this.#recover(partition, fetched));
         continue;
       }
+
       partition.topicId = fetched.topicId;
       partition.endOffset = fetched.endOffset;
+
       if (acceptsBatches) {
         const maxBytes = this.#target.maxBytesOf(partition.remoteTopic);
         const sizes = mergeSizes(
@@ -230,9 +237,11 @@ export class MirrorTask implements SourceTask {
             items = [];
           }
       }
+
       // Advance the stored offset past transaction markers and aborted records. Otherwise their deletion by retention would be reported as a gap.
       if (partition.passedOffset < fetched.nextOffset) items.push(partition.moveTo(fetched.nextOffset));
     }
+
     if (items.length > 0) yield items;
   }
 
@@ -244,6 +253,7 @@ export class MirrorTask implements SourceTask {
     const offsetAt = async (end: 'earliest' | 'latest'): Promise<number> =>
       (await this.#reader.offsetsAt(end, [partition], { signal: this.#context.signal }))[0]!;
     let next = 0;
+
     if (kind === 'recreated') {
       await report('recreated', offset, null);
       partition.topicId = undefined;
@@ -259,6 +269,7 @@ export class MirrorTask implements SourceTask {
       if (offset > end) await report('truncated', end, offset - 1);
       partition.isAtStart ||= offset > end;
     }
+
     this.#seek(partition, next);
     this.#context.requestCommit();
     return partition.moveTo(next);

@@ -30,6 +30,7 @@ export async function* sourceTasks(context: Context, maxTasks: number): AsyncGen
   void checkWorkerCluster(own, target);
   const intervalMs = intervalMsOf(settings, 'refresh.topics');
   let rounds: Promise<unknown> | undefined;
+
   try {
     for await (const tasks of generateTaskConfigs(own, {
       property: PARTITIONS_PROPERTY,
@@ -45,6 +46,7 @@ export async function* sourceTasks(context: Context, maxTasks: number): AsyncGen
       ]);
       yield tasks;
     }
+
     await rounds;
   } finally {
     ended.abort();
@@ -71,6 +73,7 @@ class TopicSync {
     this.#target = target;
     this.#policy = createReplicationPolicy(settings);
     this.#classify = createTopicClassifier(settings);
+
     const isExcluded = createFilter(settings['config.properties.exclude']);
     this.#rules = { isExcluded, usesSourceDefaults: settings['use.defaults.from'] === 'source' };
     this.#limits = { signal };
@@ -80,6 +83,7 @@ class TopicSync {
       '1 for each topic that is confined to another region or would form a replication cycle',
       () => [...this.#excluded].map(([topic, reason]) => [{ topic, reason }, 1]),
     );
+
     metrics.gauge(
       `${prefix}_unreplicated_partitions`,
       'Partitions that cannot be created in the target',
@@ -94,6 +98,7 @@ class TopicSync {
     const existing = new Set((await this.#target.listTopics(this.#limits)).map(({ name }) => name));
     const remotes = topics.map(({ name }) => this.#policy.remote(name)).filter((name) => existing.has(name));
     const copies = await this.#describe(this.#target, remotes);
+
     // With transforms, the records may be routed to another topic, so a missing remote topic does not block replication.
     const needsCopy = (this.#context.properties['transforms'] ?? '').trim() === '';
     if (needsCopy) await this.#rejectSelfReplication(topics, copies);
@@ -103,11 +108,13 @@ class TopicSync {
       topics.filter((topic) => countOf(topic) === 0),
       counts,
     );
+
     await this.#addPartitions(
       topics.filter((topic) => countOf(topic) > 0 && countOf(topic) < topic.partitions.length),
       counts,
     );
     this.#copied = topics.filter((topic) => countOf(topic) > 0).map(({ name }) => name);
+
     const names = topics.flatMap((topic) =>
       topic.partitions
         .filter(({ partition }) => !needsCopy || partition < countOf(topic))
@@ -211,6 +218,7 @@ class TopicSync {
     const replicas =
       settings['replication.factor'] ??
       Math.min(DEFAULT_REPLICAS, (await this.#target.describeCluster(this.#limits)).nodes.length);
+
     // Skip topics whose configuration could not be read. With default settings, the remote topic of a compacted topic would lose records to retention.
     const wanted = topics
       .filter(({ name }) => originals.has(name))
@@ -220,6 +228,7 @@ class TopicSync {
         replicationFactor: replicas > 0 ? replicas : undefined,
         configs: initialConfigs(originals.get(name)!, this.#rules),
       }));
+
     const what =
       'cannot create a remote topic: check replication.factor, config.properties.exclude and the ACLs of the target';
     const created = await collectResults(this.#target.createTopics(wanted, this.#limits), (error) =>

@@ -58,6 +58,7 @@ function create({ settings: values, logger }: PluginContext<typeof settings>): H
   const reader = new JsonReader({ replacesNullWithDefault }, warn);
   const [writeEnvelope, envelopes] = [envelopeWriter(writer), new EnvelopeReader(reader, values['schemas.cache.size'])];
   const configured = configuredSchema(values['schema.content'], reader);
+
   return {
     encode(_, data) {
       if (data.schema === undefined && (data.value ?? null) === null) return null;

@@ -77,6 +77,7 @@ function fixedSize<Value>(
 ): ConverterPlugin {
   const schema: Schema = { type, optional: true };
   const fits = typeCheckOf(schema);
+
   return withoutSettings(name, {
     encode(_, data) {
       if (isNull(data)) return null;

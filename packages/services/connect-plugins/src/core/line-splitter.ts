@@ -38,6 +38,7 @@ export class LineSplitter {
       start = chunk[0] === LF ? 1 : 0;
       lines.push(this.#line(chunk, 0, 0, start));
     }
+
     this.#endsWithCr = chunk.at(-1) === CR;
     const end = this.#endsWithCr ? chunk.length - 1 : chunk.length;
     for (let index = start; index < end; index++) {
@@ -47,6 +48,7 @@ export class LineSplitter {
       start = next;
       index = next - 1;
     }
+
     if (start < end) this.#keep(chunk.subarray(start, end));
     this.position += chunk.length;
     return lines;

@@ -52,9 +52,11 @@ async function openWhenPresent(context: Context, file: string): Promise<FileHand
 async function* fileChunks(context: Context, file: string, start: number): AsyncIterable<Buffer> {
   const handle = await openWhenPresent(context, file);
   if (handle === undefined) return;
+
   try {
     const buffer = Buffer.allocUnsafe(CHUNK_SIZE);
     let hasWarned = false;
+
     for (let position = start; !context.signal.aborted; ) {
       const { bytesRead } = await handle.read(buffer, 0, buffer.length, position);
       position += bytesRead;
@@ -62,12 +64,14 @@ async function* fileChunks(context: Context, file: string, start: number): Async
         yield buffer.subarray(0, bytesRead);
         continue;
       }
+
       const isShorter = (await handle.stat()).size < position;
       if (isShorter && !hasWarned)
         context.logger.warn(
           { file, position },
           'The file ends before the offset. To read it from its start, stop the connector and reset its offsets.',
         );
+
       hasWarned = isShorter;
       await wait(context);
     }
@@ -91,6 +95,7 @@ async function* batches(context: Context): AsyncIterable<SourceRecord[]> {
   const sourcePartition = { filename: file };
   const start = (file ? (await context.storedOffsets([sourcePartition]))[0]?.['position'] : undefined) ?? 0;
   if (!isPosition(start)) throw new PermanentError('Offset position is the incorrect type');
+
   const splitter = new LineSplitter(start);
   for await (const chunk of file ? fileChunks(context, file, start) : inputChunks(context)) {
     const timestamp = context.clock.nowMs();

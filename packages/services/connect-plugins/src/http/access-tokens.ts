@@ -64,6 +64,7 @@ export class AccessTokens {
     const body = String(
       new URLSearchParams(Object.entries(form).filter((field): field is [string, string] => field[1] !== null)),
     );
+
     const response = await this.#http.request(url, { method: 'POST', headers, body, signal }).catch((error: Error) => {
       throw new RetriableError(`${provider} cannot be reached: ${error.message}`);
     });
@@ -72,9 +73,11 @@ export class AccessTokens {
       throw new RetriableError(`${provider} responded with the status ${status}`);
     if (!response.ok)
       throw new Error(`${provider} responded with the status ${status}. Check the client's ID, secret and scope.`);
+
     const { [property]: text, token_type: type, expires_in: lifetime } = parseResponse(response.text());
     if (typeof text !== 'string' || !PRINTABLE.test(text))
       throw new Error(`${provider} has sent no token in the property ${property}`);
+
     const lifetimeMs = Number(lifetime) > 0 ? 1000 * Number(lifetime) : Number.POSITIVE_INFINITY;
     return {
       type: typeof type === 'string' ? type : 'Bearer',

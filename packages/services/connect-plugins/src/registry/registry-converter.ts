@@ -48,6 +48,7 @@ async function createSerdeOptions(context: RegistryContext, isKey: boolean): Pro
     settings['use.schema.id'],
     settings['latest.cache.ttl.sec'],
   ];
+
   const registry = new SchemaRegistry({
     url: settings['schema.registry.url'],
     auth: createAuth(context, tls),
@@ -60,6 +61,7 @@ async function createSerdeOptions(context: RegistryContext, isKey: boolean): Pro
     cacheSize: settings['max.schemas.per.subject'],
     latestTtlMs: ttl < 0 ? undefined : 1000 * ttl,
   });
+
   return {
     registry,
     subject:
@@ -112,6 +114,7 @@ export async function openConverter(
     if (parsed.type === format.type) return parsed;
     throw new DataError(`The schema has the type ${parsed.type}, but the converter is for ${format.type}`);
   };
+
   const createSerde = (schema: Schema | undefined, text: string | undefined): SchemaSerde<unknown, Data> =>
     new SchemaSerde(
       options,
@@ -122,11 +125,13 @@ export async function openConverter(
       },
       { hasIndexes: format.type === 'PROTOBUF' },
     );
+
   const writers = perSchema((schema: Schema) => createSerde(schema, format.schemaText(schema)));
   const schemalessText = format.schemaText(undefined);
   const takesSchemaless = schemalessText !== undefined || options.useLatest || options.schemaId !== undefined;
   const [schemaless, readers] = [createSerde(undefined, schemalessText), createSerde(undefined, undefined)];
   const [versions, idHeader] = [new SubjectVersions(options, isKey), schemaHeader(isKey)];
+
   return {
     encode: (topic, { schema, value }) =>
       guarded(() => {

@@ -13,15 +13,18 @@ function lazyConverter(context: RegistryContext, isKey: boolean, loadFormat: () 
   checkSettings(context);
   let loaded: Converter | undefined;
   let loading: Promise<Converter> | undefined;
+
   const open = async (): Promise<Converter> => {
     const { openConverter } = await import('./registry-converter.ts');
     loaded = await openConverter(context, isKey, await loadFormat());
     return loaded;
   };
+
   const load = (): Promise<Converter> => {
     loading ??= open();
     return loading;
   };
+
   return {
     encode(topic, data) {
       if (data.value === null || data.value === undefined) return null;

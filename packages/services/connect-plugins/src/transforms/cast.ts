@@ -69,6 +69,7 @@ export const castTransforms = keyAndValue(
   (context) => {
     const { spec } = context.settings;
     if (!spec[0]!.includes(':')) return wholeCast(typeOf(spec[0]!)!);
+
     const types = new Map(spec.map((entry) => [partsOf(entry)[0]!, typeOf(entry)!]));
     const copy = copier(context);
     const rebuild = rebuilder(PURPOSE, (schema) =>
@@ -77,6 +78,7 @@ export const castTransforms = keyAndValue(
         { ...schemaMetadataOf(schema), optional: schema.optional },
       ),
     );
+
     return (data, record) => {
       if (data.value === null) return data;
       if (data.schema !== undefined) return rebuild(data.schema, data.value, record);

@@ -27,6 +27,7 @@ export const replaceField = keyAndValue(
     const isKept = (name: string): boolean => !excluded.has(name) && (included.size === 0 || included.has(name));
     const renamed = (name: string): string => renames.get(name) ?? name;
     const copy = copier(context);
+
     const rebuild = rebuilder('field replacement', (schema) => {
       const kept = schema.fields.filter(({ name }) => isKept(name));
       return createLayout(
@@ -34,6 +35,7 @@ export const replaceField = keyAndValue(
         schemaMetadataOf(schema),
       );
     });
+
     return (data, record) => {
       if (data.value === null) return data;
       if (data.schema !== undefined) return rebuild(data.schema, data.value, record);
@@ -51,6 +53,7 @@ export const valueToKey = defineTransform({
     const purpose = 'copying fields from value to key';
     const names = [...new Set(context.settings.fields)];
     const copy = copier(context);
+
     const rebuild = rebuilder(purpose, (schema) => {
       const columns = names.map((name) => {
         const field = schema.fields.find((candidate) => candidate.name === name);
@@ -59,6 +62,7 @@ export const valueToKey = defineTransform({
       });
       return createLayout(columns, {});
     });
+
     return (record) => {
       if (record.valueSchema !== undefined) {
         const { schema, value } = rebuild(record.valueSchema, record.value, record);

@@ -54,10 +54,12 @@ export const headerFrom = keyAndValue(
         '',
         "'fields' config must have the same number of elements as 'headers' config.",
       );
+
     const [purpose, copy] = [`header ${operation}`, copier(context)];
     const rest = rebuilder(purpose, (schema) =>
       createLayout(schema.fields.filter(({ name }) => !fields.includes(name)).map(copy), schemaMetadataOf(schema)),
     );
+
     const columnsOf = perSchema((schema: StructSchema) =>
       fields.map((name) => {
         const field = schema.fields.find((candidate) => candidate.name === name);
@@ -65,6 +67,7 @@ export const headerFrom = keyAndValue(
         return copy(field);
       }),
     );
+
     return (data, record) => {
       const earlier = record.headers ?? [];
       if (data.schema === undefined) {
@@ -79,6 +82,7 @@ export const headerFrom = keyAndValue(
           headers: [...earlier, ...added],
         };
       }
+
       const struct = requireStruct(data.value, purpose);
       const added = columnsOf(structSchema(data.schema, purpose)).map(({ schema, read }, index) => ({
         name: names[index]!,

@@ -54,6 +54,7 @@ export const insertField = keyAndValue(
       [settings['timestamp.field'], schemaOf.timestamp(), (record) => record.timestamp],
       [settings['static.field'], schemaOf.string(), () => settings['static.value']!],
     ];
+
     const inserted = sources.flatMap(([spec, schema, find]) =>
       spec === null
         ? []
@@ -62,6 +63,7 @@ export const insertField = keyAndValue(
     if (inserted.length === 0) throw new ConfigError('topic.field', null, '', 'No field insertion configured');
     if (settings['static.field'] !== null && settings['static.value'] === null)
       throw new ConfigError('static.value', null, `No value specified for static field: ${settings['static.field']}`);
+
     const columns = inserted.map(({ name, schema, find }) => ({
       name,
       schema,
@@ -74,6 +76,7 @@ export const insertField = keyAndValue(
     const rebuild = rebuilder(PURPOSE, (schema) =>
       createLayout([...schema.fields.map(copy), ...columns], schemaMetadataOf(schema)),
     );
+
     return (data, record) => {
       if (data.value === null) return data;
       if (data.schema !== undefined) return rebuild(data.schema, data.value, record);

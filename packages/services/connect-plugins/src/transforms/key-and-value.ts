@@ -39,6 +39,7 @@ export function keyAndValue<Table extends PluginSettings>(
         };
       },
     });
+
   return [define('Key'), define('Value')];
 }
 

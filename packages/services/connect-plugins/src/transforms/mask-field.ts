@@ -59,10 +59,12 @@ export const maskField = keyAndValue(
         ? (struct, record) => masked({ schema, value: read(struct, record) }, replacement)
         : read,
     });
+
     const rebuild = rebuilder(PURPOSE, (schema) => ({
       ...createLayout(schema.fields.map(copy).map(mask), {}),
       schema,
     }));
+
     return ({ schema, value }, record) => {
       if (schema !== undefined) return rebuild(schema, value, record);
       const object = requireObject(value, PURPOSE);

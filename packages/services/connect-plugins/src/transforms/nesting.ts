@@ -64,6 +64,7 @@ export const extractField = keyAndValue(
     const segments = syntax === 'V1' ? [field] : parseFieldPath(field);
     const copy = copier(context);
     const paths = perSchema((schema: Schema) => resolveFieldPath(schema, segments).map(copy));
+
     return ({ schema, value }, record) => {
       if (schema === undefined)
         return {
@@ -114,6 +115,7 @@ function flatColumns(struct: StructSchema, parent: Parent, join: Join, warn: (fi
     const name = join(parent.name, own);
     if (schema.type === 'map')
       throw new DataError(`Flatten transformation does not support MAP for record with schemas (for field ${name}).`);
+
     const optional = parent.optional || schema.optional;
     const defaultValue = schema.defaultValue ?? (parent.defaultValue && fieldOf(parent.defaultValue, own)) ?? undefined;
     const find = (root: Fields): unknown => {
@@ -122,6 +124,7 @@ function flatColumns(struct: StructSchema, parent: Parent, join: Join, warn: (fi
     };
     if (schema.type === 'struct')
       return flatColumns(schema, { name, optional, defaultValue, find } as Parent, join, warn);
+
     const read = (root: Fields): unknown => {
       const value = find(root);
       if (value !== null || schema.defaultValue === undefined || parent.find(root) === null) return value;

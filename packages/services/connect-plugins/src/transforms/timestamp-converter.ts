@@ -117,24 +117,29 @@ export const timestampConverter = keyAndValue('TimestampConverter', settings, (c
       '',
       'TimestampConverter requires format option to be specified when using string timestamps',
     );
+
   const [read, write, copy] = [reader(context), writer(context), copier(context)];
   const [required, optional] = [TARGETS[target](), TARGETS[target]({ optional: true })];
   const targetOf = (schema: Schema): Schema => (schema.optional ? optional : required);
   const convert = (data: Data): unknown => (data.value === null ? null : write(read(data)));
+
   const convertSchemaless = (value: unknown): unknown => {
     const result = convert({ value });
     if (result === null || target === 'string') return result;
     return target === 'unix' ? castSchemaless(result, 'int64') : new Date(timeMsOf(required, result)!);
   };
+
   const converted = ({ name, schema, read: find }: Column): Column => ({
     name,
     schema: targetOf(schema),
     read: (struct, record) => convert({ schema, value: find(struct, record) }),
   });
+
   const layouts = perSchema((schema: StructSchema) => {
     const columns = schema.fields.map(copy).map((column) => (column.name === field ? converted(column) : column));
     return createLayout(columns, { ...schemaMetadataOf(schema), optional: schema.optional });
   });
+
   return ({ schema, value }, record) => {
     if (schema === undefined) {
       if (value === null || field === '') return { value: convertSchemaless(value) };

@@ -151,6 +151,7 @@ function numberCases(): Case[] {
     'hex:8000000000000000',
     'hex:7ff0000000000000',
   ];
+
   return ['Boolean', 'Short', 'Integer', 'Long', 'Float', 'Double', 'ByteArray'].flatMap((name) => {
     const stage: Stage = [`converters.${name}Converter`, {}];
     return [
@@ -182,6 +183,7 @@ function randomCases(): Case[] {
 function dateCases(): Case[] {
   const patterns = ["G yyyy yy YYYY M MMM MMMM LL w W D d F E EEEE u a H k K h m s S SSSS Z X XX XXX '' 'a''b'"];
   const times = [0, -1, 1767225599123, 1766880000000, 1774746000000, 951782400000];
+
   const texts: Record<string, string[]> = {
     "yyyy-MM-dd'T'HH:mm:ss.SSSXXX": [
       '2026-01-31T21:05:00.042+05:30',
@@ -214,6 +216,7 @@ function dateCases(): Case[] {
     'HH:mm': ['21:05'],
     'yyyy G': ['44 BC'],
   };
+
   return [
     ...['UTC', 'Europe/Berlin', 'America/St_Johns'].flatMap((zone) =>
       times.map((time) => ({ pattern: patterns[0]!, zone, time })),

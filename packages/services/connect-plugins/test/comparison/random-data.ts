@@ -86,10 +86,12 @@ export class RandomData {
       const [schema, values] = SCALARS[this.pick(this.#scalars)]!;
       return { schema, value: () => this.pick(values) };
     }
+
     const part = this.#field(depth + 1);
     const each = (print: (name: string, index: number) => string): string => this.some(NAMES, 0.3).map(print).join();
     if (kind === 'array')
       return { schema: `"type":"array","items":{${part.schema}}`, value: () => `[${each(part.value)}]` };
+
     const keys = this.pick(['string', 'int32']);
     return {
       schema: `"type":"map","keys":{"type":"${keys}"},"values":{${part.schema}}`,

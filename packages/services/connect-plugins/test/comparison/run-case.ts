@@ -74,6 +74,7 @@ function transform({ chain, record: given }: TransformCase): string {
     { name: 'old', value: 'b' },
   ];
   const ofSink = given.isSource ? {} : { partition: 3, timestamp: 1767225599123, origin: { offset: 42 } };
+
   let record: ConnectRecord = {
     topic: given.topic,
     keySchema: key.schema,
@@ -83,11 +84,13 @@ function transform({ chain, record: given }: TransformCase): string {
     headers,
     ...ofSink,
   };
+
   for (const stage of chain) {
     const result: ConnectRecord | boolean | null = transformOf(stage)(record);
     if (typeof result === 'boolean' || result === null) return String(result ?? 'dropped');
     record = result;
   }
+
   const text = (data: Data): string => shown(exact.encode('t', data));
   const sides = [
     text({ schema: record.keySchema, value: record.key }),

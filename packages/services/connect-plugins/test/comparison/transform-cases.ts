@@ -37,12 +37,14 @@ function timestampCases(): Case[] {
   const typed = ['int32', 'int64', 'date', 'time', 'timestamp'].map((name) =>
     envelope(SCALARS[name]![0], SCALARS[name]![1][name === 'date' || name === 'time' ? 1 : 0]!),
   );
+
   const inputs = [
     ...typed,
     envelope('"type":"string"', '"1969-12-31T23:00:00.001+02:00"'),
     envelope('"type":"string"', '"soon"'),
     envelope('"type":"int64","optional":true', 'null'),
   ];
+
   return ['string', 'unix', 'Date', 'Time', 'Timestamp'].flatMap((target) => [
     ...inputs.map((value) => onValue(value, convert(target))),
     ...['seconds', 'microseconds', 'nanoseconds'].map((unit) =>
@@ -63,6 +65,7 @@ function randomCases(): Case[] {
   // MaskField gives a decimal the scale of its schema, unlike the JVM.
   const random = new RandomData(4, ['decimal']);
   const names = (): string => [...new Set([random.pick(NAMES), ...random.some(NAMES, 0.15)])].join();
+
   const stages: Record<string, () => Properties> = {
     Cast: () => ({ spec: `${random.pick(NAMES)}:string,id:boolean` }),
     ExtractField: () => ({ field: random.pick(NAMES) }),
@@ -84,6 +87,7 @@ function randomCases(): Case[] {
     SetSchemaMetadata: () => random.pick([{ 'schema.name': 'new' }, { 'schema.version': '7' }]),
     ValueToKey: () => ({ fields: names() }),
   };
+
   return Object.entries(stages).flatMap(([name, properties]) =>
     Array.from({ length: 24 }, (_, index): Case => {
       const side = name === 'ValueToKey' || index % 4 > 0 ? 'value' : 'key';

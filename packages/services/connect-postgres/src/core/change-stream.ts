@@ -241,6 +241,7 @@ export class ChangeStream {
       txId: null,
       sequenceStart: sequenceStartOf(lsn),
     };
+
     const isCaptured = this.#capture.filters.hasMessage(message.prefix);
     const record = isCaptured
       ? this.#records.createMessageRecord(message, this.#records.source(NO_TABLE, sourceInfo, lsn))
@@ -250,6 +251,7 @@ export class ChangeStream {
         this.#emit(this.#number([record], 'LOGICAL_DECODING_MESSAGE', lsn), 'MESSAGE', lsn, out);
       return;
     }
+
     this.#resume = undefined;
     this.#lastCommit = lsn;
     this.#advance(lsn);

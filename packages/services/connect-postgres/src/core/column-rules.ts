@@ -49,12 +49,14 @@ function hash(version: string | undefined, algorithm: string, salt: string): Eff
   // Report a shortened setting name, because the real name contains the salt.
   if (!crypto().getHashes().includes(name))
     throw new ConfigError('column.mask.hash', algorithm, 'Use MD5, SHA-1, SHA-256, SHA-384, SHA-512 or one of SHA3');
+
   const digest = (text: string): string =>
     crypto()
       .createHash(name)
       .update(salt)
       .update(version ? text : javaSerialized(text))
       .digest('hex');
+
   return ({ type, modifier }) => {
     const { length } = jdbcSizeOf(type, modifier);
     return { ...MASKED, change: (value) => (value === null ? null : digest(value as string).slice(0, length)) };
@@ -111,6 +113,7 @@ export function columnRules(properties: Properties): (tableId: string, column: C
       properties[misspelled]!,
       'The name must be column.mask.with.N.chars, column.mask.hash.ALGORITHM.with.salt.SALT or column.truncate.to.N.chars',
     );
+
   const rules = RULES.flatMap(([pattern, create]) =>
     names
       .filter((name) => pattern.test(name))
@@ -124,6 +127,7 @@ export function columnRules(properties: Properties): (tableId: string, column: C
         };
       }),
   );
+
   return (tableId, column) =>
     rules
       .find(({ patterns, isByType }) =>

@@ -142,6 +142,7 @@ export function decodeMessage(bytes: Buffer): Message {
   if (bytes[0] === 0x6b) return { kind: 'keepalive', lsn, wantsReply: bytes[17] === 1 };
   const reader = new Reader(bytes, XLOG_DATA_HEADER_SIZE);
   const type = reader.letter();
+
   switch (type) {
     case 'I':
       return decodeRowChange('INSERT', lsn, reader);

@@ -70,6 +70,7 @@ export class RecordFactory {
     this.partition = { server: this.#prefix };
     this.#skipped = new Set(settings['skipped.operations']);
     this.#messageSchemas = messageSchemas(binaryMode(settings).schema);
+
     const context = Object.entries({
       connectorLogicalName: this.#prefix,
       taskId: '0',
@@ -146,6 +147,7 @@ export class RecordFactory {
     if (change.kind === 'INSERT')
       return this.#skipped.has('c') ? [] : [this.createRowRecord('c', table, change.after!, source)];
     if (change.kind === 'DELETE' && this.#skipped.has('d')) return [];
+
     const next = withOldValues(change);
     const isKeyLeft = old !== undefined && (next === undefined || hasNewKey(table, change, next));
     const oldKey = isKeyLeft ? keyOf(table, old) : null;
@@ -156,6 +158,7 @@ export class RecordFactory {
     if (before === undefined || after === undefined)
       return this.createChangeRecords(table.lenient(false), change, source);
     if (next === undefined) return this.#deletion(table, oldKey, before, source, this.#headers);
+
     if (isKeyLeft) {
       const headers = (name: string, value: unknown): Header[] => [
         { name, schema: table.keySchema, value },
@@ -166,6 +169,7 @@ export class RecordFactory {
         records.push(this.#change('c', table, key, null, after, source, headers('__debezium.oldkey', oldKey)));
       return records;
     }
+
     const isUnchanged =
       this.#settings['skip.messages.without.change'] &&
       isBeforeComplete &&
@@ -227,6 +231,7 @@ export class RecordFactory {
     const now = this.#now;
     const value = { before, after, source, transaction: null, op, ts_ms: now.ms, ts_us: now.us, ts_ns: now.ns };
     const { topic, keySchema, envelopeSchema: valueSchema } = table;
+
     return {
       topic,
       keySchema,

@@ -84,12 +84,14 @@ function columnDecoder(
     );
     return undefined;
   }
+
   const effect = part === 'value' ? capture.effectOn(idOf(table), column) : undefined;
   const isUseless = effect?.isMask === true && type.schema.type !== 'string';
   if (isUseless)
     logger.warn({ column: id }, 'only strings can be masked, so this column keeps its values; use column.exclude.list');
   const change = isUseless ? undefined : effect?.change;
   const defaultValue = parseColumnDefault(column, type);
+
   const schema: Schema = {
     ...type.schema,
     optional: type.schema.optional === true || !column.isRequired,
@@ -99,6 +101,7 @@ function columnDecoder(
   const parse = part === 'key' ? type.parse : tolerant(type.parse, id, capture);
   const changed = (value: unknown): unknown => (change === undefined ? value : change(value));
   const zero = type.absent ?? type.parse(type.zero);
+
   return {
     name: adjustFieldName(column.name, settings['field.name.adjustment.mode']),
     schema,

@@ -67,8 +67,10 @@ function execute(data: Data, captured: readonly TableName[]): Signal {
 export function parseSignal([, type, json]: Tuple, captured: readonly TableName[]): Signal {
   // Debezium writes these watermark rows around each incremental snapshot chunk. This connector does not need them.
   if (type === 'snapshot-window-open' || type === 'snapshot-window-close') return { kind: 'ignore' };
+
   try {
     const data: Data = JSON.parse(json || '{}') ?? {};
+
     switch (type) {
       case 'execute-snapshot':
         return execute(data, captured);

@@ -72,12 +72,14 @@ test('a signal names tables by patterns or in quotes, and no content makes it th
       ['id', 'execute-snapshot', json],
       ['a1', 'a2', 'B (x)'].map((name) => ({ schema: 's', name })),
     );
+
   const good = signal(JSON.stringify({ 'data-collections': ['S\\.a.', '"s"."B (x)"'], type: 'INCREMENTAL' }));
   assert.deepEqual(good.kind === 'incremental' && good.requests.map((request) => request.table), [
     's.a1',
     's.a2',
     's.B (x)',
   ]);
+
   const bad = [
     null,
     '',

@@ -60,11 +60,13 @@ export function planStart(
       `The slot ${name} belongs to ${slot.plugin === null ? 'a standby' : `the decoder ${slot.plugin} in the database ${slot.database}`}, ` +
         `but this connector needs pgoutput in ${settings['database.dbname']}. Choose another slot.name, and drop this slot if nothing uses it any more.`,
     );
+
   const { takesSnapshot, snapshotsOnGap } = snapshotPolicy(settings, offset);
   const existing = slot?.isLost ? 'replace' : 'use';
   const action = slot === undefined ? 'create' : existing;
   const gap = offset && describeGap(offset, slot, walEnd);
   if (gap === undefined) return { slot: action, takesSnapshot, offset };
+
   const problem = `The slot ${name} ${gap}, so the changes after the stored offset ${formatLsn(offset!.lsn)} cannot be read.`;
   if (snapshotsOnGap)
     return {
@@ -73,10 +75,12 @@ export function planStart(
       offset: undefined,
       warning: `${problem} A new snapshot starts; it cannot report deleted rows.`,
     };
+
   const isAhead = action === 'use' && slot!.confirmedLsn > offset!.lsn;
   const isTrusted = isAhead && settings['offset.mismatch.strategy'] !== 'trust_offset';
   const isTolerated = isTrusted || ((isAhead || slot === undefined) && settings['slot.drop.on.stop']);
   if (isTolerated) return { slot: action, takesSnapshot, offset: undefined, warning: `${problem} They are skipped.` };
+
   throw new PermanentError(
     `${problem} To read all tables again, set snapshot.mode=when_needed, or stop the connector and delete its offsets.` +
       (isAhead

@@ -43,6 +43,7 @@ export function describeRelation(
     );
   });
   const { schema, name, id } = relation;
+
   return {
     schema,
     name,

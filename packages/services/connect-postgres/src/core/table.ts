@@ -37,12 +37,14 @@ export class Table {
     this.id = idOf(info);
     this.topic = filters.topicOf(info);
     this.isSignalTable = filters.isSignalTable(info) && settings['signal.enabled.channels'].includes('source');
+
     const names = info.columns.map(({ name }) => name);
     const chosen = filters.keyColumnsOf(info, names);
     const keyIndexes = (chosen.length > 0 ? chosen : info.key).map((name) => names.indexOf(name));
     const valueIndexes = [...names.keys()].filter((index) => filters.hasColumn(`${this.id}.${names[index]}`));
     this.key = keyOf?.key ?? new RowDecoder(info, keyIndexes, 'key', capture);
     this.value = new RowDecoder(info, valueIndexes, 'value', capture);
+
     const nameOf = (part: string): string =>
       adjustSchemaName(`${this.topic}.${part}`, settings['schema.name.adjustment.mode']);
     this.keySchema =
@@ -51,6 +53,7 @@ export class Table {
       nameOf('Envelope'),
       schemaOf.struct(this.value.fields, { name: nameOf('Value'), optional: true }),
     );
+
     this.#enums = info.columns.flatMap(({ type }, index) =>
       type.labels === undefined ? [] : { index, labels: new Set(type.labels) },
     );

@@ -68,6 +68,7 @@ async function connect(context: ConnectorContext<PluginSettings>, userSetting: s
   const settings = context.settings as CommonSinkSettings;
   const { currentSchema, ...database } = parseJdbcUrl(settings['connection.url'])!;
   const user = (context.settings[userSetting] as string | null) ?? database.user ?? 'postgres';
+
   const options = {
     ...database,
     database: database.database || user,
@@ -77,6 +78,7 @@ async function connect(context: ConnectorContext<PluginSettings>, userSetting: s
     queryTimeoutMs: settings['query.timeout.ms'],
   };
   const connection = await Connection.open(options, context.clock, context.signal);
+
   try {
     if (currentSchema !== null) await connection.query("select set_config('search_path', $1, false)", [currentSchema]);
     return connection;

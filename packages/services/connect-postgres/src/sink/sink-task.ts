@@ -38,12 +38,14 @@ export class PostgresSinkTask implements SinkTask {
     this.#connect = connect;
     this.#reader = new ChangeReader(options);
     this.#isPlaceholder = placeholderTest(options.placeholder);
+
     const [{ metrics }, counts] = [context, this.#counts];
     metrics.counter(
       'postgres_sink_written_records_total',
       'Records that were applied to a table.',
       () => counts.written,
     );
+
     metrics.counter(
       'postgres_sink_skipped_records_total',
       'Deletes, truncations and messages that the settings leave out.',
@@ -78,8 +80,10 @@ export class PostgresSinkTask implements SinkTask {
       const connection = await this.#connect();
       this.#session = { connection, tables: new Tables(connection, this.#options, logger) };
     }
+
     const [{ tables }, slice] = [this.#session, new TimeSlice(clock)];
     let rows: Row[] = [];
+
     for (const record of records) {
       if (this.#done.has(record)) continue;
       if (slice.isOver) await slice.renew();
@@ -92,10 +96,12 @@ export class PostgresSinkTask implements SinkTask {
         if (!(error instanceof DataError)) throw error;
         this.#reject(record, error);
       }
+
       if (rows.length < this.#options.batchSize) continue;
       await this.#write(rows);
       rows = [];
     }
+
     if (rows.length > 0) await this.#write(rows);
   }
 
@@ -106,6 +112,7 @@ export class PostgresSinkTask implements SinkTask {
       `select current_setting('${INCOMPLETE}', true)`,
     ];
     let table: string | null | undefined;
+
     try {
       table = (await this.#session!.connection.query(statements.join(';')))[0]![0];
     } catch (error) {
@@ -115,9 +122,11 @@ export class PostgresSinkTask implements SinkTask {
       await this.#write(rows.slice(0, rows.length >> 1));
       return await this.#write(rows.slice(rows.length >> 1));
     }
+
     for (const { change } of rows) this.#done.add(change.record);
     this.#counts.written += rows.length;
     if (!table) return;
+
     this.#counts.incomplete++;
     this.#context.logger.warn(
       { table },

@@ -137,6 +137,7 @@ async function readTypes(
 ): Promise<(id: number) => CatalogType> {
   const rows = await connection.objects<TypeRow>(TYPES, [columns.map(({ typeId }) => typeId)]);
   const byId = new Map(rows.map((row) => [row.id, row]));
+
   const typeOf = (id: number): CatalogType => {
     const row = byId.get(id);
     // The type was dropped after the change was made. Treating it as `text` keeps the value.
@@ -150,5 +151,6 @@ async function readTypes(
       scale: row.scale ?? undefined,
     };
   };
+
   return typeOf;
 }

@@ -58,6 +58,7 @@ export class IncrementalSnapshot {
     const { context, queue, signal } = this.#dependencies;
     const request = queue.current!;
     this.#connection ??= await openSession(context, 'snapshot', signal);
+
     try {
       await this.#connection.query('begin isolation level repeatable read, read only');
       const [row] = await this.#connection.query('select txid_current_snapshot()');
@@ -83,12 +84,15 @@ export class IncrementalSnapshot {
     const [window, stream] = [this.window!, this.#stream];
     this.window = undefined;
     if (window.isStale) return;
+
     const { table, rows, isLast } = window.chunk;
     const sourceInfo = { time: records.now, txId: null, sequenceStart: sequenceStartOf(stream.reached) };
     let batch: SourceItem[] = [];
+
     for (const { page, tuple } of window.rows()) {
       queue.afterKey = page;
       stream.snapshotFields = queue.offsetFields();
+
       try {
         const record = records.createRowRecord(
           'r',
@@ -101,14 +105,17 @@ export class IncrementalSnapshot {
       } catch (error) {
         stream.tolerate(error, table, stream.reached);
       }
+
       if (batch.length < batchLength) continue;
       yield batch;
       batch = [];
     }
+
     if (isLast) {
       queue.endCurrent();
       context.logger.info({ table: table.id, tablesLeft: queue.length }, 'the incremental snapshot has read a table');
     } else queue.afterKey = pageKeyOf(window.chunk, rows.at(-1)!);
+
     await this.onQueueChanged();
     stream.checkpoint(batch);
     yield batch;
@@ -134,13 +141,16 @@ export class IncrementalSnapshot {
         published: (await catalog.published(connection)).get(request.table),
       };
     }
+
     const { id, published } = this.#target;
     const table = await catalog.describeSnapshotTable(connection, id, published);
     if (table === undefined) throw new DatabaseError('it does not exist or is not captured', undefined);
+
     const { pageIndexes, keyIndexes } = chooseChunkColumns(table, request.surrogateKey);
     const names = pageIndexes.map((index) => `t.${quoteIdentifier(table.info.columns[index]!.name)}`);
     const filters = [request.filter, published?.rowfilter].map((filter) => `(${filter ?? 'true'}\n)`).join(' and ');
     const from = `from (select ${selectList(table, pageIndexes)} from ${quoteTable(table.info)} where ${filters}) t`;
+
     if (queue.lastKey?.length !== names.length) {
       // Find the highest key. Rows that are added later arrive through the stream.
       // The bind parameter forces the extended protocol. With that protocol, the server rejects a filter that contains extra statements.
@@ -151,10 +161,12 @@ export class IncrementalSnapshot {
       queue.lastKey = last as string[] | undefined;
       queue.afterKey = undefined;
     }
+
     const { afterKey = [], lastKey = [] } = queue;
     const parameters = (first: number): string => names.map((_, index) => `$${first + index}`).join(', ');
     const range = `(${names}) <= (${parameters(1)})${afterKey.length === 0 ? '' : ` and (${names}) > (${parameters(names.length + 1)})`}`;
     const limit = context.settings['incremental.snapshot.chunk.size'];
+
     const rows =
       lastKey.length === 0
         ? []

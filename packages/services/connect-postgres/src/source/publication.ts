@@ -27,6 +27,7 @@ export async function preparePublication(
     throw new PermanentError(
       `No table matches the filters, so the publication ${name} would be empty. Check table.include.list.`,
     );
+
   const list = `table ${tables.map((table) => `only ${quoteTable(table)}`).join(', ')}`;
   if (existing === undefined) {
     if (mode === 'disabled')
@@ -72,6 +73,7 @@ export async function setReplicaIdentities(
     pattern: new JavaPattern(pattern, { ignoreCase: true }),
     identity,
   }));
+
   for (const table of captured) {
     const [kind, index] = rules.find(({ pattern }) => pattern.test(idOf(table)))?.identity.split(/\s+/) ?? [];
     if (kind === undefined) continue;

@@ -67,6 +67,7 @@ export class ReplicationStream {
       `select setting, current_setting('server_version_num') from pg_settings where name = 'wal_sender_timeout'`,
     );
     const [senderTimeoutMs, version] = server!.map(Number) as [number, number];
+
     const options = [
       `proto_version '1'`,
       `publication_names ${quoteLiteral(quoteIdentifier(settings['publication.name']))}`,
@@ -74,6 +75,7 @@ export class ReplicationStream {
       ...(settings['slot.stream.params']?.includes('none') ? [`origin 'none'`] : []),
     ];
     const sql = `START_REPLICATION SLOT ${quoteIdentifier(settings['slot.name'])} LOGICAL ${formatLsn(lsn)} (${options.join(', ')})`;
+
     // Send status updates well within `wal_sender_timeout`. While the socket is paused, the server's requests for one are not seen.
     const intervalMs = Math.min(
       settings['status.update.interval.ms'],
@@ -81,6 +83,7 @@ export class ReplicationStream {
     );
     const started = Promise.withResolvers<void>();
     connection.client.connection.once('replicationStart', started.resolve);
+
     const stream = new ReplicationStream(connection, context, sql, intervalMs, () => {
       started.resolve();
       onChange();

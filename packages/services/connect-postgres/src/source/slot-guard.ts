@@ -25,11 +25,13 @@ export async function guardSlot(context: SourceContext): Promise<void> {
   const [name, intervalMs] = [settings['slot.name'], settings['slot.guard.interval.ms']];
   let slot: Slot | undefined;
   let warned = { risk: '', atMs: 0 };
+
   const gauge = (metric: string, help: string, read: (known: Slot) => number | null): void =>
     metrics.gauge(`postgres_slot_${metric}`, help, () => {
       const value = slot && read(slot);
       return value == null ? [] : [[{ slot: name }, value]];
     });
+
   gauge('retained_bytes', 'The WAL that the database keeps for the slot.', (known) => known.retainedBytes);
   gauge('lag_bytes', 'The WAL after the position that the connector has confirmed.', (known) => known.lagBytes);
   gauge(
@@ -37,6 +39,7 @@ export async function guardSlot(context: SourceContext): Promise<void> {
     'The WAL that can be written until max_slot_wal_keep_size invalidates the slot.',
     (known) => known.safeBytes,
   );
+
   while (intervalMs > 0 && !signal.aborted) {
     let risk: string | undefined;
     try {
@@ -46,10 +49,12 @@ export async function guardSlot(context: SourceContext): Promise<void> {
       slot = undefined;
       risk = signal.aborted ? undefined : `the guard cannot measure the slot: ${(error as Error).message}`;
     }
+
     if (risk !== undefined && (risk !== warned.risk || clock.monotonicMs() - warned.atMs >= REPEAT_WARNING_MS)) {
       logger.warn({ slot: name, retainedBytes: slot?.retainedBytes, safeBytes: slot?.safeBytes }, risk);
       warned = { risk, atMs: clock.monotonicMs() };
     }
+
     await sleep(clock, intervalMs, signal);
   }
 }

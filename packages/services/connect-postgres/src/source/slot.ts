@@ -49,6 +49,7 @@ export async function readSlot(connection: Connection, name: string): Promise<Sl
      from pg_replication_slots where slot_name = $1`,
     [name],
   );
+
   return (
     row && {
       plugin: row.plugin,
@@ -75,6 +76,7 @@ export async function readIdleSlot(
 ): Promise<Slot | undefined> {
   const name = settings['slot.name'];
   const deadlineMs = clock.monotonicMs() + settings['slot.max.retries'] * settings['slot.retry.delay.ms'];
+
   for (let attempt = 0; ; attempt++) {
     const slot = await readSlot(connection, name);
     if (slot?.activePid == null) return slot;
@@ -82,11 +84,13 @@ export async function readIdleSlot(
       throw new RetriableError(
         `The slot ${name} is in use by the database's process ${slot.activePid}. If that is another connector, give each its own slot.name.`,
       );
+
     if (attempt === WARNING_ATTEMPT)
       logger.warn(
         { slot: name, pid: slot.activePid },
         'waiting until another session releases the slot; if that is another connector, give each its own slot.name',
       );
+
     await sleep(clock, POLL_INTERVAL_MS, signal);
   }
 }

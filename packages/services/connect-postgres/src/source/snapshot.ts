@@ -117,6 +117,7 @@ export class Snapshot {
     records.setNow(context.clock.nowMs());
     const sourceInfo = { time: records.now, txId: BigInt(ids![0]!), sequenceStart: sequenceStartOf(undefined) };
     let finished = queue.progress?.finished ?? [];
+
     for (const [place, listed] of tables.entries()) {
       const table = (await catalog.describeSnapshotTable(this.#connection, listed.id, published.get(idOf(listed))))!;
       const isFirst = finished.length === 0;
@@ -128,6 +129,7 @@ export class Snapshot {
       const fields = { table: table.id, rows: count, tablesLeft: tables.length - place - 1 };
       context.logger.info(fields, 'the snapshot has read a table');
     }
+
     await this.close();
     mark(this.#held.at(-1), 'last');
     queue.endSnapshot();
@@ -152,20 +154,24 @@ export class Snapshot {
     const last = stored?.tableId === info.id && stored.order === order?.signature ? stored.key : undefined;
     if (stored?.tableId === info.id && last === undefined)
       context.logger.warn({ table: table.id }, 'the snapshot reads a table again, because its key has changed');
+
     const unsorted = await this.#buildQuery(table, published, order?.indexes);
     const first = last !== undefined ? 'true' : finished.length === 0 ? 'first' : 'first_in_data_collection';
     let previous: Tuple | undefined;
     let count = 0;
+
     for await (const rows of this.#readRows(table, order?.sorted(unsorted, info.columns.length, last) ?? unsorted)) {
       records.setNow(context.clock.nowMs());
       const { sourceOffset } = stream.position();
       const batch: DraftRecord[] = [];
       let progressOfBatch: (() => SnapshotProgress) | undefined;
+
       for (const tuple of rows)
         try {
           const source = records.source(info, sourceInfo, this.lsn, count === 0 ? first : 'true');
           const record = records.createRowRecord('r', table, tuple, source);
           record.sourceOffset = sourceOffset;
+
           const isEqual = previous !== undefined && order?.isSame(previous, tuple) === true;
           if (!isEqual) progressOfBatch = this.#progressOfHeld;
           if (!isEqual || this.#held.length >= MAX_EQUAL_ROWS) batch.push(...this.#held.splice(0));
@@ -175,14 +181,17 @@ export class Snapshot {
               finished,
               last: { tableId: info.id, order: order.signature, key: order.keyOf(tuple) },
             });
+
           previous = tuple;
           count++;
         } catch (error) {
           stream.tolerate(error, table, this.lsn);
         }
+
       if (batch.length > 0) queue.progress = progressOfBatch?.() ?? queue.progress;
       yield batch.length > 0 ? this.#withCheckpoint(batch, stream) : [];
     }
+
     return count;
   }
 
@@ -204,17 +213,20 @@ export class Snapshot {
       queue.isInitialPending ? isChosen(id) : queue.blocking.some((request) => request.table === id);
     const captured = await catalog.capturedTables(this.#connection);
     const tables = captured.filter((table) => isPending(idOf(table)) && !finished.has(table.id));
+
     // As in Debezium, tables are read in the order of `table.include.list`.
     const patterns = compilePatterns(settings['table.include.list']);
     const rank = new Map(tables.map((table) => [table, patterns.findIndex((pattern) => pattern.test(idOf(table)))]));
     const direction = { disabled: 0, ascending: 1, descending: -1 }[settings['snapshot.tables.order.by.row.count']];
     tables.sort((a, b) => direction * (a.estimatedRows - b.estimatedRows) || rank.get(a)! - rank.get(b)!);
+
     const begunId = queue.progress?.last?.tableId;
     tables.sort((a, b) => Number(b.id === begunId) - Number(a.id === begunId));
     if (settings['snapshot.locking.mode'] === 'shared' && tables.length > 0)
       await this.#connection.query(
         `set local lock_timeout = ${settings['snapshot.lock.timeout.ms']}; lock ${tables.map(quoteTable)} in access share mode`,
       );
+
     return tables;
   }
 
@@ -244,6 +256,7 @@ export class Snapshot {
       decode: decodeCopyRow,
       onChange: wakeup.notify,
     });
+
     for (;;) {
       const isAltered = copy.error instanceof DatabaseError && UNKNOWN_NAME.test(copy.error.code ?? '');
       if (copy.error !== undefined)
@@ -255,6 +268,7 @@ export class Snapshot {
       if (copy.hasEnded) break;
       await connection.withTimeout(wakeup.wait());
     }
+
     if ((await connection.query(REWRITTEN, [table.info.id])).length > 0) throw altered(table);
   }
 }

@@ -42,6 +42,7 @@ export async function startTask(context: TaskDependencies['context']): Promise<S
   const [stored] = await context.storedOffsets([records.partition]);
   const offset = stored && readOffset(stored);
   const closing = new AbortController();
+
   const dependencies: TaskDependencies = {
     context,
     capture,
@@ -53,6 +54,7 @@ export async function startTask(context: TaskDependencies['context']): Promise<S
   };
   const { queue } = dependencies;
   if (!context.isExactlyOnce) queue.progress = undefined;
+
   context.metrics.gauge(
     'postgres_snapshots_pending',
     'Pending snapshots: 1 while the initial snapshot runs, and the number of tables queued for blocking and incremental snapshots.',
@@ -62,11 +64,14 @@ export async function startTask(context: TaskDependencies['context']): Promise<S
       [{ type: 'incremental' }, queue.length],
     ],
   );
+
   const { streams, takesSnapshot } = snapshotPolicy(settings, offset);
   if (!streams) return { batches: () => snapshotOnly(dependencies, takesSnapshot), close: () => closing.abort() };
+
   // The context's signal aborts the replication connection only during startup. Afterwards, it must stay open to confirm the final offsets.
   const stopStart = (): void => closing.abort();
   context.signal.addEventListener('abort', stopStart);
+
   try {
     const task = await openStream(dependencies, offset, closing.signal);
     const close = async (): Promise<void> => {
@@ -123,12 +128,14 @@ async function openStream(
   const plan = planStart(context.settings, stored, slot, walEnd);
   if (plan.warning !== undefined) context.logger.warn({}, plan.warning);
   await prepareTables(dependencies, session);
+
   const connection = await openSession(context, 'replication', closed);
   queue.isInitialPending = plan.takesSnapshot;
   if (plan.offset?.isSnapshotInterrupted !== plan.takesSnapshot) queue.progress = undefined;
   const { lsn, snapshot } = await prepareSlot(dependencies, connection, plan, slot);
   const wakeup = new Wakeup();
   const replication = await ReplicationStream.start(connection, context, lsn, wakeup.notify);
+
   const stream = createChangeStream(dependencies, {
     lsn,
     isStored: plan.offset?.isExact === true,
@@ -181,11 +188,13 @@ async function prepareSlot(
       snapshot: plan.takesSnapshot ? await Snapshot.withTemporarySlot(dependencies) : undefined,
     };
   }
+
   if (plan.slot === 'replace') await dropSlot(connection, name);
   dependencies.context.logger.info(
     { slot: name },
     'creating the slot, which waits for the transactions that are running',
   );
+
   const exported = await createSlot(connection, name, isFailover ? 'failover' : 'permanent');
   return {
     lsn: exported.lsn,

@@ -54,6 +54,7 @@ export class StreamingTask implements SourceTask {
     this.#wakeup = resources.wakeup;
     this.#incremental = new IncrementalSnapshot(dependencies, resources.stream);
     dependencies.signal.addEventListener('abort', resources.wakeup.notify);
+
     // Close the stream when this connection is lost. When the database shuts down, it closes this connection first, and then waits until the stream is confirmed. That wait must not depend on whether Kafka is available.
     void resources.session.lost.then((error) => this.#replication.fail(error));
     const { settings } = dependencies.context;
@@ -61,6 +62,7 @@ export class StreamingTask implements SourceTask {
       this.#kafkaSignals = new KafkaSignals(dependencies, resources.wakeup.notify, (error) =>
         this.#replication.fail(error),
       );
+
     this.#every('checkpoint', settings['status.update.interval.ms']);
     this.#every('heartbeat', settings['heartbeat.interval.ms']);
     this.#every('xmin', settings['xmin.fetch.interval.ms']);
@@ -68,13 +70,16 @@ export class StreamingTask implements SourceTask {
 
   async *batches(): AsyncGenerator<SourceItem[]> {
     const { context, records, signal } = this.#dependencies;
+
     try {
       let hasRunMaintenance = false;
+
       while (!signal.aborted) {
         this.#replication.check();
         records.setNow(context.clock.nowMs());
         if (this.#next === this.#messages.length) [this.#messages, this.#next] = [this.#replication.take(), 0];
         const message = this.#messages[this.#next];
+
         if (this.#hasReachedSnapshot(message)) yield* this.#deliverSnapshot();
         else if (this.#needsMaintenance() && !(hasRunMaintenance && message)) {
           // Read messages before the next maintenance. Otherwise, maintenance that takes longer than its interval would starve the stream.
@@ -129,6 +134,7 @@ export class StreamingTask implements SourceTask {
   async #read(): Promise<SourceItem[]> {
     const batch: SourceItem[] = [];
     const end = Math.min(this.#messages.length, this.#next + this.#dependencies.batchLength);
+
     do {
       const message = this.#messages[this.#next++]!;
       if (message.kind === 'relation') await this.#describe(message);
@@ -143,9 +149,11 @@ export class StreamingTask implements SourceTask {
         const requests = this.#collisions.commit(this.#dependencies.queue.length);
         if (requests.length > 0) await this.#readAgain(requests);
       }
+
       this.#incremental.observe(message);
       this.#stream.accept(message, batch);
     } while (this.#next < end && !this.#hasReachedSnapshot(this.#messages[this.#next]) && !this.#needsMaintenance());
+
     return batch;
   }
 
@@ -242,6 +250,7 @@ export class StreamingTask implements SourceTask {
       this.#stream.checkpoint(batch);
       this.#kafkaSignals!.release();
     }
+
     if (this.#wantsRows()) {
       if (queue.blocking.length > 0)
         this.#snapshot = await Snapshot.withTemporarySlot(this.#dependencies).catch((error) =>
@@ -250,17 +259,20 @@ export class StreamingTask implements SourceTask {
       else await this.#incremental.openWindow();
       this.#replication.requestKeepalive();
     }
+
     if (this.#due.xmin) {
       const [slot] = await this.#session.query('select catalog_xmin from pg_replication_slots where slot_name = $1', [
         context.settings['slot.name'],
       ]);
       records.xmin = slot?.[0] ? BigInt(slot[0]) : null;
     }
+
     if (this.#due.heartbeat) {
       const query = context.settings['heartbeat.action.query'];
       if (query) await this.#session.query(query).catch((error) => this.#onHeartbeatError(error));
       this.#stream.checkpoint(batch, records.heartbeat());
     } else if (this.#due.checkpoint && this.#checkpointed !== this.#stream.reached) this.#stream.checkpoint(batch);
+
     const isFirst = this.#checkpointed === undefined;
     if (batch.length > 0) this.#checkpointed = this.#stream.reached;
     this.#due.checkpoint = this.#due.heartbeat = this.#due.xmin = false;

@@ -131,13 +131,16 @@ class Outbox {
       schema: requireField(this.#schema, name),
       value: fieldValue(row, this.#schema, name),
     });
+
     const placed = (placement: string) =>
       this.#placed
         .filter((each) => each.placement === placement)
         .map(({ name, column: from }) => ({ name, ...column(from) }));
+
     const routedBy = column(given['route.by.field']).value;
     if (typeof routedBy !== 'string')
       throw new DataError(`The column ${given['route.by.field']} of an outbox event must be a non-null string`);
+
     const key = column(given['table.field.event.key']);
     const payload = this.#expanded(column(given['table.field.event.payload']));
     const isEmpty = payload.value === null || (typeof payload.value === 'string' && payload.value.trim() === '');
@@ -145,6 +148,7 @@ class Outbox {
       isEmpty && given['route.tombstone.on.empty.payload']
         ? { value: null }
         : this.#wrapped(payload, placed('envelope'), routedBy, row);
+
     return {
       ...record,
       topic: renamed(routedBy, given['route.topic.regex'], given['route.topic.replacement']) ?? routedBy,
@@ -195,6 +199,7 @@ class Outbox {
       versionColumn === null
         ? undefined
         : ((fieldValue(row, this.#schema, versionColumn) ?? undefined) as number | undefined);
+
     const name = this.#schema.name?.replace(/[^.]*$/, (last) => `${routedBy}.${last}`) ?? routedBy;
     const fields = parts.map((part) => ({ name: part.name, schema: part.schema }));
     return {

@@ -79,6 +79,7 @@ function resolve(entries: readonly string[], prefix: string, envelope: StructSch
 function planFor(envelope: StructSchema, given: Settings) {
   const row = requireField(envelope, 'after');
   if (row.type !== 'struct') throw new DataError('The field after of a change event must be a struct');
+
   const rewrites = given['delete.tombstone.handling.mode'].startsWith('rewrite');
   const fields = resolve(given['add.fields'], given['add.fields.prefix'], envelope);
   const added = [...(rewrites ? [{ name: '__deleted', schema: schemaOf.string({ optional: true }) }] : []), ...fields];
@@ -91,6 +92,7 @@ function planFor(envelope: StructSchema, given: Settings) {
     rewrites && given['replace.null.with.default']
       ? row.fields.filter((field) => field.schema.defaultValue !== undefined)
       : [];
+
   const extend = (values: Struct, event: Struct): Struct => {
     if (added.length === 0) return values;
     const result = { ...values };
@@ -105,6 +107,7 @@ function planFor(envelope: StructSchema, given: Settings) {
 /** Returns a function that removes the fields listed in the header `drop.fields.header.name`. */
 function fieldDropper(given: Settings): (record: ConnectRecord) => ConnectRecord {
   const variants = perSchema(() => new Map<string, StructSchema>());
+
   const drop = (
     schema: Schema | undefined,
     value: unknown,
@@ -119,6 +122,7 @@ function fieldDropper(given: Settings): (record: ConnectRecord) => ConnectRecord
     if (!known.has(id)) known.set(id, { ...schema, fields });
     return [known.get(id), Object.fromEntries(fields.map(({ name }) => [name, (value as Struct)[name]]))];
   };
+
   return (record) => {
     const names = record.headers?.find(({ name }) => name === given['drop.fields.header.name'])?.value;
     if (!Array.isArray(names)) return record;
@@ -142,6 +146,7 @@ export const extractNewRecordState = defineTransform({
         { setting: name },
         'as in Debezium 3.7, this setting has no effect; use delete.tombstone.handling.mode',
       );
+
     const mode = given['delete.tombstone.handling.mode'];
     const planOf = perSchema((envelope: StructSchema) => planFor(envelope, given));
     const dropFields = given['drop.fields.header.name'] ? fieldDropper(given) : (record: ConnectRecord) => record;
@@ -150,6 +155,7 @@ export const extractNewRecordState = defineTransform({
       .flatMap(({ field, name }) => (field === 'op' ? { name, schema: schemaOf.string(), value: 'd' } : []));
     // In Debezium, a tombstone shares the header list of the preceding delete, so it also gets the added headers. Remember that delete to do the same.
     let lastDelete: Pick<ConnectRecord, 'key' | 'headers'> | undefined;
+
     const extract = (record: ChangeEvent): ConnectRecord | null => {
       const event = record.value;
       const plan = planOf(record.valueSchema);
@@ -167,6 +173,7 @@ export const extractNewRecordState = defineTransform({
         return { ...record, topic, headers, valueSchema: mode === 'tombstone' ? plan.row : undefined, value: null };
       return { ...record, topic, headers, valueSchema: plan.schema, value: plan.extend(row, event) };
     };
+
     return (record) => {
       if (record.value == null) {
         const base = lastDelete !== undefined && lastDelete.key === record.key ? lastDelete : record;

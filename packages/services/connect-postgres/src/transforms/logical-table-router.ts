@@ -52,6 +52,7 @@ function createRoute(old: string, settings: SettingsOf<ReturnType<typeof setting
   const nameOf = (part: string): string =>
     adjustSchemaName(`${topic}.${part}`, settings['schema.name.adjustment.mode']);
   const table = keyRegex && keyReplacement ? (renamed(old, keyRegex, keyReplacement) ?? old) : old;
+
   return {
     topic,
     keyPart: Object.fromEntries(added.map(({ name }) => [name, table])),
@@ -83,7 +84,9 @@ function router(className: string, keyField: string) {
           keyReplacement,
           'key.field.replacement must be non-empty if key.field.regex is set.',
         );
+
       const routes = new Map<string, ReturnType<typeof createRoute>>();
+
       return (record) => {
         if (routes.size >= MAX_ROUTES) routes.clear();
         const { topic, keyPart, keySchemaOf, envelopeOf } = getOrInsert(routes, record.topic, () =>

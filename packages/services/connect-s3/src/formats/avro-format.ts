@@ -45,6 +45,7 @@ export function avroFormat(settings: S3Settings, clock: Clock, random: Random): 
   const withoutSchema = avroEncoder(undefined, mapping);
   const encoderOf = (schema: Schema | undefined): AvroEncoder =>
     schema === undefined ? withoutSchema : withSchema(schema);
+
   return {
     extension: '.avro',
     encode: ({ schema, value }) => encoderOf(schema).encode(value),

@@ -17,6 +17,7 @@ export async function openFormats({
 }: ConnectorContext<typeof s3Settings>): Promise<{ formats: Formats; release: () => void }> {
   const parquet = new ParquetFormat(settings['parquet.codec']);
   const gzipLevel = settings['s3.compression.type'] === 'gzip' ? settings['s3.compression.level'] : undefined;
+
   const createFormat = async (className: string): Promise<Format> => {
     switch (formatNameOf(className)) {
       case 'parquet':
@@ -34,6 +35,7 @@ export async function openFormats({
         });
     }
   };
+
   const formats = {
     value: await createFormat(settings['format.class']),
     key: settings['store.kafka.keys'] ? await createFormat(settings['keys.format.class']) : undefined,

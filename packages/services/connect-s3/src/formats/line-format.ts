@@ -15,6 +15,7 @@ export function lineFormat(
   encode: Format<Line>['encode'],
 ): Format<Line> {
   const end = Buffer.from(separator);
+
   return {
     extension: gzipLevel === undefined ? extension : `${extension}.gz`,
     encode,

@@ -49,11 +49,13 @@ export class ParquetFormat implements Format<unknown[]> {
     const { elements, names } = this.#mapSchema(schema!);
     const blocks: Uint8Array[] = [];
     let [rows, size, rowSize]: [unknown[][], number, number] = [[], 0, 0];
+
     const endBlock = (): void => {
       const block = serialize(rows);
       blocks.push(block);
       [rows, size, rowSize] = [[], size + block.length, block.length / rows.length];
     };
+
     return {
       get size() {
         return size + rows.length * rowSize;

@@ -98,12 +98,14 @@ function mapNonNullField(element: SchemaElement, schema: Schema): Node {
       Object.fromEntries(fields.map((field) => [field.name, field.convert(fieldOf(struct as never, field.name))]));
     return { elements: buildGroup(element, fields), convert };
   }
+
   if (schema.type === 'array') {
     const item = mapField('element', schema.items);
     const list = buildGroup({ name: 'list', repetition_type: 'REPEATED' }, [item]);
     const convert = (items: unknown): unknown => Array.from(items as unknown[], item.convert);
     return { elements: buildGroup({ ...element, converted_type: 'LIST' }, [{ elements: list }]), convert };
   }
+
   if (schema.type === 'map') {
     const [key, value] = [mapField('key', { ...schema.keys, optional: false }), mapField('value', schema.values)];
     const entries = buildGroup({ name: 'key_value', repetition_type: 'REPEATED' }, [key, value]);
@@ -115,6 +117,7 @@ function mapNonNullField(element: SchemaElement, schema: Schema): Node {
     return { elements: buildGroup({ ...element, converted_type: 'MAP' }, [{ elements: entries }]), convert };
   }
   if (schema.name === LogicalType.decimal) return mapDecimal(element, schema);
+
   const leaf = LOGICAL[`${schema.type} ${schema.name}`] ?? PRIMITIVES[schema.type];
   // Copy byte arrays. They are views into the fetch response, and would keep all of it in memory.
   const convert = (value: unknown): unknown => (value instanceof Uint8Array ? new Uint8Array(value) : value);

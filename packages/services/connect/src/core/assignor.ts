@@ -44,6 +44,7 @@ export function assign({ members, configured, previous, maxDelayMs, nowMs }: Ass
     keyOf,
   );
   const existing = new Set(configured.map(keyOf));
+
   // Revoke a job that two workers both report as theirs, because each copy may have interfered with the other.
   const mayKeep = (job: Job): boolean => existing.has(keyOf(job)) && claims.get(keyOf(job))!.length === 1;
   const assignments = members

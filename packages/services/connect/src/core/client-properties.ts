@@ -58,6 +58,7 @@ export function clientProperties(
     const reason = reasonForbidden(name, settings);
     if (reason !== undefined) throw new ConfigError(`${kind}.override.${name}`, null, reason, reason);
   }
+
   const servers = properties['bootstrap.servers'];
   const address = servers === undefined ? {} : { 'bootstrap.servers': servers };
   const inherited = kind === 'admin' ? ownClientProperties(properties) : address;

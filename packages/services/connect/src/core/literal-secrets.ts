@@ -65,10 +65,12 @@ export class LiteralSecrets {
       kept.has(name) || isSecret(name, HIDDEN) || isAddressName(name) || isSecretSetting(name, ':');
     const masked = Object.keys(given).filter((name) => given[name] === HIDDEN && mayBeSecret(name));
     if (masked.length === 0) return given;
+
     const maskError = (names: readonly string[], reason: string): ConnectError =>
       new ConnectError(400, `Send the value of ${names.join(', ')}. ${HIDDEN} keeps a stored secret, but ${reason}.`);
     const missing = masked.filter((name) => !kept.has(name));
     if (stored === undefined || missing.length > 0) throw maskError(missing, 'this connector has none there');
+
     const config = { ...given, ...Object.fromEntries(masked.map((name) => [name, stored[name]!])) };
     const changed = Object.keys({ ...stored, ...config }).find((name) =>
       name === 'connector.class'

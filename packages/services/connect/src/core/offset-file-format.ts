@@ -59,17 +59,20 @@ export function decodeOffsetFile(file: Buffer): StringRecord[] {
   const corrupt = (): never => {
     throw new CorruptDataError(`it is not a serialized HashMap of byte arrays, from position ${position} on`);
   };
+
   const take = (size: number): Buffer => {
     if (size < 0 || position + size > file.length) corrupt();
     position += size;
     return file.subarray(position - size, position);
   };
+
   const skips = (mark: Buffer): boolean =>
     mark.equals(file.subarray(position, position + mark.length)) && take(mark.length).length > 0;
   const text = (): string | null => {
     if (skips(NULL)) return null;
     return skips(FIRST_ARRAY) || skips(NEXT_ARRAY) ? take(take(4).readInt32BE()).toString() : corrupt();
   };
+
   if (!skips(MAP_START)) corrupt();
   take(4);
   if (!skips(COUNTS)) corrupt();

@@ -18,6 +18,7 @@ export function responseHeaders(text: string): (nowMs: number) => Record<string,
         .replace(/^"(.*)"$/, '$1')
         .trim() || [],
   );
+
   const rules = entries.map((entry) => {
     const [, action = '', date, name = '', value = ''] = RULE.exec(entry) ?? [];
     if (action === '' || RESERVED.test(name.toLowerCase()) || (date !== undefined && !/^-?\d{1,15}$/.test(value)))
@@ -28,6 +29,7 @@ export function responseHeaders(text: string): (nowMs: number) => Record<string,
       );
     return { isAdded: action.toLowerCase() === 'add', isDate: date !== undefined, name: name.toLowerCase(), value };
   });
+
   return (nowMs) => {
     const headers = new Map<string, string[]>();
     for (const { isAdded, isDate, name, value } of rules) {

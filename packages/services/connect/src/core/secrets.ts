@@ -81,6 +81,7 @@ function replacing(
     .filter(({ length }) => length >= MIN_SECRET_LENGTH)
     .sort((a, b) => b.length - a.length);
   if (values.length === 0) return (text) => text;
+
   // Split once per secret instead of building one regular expression, which V8 rejects if it is as long as a large certificate.
   return (text) => {
     let parts = [text];

@@ -20,6 +20,7 @@ export const createsTopics = (config: Properties): boolean =>
  */
 export function topicCreation(config: Properties): (name: string) => NewTopic {
   const defaults = withoutPrefix(config, `${PREFIX}default.`);
+
   const groupOf = (alias: string) => {
     const prefix = `${PREFIX}${alias}.`;
     const { include, exclude, partitions, 'replication.factor': replicas, ...configs } = withoutPrefix(config, prefix);
@@ -35,6 +36,7 @@ export function topicCreation(config: Properties): (name: string) => NewTopic {
       },
     };
   };
+
   const fallback = groupOf('default');
   const aliases = aliasesIn('topic.creation.groups', config).filter((alias) => alias !== 'default');
   const groups = aliases.map(groupOf);

@@ -120,12 +120,15 @@ function checkStage(context: ValidationContext, list: StageList, alias: string):
   const prefix = `${list}.${alias}.`;
   const [group, kind] =
     list === 'transforms' ? [`Transforms: ${alias}`, 'Transformation'] : [`Predicates: ${alias}`, 'Predicate'];
+
   const form = (order: number, what: string) => {
     return { group, order_in_group: order, width: 'LONG', display_name: `${kind} ${what} for ${alias}` };
   };
+
   const entry = checkClass(context, use, setting.string(`The class of ${alias}.`), form(0, 'type'));
   if (entry === undefined) return;
   checkVersion(context, `${prefix}plugin.version`, entry, OPTIONAL_VERSION, () => form(1, 'version'));
+
   const table = inFormOrder({ ...(list === 'transforms' && conditionConfig), ...entry.plugin!.settings });
   const isValid = report.addAll(prefix, table, (name, i) => ({ group, order_in_group: i + 2, display_name: name }));
   checkFilters(context, prefix, entry);
@@ -136,6 +139,7 @@ function checkStage(context: ValidationContext, list: StageList, alias: string):
       report.addError(use.setting, message);
     }
   }
+
   if (isValid) instantiate(context, entry.plugin!, use, prefix);
 }
 
@@ -178,12 +182,14 @@ function checkSink({ config, worker, report }: ValidationContext): void {
         : 'topics and topics.regex are mutually exclusive options, but both are set.';
     for (const name of ['topics', 'topics.regex']) report.addError(name, message);
   }
+
   const messageStart = `The DLQ topic '${deadLetterTopic}' may not be included in the`;
   if (topics.includes(deadLetterTopic))
     report.addError(
       'topics',
       `${messageStart} list of topics ('topics=[${topics.join(', ')}]') consumed by the connector`,
     );
+
   if (deadLetterTopic !== '' && report.errorCount === 0)
     report.check('topics.regex', () => {
       if (new JavaPattern(pattern).test(deadLetterTopic))
@@ -191,9 +197,11 @@ function checkSink({ config, worker, report }: ValidationContext): void {
           `${messageStart} regex matching the topics ('topics.regex=${pattern}') consumed by the connector`,
         );
     });
+
   const name = config['name'] ?? '';
   const group = groupOfSink(name, config, worker);
   if (group !== worker.cluster?.groupId) return;
+
   const conflict = `conflicts with Connect worker group ${group}`;
   if ('consumer.override.group.id' in config)
     report.addError('consumer.override.group.id', `Consumer group ${group} ${conflict}`);
@@ -214,6 +222,7 @@ function checkSource({ config, worker, report }: ValidationContext, plugin: Sour
     else if (settings !== undefined && !plugin.isExactlyOnce(settings))
       addError('The connector does not support exactly-once semantics with the provided configuration.');
   }
+
   if (
     has('transaction.boundary', 'connector') &&
     settings !== undefined &&
@@ -224,6 +233,7 @@ function checkSource({ config, worker, report }: ValidationContext, plugin: Sour
       'The connector does not support connector-defined transaction boundaries with the given configuration. ' +
         'Please reconfigure it to use a different transaction boundary definition.',
     );
+
   try {
     if (worker.settings.createsTopics && createsTopics(config)) topicCreation(config);
   } catch (error) {

@@ -168,11 +168,13 @@ export class Herder {
         400,
         `Connector name configuration (${given['name']}) doesn't match connector name in the URL (${name})`,
       );
+
     if (name.length > MAX_NAME_LENGTH)
       throw new ConnectError(400, `The name of a connector has at most ${MAX_NAME_LENGTH} characters`);
     this.#leader.check();
     const config = { ...(await this.restoreSecrets(name, given)), name };
     throwIfInvalid((await this.validate(config)).configs.flatMap(({ value }) => value.errors));
+
     return this.#leader.change(async (append) => {
       const known = this.#dependencies.stores.config.get(name);
       if (known !== undefined && !mayReplace) throw new ConnectError(409, `Connector ${name} already exists`);

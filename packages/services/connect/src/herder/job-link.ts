@@ -42,20 +42,24 @@ export function createJobLink(dependencies: LinkDependencies, run: LinkedRun): J
   const { name } = connector;
   let opened: ConnectorOffsets | undefined;
   let isClosed = false;
+
   const offsets = (): ConnectorOffsets => {
     if (isClosed) throw new StateError('the task has ended');
     opened ??= stores.offsetsOf(spec);
     return opened;
   };
+
   const tasks = new PublishedTasks(dependencies, run);
   const latest = () => readLatestState(dependencies, run);
   const persist = <Result>(what: string, work: () => Promise<Result>) =>
     retryWhileRetriable(dependencies, run, what, work);
+
   const confirmOwnership = async (): Promise<void> => {
     const isCurrent = (await persist('read the config topic', latest))?.tasksRevision === connector.tasksRevision;
     if (!isCurrent || !dependencies.membership.jobs().some((job) => keyOf(job) === keyOf(spec.job)))
       throw new ConnectError(409, 'The task was revoked, or the connector has new tasks', { retriable: true });
   };
+
   const link: WorkerLink = {
     onStarted: () => void (isClosed || run.onStarted()),
     onStalled: (reason) => void (isClosed || run.onStalled(reason)),
@@ -73,6 +77,7 @@ export function createJobLink(dependencies: LinkDependencies, run: LinkedRun): J
     },
     confirmOwnership,
   };
+
   const close = async (): Promise<void> => {
     isClosed = true;
     tasks.forget();

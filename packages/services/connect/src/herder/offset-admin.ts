@@ -69,6 +69,7 @@ export class OffsetAdmin {
           'Connectors must be in the STOPPED state before their offsets can be modified. This can be done for the specified connector by ' +
             `issuing a 'PUT' request to the '/connectors/${name}/stop' endpoint`,
         );
+
       await this.#untilStopped(connector);
       const isConfirmed = await this.#with(connector, async (spec, isSink) => {
         const check = (all: OffsetChanges) =>
@@ -77,6 +78,7 @@ export class OffsetAdmin {
         if (this.#dependencies.settings.exactlyOnce === 'enabled') await this.#leader.fence(name);
         return this.#changeSource(spec, changes, check);
       });
+
       const done = changes === undefined ? 'reset' : 'altered';
       return isConfirmed
         ? `The offsets for this connector have been ${done} successfully`
@@ -132,6 +134,7 @@ export class OffsetAdmin {
       await admin.deleteGroups(group).catch(unlessMissing);
       return isConfirmed;
     }
+
     const isConfirmed = await check(changes);
     const altered = changes.flatMap(({ topic, partition, offset }) =>
       offset === null ? [] : [{ topic, partition, offset }],
@@ -148,6 +151,7 @@ export class OffsetAdmin {
     check: (changes: OffsetChanges) => Promise<boolean>,
   ): Promise<boolean> {
     const offsets = this.#dependencies.stores.offsetsOf(spec);
+
     try {
       const stored = await offsets.read();
       const changes: SourceOffsetChange[] =
@@ -192,6 +196,7 @@ function parseSinkChange({ partition: given, offset }: ConnectorOffset): SinkOff
   const badRequest = (message: string): never => {
     throw new ConnectError(400, message);
   };
+
   const count = (what: string, value: unknown): number => {
     if (/^\d{1,15}$/.test(String(value))) return Number(value);
     const title = what[0]!.toUpperCase() + what.slice(1);
@@ -199,10 +204,12 @@ function parseSinkChange({ partition: given, offset }: ConnectorOffset): SinkOff
       `Failed to parse the following Kafka ${what} value in the provided offsets: '${value}'. ${title} values for sink connectors need to be integers.`,
     );
   };
+
   const { kafka_topic: topic, kafka_partition: partition } =
     given ?? badRequest('The partition for a sink connector offset cannot be null or missing');
   if (topic === undefined || partition === undefined)
     badRequest("The partition for a sink connector offset must contain the keys 'kafka_topic' and 'kafka_partition'");
+
   if (topic === null) badRequest('Kafka topic names must be valid strings and may not be null');
   if (partition === null) badRequest('Kafka partitions must be valid numbers and may not be null');
   if (offset !== null && offset['kafka_offset'] === undefined)

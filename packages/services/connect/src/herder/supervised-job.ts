@@ -84,15 +84,18 @@ export class SupervisedJob {
     const own = this.#connector.config['task.restart.enable']?.trim().toLowerCase();
     const backoff = { initialMs: settings.restartBackoffMs, maxMs: settings.restartBackoffMaxMs };
     const policy = new RestartPolicy(backoff, own === undefined ? settings.restartsFailed : own === 'true');
+
     while (!signal.aborted) {
       if (this.#target !== 'STARTED') {
         this.#showTarget();
         await this.#nextTarget();
         continue;
       }
+
       const startMs = clock.monotonicMs();
       const failure = await this.#runOnce().catch((error: unknown) => captureFailure(error, (text) => text));
       if (failure === undefined || signal.aborted) return;
+
       const { state, delayMs } = policy.onFailure(failure, clock.monotonicMs() - startMs);
       const where = isTask(this.job) ? this.job : { connector: this.job.connector };
       const fields = { ...where, error: failure.trace, ...(delayMs !== undefined && { restartsInMs: delayMs }) };
@@ -100,6 +103,7 @@ export class SupervisedJob {
         fields,
         `the ${isTask(this.job) ? 'task' : 'connector'} has failed`,
       );
+
       this.failures++;
       this.report(state, failure.trace);
       if (delayMs === undefined) return;
@@ -120,16 +124,19 @@ export class SupervisedJob {
     const { signal } = this.#stop;
     const connector = this.#connector;
     const spec = hosts.createJobSpec(job, connector.config, connector.tasks[job.task]);
+
     const onStarted = (): void => {
       this.#hasStarted = true;
       this.#showTarget();
     };
+
     const onStalled = (reason: string | undefined): void => {
       // Report only the start and the end of a stall, so that retries do not flood the status topic.
       if (this.state !== 'RUNNING' || signal.aborted || (reason === undefined) === (this.#trace === undefined)) return;
       this.#trace = reason;
       this.report();
     };
+
     const { link, close, onTasksChanged } = createJobLink(this.#dependencies, {
       spec,
       connector,
@@ -138,9 +145,11 @@ export class SupervisedJob {
       onStalled,
     });
     this.#onTasksChanged = onTasksChanged;
+
     const host = hosts.open(spec, link, isTask(job));
     const late = Promise.withResolvers<undefined>();
     let timer: Timer | undefined;
+
     const stop = (): void => {
       host.stop();
       timer = clock.after(settings.stopTimeoutMs, () => {
@@ -151,6 +160,7 @@ export class SupervisedJob {
         late.resolve(undefined);
       });
     };
+
     signal.addEventListener('abort', stop);
     this.#host = host;
     try {

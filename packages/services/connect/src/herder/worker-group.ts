@@ -133,6 +133,7 @@ export class WorkerGroup implements Membership {
     const offset = Math.max(seen, stores.config.offset);
     const common = { version, isMismatch, leader, leaderUrl, offset, jobs: [], revoked: [], delayMs: 0 };
     if (isMismatch) return workers.map(({ id }) => ({ memberId: id, assignment: encodeAssignment(common) }));
+
     const nowMs = clock.monotonicMs();
     const plan = assign({
       members: workers.map(({ id, url, assignment }) => ({ id, url, jobs: assignment?.jobs ?? [] })),
@@ -142,6 +143,7 @@ export class WorkerGroup implements Membership {
       nowMs,
     });
     this.#led = { plan, generation };
+
     const delayMs = Math.ceil((plan.waitsUntilMs ?? nowMs) - nowMs);
     return plan.assignments.map(({ member, added, revoked }) => {
       return { memberId: member.id, assignment: encodeAssignment({ ...common, jobs: added, revoked, delayMs }) };
@@ -153,6 +155,7 @@ export class WorkerGroup implements Membership {
     const assignment = decodeAssignment(bytes);
     const { version, jobs, revoked, delayMs, offset, isMismatch } = assignment;
     if (this.#isClosed) return;
+
     this.#assignment = assignment;
     this.generation = this.#worker.identity.generationId;
     this.#plan = this.#led?.generation === this.generation ? this.#led.plan : undefined;
@@ -161,6 +164,7 @@ export class WorkerGroup implements Membership {
     this.#jobs = [...kept, ...jobs];
     this.#delay?.cancel();
     if (delayMs > 0) this.#delay = clock.after(delayMs, () => this.#worker.rejoin());
+
     const counts = { jobs: this.#jobs.length, revoked: revoked.length, delayMs };
     logger.info(
       { generation: this.generation, leader: assignment.leaderUrl, ...counts },
@@ -171,6 +175,7 @@ export class WorkerGroup implements Membership {
     if (isMismatch) throw new StateError('the leader has not read as much of the config topic as another worker');
     this.offset = offset;
     this.#dependencies.onRebalanced();
+
     // Rejoin in two cases:
     // - Jobs were revoked. Other workers get these jobs only in the next rebalance.
     // - Our JoinGroup listed jobs that we have since stopped. The leader does not reassign jobs that a worker reports as its own.

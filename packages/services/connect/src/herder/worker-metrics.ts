@@ -22,6 +22,7 @@ export function addWorkerMetrics(
     connector: job.connector,
     ...(isTask(job) && { task: String(job.task) }),
   });
+
   const ofKind = (tasks: boolean): SupervisedJob[] => supervisor.jobs().filter(({ job }) => isTask(job) === tasks);
   const gauge = (name: string, help: string, read: () => number): void =>
     registry.gauge(`kafka_connect_worker_${name}`, help, read, common);
@@ -29,6 +30,7 @@ export function addWorkerMetrics(
   gauge('task_count', 'Tasks on this worker', () => ofKind(true).length);
   gauge('rebalance_epoch', 'The generation of the group', () => membership.generation);
   gauge('leader', '1 if this worker leads its group', () => Number(membership.isLeader));
+
   for (const [name, tasks] of [
     ['connector', false],
     ['connector_task', true],
@@ -55,6 +57,7 @@ export function addWorkerMetrics(
       .get(name)!
       .push([all, value]);
   };
+
   registry.beforeScrape(async () => {
     const jobs = supervisor.jobs();
     const sampled = await Promise.all(

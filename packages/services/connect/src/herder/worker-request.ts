@@ -53,11 +53,13 @@ export function checkSignature(
       400,
       `This worker accepts only signatures by ${accepted.join(', ')}. Check inter.worker.verification.algorithms.`,
     );
+
   if (key === undefined) {
     const message =
       'This worker is still starting up and has not been able to read a session key from the config topic yet';
     throw new ConnectError(503, message, { retriable: true });
   }
+
   const [given, expected] = [Buffer.from(signature.value, 'base64'), hmac(signature.algorithm, key, body)];
   // The error is retriable, because the session key may have just been rotated.
   if (given.length !== expected.length || !crypto().timingSafeEqual(given, expected))

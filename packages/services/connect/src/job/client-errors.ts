@@ -39,9 +39,11 @@ export function clientErrors(
       return [new ConfigError(prefix + name, error.value, '', text)];
     }
   };
+
   const own = Object.entries(knownToClients(given));
   const errors = own.flatMap(([name, value]) => errorsOf(() => checkSingleProperty(name, value)));
   if (own.length === 0 || errors.length > 0) return errors;
+
   const all = [...Object.entries(knownToClients(inherited)), ...own].filter(([name]) => !SECURITY_PROPERTY.test(name));
   const kafka = kafkaWith(Object.fromEntries(all));
   const create = { producer: () => kafka.producer(), consumer: () => kafka.consumer({}), admin: () => kafka.admin() }[

@@ -111,6 +111,7 @@ async function runConnector(scope: JobScope, plugin: AnyConnector): Promise<void
   for (const sentence of ignoredSettings(config, worker.properties)) scope.logger.warn({}, sentence);
   const { 'tasks.max': maxTasks, 'tasks.max.enforce': isEnforced } = readSettings(commonConfig, config);
   const context = scope.connectorContext(plugin);
+
   const count = plugin.kind === 'source' ? 1 : maxTasks;
   const lists = plugin.tasks?.(context, maxTasks) ?? [Array.from({ length: count }, () => config)];
   const { topics, 'topics.regex': pattern } = config;
@@ -120,6 +121,7 @@ async function runConnector(scope: JobScope, plugin: AnyConnector): Promise<void
     ...(pattern !== undefined && { 'topics.regex': pattern }),
   };
   scope.link.onStarted();
+
   for await (const tasks of lists) {
     if (scope.signal.aborted) return;
     if (tasks.length > MAX_TASKS)
@@ -130,6 +132,7 @@ async function runConnector(scope: JobScope, plugin: AnyConnector): Promise<void
       );
     await scope.link.publishTasks(tasks.map((task) => ({ ...task, ...added })));
   }
+
   await scope.stopping;
 }
 

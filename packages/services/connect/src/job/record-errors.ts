@@ -54,6 +54,7 @@ export class RecordErrors<Item> {
       const { 'errors.retry.timeout': timeoutMs, 'errors.retry.delay.max.ms': maxMs } = this.#settings;
       const endMs = timeoutMs < 0 ? Number.POSITIVE_INFINITY : clock.monotonicMs() + timeoutMs;
       let error = first;
+
       for (let attempt = 0; isRetriable(error) && clock.monotonicMs() < endMs; attempt++) {
         this.#scope.logger.warn({ stage: stages.current.name, error: messageOf(error) }, 'retrying a record');
         await sleep(
@@ -61,6 +62,7 @@ export class RecordErrors<Item> {
           Math.min(backoffMs({ initialMs: FIRST_DELAY_MS, maxMs }, attempt), endMs - clock.monotonicMs()),
           signal,
         );
+
         signal.throwIfAborted();
         this.#retries++;
         try {
@@ -69,9 +71,11 @@ export class RecordErrors<Item> {
           error = next;
         }
       }
+
       this.handleFailure(item, stages.current, error);
       return null;
     };
+
     return (item) => {
       try {
         const result = convert(item);
@@ -103,11 +107,13 @@ export class RecordErrors<Item> {
       const details = this.#settings['errors.log.include.messages'] && this.#route.describe(item);
       logger.error({ ...where, ...details, error }, 'a record has failed');
     }
+
     this.#route.report?.(item, stage, error);
     if (!this.isTolerant) {
       const message = `Tolerance exceeded in error handler, at the stage ${stage.name} of ${stage.className}, for ${this.#route.identify(item)}`;
       throw new KafkaError('TOLERANCE', message, { cause: error });
     }
+
     this.#skipped++;
     if (isLogged || clock.monotonicMs() - this.#warnedMs < WARNING_INTERVAL_MS) return;
     this.#warnedMs = clock.monotonicMs();

@@ -144,6 +144,7 @@ export class RecordStages {
     const headers: Header[] = [];
     for (const header of consumed.headers)
       headers.push({ name: header.key, ...this.#header.converter.decode(topic, header.value) });
+
     const decoded: SinkRecord = {
       topic,
       partition,

@@ -12,10 +12,12 @@ export function redactingLogger(inner: Logger, redact: (text: string) => string)
       return '[not printable]';
     }
   };
+
   const safe = (fields: LogFields): LogFields =>
     Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, plain(value)]));
   const at = (level: Exclude<keyof Logger, 'child'>) => (fields: LogFields, message: string) =>
     inner[level](safe(fields), redact(message));
+
   return {
     debug: at('debug'),
     info: at('info'),

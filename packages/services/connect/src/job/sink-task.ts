@@ -54,6 +54,7 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
   const defaults = { ...CONSUMER_DEFAULTS, ...scope.clientId('consumer'), 'group.id': `connect-${job.connector}` };
   const kafka = scope.kafkaFor('consumer', defaults);
   const deadLetterQueue = await DeadLetterQueue.open(scope, settings);
+
   const errors = new RecordErrors<PartitionOffset>(scope, {
     describe: ({ topic, partition, offset }) => ({ topic, partition, offset }),
     identify: ({ topic, partition, offset }) => `offset ${offset} of ${topic}-${partition}`,
@@ -64,6 +65,7 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
         error,
       ),
   });
+
   const decode = errors.guard(stages, (item) => {
     const consumed = item as ConsumerRecord;
     const { topic, partition, offset } = consumed;
@@ -76,9 +78,11 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
   const put: Stage = { name: 'TASK_PUT', className: plugin.taskClass ?? plugin.className };
   const reject = ({ origin }: SinkRecord, error: unknown): void => errors.handleFailure(origin, put, error);
   scope.signal.throwIfAborted();
+
   const task = await plugin.start({ ...context, taskId: job.task, reject, requestCommit: timer.request });
   scope.defer(() => task.close?.());
   scope.flushesOnStop = true;
+
   const topics = settings.topics.length > 0 ? settings.topics : topicMatcher(settings['topics.regex']);
   const pump = new SinkPump({ scope, task, decode, deadLetterQueue }, (events) =>
     kafka.consumer({ ...events, topics, autoCommit: false, signal: scope.signal }),
@@ -129,6 +133,7 @@ class SinkPump {
     );
     scope.onPauseChanged = () => (scope.isPaused ? this.#consumer.pause() : this.#consumer.resume());
     if (scope.isPaused) this.#consumer.pause();
+
     const prefix = 'kafka_connect_sink_task';
     scope.addMetric('counter', `${prefix}_sink_record_read_total`, 'Records that were consumed', () => this.#read);
     scope.addMetric(
@@ -137,6 +142,7 @@ class SinkPump {
       'Records that were passed to the task',
       () => this.#sent,
     );
+
     scope.addMetric(
       'gauge',
       `${prefix}_partition_count`,
@@ -157,10 +163,12 @@ class SinkPump {
     const { scope, decode, deadLetterQueue } = this.#dependencies;
     const topics = new UsedTopics(scope);
     const slice = new TimeSlice(scope.clock);
+
     for await (const batch of this.#consumer.batches()) {
       topics.refresh();
       topics.add(batch.topic);
       const records: SinkRecord[] = [];
+
       for (const consumed of batch.records) {
         let record = decode(consumed);
         if (record instanceof Promise) {
@@ -171,6 +179,7 @@ class SinkPump {
         if (record !== null) records.push(record);
         if ((++this.#read & 63) === 0 && slice.isOver) await slice.renew();
       }
+
       await this.#deliver(batch, records);
       await deadLetterQueue?.drained();
     }
@@ -197,6 +206,7 @@ class SinkPump {
    */
   async #deliver(batch: ConsumerBatch, records: readonly SinkRecord[]): Promise<void> {
     const { scope, task } = this.#dependencies;
+
     for (let failures = 0; ; failures++) {
       let retriableError: unknown;
       await this.#call(async () => {
@@ -213,6 +223,7 @@ class SinkPump {
         this.#progress.onPut(batch, batch.firstOffset, batch.lastOffset);
       });
       if (retriableError === undefined) return failures === 0 ? undefined : scope.link.onStalled(undefined);
+
       scope.logger.warn(
         { error: messageOf(retriableError) },
         'the external system does not accept the records, retrying',
@@ -267,6 +278,7 @@ class SinkPump {
   async #flush(positions: readonly PartitionOffset[], isLast: boolean): Promise<boolean> {
     const { scope, task, deadLetterQueue } = this.#dependencies;
     if (positions.length === 0) return true;
+
     let durable: readonly PartitionOffset[];
     try {
       durable = (await task.flush?.(positions, isLast)) ?? positions;
@@ -278,6 +290,7 @@ class SinkPump {
       );
       return false;
     }
+
     const offsets = this.#progress.committable(durable);
     if (offsets.length === 0 || scope.isInterrupted) return true;
     await deadLetterQueue?.flush();
@@ -287,6 +300,7 @@ class SinkPump {
     } catch (error) {
       scope.logger.warn({ error: messageOf(error) }, 'cannot commit the offsets yet');
     }
+
     return true;
   }
 

@@ -37,6 +37,7 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
     describe: ({ topic, key, value }) => ({ topic, key, value }),
     identify: ({ topic }) => `a record for ${topic}`,
   });
+
   const context = scope.connectorContext(plugin);
   const transactions = await openTransactions(scope);
   const producer =
@@ -44,6 +45,7 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
     scope.own(scope.kafkaFor('producer', { ...WAIT_INDEFINITELY, ...scope.clientId('producer') }).producer());
   const timer = new CommitTimer(scope);
   scope.signal.throwIfAborted();
+
   const task = await plugin.start({
     ...context,
     taskId: job.task,
@@ -53,6 +55,7 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
     requestCommit: timer.request,
   });
   scope.defer(() => task.close?.());
+
   const dependencies = { scope, task, producer, errors };
   const writer =
     transactions === undefined
@@ -61,6 +64,7 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
   const encode = errors.guard(stages, (record) => stages.encode(record));
   const pump = new SourcePump(scope, writer, encode);
   scope.link.onStarted();
+
   const pumping = pump.run(task).catch(scope.fail);
   await timer.run(transactions?.intervalMs ?? worker.settings.commitIntervalMs, () => writer.commit());
   await writer.finish().catch(scope.fail);
@@ -72,6 +76,7 @@ async function openTransactions(scope: JobScope) {
   const { job, config, worker } = scope.spec;
   const { cluster, settings } = worker;
   if (cluster === undefined || settings.exactlyOnce !== 'enabled') return undefined;
+
   const own = readSettings(sourceConfig, config);
   const boundary = own['transaction.boundary'].toLowerCase();
   const intervalMs = own['transaction.boundary.interval.ms'] ?? settings.commitIntervalMs;
@@ -79,17 +84,20 @@ async function openTransactions(scope: JobScope) {
     TRANSACTION_TIMEOUT_MS + (boundary === 'interval' ? intervalMs : 0),
     MAX_TRANSACTION_TIMEOUT_MS,
   );
+
   const kafka = scope.kafkaFor('producer', {
     ...WAIT_INDEFINITELY,
     ...scope.clientId('producer'),
     'transaction.timeout.ms': String(timeoutMs),
   });
   await scope.link.fenceZombieTasks();
+
   const producer = scope.own(
     kafka.producer({ transactionalId: transactionalIdOf(cluster.groupId, job), idempotence: true }),
   );
   const transaction = await producer.beginTransaction();
   await scope.link.confirmOwnership();
+
   return {
     producer,
     transaction,
@@ -123,6 +131,7 @@ class SourcePump {
     this.#topics = new UsedTopics(scope);
     this.#slice = new TimeSlice(scope.clock);
     this.#newTopic = worker.settings.createsTopics && createsTopics(config) ? topicCreation(config) : undefined;
+
     const prefix = 'kafka_connect_source_task_source_record';
     scope.addMetric('counter', `${prefix}_poll_total`, 'Records that the task has read', () => this.#polled);
     scope.addMetric(
@@ -151,6 +160,7 @@ class SourcePump {
   async #send(batch: readonly SourceItem[]): Promise<void> {
     const writer = this.#writer;
     this.#topics.refresh();
+
     for (let i = 0; i < batch.length; i++) {
       const item = batch[i]!;
       if ('topic' in item) {
@@ -167,6 +177,7 @@ class SourcePump {
         }
       } else if ('transaction' in item) await writer.endTransaction(item.transaction === 'commit');
       else writer.skip(item);
+
       if ((i & CLOCK_MASK) === CLOCK_MASK && this.#slice.isOver) await this.#unlessStopped(this.#slice.renew());
     }
   }

@@ -99,6 +99,7 @@ export class PluginHosts {
   ): Promise<Result> {
     if (this.#oneOffCalls.waitingCount >= MAX_WAITING_ONE_OFF_CALLS)
       throw new ConnectError(503, 'Too many validations are pending. Try again later.');
+
     return this.#oneOffCalls.run(async () => {
       const host = this.open(this.createJobSpec(connectorJob(name), stored), NO_LINK, true);
       try {

@@ -52,12 +52,14 @@ async function findPackages(entry: string, logger: Logger): Promise<string[]> {
     skip(entry);
     return [];
   }
+
   const own = await readManifest(entry);
   const names = await readdir(entry);
   if (own !== undefined) {
     if ((own.exports ?? own.main) !== undefined || names.includes('index.js')) return [entry];
     return Object.keys(own.dependencies ?? {}).map((name) => join(entry, 'node_modules', name));
   }
+
   const packages: string[] = [];
   for (const name of names.sort()) {
     const directory = join(entry, name);
@@ -65,6 +67,7 @@ async function findPackages(entry: string, logger: Logger): Promise<string[]> {
     else if ((await readManifest(directory)) !== undefined) packages.push(directory);
     else skip(directory);
   }
+
   return packages;
 }
 

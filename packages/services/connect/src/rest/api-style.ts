@@ -45,6 +45,7 @@ export function connectRoutes(
   parse: (text: string) => unknown = parseJson,
 ): DeclareRoute<ApiCall> {
   const bodies = new WeakMap<HttpRequest, Uint8Array>();
+
   const declare = routesIn<ApiCall>({
     clock: dependencies.clock,
     readJson: async (request) => {
@@ -59,6 +60,7 @@ export function connectRoutes(
     },
     serve: async (request, respond) => {
       checkContentType(request);
+
       try {
         const worker = dependencies.worker();
         const forwardAs = (body: object): void => void bodies.set(request, Buffer.from(JSON.stringify(body)));
@@ -69,6 +71,7 @@ export function connectRoutes(
           request,
           forwardAs,
         };
+
         return await respond(call).catch((error: unknown) => {
           if (!(error instanceof WrongWorkerError)) throw error;
           return forward(dependencies, request, bodies.get(request), error);
@@ -81,6 +84,7 @@ export function connectRoutes(
       }
     },
   });
+
   // Accept a trailing slash on every path, as the JVM's REST framework (Jersey) does.
   return (line, summary, shape, handle) => declare(line, summary, { ...shape, acceptsEndSlash: true }, handle);
 }
@@ -101,11 +105,13 @@ async function forward(
 ): Promise<HttpResponse> {
   const hops = request.query.get('forward');
   if (wrongWorker.url === undefined || (hops !== null && hops.toLowerCase() !== 'true')) throw wrongWorker;
+
   const query = new URLSearchParams(request.query);
   query.set('forward', String(hops === null));
   const path = `${request.url.split('?')[0]}?${query}`;
   const worker = dependencies.worker();
   const { authentication, ...withoutAuthentication } = dependencies.security;
+
   // All authenticated callers have the same permissions, so this worker's client certificate can stand in for the caller's.
   const identity = authentication?.forwardingHeaders({ caller: request.caller, method: request.method, url: path });
   const security = identity === undefined ? withoutAuthentication : dependencies.security;
@@ -115,11 +121,13 @@ async function forward(
     throw new ConnectError(error.isUnsent ? 409 : 500, `IO Error trying to forward REST request: ${error.message}`);
   });
   if (response.status >= 300) return response;
+
   // Catch up with the config topic, so that the client can read its own write from this worker.
   await worker.herder
     .refresh()
     .catch((error: unknown) => dependencies.logger.warn({ error }, 'cannot read the change yet'));
   if (response.body === '') return { ...response, headers: {} };
+
   // Mask secrets in the response here, because a JVM leader does not.
   const info = JSON.parse(String(response.body)) as Partial<ConnectorInfo>;
   if (info.config === undefined) return response;

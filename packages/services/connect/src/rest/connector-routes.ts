@@ -69,6 +69,7 @@ export function configRoutes(dependencies: ApiDependencies): DeclaredRoute[] {
   const list = { query: { expand: v.array(v.string()) }, returns: schemas.CONNECTORS };
   const create = { body: schemas.NEW_CONNECTOR, returns: schemas.CONNECTOR, statuses: [201] };
   const change = { body: schemas.GIVEN_CONFIG, returns: schemas.CONNECTOR };
+
   return [
     route('GET /connectors', 'Lists the connectors', list, async ({ herder }, { query }) =>
       query.expand.length === 0 ? herder.connectors() : expanded(herder, query.expand),
@@ -185,6 +186,7 @@ export function stateRoutes(dependencies: ApiDependencies): DeclaredRoute[] {
 export function offsetRoutes(dependencies: ApiDependencies): DeclaredRoute[] {
   const route = connectRoutes(dependencies);
   const message = { returns: schemas.MESSAGE };
+
   return [
     route(`GET ${ONE}/offsets`, 'Returns the offsets', { returns: schemas.OFFSETS }, async ({ herder, name }) =>
       asIs(text(200, stringifyJson({ offsets: await herder.offsets(name) }), 'application/json')),

@@ -24,6 +24,7 @@ export function pluginRoutes(dependencies: ApiDependencies): DeclaredRoute[] {
   };
   const describe = { query: { version: v.optional(v.string(), 'latest') }, returns: v.array(schemas.DEFINITION) };
   const validate = { body: schemas.GIVEN_CONFIG, returns: schemas.VALIDATION };
+
   return [
     route('GET /', 'Returns the versions of the worker and the ID of its Kafka cluster', root, async ({ worker }) => {
       return { version: KAFKA_VERSION, commit: `skarab-${VERSION}`, kafka_cluster_id: worker.clusterId };
@@ -71,6 +72,7 @@ export function loggerRoutes(dependencies: ApiDependencies): DeclaredRoute[] {
     body: tolerantObject({ level: maybe(v.string()) }),
     returns: v.array(v.string()),
   };
+
   return [
     route(
       'GET /admin/loggers',

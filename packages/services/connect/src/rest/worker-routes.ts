@@ -51,6 +51,7 @@ export function workerRoutes(
       throw error;
     }
   };
+
   return (['tasks', 'fence'] as const).map((kind) => {
     return {
       method: METHODS[kind],

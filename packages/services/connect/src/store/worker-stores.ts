@@ -75,14 +75,17 @@ export class WorkerStores {
       logger.warn({}, 'Kafka does not respond yet: check bootstrap.servers and the credentials'),
     );
     this.clusterId = (await admin.describeCluster().finally(() => slow.cancel())).clusterId;
+
     const applyConfig: ApplyRecord = (key, value, offset) => {
       const command = this.config.apply(key, this.cipher?.decrypt(key, value) ?? value, offset);
       this.listener?.onConfig(command);
     };
+
     const applyStatus: ApplyRecord = (key, value) => {
       const job = statusTable.apply(key, value);
       if (job !== undefined) this.listener?.onStatus(job);
     };
+
     const open = async (kind: 'config' | 'status' | 'offset', apply: ApplyRecord): Promise<RecordLog> => {
       if (offsetFile !== undefined) return kind === 'offset' ? FileLog.open(offsetFile, table) : new MemoryLog(apply);
       const opened = await KafkaLog.open(this.#topic(kind), { kafka, admin, clock, logger }, apply).catch(
@@ -94,12 +97,14 @@ export class WorkerStores {
       if (kind !== 'offset') await opened.readToEnd('read_committed');
       return opened;
     };
+
     const opening = [
       open('config', applyConfig),
       open('status', applyStatus),
       open('offset', (key, value) => table.apply(key, value)),
     ] as const;
     await Promise.allSettled(opening);
+
     const [configLog, statusLog, log] = await Promise.all(opening);
     this.configLog = configLog;
     this.statuses = new StatusStore(statusTable, statusLog, clock, logger);
@@ -157,6 +162,7 @@ export class WorkerStores {
     const closeClients = () => Promise.allSettled([admin.close(), producer.close({ timeoutMs: 0 })]);
     const table = new OffsetTable();
     const apply: ApplyRecord = (key, value) => table.apply(key, value);
+
     const read = await KafkaLog.open({ ...this.#topic('offset'), name }, { kafka, admin, clock, logger }, apply).catch(
       async (error: unknown) => {
         await closeClients();
@@ -166,6 +172,7 @@ export class WorkerStores {
     const close = async (): Promise<void> => void (await Promise.all([read.close(), closeClients()]));
     const append: RecordLog['append'] = async (records) =>
       void (await Promise.all(records.map(([key, value]) => producer.send({ topic: name, key, value }))));
+
     return {
       table,
       log: { append, readToEnd: () => read.readToEnd(), close },

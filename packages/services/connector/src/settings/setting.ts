@@ -71,6 +71,7 @@ function declare<Value, Default extends DefaultText>(
 ): Declared<Value, Default> {
   const defaultText = options.default == null ? options.default : String(options.default);
   const { importance = defaultText === undefined ? 'HIGH' : 'MEDIUM', group, check } = options;
+
   const read = (name: string, given: string | undefined): Value | null => {
     const text = given ?? defaultText;
     if (text === null) return null;
@@ -81,6 +82,7 @@ function declare<Value, Default extends DefaultText>(
     if (reason !== undefined) throw new ConfigError(name, type === 'PASSWORD' ? '[hidden]' : text, reason);
     return value;
   };
+
   return { type, documentation, defaultText, importance, group, choices: undefined, read } as Declared<Value, Default>;
 }
 

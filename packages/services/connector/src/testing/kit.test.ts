@@ -67,6 +67,7 @@ test('a sink run assigns partitions, continues where the task says, and repeats 
   await using run = await SinkRun.start(sink, {});
   const records = [0, 1, 0].map((partition) => ({ topic: 't', partition, value: null }));
   await assert.rejects(run.put(records), RetriableError);
+
   await run.put(records);
   assert.deepEqual(seen, [
     [0, 10, 1],
@@ -76,6 +77,7 @@ test('a sink run assigns partitions, continues where the task says, and repeats 
     (await run.flush()).map(({ offset }) => offset),
     [2, 11],
   );
+
   await run.revoke();
   assert.deepEqual(await run.flush(), []);
 });

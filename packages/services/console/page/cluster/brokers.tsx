@@ -50,6 +50,7 @@ function Disks({ brokers }: { readonly brokers: readonly BrokerRow[] }) {
   const rows = brokers.flatMap(({ id, disks = [] }) => disks.map((disk) => ({ id, ...disk })));
   if (rows.length === 0)
     return <Empty title="The disks are not known.">They need the DESCRIBE permission on the cluster.</Empty>;
+
   return (
     <Table
       noun="disks"
@@ -72,6 +73,7 @@ function QuorumTable({ quorum }: { readonly quorum: Quorum | undefined }) {
     return (
       <Empty title="The quorum is not known.">It needs a leader, and the DESCRIBE permission on the cluster.</Empty>
     );
+
   return (
     <Table
       noun="quorum members"
@@ -125,6 +127,7 @@ const TieredTopics = () => (
 
 export function BrokerList() {
   const loaded = useLoaded<Brokers>(urlOf(['brokers']));
+
   return (
     <>
       <Heading title="Brokers" />

@@ -24,6 +24,7 @@ const LoadCharts = ({ brokers }: Pick<RebalanceProposal, 'brokers'>) => (
   <div class="columns">
     {LOADS.map(([load, title, format]) => {
       const whole = Math.max(...brokers.flatMap((broker) => [broker[load].before, broker[load].after]));
+
       return (
         <section key={load} class="card load">
           <h2>
@@ -54,6 +55,7 @@ function Proposal({ proposal, isAllowed }: { readonly proposal: RebalanceProposa
     ...(leaderMoves > 0 ? [counted(leaderMoves, 'leader')] : []),
   ].join(' and ');
   const open = goals.filter(({ status }) => status === 'VIOLATED' || status === 'FIXED');
+
   return (
     <>
       <div class="toolbar">

@@ -28,6 +28,7 @@ function SettingField({
 }) {
   const { name, type, defaultValue, documentation, isRequired } = setting;
   const isChoice = type === 'BOOLEAN' && ['', 'true', 'false'].includes(value ?? '');
+
   return (
     <Field
       label={isRequired ? `${name} (required)` : name}
@@ -61,6 +62,7 @@ function SettingFields({
   );
   const isMain = ({ name, isRequired, importance }: Setting): boolean =>
     name in config || isRequired === true || (importance === 'HIGH' && !COMMON.test(name));
+
   return (
     <WhenLoaded loaded={loaded}>
       {({ settings }) => {
@@ -69,6 +71,7 @@ function SettingFields({
         );
         const shown = [...all.values()].filter(({ name }) => name !== 'name' && name !== CLASS);
         const rest = shown.filter((one) => !isMain(one));
+
         return (
           <>
             <input type="hidden" name={CLASS} value={plugin} />
@@ -98,6 +101,7 @@ function NewFields({ errors }: { readonly errors: Values }) {
       ['', 'Choose a plugin'],
       ...plugins.map((one) => [one.class, `${one.class.split('.').at(-1)} (${one.type})`]),
     ]);
+
   return (
     <>
       <Field label="Name" name="name" error={errors['name']} isRequired />
@@ -126,6 +130,7 @@ export function ConnectorForm({
   readonly isAllowed: boolean;
 }) {
   const [errors, setErrors] = useState<Values>({});
+
   const run = async ({ [FURTHER]: further, ...values }: Values, signal: AbortSignal): Promise<string> => {
     signal.addEventListener('abort', () => setErrors({}));
     if (!(CLASS in values)) throw new Error('Wait until the settings of the plugin are shown.');
@@ -143,7 +148,9 @@ export function ConnectorForm({
     await request('PUT', urlOf(['connectors', name]), { config });
     return `The connector ${name} was ${connector ? 'changed' : 'created'}.`;
   };
+
   const common = { isAllowed, isWide: true, run };
+
   return connector ? (
     <ActionButton
       {...common}

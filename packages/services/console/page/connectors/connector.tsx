@@ -39,6 +39,7 @@ function Actions({ connector }: Props) {
     navigate(linkTo(['connectors']));
     return `The connector ${name} was deleted.`;
   };
+
   return (
     <>
       <ActionButton

@@ -20,11 +20,13 @@ function Actions({ group }: Props) {
     members.length === 0
       ? undefined
       : `Kafka allows this only for a group without members. Stop its ${counted(members.length, 'member')} first.`;
+
   const remove = async (): Promise<string> => {
     await request('DELETE', urlOf(['groups', groupId]));
     navigate(linkTo(['groups']));
     return `The group ${groupId} was deleted.`;
   };
+
   return (
     <>
       <ActionButton
@@ -45,6 +47,7 @@ function Actions({ group }: Props) {
 function Offsets({ group: { offsets, members } }: Props) {
   const largest = offsets.reduce((max, { lag = 0 }) => Math.max(max, lag), 0);
   const clients = new Map(members.map(({ memberId, clientId }) => [memberId, clientId]));
+
   return (
     <LocalList<GroupOffset>
       noun="offsets"
@@ -108,6 +111,7 @@ const Members = ({ group }: Props) => (
 
 export function Group({ name }: { readonly name: string }) {
   const loaded = useLoaded<GroupDetails>(urlOf(['groups', name]), 3000);
+
   return (
     <>
       <Heading parent="Groups" title={name}>

@@ -33,6 +33,7 @@ function ResetFields({ group }: { readonly group: GroupDetails }) {
     partition: '',
   });
   const { to, at, topic } = choice;
+
   const set = (name: string) => (value: string) => setChoice({ ...choice, at: name === 'to' ? '' : at, [name]: value });
   const label = VALUE_LABELS[to];
   const isComplete = label === undefined || at !== '';
@@ -42,6 +43,7 @@ function ResetFields({ group }: { readonly group: GroupDetails }) {
     ONCE,
   );
   const data = preview.isStale ? undefined : preview.data;
+
   return (
     <>
       <div class="columns">
@@ -74,6 +76,7 @@ function ResetFields({ group }: { readonly group: GroupDetails }) {
 
 function Preview({ rows }: { readonly rows: readonly ResetRow[] }) {
   if (rows.length === 0) return <Empty title="No partition matches.">Choose another topic or partition.</Empty>;
+
   return (
     <>
       <input type="hidden" name="rows" value={JSON.stringify(rows)} />
@@ -109,6 +112,7 @@ export function Reset({
     await request('PUT', urlOf(['groups', group.groupId, 'offsets']), { rows });
     return `Reset the offsets of ${counted(rows.length, 'partition')}.`;
   };
+
   return (
     <ActionButton
       label="Reset offsets"

@@ -44,6 +44,7 @@ function optionsOf(colour: string, width: number, onPoint: (plot: uPlot) => void
 export function Chart({ title, unit, colour, samples, metric }: ChartProps) {
   const [box, pointed] = [useRef<HTMLDivElement>(null), useRef<HTMLSpanElement>(null)];
   const plot = useRef<uPlot>(undefined);
+
   useEffect(() => {
     const onPoint = ({ cursor: { idx }, data }: uPlot): void => {
       const at = data[0][idx ?? -1];
@@ -59,9 +60,11 @@ export function Chart({ title, unit, colour, samples, metric }: ChartProps) {
       made.destroy();
     };
   }, []);
+
   useEffect(() => {
     plot.current!.setData([samples.map(({ timeMs }) => timeMs / 1000), samples.map((sample) => sample[metric])]);
   }, [samples]);
+
   return (
     <section class="card chart">
       <h2>{title}</h2>

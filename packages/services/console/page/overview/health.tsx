@@ -51,6 +51,7 @@ function summarize(checks: readonly Check[]): readonly [IconName, string] {
 function ProblemRow({ problem: { severity, text, nextStep, link } }: { readonly problem: Problem }) {
   // Show only the text up to the first colon in bold. The rest is a quoted error message, which may be long.
   const [summary, quote] = text.split(/(?<=:) (.*)/s);
+
   return (
     <li>
       <Icon name={severity} />
@@ -99,6 +100,7 @@ export function Health() {
     .flatMap(problemsOf)
     .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
   const [icon, summary] = summarize(checks);
+
   return (
     <section class="card health">
       <h2 aria-live="polite">

@@ -11,6 +11,7 @@ import { Health } from './health.tsx';
 export function Overview() {
   const metrics = useLoaded<MetricsSample>(urlOf(['activity']), 2000);
   const { data } = metrics;
+
   return (
     <>
       <Heading title="Overview">

@@ -55,16 +55,19 @@ export function FieldView({ title, field }: { readonly title: string; readonly f
     ...(base64 ? ['Hex', 'Base64'] : []),
     ...(format === 'bytes' && base64 ? ['Text'] : []),
   ];
+
   const [chosen, choose] = useState('');
   const form = forms.includes(chosen) ? chosen : forms[0];
   const isStored = form !== 'Formatted' && form !== 'Plain';
   const text = textOf(field, form);
   const isWhole = (isStored ? field.size : field.text.length) <= SHOWN_LENGTH;
+
   const copy = () =>
     navigator.clipboard.writeText(text).then(
       () => notify(`The ${title.toLowerCase()} was copied.`),
       () => notify('The browser does not allow copying.'),
     );
+
   return (
     <section aria-label={title}>
       <div class="toolbar">

@@ -26,6 +26,7 @@ function Contents({ topic }: { readonly topic: string }) {
   const [keyFormat, valueFormat] = [useFormat(`${topic}-key`), useFormat(`${topic}-value`)];
   const formats: Record<string, string> = { text: 'Text or JSON', base64: 'Bytes in Base64' };
   if (useCluster().hasRegistry) formats['schema'] = 'JSON, by the latest schema';
+
   return (
     <>
       <Field label="Key" name="key" placeholder="Null, if you leave it empty" />
@@ -53,6 +54,7 @@ export function Produce({ topic: { name, isInternal, operations } }: { readonly 
     };
     return sentText(await request<Produced>('POST', urlOf(['topics', name, 'records']), record));
   };
+
   return (
     <ActionButton
       label="Produce"

@@ -26,6 +26,7 @@ export function RecordPanel({ topic, place }: { readonly topic: TopicDetails; re
     panel.current!.focus();
     return () => opener.focus({ preventScroll: true });
   }, [place]);
+
   const record = loaded.isStale ? undefined : loaded.data;
   // Memoize the content, because a live view renders five times a second and a record can be large.
   const content = useMemo(() => record && <Content record={record} />, [record]);
@@ -33,6 +34,7 @@ export function RecordPanel({ topic, place }: { readonly topic: TopicDetails; re
     sentText(await request<Produced>('POST', urlOf([...path, 'resend']), { to }));
   const onKeyDown = ({ key, target }: KeyboardEvent) =>
     key === 'Escape' && !(target as Element).closest('dialog') && navigate(closed());
+
   return (
     <section ref={panel} class="card panel stack" aria-label="Record" tabIndex={-1} onKeyDown={onKeyDown}>
       <div class="toolbar">

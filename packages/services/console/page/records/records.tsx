@@ -39,6 +39,7 @@ function ReadableRecords({ topic }: { readonly topic: TopicDetails }) {
     events.addEventListener('change', restart);
     return () => events.removeEventListener('change', restart);
   }, [from]);
+
   return (
     <>
       <SearchForm onRepeat={restart} />
@@ -83,6 +84,7 @@ function Progress({
   const text = isLive
     ? `${count(matched)} matched of ${count(scanned)} new${matched > records.length ? `, of which at most ${LIVE_LENGTH} are shown` : ''}`
     : `${counted(records.length, 'record')} shown · ${count(scanned)} of ${count(total)} offsets searched`;
+
   return (
     <div class="progress">
       {phase !== 'ended' && (
@@ -141,6 +143,7 @@ function RecordTable({ records }: { readonly records: readonly ShownRecord[] }) 
           {records.map((record) => {
             const place = placeOf(record);
             const link = linkWith({ record: place });
+
             return (
               // Clicking anywhere in the row opens the record. Keyboard users get the link in the offset cell.
               <tr

@@ -10,6 +10,7 @@ export function Redrive({ topic }: { readonly topic: string }) {
   const [progress, setProgress] = useState<RedriveProgress>();
   const [targets, setTargets] = useState<readonly RedriveTarget[]>();
   const url = urlOf(['topics', topic, 'redrive']);
+
   const run = async ({ to }: Values, signal: AbortSignal): Promise<string> => {
     if (!to && targets === undefined) throw new Error('Wait for the list of target topics, or name a topic.');
     let sent = 0;
@@ -25,6 +26,7 @@ export function Redrive({ topic }: { readonly topic: string }) {
     }
     return `Sent ${counted(sent, 'record')} back.`;
   };
+
   return (
     <ActionButton
       label="Send back"

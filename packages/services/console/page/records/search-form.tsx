@@ -18,6 +18,7 @@ export function SearchForm({ onRepeat }: { onRepeat(): void }) {
   const { from = 'newest', at, partition, text, cel, uncommitted } = query;
   const [start, setStart] = useState(from);
   useEffect(() => setStart(from), [from]);
+
   const submit = (form: HTMLFormElement): void => {
     const { from, offset, time, ...filters } = valuesOf(form);
     const at = from === 'time' ? time && new Date(time).getTime() : from === 'offset' ? offset : undefined;
@@ -25,16 +26,19 @@ export function SearchForm({ onRepeat }: { onRepeat(): void }) {
     if (link === location.hash) onRepeat();
     else navigate(link);
   };
+
   const onSubmit = (event: Event): void => {
     event.preventDefault();
     submit(event.currentTarget as HTMLFormElement);
   };
+
   const choose = (value: string, form: HTMLFormElement): void => {
     setStart(value);
     if (value !== 'offset' && value !== 'time') submit(form);
   };
   const [hourAgoMs] = useState(Date.now() - HOUR_MS);
   const timeMs = from === 'time' ? Number(at) || 0 : hourAgoMs;
+
   return (
     <form class="search" onSubmit={onSubmit}>
       <fieldset class="choices">

@@ -31,6 +31,7 @@ export function useSearch(url: string, isLive: boolean): Search {
   const [state, setState] = useState(BEGINNING);
   const [round, setRound] = useState(0);
   const running = useRef<AbortController>(undefined);
+
   useEffect(() => {
     const own = new AbortController();
     running.current = own;
@@ -45,6 +46,7 @@ export function useSearch(url: string, isLive: boolean): Search {
     );
     return () => own.abort();
   }, [url, round]);
+
   const stop = (): void => {
     running.current?.abort();
     setState((last) => ({ ...last, phase: 'stopped' }));

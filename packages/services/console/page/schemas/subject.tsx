@@ -41,6 +41,7 @@ function Versions({ details: { subject, versions, compatibility } }: { readonly 
     useLoaded<SchemaVersion>(urlFor(compare), ONCE),
   ];
   const options = Object.fromEntries(versions.map((number) => [number, `Version ${number}`]));
+
   return (
     <>
       <Facts

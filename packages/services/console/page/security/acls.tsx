@@ -36,6 +36,7 @@ const remove = (acl: AclRow): Promise<string> =>
 
 export function Acls() {
   const isAllowed = useClusterPermission('ALTER');
+
   return (
     <RemoteList<AclRow>
       path="acls"

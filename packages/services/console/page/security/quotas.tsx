@@ -68,6 +68,7 @@ const Limits = ({ quotas }: Pick<QuotaRow, 'quotas'>) => (
 
 export function Quotas() {
   const isAllowed = useClusterPermission('ALTER_CONFIGS');
+
   const actionsOf = (row: QuotaRow) => (
     <>
       <ActionButton
@@ -90,6 +91,7 @@ export function Quotas() {
       />
     </>
   );
+
   return (
     <RemoteList<QuotaRow>
       path="quotas"

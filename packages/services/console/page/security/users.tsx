@@ -23,6 +23,7 @@ const Password = ({ mechanism }: { readonly mechanism?: string | undefined }) =>
 
 export function Users() {
   const isAllowed = useClusterPermission('ALTER');
+
   const actionsOf = ({ name, mechanisms }: UserRow) => (
     <>
       <ActionButton
@@ -45,6 +46,7 @@ export function Users() {
       />
     </>
   );
+
   return (
     <RemoteList<UserRow>
       path="users"

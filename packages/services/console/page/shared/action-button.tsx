@@ -53,6 +53,7 @@ function Dialog({ onClose, ...props }: ActionButtonProps & { onClose(): void }) 
     dialog.current!.showModal();
     return () => closed.abort();
   }, []);
+
   const submit = async (form: HTMLFormElement): Promise<void> => {
     setState({ isBusy: true });
     try {
@@ -65,10 +66,12 @@ function Dialog({ onClose, ...props }: ActionButtonProps & { onClose(): void }) 
       else setState({ failure });
     }
   };
+
   const onSubmit = (event: Event): void => {
     event.preventDefault();
     if (!state.isBusy) void submit(event.currentTarget as HTMLFormElement);
   };
+
   return (
     <dialog
       ref={dialog}

@@ -65,6 +65,7 @@ export async function* streamEvents<Progress extends { readonly type: 'progress'
 ): AsyncGenerator<Progress> {
   const reader = (await send(method, url, body, signal)).body!.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
+
   for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
     const lines = (rest + piece.value).split('\n');
     rest = lines.pop()!;
@@ -80,5 +81,6 @@ export async function* streamEvents<Progress extends { readonly type: 'progress'
       if (event.type === 'end') return;
     }
   }
+
   throw new RequestError(UNREACHABLE);
 }

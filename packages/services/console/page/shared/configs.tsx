@@ -37,6 +37,7 @@ function Value({ config }: { readonly config: Config }) {
 /** A table of the configurations of a topic or a broker. Default values are hidden unless the user turns them on or searches. */
 export function Configs({ configs, actionsOf }: ConfigsProps) {
   const { defaults, search } = currentRoute().query;
+
   return (
     <LocalList
       noun="configurations"

@@ -31,11 +31,13 @@ export function Field(props: FieldProps) {
   const { autocomplete = type === 'password' ? 'new-password' : 'off' } = props;
   const id = useId();
   const initial = String(props.initial ?? '');
+
   // Update the input when `initial` changes, as it does for a field that mirrors the URL when the user navigates back.
   useLayoutEffect(() => {
     const element = document.getElementById(id) as HTMLInputElement;
     if (options === undefined || props.initial !== undefined) element.value = initial;
   }, [initial]);
+
   const common = {
     id,
     name,
@@ -47,6 +49,7 @@ export function Field(props: FieldProps) {
   const typed = { ...common, placeholder, spellcheck: false };
   const step = type === 'datetime-local' ? 1 : undefined;
   const pairs = Array.isArray(options) ? options.map((value) => [value, value]) : Object.entries(options ?? {});
+
   return (
     <div class={`field field-${name}`}>
       <label for={id}>{label}</label>

@@ -36,6 +36,7 @@ export function Tabs({
   const names = Object.keys(tabs);
   const partOf = (name: string): string => name.toLowerCase().replaceAll(' ', '-');
   const chosen = names.find((name) => partOf(name) === currentRoute().path[base.length]) ?? names[0]!;
+
   return (
     <>
       <nav class="tabs" aria-label="Tabs">

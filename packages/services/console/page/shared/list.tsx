@@ -82,6 +82,7 @@ function Toolbar({
   useEffect(() => {
     if (timer.current === undefined) input.current!.value = search;
   }, [search]);
+
   const onInput = (): void => {
     clearTimeout(timer.current);
     timer.current = setTimeout(() => {
@@ -90,6 +91,7 @@ function Toolbar({
     }, TYPING_MS);
   };
   const turn = (rows: number) => () => navigate(linkWith({ skip: Math.max(0, skip + rows) || undefined }));
+
   return (
     <div class="toolbar">
       <input

@@ -20,15 +20,18 @@ export function useLoaded<Data>(
   const [state, setState] = useState<{ url?: string; data?: Data | undefined; failure?: RequestError }>({});
   const [round, setRound] = useState(0);
   const retry = (): void => setRound((last) => last + 1);
+
   useEffect(() => {
     if (url === undefined) return;
     const stop = new AbortController();
     const { signal } = stop;
     let timer: number | undefined;
+
     const repeat = (): void => {
       if (document.hidden) document.addEventListener('visibilitychange', repeat, { once: true, signal });
       else void load();
     };
+
     const load = async (): Promise<void> => {
       let delayMs = typeof pauseMs === 'number' ? pauseMs : 10_000;
       try {
@@ -47,6 +50,7 @@ export function useLoaded<Data>(
       }
       if (delayMs !== ONCE) timer = setTimeout(repeat, delayMs);
     };
+
     void load();
     if (pauseMs !== ONCE) events.addEventListener('change', retry, { signal });
     return () => {
@@ -54,6 +58,7 @@ export function useLoaded<Data>(
       clearTimeout(timer);
     };
   }, [url, round]);
+
   const isStale = state.url !== url;
   return { data: state.data, failure: isStale ? undefined : state.failure, isStale, retry };
 }

@@ -16,6 +16,7 @@ export interface TableProps<Row> {
 
 export function Table<Row>({ noun, columns, keyOf, rows }: TableProps<Row> & { readonly rows: readonly Row[] }) {
   const shown = columns.filter((column) => column !== false);
+
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: The keyboard must be able to scroll a wide table.
     <section class="card table" aria-label={`Table of ${noun}`} tabIndex={0}>

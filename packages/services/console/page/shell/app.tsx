@@ -30,6 +30,7 @@ export function App() {
     events.addEventListener('login', loaded.retry);
     addEventListener('keydown', onKey);
   }, []);
+
   useEffect(() => {
     if (cluster === '' && first !== undefined) location.replace(linkTo([], {}, first));
   }, [cluster, first]);
@@ -38,6 +39,7 @@ export function App() {
     // If the link that led here has been removed, the focus was lost with it. Move it to the new view.
     if (document.activeElement === document.body) main.current?.focus({ preventScroll: true });
   }, [view]);
+
   if (session === undefined)
     return (
       <main class="alone">
@@ -46,6 +48,7 @@ export function App() {
     );
   if (first === undefined) return <Login isOidc={session.login === 'oidc'} onLogin={loaded.retry} />;
   if (cluster === '') return null;
+
   return (
     <SessionContext.Provider value={session}>
       <Sidebar section={section} onLogout={loaded.retry} />
@@ -66,6 +69,7 @@ function Content({ section }: { readonly section: string }) {
     return (
       <Alert failure={{ message: `This view has failed: ${error}`, advice: 'Please report this.' }} retry={retry} />
     );
+
   if (cluster === undefined || found === undefined)
     return (
       <>
@@ -75,6 +79,7 @@ function Content({ section }: { readonly section: string }) {
         </Empty>
       </>
     );
+
   const { title, View, Item, needs } = found;
   if (needs !== undefined && !cluster[needs[0]])
     return (
@@ -85,5 +90,6 @@ function Content({ section }: { readonly section: string }) {
         </Empty>
       </>
     );
+
   return Item && name ? <Item name={name} /> : <View />;
 }

@@ -14,6 +14,7 @@ export function Login({ isOidc, onLogin }: { readonly isOidc: boolean; onLogin()
       setFailure(toRequestError(error)),
     );
   };
+
   return (
     <main class="alone">
       <form class="card stack" onSubmit={onSubmit}>

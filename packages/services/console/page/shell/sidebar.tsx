@@ -18,6 +18,7 @@ export function Sidebar({ section, onLogout }: { readonly section: string; onLog
       ({ location: next }) => (next === undefined ? onLogout() : location.assign(next)),
       (error) => notify(toRequestError(error).message),
     );
+
   return (
     <header class="sidebar">
       <button type="button" class="skip" onClick={() => document.querySelector('main')!.focus()}>

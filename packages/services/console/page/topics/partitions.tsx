@@ -24,6 +24,7 @@ export function Partitions({ topic: { name, partitions, operations } }: { readon
     await request('PATCH', urlOf(['topics', name]), { partitions: Number(total) });
     return `The topic ${name} now has ${total} partitions.`;
   };
+
   return (
     <LocalList
       noun="partitions"

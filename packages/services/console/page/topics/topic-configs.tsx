@@ -14,11 +14,13 @@ export function TopicConfigs({ topic }: { readonly topic: TopicDetails }) {
     return (
       <Empty title="The configuration is not available.">It needs the DESCRIBE_CONFIGS permission on this topic.</Empty>
     );
+
   const isAllowed = topic.operations.includes('ALTER_CONFIGS');
   const set = async (name: string, value: string | null): Promise<string> => {
     await request('PATCH', urlOf(['topics', topic.name]), { configs: { [name]: value } } satisfies TopicChange);
     return `${name} is now ${value ?? 'the default'}.`;
   };
+
   const actionsOf = ({ name, value, source }: Config) => (
     <>
       <ActionButton
@@ -39,5 +41,6 @@ export function TopicConfigs({ topic }: { readonly topic: TopicDetails }) {
       </ActionButton>
     </>
   );
+
   return <Configs configs={topic.configs} actionsOf={actionsOf} />;
 }

@@ -27,6 +27,7 @@ function DeleteTopic({ topic: { name, isInternal, operations, partitionCount } }
     navigate(linkTo(['topics']));
     return `The topic ${name} was deleted.`;
   };
+
   return (
     <ActionButton
       label="Delete"
@@ -44,6 +45,7 @@ function DeleteTopic({ topic: { name, isInternal, operations, partitionCount } }
 
 export function Topic({ name }: { readonly name: string }) {
   const loaded = useLoaded<TopicDetails>(urlOf(['topics', name]));
+
   return (
     <>
       <Heading parent="Topics" title={name}>

@@ -67,6 +67,7 @@ test('a failed task is reported with the first line of its trace, the worst come
     trace: undefined,
     tasks: [task],
   });
+
   const notices = Array<Problem>(20).fill({ severity: 'notice', text: '', nextStep: '' });
   const lines = said(buildCheckResult('', [...notices, ...failed]).problems);
   assert.deepEqual(

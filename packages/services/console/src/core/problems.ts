@@ -70,6 +70,7 @@ export function partitionProblems({ name, partitions }: { name: string; partitio
       nextStep: `Start ${brokersText(offline.flatMap(({ replicas }) => replicas))}, and check the disks there.`,
       link,
     });
+
   const missing = behind.flatMap(({ replicas, inSyncReplicas }) =>
     replicas.filter((id) => !inSyncReplicas.includes(id)),
   );
@@ -80,6 +81,7 @@ export function partitionProblems({ name, partitions }: { name: string; partitio
       nextStep: `Check whether ${brokersText(missing)} can keep up. This is normal for a while after a restart, and while replicas move.`,
       link,
     });
+
   return problems;
 }
 

@@ -38,6 +38,7 @@ test('a filter sees each variable and each kind of field, and JSON with all digi
     'string(bytes(value.rawJSON + "é") + b"x") == "1éx"',
   ])
     assert.deepEqual(await verdictsOf(expression, json, { format: 'schema', text: json }), [true, true], expression);
+
   const fields = [
     null,
     '',

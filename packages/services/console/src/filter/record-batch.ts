@@ -51,6 +51,7 @@ export function packBatch(
     cells.push(size);
     position += size;
   };
+
   for (const record of records)
     for (const name of variables)
       if (name === 'key' || name === 'value') add(record[name]);
@@ -62,6 +63,7 @@ export function packBatch(
           add(header.value);
         }
       }
+
   return { length: records.length, cells };
 }
 
@@ -76,16 +78,19 @@ export function unpackBatch(
     position += size;
     return buffer.subarray(position - size, position);
   };
+
   const field = (): FilterField => {
     const cell = cells[index++]!;
     if (typeof cell !== 'string') return cell === null ? null : take(cell);
     return { format: cell as Field['format'], text: take(cells[index++] as number).toString() };
   };
+
   const header = () => ({ name: cells[index++], value: field() });
   const read = (name: Variable): unknown => {
     if (name === 'key' || name === 'value') return field();
     return name === 'headers' ? Array.from({ length: cells[index++] as number }, header) : cells[index++];
   };
+
   return Array.from({ length }, () => {
     const record: Partial<Record<Variable, unknown>> = {};
     for (const name of variables) record[name] = read(name);

@@ -55,6 +55,7 @@ export function measureLag(view: ClusterView): Promise<LagReport> {
     const [committed, ends] = [await read.committed, new Map(read.ends)];
     for (const internal of onlinePartitions(topics.filter(({ isInternal }) => isInternal)))
       ends.delete(nameOf(internal));
+
     const all = await mapSliced(view.clock, listed, ({ groupId, state }) => {
       const positions = (committed.get(groupId) ?? []).map((position) => withEnd(position, ends));
       return {
@@ -65,11 +66,13 @@ export function measureLag(view: ClusterView): Promise<LagReport> {
       };
     });
     all.sort((a, b) => b.lag - a.lag);
+
     // The number of probes is limited, so put each group's worst partition first.
     await probeTimeLag(view, [
       ...all.flatMap(({ positions }) => positions.slice(0, 1)),
       ...all.flatMap(({ positions }) => positions.slice(1)),
     ]);
+
     const groups = all.map(({ groupId, state, positions }) => ({ groupId, state, ...totalOf(positions) }));
     const lag = groups.reduce((sum, group) => sum + (group.lag ?? 0), 0);
     return { groups, samples: addSample(view, ends, { timeMs, lag }) };

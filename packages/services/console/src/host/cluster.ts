@@ -46,6 +46,7 @@ export class Cluster {
     this.options = options;
     this.isReadOnly = isReadOnly || options.isReadOnly === true;
     this.masks = new Masks([...masks, ...(options.masks ?? [])]);
+
     this.registry = client && { client, codec: new JsonCodec(client, { isReadable: true }) };
     this.connect = connectUrl === undefined ? undefined : new RestService('Kafka Connect', connectUrl);
     this.rebalancer = rebalancerUrl === undefined ? undefined : new RestService('The rebalancer', rebalancerUrl);
@@ -99,6 +100,7 @@ function resolveUserAuthentication(
   if (login === 'OIDC' && mechanism === 'OAUTHBEARER') return { ...none, passesTokens: true };
   if (login === 'OIDC' && (mechanism === 'SCRAM-SHA-256' || mechanism === 'SCRAM-SHA-512'))
     return { ...none, tokenMechanism: mechanism };
+
   const allowed = {
     NONE: 'NONE',
     KAFKA: 'PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or NONE',

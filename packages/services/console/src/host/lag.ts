@@ -33,6 +33,7 @@ export async function fetchCommittedOffsets(
     groups
       .filter((group) => isConsuming(group) && (kindOf(group) === 'share') === isShared)
       .map(({ groupId }) => groupId);
+
   const [plain, shared] = await Promise.all([
     partialResults(view.admin.listGroupOffsets(idsOf(false))),
     partialResults(view.admin.listShareGroupOffsets(idsOf(true))),
@@ -43,6 +44,7 @@ export async function fetchCommittedOffsets(
       groupId,
       offsets.map(({ topic, partition, offset }) => ({ topic, partition, offset, lag: undefined })),
     );
+
   for (const { groupId, offsets } of shared)
     all.set(
       groupId,
@@ -53,6 +55,7 @@ export async function fetchCommittedOffsets(
         lag: lag ?? undefined,
       })),
     );
+
   return new Map([...all].map(([groupId, positions]) => [groupId, positions.filter(({ offset }) => offset >= 0)]));
 }
 
@@ -77,10 +80,12 @@ export async function probeTimeLag(view: ClusterView, positions: readonly Positi
     if (offsets.has(position.offset) || count++ < MAX_PROBES)
       getOrInsert(offsets, position.offset, () => []).push(position);
   }
+
   if (count === 0) return;
   const deadline = new AbortController();
   const timer = view.clock.after(PROBING_MS, () => deadline.abort());
   await using scanner = new LogScanner(view.kafka, PROBE_OPTIONS, view.clock, deadline.signal);
+
   const probeEach = async (offsets: ReadonlyMap<number, readonly Position[]>): Promise<void> => {
     for (const alike of offsets.values()) {
       const timestamp = await firstTimestamp(scanner, alike[0]!);
@@ -89,9 +94,11 @@ export async function probeTimeLag(view: ClusterView, positions: readonly Positi
         else if (timestamp >= 0) position.lagMs = Math.max(0, view.clock.nowMs() - timestamp);
     }
   };
+
   const ignoringTimeout = (error: unknown): void => {
     if (error !== deadline.signal.reason) throw error;
   };
+
   await Promise.all(
     [...wanted.values()].map((offsets) => unlessKafkaError(probeEach(offsets)).catch(ignoringTimeout)),
   ).finally(() => timer.cancel());

@@ -54,9 +54,11 @@ export class RestService {
           `Check that it runs at ${this.#url}.`,
         );
       });
+
     const { status, ok } = response;
     const content = /^\s*[[{]/.test(response.text()) ? response.json() : undefined;
     if (ok) return { status, headers: response.headers, content: content as Result };
+
     const { message, errorMessage } = (content ?? {}) as { message?: string; errorMessage?: string };
     // Report most statuses as 502. A 401 in particular must not be passed on. It means that the console's own credentials were rejected, but it would send the user to the login page.
     throw new ConsoleError(

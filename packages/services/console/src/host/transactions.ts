@@ -17,18 +17,22 @@ export async function openTransactions(view: ClusterView) {
   );
   const open = await transactionsIn(view, held);
   const count = new Set(open.map(({ producerId }) => producerId)).size;
+
   // The idle time comes from the last record's timestamp, which is also old when an application reprocesses old input. So ask the coordinators whether they know the transaction.
   const old = open.filter(({ idleMs }) => idleMs > HANGING_MS);
   if (old.length === 0) return { count, hanging: [] };
+
   const listed = await view.admin.listTransactions({ producerIds: old.map(({ producerId }) => producerId) });
   const known = await partialResults(
     view.admin.describeTransactions(listed.map(({ transactionalId }) => transactionalId)),
   );
+
   const isKnown = (one: (typeof old)[number]): boolean =>
     known.some(
       ({ producerId, partitions }) =>
         producerId === one.producerId && partitions.some((place) => nameOf(place) === nameOf(one)),
     );
+
   const unknown = old.filter((one) => !isKnown(one));
   // Check again, because a transaction that the coordinator does not know may just have ended.
   const still = await transactionsIn(view, [...new Map(unknown.map((one) => [nameOf(one), one])).values()]);

@@ -45,6 +45,7 @@ export function loginRoutes(api: Api): Route[] {
   const { settings, sessions, clusters, context } = api.dependencies;
   const first = clusters.values().next().value!;
   const passwords = settings.login === 'KAFKA' ? new PasswordLogin(first.options, context.clock) : undefined;
+
   const sessionOf = (caller: Caller | undefined): Session => ({
     login: settings.login.toLowerCase() as Session['login'],
     user: caller === ANONYMOUS_CALLER ? undefined : caller?.principal.name,
@@ -52,6 +53,7 @@ export function loginRoutes(api: Api): Route[] {
     clusters: caller === undefined ? [] : [...clusters.values()].map(({ summary }) => summary),
   });
   const returns = typed<Session>();
+
   return [
     api.open('GET /session', 'Describes the login and the clusters', { returns }, async (request) =>
       sessionOf(await api.callerOf(request)),
@@ -84,6 +86,7 @@ function oidcRoutes(api: Api): Route[] {
     const { location, attempt } = await oidc.begin(query.get('return') ?? '');
     return withCookie(redirect(location), sessions.cookie(ATTEMPT_COOKIE, attempt, ATTEMPT_MS));
   };
+
   const finish: Route['handle'] = async (request) => {
     const { location, ...login } = await audited(
       api,
@@ -95,6 +98,7 @@ function oidcRoutes(api: Api): Route[] {
     );
     return withCookie(redirect(location), sessions.open(login));
   };
+
   return [
     { method: 'GET', path: '/login', isPage: true, handle: begin },
     { method: 'GET', path: '/login/callback', isPage: true, handle: finish },

@@ -70,6 +70,7 @@ export class OidcLogin {
     const again = `Open ${this.#home} to try again.`;
     if (view === undefined)
       throw new ConsoleError(401, 'This login has expired, or has begun in another browser.', again);
+
     const [oidc, configuration] = await Promise.all([library(), this.#discovered()]);
     const tokens = await oidc
       .authorizationCodeGrant(configuration, new URL(`${this.#home}login/callback?${query}`), {
@@ -80,6 +81,7 @@ export class OidcLogin {
       .catch((error: Error & { error?: string }) => {
         throw new ConsoleError(401, `The login has failed: ${error.error ?? error.message}`, again);
       });
+
     const claims = tokens.claims()!;
     const user = await this.#resolveUser(claims, tokens.access_token);
     const location = Object.assign(new URL(this.#home), { hash: Buffer.from(view, 'base64url').toString() }).href;
@@ -111,6 +113,7 @@ export class OidcLogin {
       return { tokens: { ...earlier, ...tokens }, renewAtMs };
     };
     type State = ReturnType<typeof stateOf> | undefined;
+
     const renewed = async (state: State): Promise<State> => {
       if (state === undefined || this.#clock.nowMs() < state.renewAtMs) return state;
       const { refresh_token: token } = state.tokens;
@@ -126,12 +129,14 @@ export class OidcLogin {
         return undefined;
       return stateOf(tokens, state.tokens);
     };
+
     let current = Promise.resolve<State>(stateOf(first));
     // Refreshes run one after another, because a provider may accept each refresh token only once.
     const fresh = (): Promise<State> => {
       current = current.then(renewed).catch(() => undefined);
       return current;
     };
+
     const latest = async (): Promise<string> =>
       (await fresh())?.tokens.access_token ?? Promise.reject(new ConsoleError(401, 'The login has ended.'));
     // Use one `Caller` object for the whole session, so that a refreshed token resets neither the user's Kafka connections nor the chart history.
@@ -139,6 +144,7 @@ export class OidcLogin {
       principal: { type: USER_TYPE, name: user },
       credentials: { kind: 'token', token: first.access_token, latest },
     };
+
     return {
       user,
       caller: async () => (await fresh()) && caller,

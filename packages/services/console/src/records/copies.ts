@@ -112,12 +112,14 @@ export class Redrive {
    */
   async run(scanner: LogScanner, ranges: readonly Range[], confirmed: readonly RedriveTarget[]): Promise<void> {
     const [topic, limits] = [this.#topic, new Map(confirmed.map(({ topic, count }) => [topic, count]))];
+
     for (const range of await this.#unsent(ranges)) {
       const commit = (offset: number) =>
         this.#view.admin.alterGroupOffsets(this.#groupId, { topic, partition: range.partition, offset });
       let position = range.from;
       // Commit once before sending, so that a user without the permission to commit fails before any record is sent.
       await commit(position);
+
       for await (const { records, passed } of scanner.read(topic, range)) {
         const targets = this.#confirmedTargets(records, limits);
         await this.#sendAll(records, targets);

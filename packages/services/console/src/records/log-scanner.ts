@@ -37,6 +37,7 @@ export class LogScanner implements AsyncDisposable {
     this.#clock = clock;
     this.signal = signal;
     this.#slice = new TimeSlice(clock);
+
     this.#reader = new PartitionReader(
       kafka,
       { allowAutoTopicCreation: false, ...options },
@@ -64,6 +65,7 @@ export class LogScanner implements AsyncDisposable {
     const assigned = this.#reader.seek({ topic, partition }, from);
     const reading: Reading = {};
     this.#readings.set(assigned, reading);
+
     try {
       for (let position = from; position < to; ) {
         while (this.#slice.isOver) await this.#nextTurn();

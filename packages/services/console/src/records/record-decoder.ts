@@ -139,8 +139,10 @@ export class RecordDecoder {
     if (header == null && bytes.length === 8 && !(await this.#exists(subject))) return guessField(bytes);
     if (this.#registry === undefined)
       return { ...guessField(bytes), note: 'It seems to name a schema. Set schema.registry.url to decode it.' };
+
     const known = this.#unknown.get(id) ?? this.#outage;
     if (known !== undefined) return { ...guessField(bytes), note: known };
+
     try {
       return {
         format: 'schema',

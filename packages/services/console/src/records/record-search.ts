@@ -68,6 +68,7 @@ export class RecordSearch {
       );
       return { type, records, total: undefined, ...this.#counts };
     }
+
     const page = [...this.#pending].reduce<readonly ShownRecord[]>(
       (all, part) => this.#merged(all, part),
       this.#finished,
@@ -77,6 +78,7 @@ export class RecordSearch {
     const total = ranges.reduce((sum, { from, to }) => sum + Math.max(0, to - from), 0);
     const mayHaveMore =
       hasEnded && page.length === limit && (this.#counts.matched > limit || this.#counts.scanned < total);
+
     return {
       type,
       records,
@@ -99,6 +101,7 @@ export class RecordSearch {
     const isBackwards = direction === 'backwards';
     const found: ShownRecord[] = [];
     this.#pending.add(found);
+
     for (const window of isBackwards ? windowsBackwards(range, limit) : [range]) {
       const newerCount = found.length;
       for await (const { records, passed } of scanner.read(topic, window, cel && RECORDS_PER_BATCH)) {
@@ -112,6 +115,7 @@ export class RecordSearch {
       }
       if (found.length === limit) break;
     }
+
     this.#pending.delete(found);
     this.#finished = this.#merged(this.#finished, found);
   }
@@ -130,6 +134,7 @@ export class RecordSearch {
     const needle = this.#needle;
     const candidates: ConsumerRecord[] = [];
     const inputs: FilterRecord[] = [];
+
     for (const record of records) {
       const isVerbatim = needle !== undefined && this.#decoder.isVerbatim(record);
       if (isVerbatim && !record.valueBytes?.includes(needle) && !record.keyBytes?.includes(needle)) continue;
@@ -139,6 +144,7 @@ export class RecordSearch {
         inputs.push(shown ?? this.#decoder.undecoded(record) ?? (await this.#decoder.decode(record)));
       candidates.push(record);
     }
+
     const results = cel === undefined ? [] : await cel.evaluateAll(inputs, signal);
     const matches = candidates.filter((_, index) => this.#accepts(results[index] ?? true));
     this.#counts.scanned += passed;

@@ -117,6 +117,7 @@ export class Api {
     if (caller === undefined) throw new ConsoleError(401, 'Log in first.');
     if (isChange(request.method) && settings.isReadOnly)
       throw new ConsoleError(403, 'This console is read-only.', 'Start it with read.only=false to make changes.');
+
     const { cluster: name, ...target } = request.params;
     const cluster = clusters.get(name!);
     if (cluster === undefined) throw new ConsoleError(404, `The console knows no cluster ${name}.`);
@@ -126,9 +127,11 @@ export class Api {
         `The cluster ${name} is read-only.`,
         `See clusters.${name}.read.only of the console.`,
       );
+
     checkParameters(route.query ?? {}, request.query);
     const view = cluster.viewOf(caller);
     const who = { user: caller.principal.name, address: request.network, cluster: cluster.name };
+
     return {
       request,
       cluster,

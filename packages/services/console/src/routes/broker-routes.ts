@@ -62,6 +62,7 @@ async function describeTieredTopics(view: ClusterView, names: readonly string[])
     view.offsets(all, 'latest'),
     view.sizes(),
   ]);
+
   const rowOf = (topic: (typeof topics)[number]): TieredTopic => {
     const partitions = onlinePartitions([topic]).map(nameOf);
     const between = (from: typeof starts, to: typeof starts): number =>
@@ -73,6 +74,7 @@ async function describeTieredTopics(view: ClusterView, names: readonly string[])
       localSize: sumOf(partitions.map((name) => sizes.get(name))),
     };
   };
+
   return topics.map(rowOf);
 }
 

@@ -143,6 +143,7 @@ async function validateConfig(context: RequestContext, config: StringMap): Promi
 
 export function connectorRoutes({ route }: Api): Route[] {
   const pathOf = ({ param }: RequestContext): string => `/connectors/${segment(param('connector'))}`;
+
   return [
     route(
       'GET /connectors',
@@ -187,6 +188,7 @@ export function connectorRoutes({ route }: Api): Route[] {
 
 export function pluginRoutes({ route }: Api): Route[] {
   const settings = typed<{ settings: PluginSetting[] }>();
+
   return [
     route('GET /connector-plugins', 'Lists plugins', { returns: typed<{ plugins: Plugin[] }>() }, async (context) => ({
       plugins: await call<Plugin[]>(context, 'GET', '/connector-plugins'),

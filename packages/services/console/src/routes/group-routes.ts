@@ -73,12 +73,14 @@ async function describeGroups(
   const ids = (call: string): string[] =>
     groups.filter((group) => callOf(group) === call).map(({ groupId }) => groupId);
   const options = { includeAuthorizedOperations: true };
+
   const [consumers, shares, classics, streams] = await Promise.all([
     partialResults(admin.describeConsumerGroups(ids('consumer'), options)),
     partialResults(admin.describeShareGroups(ids('share'), options)),
     partialResults(admin.describeClassicGroups(ids('classic'), options)),
     partialResults(admin.describeStreamsGroups(ids('streams'), options)),
   ]);
+
   const all: Described[] = [
     ...[...consumers, ...shares].map((group) => ({
       ...group,
@@ -96,6 +98,7 @@ async function describeGroups(
       ),
     })),
   ];
+
   return new Map(all.map((group) => [group.groupId, group]));
 }
 
@@ -108,6 +111,7 @@ async function measure(view: ClusterView, groups: readonly GroupListing[]) {
     online.filter((one) => used.has(nameOf(one))),
     'latest',
   );
+
   const measured = groups.map((group) => ({
     group,
     description: described.get(group.groupId),
@@ -117,6 +121,7 @@ async function measure(view: ClusterView, groups: readonly GroupListing[]) {
     view,
     measured.flatMap(({ positions }) => positions).sort((a, b) => (b.lag ?? 0) - (a.lag ?? 0)),
   );
+
   return measured.map(({ group, description, positions }) => {
     const topics = [...new Set(positions.map(({ topic }) => topic))].sort();
     const state = description?.state ?? group.state;
@@ -162,6 +167,7 @@ async function preview(
   const { view } = context;
   if (at === undefined && to !== 'earliest' && to !== 'latest')
     throw new ConsoleError(400, `A reset by ${to} needs a value.`);
+
   const group = await findGroup(context);
   const positions = (await fetchCommittedOffsets(view, [group])).get(group.groupId) ?? [];
   const current = new Map(positions.map((position) => [nameOf(position), position.offset]));
@@ -169,6 +175,7 @@ async function preview(
     topic === undefined
       ? await view.describe(positions.map((one) => one.topic))
       : [await view.admin.describeTopics(topic)];
+
   const places = topics
     .flatMap(({ name, partitions }) => partitions.map((one) => ({ topic: name, partition: one.partition })))
     .filter(
@@ -176,6 +183,7 @@ async function preview(
     );
   const listed = async (spec: OffsetSpec) =>
     (await view.admin.listOffsets(places.map((place) => ({ ...place, at: spec })))).map(({ offset }) => offset);
+
   const [starts, ends, times] = await Promise.all([
     listed('earliest'),
     listed('latest'),

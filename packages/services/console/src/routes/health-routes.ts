@@ -68,6 +68,7 @@ export function healthRoutes({ route, dependencies }: Api): Route[] {
       return buildCheckResult(counted(connectors.length, 'connector'), connectors.flatMap(connectorProblems));
     },
   };
+
   return [
     ...Object.entries(checks).map(([name, check]) =>
       route(`GET /health/${name}`, `Checks the ${name}`, { returns: typed<CheckResult>() }, check),

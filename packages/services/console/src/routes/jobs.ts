@@ -49,10 +49,12 @@ export class Jobs {
     const { settings, context: service } = this.#api.dependencies;
     const stop = new AbortController();
     const countOwn = (): number => [...this.#running.values()].filter((one) => one === view).length;
+
     try {
       if (!hasFreeSlot(settings.maxSearches, this.#running.size, countOwn))
         throw new ConsoleError(429, 'Too many searches are running.', 'Stop one, or raise max.searches.');
       this.#running.set(job, view);
+
       await using scanner = new LogScanner(
         view.kafka,
         job.fetchOptions,
@@ -60,6 +62,7 @@ export class Jobs {
         AbortSignal.any([request.signal, stop.signal]),
       );
       let outcome: { readonly error?: unknown } | undefined;
+
       void job
         .run(scanner)
         .then(
@@ -70,6 +73,7 @@ export class Jobs {
           outcome = result;
           stop.abort();
         });
+
       for (;;) {
         await sleep(service.clock, REPORT_MS, stop.signal);
         if (request.signal.aborted) return;

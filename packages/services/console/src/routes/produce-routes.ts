@@ -38,11 +38,13 @@ async function encodeField(
     if (!v.is(v.pipe(v.string(), v.base64()), text)) throw new ConsoleError(400, `The ${part} is not Base64.`);
     return Buffer.from(text, 'base64');
   }
+
   const { client, codec } = requireRegistry(context);
   const subject = `${context.param('topic')}-${part}`;
   const write = await codec.writer(
     (await client.call('GET', `/subjects/${segment(subject)}/versions/latest`)) as RegisteredSchema,
   );
+
   try {
     return write(parseExactJson(text));
   } catch (error) {
@@ -98,6 +100,7 @@ export function produceRoutes({ route }: Api): Route[] {
 export function redriveRoutes({ route, jobs }: Api): Route[] {
   /** The DLQs that are being redriven, as `CLUSTER TOPIC`. A concurrent second run would send the same records twice. */
   const redriven = new Set<string>();
+
   const runAlone = async (
     context: RequestContext,
     redrive: Redrive,
@@ -111,6 +114,7 @@ export function redriveRoutes({ route, jobs }: Api): Route[] {
     redriven.add(name);
     await redrive.run(scanner, ranges, confirmed).finally(() => redriven.delete(name));
   };
+
   const respond = (context: RequestContext, redrive: Redrive, run: Job['run']) => {
     const progress = (hasEnded: boolean) => ({
       type: hasEnded ? 'end' : 'progress',
@@ -119,6 +123,7 @@ export function redriveRoutes({ route, jobs }: Api): Route[] {
     });
     return asIs(jobs.respond(context, { fetchOptions: fetchOptions(true), run, progress }));
   };
+
   return [
     route('GET /topics/:topic/redrive', 'Previews where dead letters would go', {}, async (context) => {
       const redrive = new Redrive(context.view, context.cluster.masks, context.param('topic'), undefined);

@@ -59,6 +59,7 @@ function proposalOf({
     });
     return { id: after.Broker, diskBytes: pair('DiskMB', MIB), replicas: pair('Replicas'), leaders: pair('Leaders') };
   });
+
   return {
     replicaMoves: summary.numReplicaMovements,
     leaderMoves: summary.numLeaderMovements,
@@ -72,6 +73,7 @@ function proposalOf({
 export function rebalanceRoutes({ route }: Api): Route[] {
   /** The user task ID of the proposal being computed, by cluster. Without it, each poll would start another computation. */
   const pending = new Map<string, string>();
+
   return [
     route('GET /rebalance/proposal', 'Proposes moves', { returns: typed<RebalanceProposal>() }, async (context) => {
       const { name } = context.cluster;

@@ -77,11 +77,13 @@ export async function listRanges(
       `These partitions of ${topic} have no leader: ${offline.slice(0, 20).join(', ')}.`,
       'Choose another partition.',
     );
+
   const listed = (at: OffsetSpec, isStable: boolean) =>
     context.view.admin.listOffsets(
       chosen.map(({ partition }) => ({ topic, partition, at })),
       { isolationLevel: fetchOptions(isStable).isolationLevel },
     );
+
   const [starts, highs] = await Promise.all([listed(start, isCommitted), listed('latest', false)]);
   // Read the last stable offsets after the high watermarks. In the opposite order, a record that arrives between the two requests would seem to be withheld.
   const ends = isCommitted ? await listed('latest', true) : highs;
@@ -108,6 +110,7 @@ async function buildSearchPlan(
     !query.uncommitted,
     query.partition,
   );
+
   const ranges = whole.map((range) => {
     if (from === 'live') return { ...range, from: range.to, to: Number.POSITIVE_INFINITY };
     return remainderOf(
@@ -118,6 +121,7 @@ async function buildSearchPlan(
   });
   const cel = query.cel ? await CelFilter.compile(query.cel, threads, context.request.signal) : undefined;
   const withheld = whole.reduce((sum, range) => sum + range.withheld, 0);
+
   return {
     topic: context.param('topic'),
     direction,
@@ -158,6 +162,7 @@ export async function fetchRecord(context: RequestContext): Promise<ConsumerReco
 export function recordRoutes({ route, dependencies, jobs }: Api): Route[] {
   const decoderOf = ({ cluster, param }: RequestContext) =>
     new RecordDecoder(cluster.registry, cluster.masks.of(param('topic')));
+
   return [
     route('GET /topics/:topic/records', 'Searches records', { query: SEARCH }, async (context, { query }) => {
       const search = new RecordSearch(

@@ -43,6 +43,7 @@ const QUOTA = object({
 
 export function securityRoutes({ route }: Api): Route[] {
   const query = PAGE_QUERY;
+
   return [
     route('GET /acls', 'Lists ACLs', { query, returns: typed<Page<AclRow>>() }, async ({ view }, input) =>
       paginate(

@@ -51,6 +51,7 @@ function rowOf(
   const lengths = partitions.map(({ startOffset, endOffset }) =>
     startOffset === undefined || endOffset === undefined ? undefined : endOffset - startOffset,
   );
+
   return {
     name,
     isInternal,

@@ -73,10 +73,12 @@ export function consoleLogic(options: ConsoleOptions, context: ServiceContext): 
     const text = `Everybody who reaches ${host} could read all records. Set login.method to KAFKA or OIDC, or else allow.anonymous=true`;
     throw new ConfigError('login.method', 'NONE', '', text);
   }
+
   const { oidcIssuer, oidcUsers, oidcGroups, oidcDomains } = settings;
   const hasAllowlist = [oidcUsers, oidcGroups, oidcDomains].some(({ length }) => length > 0);
   if (settings.login !== 'OIDC' && (hasAllowlist || oidcIssuer !== undefined))
     throw withoutEffect('oidc.*', 'it needs login.method=OIDC');
+
   if (
     settings.login === 'OIDC' &&
     !hasAllowlist &&
@@ -87,6 +89,7 @@ export function consoleLogic(options: ConsoleOptions, context: ServiceContext): 
   const all = [{ ...cluster, kafka }, ...furtherClusters].map((one) => new Cluster(one, settings, context));
   const clusters = new Map(all.map((one) => [one.name, one]));
   if (clusters.size < all.length) throw new ConfigError('cluster.name', null, '', 'Two clusters have the same name');
+
   const dependencies: ConsoleDependencies = {
     settings,
     context,
@@ -97,6 +100,7 @@ export function consoleLogic(options: ConsoleOptions, context: ServiceContext): 
   };
   const api = new Api(dependencies);
   const routes = [...pageRoutes(), ...loginRoutes(api), ...CLUSTER_ROUTES.flatMap((routesOf) => routesOf(api))];
+
   return {
     api: { routes, renderError, publicUrl: settings.publicUrl, hasOwnAuthentication: settings.login !== 'NONE' },
     authorizeMetrics: async (request) => {

@@ -70,7 +70,9 @@ export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites)
     const response = json(200, isList ? { records: written } : written[0]);
     return isRepeated ? { ...response, headers: { ...response.headers, 'idempotent-replayed': 'true' } } : response;
   };
+
   const route = kafkaRoutes(context.clock);
+
   return [
     route(
       'POST /topics/:topic/records',
@@ -107,21 +109,25 @@ async function writeEach(
   const client = clients.of(caller);
   await new PartitionCheck(client.admin(), topic).check(records);
   const producer = client.producer();
+
   // Drop records that are still queued in the producer when the client disconnects, or they could fill the memory.
   const dropping = new AbortController();
   const { signal } = dropping;
   if (leaving.aborted) dropping.abort(leaving.reason);
   else leaving.addEventListener('abort', () => dropping.abort(leaving.reason), { once: true });
   const sent = await mapSliced(clock, records, (record) => settled(producer.send({ ...record, topic }, { signal })));
+
   const onMissing = (error: unknown): void => {
     if (error instanceof AdminError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION') dropping.abort(error);
   };
+
   const timer = clock.after(CREATION_MS, () => void client.admin().describeTopics(topic).catch(onMissing));
   const results = await Promise.all(sent);
   timer.cancel();
   const failed = results.find((result) => result.status === 'rejected');
   if (failed !== undefined && results.every(({ status }) => status === 'rejected'))
     throw signal.reason instanceof AdminError ? signal.reason : failed.reason;
+
   const written = results.map((result) =>
     result.status === 'fulfilled' ? toWrittenRecord(result.value) : toErrorBody(result.reason),
   );

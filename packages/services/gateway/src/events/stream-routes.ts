@@ -55,6 +55,7 @@ export function streamRoutes(context: GatewayContext, streams: TopicStreams): Fe
     signal.addEventListener('abort', stream.close, { once: true });
     return { ...stream, batches: untilExpired(stream.cursor.batches(signal), caller, context.clock) };
   };
+
   /** Returns a function that renders a record in the requested format, or returns undefined if the request's filter excludes the record. */
   const renderer = (request: HttpRequest, { format }: Query): Render => {
     const { query, params } = request;
@@ -63,12 +64,14 @@ export function streamRoutes(context: GatewayContext, streams: TopicStreams): Fe
     const source = `${context.baseUrl(request)}/v1/topics/${encodeURIComponent(params['topic']!)}`;
     return (found) => (isWanted(found) ? recordToEvent(found.record, source, found.decoded) : undefined);
   };
+
   const route = kafkaRoutes(context.clock);
   const events = route('GET /topics/:topic/records', 'Streams records', STREAM, async (request, { query }) => {
     const body =
       request.method === 'HEAD' ? '' : renderEvents(await open(request, query), renderer(request, query), query);
     return asIs({ status: 200, headers: HEADERS, body });
   });
+
   const socket: SocketRoute = {
     path: events.path,
     connect: async (request, channel) => {
@@ -90,6 +93,7 @@ type Render = (record: StreamRecord) => string | undefined;
 async function* renderEvents(stream: CallerStream, render: Render, { limit }: Query): AsyncGenerator<string> {
   const { cursor } = stream;
   let count = 0;
+
   try {
     // Send the starting position first. The client dispatches no event without data, but remembers its ID. Source: HTML Standard, 9.2.6.
     yield `retry: ${RETRY_MS}\nid: ${cursor.id}\n\n`;
@@ -122,6 +126,7 @@ async function sendAll(
 ): Promise<void> {
   const { cursor } = stream;
   let count = 0;
+
   try {
     for await (const records of stream.batches)
       for (const record of records) {

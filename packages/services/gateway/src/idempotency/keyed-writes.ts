@@ -76,6 +76,7 @@ export class KeyedWrites {
     if (idempotencyKey === '' || idempotencyKey.length > MAX_KEY_LENGTH)
       throw new HttpError(400, `Idempotency-Key must have 1 to ${MAX_KEY_LENGTH} characters`);
     await this.#check(this.#context.clients.of(caller).admin(), topic, records);
+
     const { clock, random } = this.#context;
     const principal = formatPrincipal(caller.principal);
     const keyed = {
@@ -86,6 +87,7 @@ export class KeyedWrites {
       records,
     };
     const endMs = clock.monotonicMs() + TIMEOUT_MS;
+
     for (let attempt = 0; ; attempt++)
       try {
         return await this.#route(keyed);
@@ -104,11 +106,13 @@ export class KeyedWrites {
     const isKnown = log.find(slot, keyed.key) !== undefined;
     if (!isKnown && !log.hasRoomFor(keyed.owner))
       throw new HttpError(503, 'too many idempotency keys in use; repeat the request later', { 'retry-after': '60' });
+
     const writer = log.writerOf(slot) ?? nodes.ownId;
     const isAvoided = this.#avoided?.nodeId === writer && this.#avoided.untilMs > clock.monotonicMs();
     const { records, ...others } = keyed;
     if (isKnown || writer === nodes.ownId || isAvoided || sizeOf(records) > MAX_FORWARDED_BYTES)
       return slots[slot]!.write(keyed);
+
     const message: WriteMessage = { slot, keyed: others, records: await mapSliced(clock, records, packRecord) };
     try {
       return (await nodes.send(writer, MESSAGE, message, FORWARD_TIMEOUT_MS)) as KeyedResponse;
@@ -152,6 +156,7 @@ export class KeyedWrites {
     const slots = Array.from({ length: log.partitions }, (_, partition) => {
       return new KeySlot({ producers, nodeId: nodes.ownId, log, partition, clock, random });
     });
+
     return {
       log,
       slots,

@@ -11,6 +11,7 @@ export const TURN_BYTES = 256 << 10;
 export function* requestHash(records: readonly RecordToWrite[]): Steps<string> {
   const hash = createHash('sha256').update('[');
   let size = 0;
+
   for (const [i, record] of records.entries()) {
     const { value } = record;
     const isLong = value instanceof Uint8Array && value.length > TURN_BYTES;
@@ -22,10 +23,12 @@ export function* requestHash(records: readonly RecordToWrite[]): Steps<string> {
       size = 0;
       yield;
     }
+
     for (let at = 0; isLong && at < value.length; at += TURN_BYTES) {
       hash.update(value.subarray(at, at + TURN_BYTES));
       yield;
     }
   }
+
   return hash.update(']').digest('base64url');
 }

@@ -49,6 +49,7 @@ const SETTLE = {
 export function queueRoutes(context: GatewayContext, queues: Queues): Feature {
   const route = kafkaRoutes(context.clock);
   const records = new StreamRecords(context.topicSchemas);
+
   const acquire = route(
     'POST /topics/:topic/queues/:group/acquire',
     'Acquires records of a share group',
@@ -68,6 +69,7 @@ export function queueRoutes(context: GatewayContext, queues: Queues): Feature {
       return asIs(text(200, `{"records":[${texts.join(',')}]}`, 'application/json'));
     },
   );
+
   const settle = ACTIONS.map(([name, action, summary]) =>
     route(`POST /receipts/${name}`, summary, SETTLE, async ({ caller }, { body }) => {
       const receipts = [...new Set(await body())];

@@ -42,6 +42,7 @@ test('reads records with one value, and refuses others', () => {
     key: { base64: '/wA=' },
     headers: { a: ['1', null] },
   });
+
   assert.deepEqual(
     [value, key, headers],
     [
@@ -53,6 +54,7 @@ test('reads records with one value, and refuses others', () => {
       ],
     ],
   );
+
   for (const wrong of [
     {},
     { value: 1, text: 'x' },

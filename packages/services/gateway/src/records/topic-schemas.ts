@@ -72,12 +72,14 @@ export class TopicSchemas {
     const subjects = [hasKeys ? `${topic}-key` : undefined, `${topic}-value`];
     const isKnown = subjects.every((subject) => subject === undefined || this.#recent(subject) !== undefined);
     if (!isKnown) await checkPermission();
+
     const schemas = await Promise.all(
       subjects.map((subject) => (subject === undefined ? undefined : this.#latest(subject))),
     );
     if (schemas.every((schema) => schema === undefined)) return records;
     if (isKnown) await checkPermission();
     const [writeKey, writeValue] = await Promise.all(schemas.map((schema) => schema && this.#codec.writer(schema)));
+
     return mapSliced(this.#clock, records, (record, index) => {
       const encoded = (part: Part, write: JsonWriter | undefined): Field => {
         try {
@@ -177,6 +179,7 @@ function hasPrefix(bytes: Uint8Array): boolean {
 function encodeField(record: RecordToWrite, part: Part, write: JsonWriter): Field {
   const field = record[part];
   if (field == null) return field;
+
   const bytes =
     typeof field === 'string' ? Buffer.from(field) : Buffer.from(field.buffer, field.byteOffset, field.length);
   const hasHeader = (): boolean =>
@@ -186,6 +189,7 @@ function encodeField(record: RecordToWrite, part: Part, write: JsonWriter): Fiel
   if (hasPrefix(bytes) || hasHeader()) return field;
   if (bytes.length > MAX_JSON_BYTES) throw new TypeError(`JSON may have at most ${MAX_JSON_BYTES} bytes`);
   if (!isUtf8(bytes)) throw new TypeError('it is neither JSON nor bytes that name a schema');
+
   const text = withinJsonLimits(bytes.toString());
   // Keys arrive as plain text: `customer-7` for a string schema, but `7` or `{"id":7}` for others. So try the key as a string first, and then as JSON.
   if (part === 'key' && !/^\s*[[{]/.test(text))
@@ -194,6 +198,7 @@ function encodeField(record: RecordToWrite, part: Part, write: JsonWriter): Fiel
     } catch (error) {
       if (!isJson(text)) throw error;
     }
+
   if (!isJson(text)) throw new TypeError('it is not JSON');
   return write(parseExactJson(text));
 }

@@ -60,10 +60,12 @@ function* parseInSteps(body: Uint8Array): Steps<unknown> {
     checkSize(end - start);
     return buffer.toString('utf8', start, end);
   };
+
   const records: unknown[] = [];
   const rest: string[] = [];
   let restAt = 0;
   let stepAt = 0;
+
   for (const [start, end] of recordsIn(body)) {
     if (end - stepAt >= STEP_BYTES) {
       stepAt = end;
@@ -76,6 +78,7 @@ function* parseInSteps(body: Uint8Array): Steps<unknown> {
     records.push(parseExactJson(withinJsonLimits(textOf(start, end))));
     restAt = end;
   }
+
   yield;
   const outline = Buffer.from(rest.join('') + textOf(restAt, body.length));
   return withRecords(parse(outline), records);
@@ -87,17 +90,20 @@ function* recordsIn(body: Uint8Array): Generator<readonly [start: number, end: n
   const openers: (number | undefined)[] = [];
   let depth = 0;
   let record: { readonly start: number; readonly depth: number } | undefined;
+
   const isInList = (): boolean =>
     (depth === 1 && openers[0] === OPEN_LIST) ||
     (depth === 2 && openers[0] === OPEN_OBJECT && openers[1] === OPEN_LIST);
   let isInString = false;
   let nextStepAt = STEP_BYTES;
+
   for (let at = 0; at < body.length; at++) {
     const byte = body[at];
     if (at >= nextStepAt) {
       nextStepAt += STEP_BYTES;
       yield [at, at];
     }
+
     if (isInString) {
       if (byte === BACKSLASH) at++;
       else if (byte === QUOTE) isInString = false;

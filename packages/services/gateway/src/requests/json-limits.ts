@@ -21,6 +21,7 @@ export function withinJsonLimits(text: string): string {
   let depth = 0;
   let values = 0;
   let isInString = false;
+
   for (let at = 0; at < text.length; at++) {
     const code = text.charCodeAt(at);
     if (code === QUOTE) isInString = !isInString;
@@ -33,6 +34,7 @@ export function withinJsonLimits(text: string): string {
     if (values > MAX_VALUES)
       throw new HttpError(413, `a record in JSON may have at most ${MAX_VALUES} values; send a larger one as bytes`);
   }
+
   return text;
 }
 

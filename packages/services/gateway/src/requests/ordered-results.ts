@@ -41,6 +41,7 @@ export class OrderedResults<Item, Result> implements AsyncIterable<Result> {
   /** @throws any error of `items` or `start`, which is thrown after the results of all earlier items. */
   async *[Symbol.asyncIterator](): AsyncGenerator<Result> {
     void this.#read();
+
     try {
       for (;;) {
         const next = this.#pending[0];
@@ -55,6 +56,7 @@ export class OrderedResults<Item, Result> implements AsyncIterable<Result> {
         this.#notify();
         yield result;
       }
+
       if (this.#failure !== undefined) throw this.#failure.error;
     } finally {
       this.#isEnded = true;
@@ -64,6 +66,7 @@ export class OrderedResults<Item, Result> implements AsyncIterable<Result> {
 
   async #read(): Promise<void> {
     let busyMs = 0;
+
     try {
       for await (const item of this.#items) {
         if (this.#isEnded) return;
@@ -77,12 +80,14 @@ export class OrderedResults<Item, Result> implements AsyncIterable<Result> {
           busyMs = 0;
           await nextTurn(this.#clock);
         }
+
         while (!this.#isEnded && (this.#pendingBytes > MAX_PENDING_BYTES || this.#pending.length > MAX_PENDING))
           await this.#change.promise;
       }
     } catch (error) {
       this.#failure = { error };
     }
+
     this.#isEnded = true;
     this.#notify();
   }

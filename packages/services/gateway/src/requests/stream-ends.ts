@@ -51,12 +51,14 @@ async function* expiring<Item>(items: AsyncIterable<Item>, caller: Caller, clock
   const { expiresAtMs = Number.POSITIVE_INFINITY, isRevoked, credentials } = caller;
   const end = new AbortController();
   const revoked = (): HttpError => new HttpError(401, 'the credentials are no longer valid');
+
   const check = (): void => {
     const leftMs = expiresAtMs - clock.nowMs();
     if (leftMs <= 0) end.abort(new HttpError(401, `the ${credentials?.kind ?? 'certificate'} has expired`));
     else if (isRevoked?.() === true) end.abort(revoked());
     else timer = clock.after(Math.min(leftMs, CHECK_INTERVAL_MS), check);
   };
+
   let timer = clock.after(MIN_LIFETIME_MS, check);
   try {
     for await (const item of untilStopped(items, end.signal)) {

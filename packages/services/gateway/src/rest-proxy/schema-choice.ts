@@ -34,6 +34,7 @@ export async function findSchema(
 ): Promise<ChosenSchema> {
   const { id, definition, version, subjectOf } = choice;
   await permission.checkTopic();
+
   // The subject selects the schema context in which the ID is looked up. With a record name strategy, the real subject depends on the schema, which is not known yet. So this first guess uses an empty record name.
   const likelySubject = id === undefined ? '' : await subjectOf(async () => '');
   const byId =
@@ -46,16 +47,19 @@ export async function findSchema(
     const found = await schemas.lookUp(subject, byId).catch(failed(`fetching schema version. subject = ${subject}`));
     return { subject, schema: { ...byId, version: found.version } };
   }
+
   if (definition !== undefined)
     return {
       subject,
       schema: await schemas.register(subject, definition).catch(failed(`registering schema. subject = ${subject}`)),
     };
+
   if (version === undefined)
     return {
       subject,
       schema: await schemas.latest(subject).catch(failed(`fetching latest schema version. subject = ${subject}`)),
     };
+
   const schema = await schemas.version(subject, version).catch((error: unknown) => {
     if (!(error instanceof RegistryError) || error.status !== 404) throw error;
     throw new RestError(400, `Bad Request: Schema does not exist for subject: ${subject}, version: ${version}`);

@@ -16,6 +16,7 @@ const CLASSIC = 'Classic';
 
 export function adminService({ clients }: GatewayContext): ServiceImpl<typeof AdminService> {
   const adminOf = ({ values }: HandlerContext): Admin => clients.of(callerIn(values)).admin();
+
   return {
     async listTopics({ includeInternal }, call) {
       const topics = await adminOf(call).listTopics({ includeInternal, signal: call.signal });
@@ -82,6 +83,7 @@ async function describeTopic(
   const readable = partitions
     .filter(({ leader }) => leader !== null)
     .map(({ partition }) => ({ topic: name, partition }));
+
   const offsetsAt = async (at: 'earliest' | 'latest'): Promise<Map<number, bigint>> => {
     const found = await admin.listOffsets(
       readable.map((partition) => ({ ...partition, at })),
@@ -90,6 +92,7 @@ async function describeTopic(
     return new Map(found.map(({ partition, offset }) => [partition, BigInt(offset)]));
   };
   const [earliest, latest] = await Promise.all([offsetsAt('earliest'), offsetsAt('latest')]);
+
   return {
     name,
     topicId,
@@ -120,6 +123,7 @@ async function describeGroup(
   if (listed === undefined) throw new ConnectError(`group ${groupId} does not exist`, Code.NotFound);
   const { members, state } = await describeMembers(admin, listed, signal);
   const lags = await (listed.type === 'Share' ? shareLags : consumerLags)(admin, groupId, signal);
+
   return {
     groupId,
     type: listed.type ?? CLASSIC,

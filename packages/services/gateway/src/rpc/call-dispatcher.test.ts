@@ -17,6 +17,7 @@ async function start(
 ) {
   const byPath = new Map(handlers.map((handler) => [handler.requestPath, handler]));
   const dispatcher = new CallDispatcher({ clock: systemClock, handlers: byPath, logger: silentLogger, stallMs: 200 });
+
   const server = new HttpServer({
     host: '127.0.0.1',
     port: 0,
@@ -30,6 +31,7 @@ async function start(
       },
     ],
   });
+
   await server.start();
   t.after(() => server.stop(0));
   return createClient(

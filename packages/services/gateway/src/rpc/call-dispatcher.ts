@@ -43,9 +43,11 @@ export class CallDispatcher {
     if (outgoing.hasHeader('access-control-allow-origin'))
       outgoing.setHeader('access-control-expose-headers', cors.exposedHeaders.join(', '));
     const { handlers, logger } = this.#options;
+
     // Drop the query, because the path is logged and the query may contain secrets.
     const path = incoming.url?.split('?', 1)[0] ?? '';
     const handler = handlers.get(path);
+
     try {
       const request = universalRequestFromNodeRequest(incoming, outgoing, undefined, values);
       const response = await handler?.({ ...request, body: this.#bodyOf(handler, request, reserve) });
@@ -72,6 +74,7 @@ export class CallDispatcher {
     const isWhole = method.methodKind === 'unary' || method.methodKind === 'server_streaming';
     // Join small chunks, because the library keeps each chunk of a whole body as a separate object.
     const collected = new ByteCollector();
+
     try {
       for await (const chunk of body as AsyncIterable<Uint8Array>) {
         if (isWhole) reserve(chunk.length);

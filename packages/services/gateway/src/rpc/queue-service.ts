@@ -24,6 +24,7 @@ export function queueService({ queues }: RpcContext): ServiceImpl<typeof QueueSe
       const caller = callerIn(values);
       if (topic === '' || groupId === '') throw invalid('topic and group_id are required');
       if (maxRecords < 1 || maxRecords > MAX_RECORDS) throw invalid(`max_records must be 1 to ${MAX_RECORDS}`);
+
       const acquired = await queues.acquire({
         caller,
         topic,
@@ -38,6 +39,7 @@ export function queueService({ queues }: RpcContext): ServiceImpl<typeof QueueSe
         await queues.settle(caller, receipts, 'release');
         throw signal.reason;
       }
+
       const records = acquired.map(({ record, receipt }) => ({
         record: recordMessage(record),
         receipt,

@@ -61,6 +61,7 @@ export function recordService(context: RpcContext, stopping: AbortSignal): Servi
       const caller = callerIn(values);
       const { cursor, close } = await context.streams.open(caller, topic, parseStart(start));
       end.addEventListener('abort', close, { once: true });
+
       try {
         yield { cursor: cursor.id };
         for await (const taken of untilExpired(cursor.batches(end), caller, context.clock)) {
@@ -75,9 +76,11 @@ export function recordService(context: RpcContext, stopping: AbortSignal): Servi
             records.push(record);
             size += record.size;
           }
+
           // Send a response even without records, so that a disconnected client is noticed.
           if (!end.aborted) yield { records: records.map(({ record }) => recordMessage(record)), cursor: cursor.id };
         }
+
         throw end.reason;
       } finally {
         end.removeEventListener('abort', close);
@@ -129,12 +132,14 @@ async function write(
     const written = await context.keyedWrites.write({ caller, idempotencyKey, topic, records, request });
     return { records: written.records.map(positionOf) };
   }
+
   const producer = context.clients.of(caller).producer();
   // The signal drops records that are still queued when their client disconnects. Otherwise they could fill the memory.
   const results = await Promise.allSettled(records.map((record) => producer.send({ ...record, topic }, { signal })));
   const failed = results.find((result) => result.status === 'rejected');
   if (failed === undefined)
     return { records: results.flatMap((result) => (result.status === 'fulfilled' ? [positionOf(result.value)] : [])) };
+
   const written = results.flatMap(({ status }, index) => (status === 'fulfilled' ? [index] : []));
   throw toRpcError(failed.reason, context.logger, written);
 }
@@ -149,6 +154,7 @@ async function startWrite(
   const failure = (error: unknown) => ({
     outcome: { case: 'failure' as const, value: failureIn(toRpcError(error, context.logger)) },
   });
+
   try {
     const checked = await validateRecords(context, caller, request);
     const result = write(context, caller, request, checked).then(

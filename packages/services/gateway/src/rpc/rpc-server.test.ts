@@ -12,9 +12,11 @@ test('a call uses the Kafka clients of its caller', async (t) => {
     callers.push(caller);
     return { admin: () => admin };
   };
+
   const context = { clients: { of }, clock: systemClock, logger: silentLogger } as unknown as RpcContext;
   const rpc = new RpcServer(context, new AbortController().signal);
   const caller: Caller = { ...ANONYMOUS_CALLER, credentials: { kind: 'token', token: 'secret' } };
+
   const server = new HttpServer({
     host: '127.0.0.1',
     port: 0,
@@ -26,6 +28,7 @@ test('a call uses the Kafka clients of its caller', async (t) => {
   });
   await server.start();
   t.after(() => server.stop(0));
+
   const response = await fetch(`http://127.0.0.1:${server.port}/skarab.v1.AdminService/ListTopics`, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },

@@ -17,6 +17,7 @@ test('the gateway describes all its routes', async () => {
       operationId,
     })),
   );
+
   assert.equal(operations.length, 88);
   assert.deepEqual(paths['/topics/{topic}/partitions/{partition}']?.['get']?.['parameters'], [
     { name: 'topic', in: 'path', required: true, schema: { type: 'string' } },
@@ -27,6 +28,7 @@ test('the gateway describes all its routes', async () => {
     operations.filter(({ summary }) => summary === undefined),
     [],
   );
+
   // Paths that differ only in the names of their parameters are invalid.
   const shapes = Object.keys(paths).map((path) => path.replaceAll(/\{\w+\}/g, '{}'));
   assert.equal(new Set(shapes).size, shapes.length);

@@ -32,8 +32,10 @@ test("reads Confluent's property file", () => {
     ]),
     environment,
   );
+
   const { http, ...others } = options;
   assert.deepEqual(http?.cors?.origins, ['*']);
+
   const common = {
     'client.id': 'gateway',
     'bootstrap.servers': 'kafka:9092',
@@ -43,6 +45,7 @@ test("reads Confluent's property file", () => {
   assert.deepEqual(Object.fromEntries(consumers), { ...common, 'fetch.max.wait.ms': '100' });
   assert.deepEqual(Object.fromEntries(producers), { ...common, 'compression.type': 'zstd' });
   assert.deepEqual(ignored, ['id', 'consumer.threads']);
+
   assert.deepEqual(others, {
     host: '0.0.0.0',
     port: 8085,

@@ -58,6 +58,7 @@ export function parseGatewayProperties(
   const settings = readSettings(gatewaySettings, properties);
   const { bootstrapServers, advertisedUrl, tokenMechanism, webhooksFile } = settings;
   const consumers = clientProperties('consumer', bootstrapServers, properties);
+
   return {
     consumers,
     producers: clientProperties('producer', bootstrapServers, properties),

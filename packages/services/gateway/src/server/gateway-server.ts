@@ -90,6 +90,7 @@ function gatewayLogic(options: GatewayOptions, service: ServiceContext): Service
   const { clock, random, logger, metrics } = service;
   const restProxy = resolveSettings(restProxySettings, options.restProxy ?? {});
   const cluster = { kafka, producers, admins };
+
   const clients = new CallerClients({
     cluster,
     passwordMechanism,
@@ -102,6 +103,7 @@ function gatewayLogic(options: GatewayOptions, service: ServiceContext): Service
   metrics.gauge('gateway_callers', 'Callers that have Kafka clients of their own', () => clients.count);
   const schemas = schemaRegistry && new SchemaRegistry({ latestTtlMs: LATEST_SCHEMA_MS, ...schemaRegistry });
   const nodes = new GatewayNodes({ kafka, clock, random, logger });
+
   const context: GatewayContext = {
     clients,
     nodes,
@@ -118,9 +120,11 @@ function gatewayLogic(options: GatewayOptions, service: ServiceContext): Service
       return options.advertisedUrl ?? (hostAndPort === undefined ? service.url() : `${scheme}://${hostAndPort}`);
     },
   };
+
   const features = startFeatures(context, { restProxy, webhooks });
   const health = new KafkaHealth({ admin: () => clients.of(ANONYMOUS_CALLER).admin(), clock, logger });
   const routes = features.flatMap((feature) => feature.routes ?? []);
+
   return {
     api: {
       routes: [...routes, ...descriptionRoutes([...service.healthRoutes, ...routes], clock)],

@@ -83,10 +83,12 @@ export class Queues {
    */
   async acquire({ caller, topic, group, max, waitMs, lockMs, signal }: AcquireRequest): Promise<AcquiredRecord[]> {
     const queue = this.#use(caller, { topic, group });
+
     try {
       const consumer = await queue.opening;
       // Other nodes must be able to reach this node before they see one of its receipts.
       await this.#context.nodes.open();
+
       const records = await consumer.acquire({ max, timeoutMs: waitMs, signal });
       const principal = formatPrincipal(caller.principal);
       const acquired = records.map((record) => {
@@ -147,6 +149,7 @@ export class Queues {
     const queues = this.#queues.get(client) ?? new Map<string, OpenQueue>();
     const key = JSON.stringify([name.topic, name.group]);
     let queue = queues.get(key);
+
     if (queue === undefined) {
       const user = formatPrincipal(caller.principal);
       const all = [...this.#queues.values()].flatMap((those) => [...those.values()]);
@@ -159,6 +162,7 @@ export class Queues {
       queues.set(key, queue);
       this.#queues.set(client, queues);
     }
+
     queue.uses++;
     queue.idle?.cancel();
     return queue;

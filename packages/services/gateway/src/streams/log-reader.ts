@@ -68,6 +68,7 @@ export class LogReader {
     const behind = next.flatMap((offset, partition) => (offset < to[partition]! ? [{ topic, partition, offset }] : []));
     const endMs = this.#clock.monotonicMs() + PART_MS;
     const isDone = (): boolean => behind.every(({ partition }) => next[partition]! >= to[partition]!);
+
     /** Polls the consumer's positions, because a gap at the end of the range produces no batch that would end the loop. */
     const check = (): void => {
       skipGaps(consumer, next);
@@ -76,6 +77,7 @@ export class LogReader {
     };
     const records: StreamRecord[] = [];
     let size = 0;
+
     try {
       consumer.assign(behind);
       check();
@@ -88,6 +90,7 @@ export class LogReader {
         }
         if (size >= PART_BYTES || isDone()) break;
       }
+
       return { records, next };
     } finally {
       stop.abort();

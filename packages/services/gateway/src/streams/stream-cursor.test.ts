@@ -22,6 +22,7 @@ test('slow, fast and resumed readers get each record once, in the order of its p
     const random = seededRandom(seed);
     const ends = Array.from({ length: PARTITIONS }, () => 0);
     const recent = new RecentRecords(MAX_BYTES, ends);
+
     const read = async ({ from, to }: LogRange) => {
       const partition = to.findIndex((end, i) => from[i]! < end);
       const count = 1 + random.int(3);
@@ -29,6 +30,7 @@ test('slow, fast and resumed readers get each record once, in the order of its p
       const next = from.map((offset, i) => (i === partition ? offset + offsets.length : offset));
       return { records: offsets.map((offset) => recordAt(partition, offset)), next };
     };
+
     const source = {
       topic: 't',
       kafka: {} as Kafka,
@@ -36,6 +38,7 @@ test('slow, fast and resumed readers get each record once, in the order of its p
       tailer: { recent, onChange: (call: () => void) => call() },
     };
     const readers = Array.from({ length: 3 }, () => ({ cursor: new StreamCursor(source, [...ends]), seen: [0, 0, 0] }));
+
     const take = async (reader: (typeof readers)[number]): Promise<void> => {
       for (const one of await reader.cursor.take()) {
         const { partition, offset } = one.record;
@@ -47,6 +50,7 @@ test('slow, fast and resumed readers get each record once, in the order of its p
         return;
       }
     };
+
     for (let step = 0; step < 300; step++) {
       const partition = random.int(PARTITIONS);
       if (random.int(2) === 0) recent.add(recordAt(partition, ends[partition]!++));
@@ -54,6 +58,7 @@ test('slow, fast and resumed readers get each record once, in the order of its p
       const reader = readers[random.int(3)]!;
       if (reader !== readers[0] || random.int(10) === 0) await take(reader);
     }
+
     for (const reader of readers) {
       for (let i = 0; i < 500 && reader.seen.join() !== ends.join(); i++) await take(reader);
       assert.deepEqual(reader.seen, ends);

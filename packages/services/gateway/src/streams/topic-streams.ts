@@ -48,6 +48,7 @@ export class TopicStreams {
     const start = await resolveStart(client.admin(), topic, from);
     const shared = this.#share(caller, client, topic);
     shared.streams++;
+
     try {
       const tailer = await shared.opening;
       const cursor = new StreamCursor({ topic, kafka: client.kafka, tailer, reader: this.#reader }, start);
@@ -78,6 +79,7 @@ export class TopicStreams {
     this.#tailers.set(client, topics);
     const known = topics.get(topic);
     if (known !== undefined) return known;
+
     // After a failure, forget this shared consumer. New streams then open a new one, while the current streams end with the error.
     const onFailed = (): void => this.#forget(client, topic, shared);
     const opening = TopicTailer.open({
@@ -90,6 +92,7 @@ export class TopicStreams {
       admin: () => clients.of(caller).admin(),
     });
     opening.catch(onFailed);
+
     const shared: SharedTailer = { opening, streams: 0 };
     topics.set(topic, shared);
     return shared;
@@ -125,17 +128,20 @@ async function resolveStart(admin: Admin, topic: string, from: string): Promise<
       partitions.map(({ partition }) => ({ topic, partition, at })),
       { isolationLevel: 'read_committed' },
     );
+
   const ends = (await list('latest')).map(({ offset }) => offset);
   // An offset beyond the end belongs to an earlier topic with this name, so the stream starts from the beginning.
   if (given !== undefined) return ends.map((end, partition) => (given[partition]! <= end ? given[partition]! : 0));
   if (from === 'latest') return ends;
   if (from === 'earliest') return ends.map(() => 0);
+
   const time = new Date(from);
   if (Number.isNaN(time.getTime()))
     throw new HttpError(
       400,
       `from=${from} must be earliest, latest, a time such as 2026-01-31T12:00:00Z, or an event ID`,
     );
+
   // Negative timestamps have other meanings in Kafka's protocol, and no record is that old.
   const found = await list(new Date(Math.max(0, time.getTime())));
   return ends.map((end, partition) => (found[partition]!.offset < 0 ? end : found[partition]!.offset));

@@ -73,6 +73,7 @@ export class OutgoingWebhookSender {
   async #run(): Promise<void> {
     const { name, webhook, kafka, logger } = this.#options;
     const { signal } = this.#stop;
+
     while (!signal.aborted) {
       const consumer = kafka.consumer({
         groupId: `webhook-${name}`,
@@ -82,6 +83,7 @@ export class OutgoingWebhookSender {
         autoOffsetReset: this.#settings.from,
         isolationLevel: 'read_committed' as const,
       });
+
       try {
         await Promise.all(Array.from({ length: PARALLEL }, () => this.#sendBatches(consumer)));
       } catch (error) {
@@ -112,6 +114,7 @@ export class OutgoingWebhookSender {
     const body = await this.#render(record, format);
     const endMs = clock.monotonicMs() + retryMs;
     let rejections = 0;
+
     for (let attempt = 0; batch.isCurrent; attempt++) {
       const headers = { 'content-type': TYPES[format], ...standardHeaders(id, body, webhook.secret, clock.nowMs()) };
       const delivery = await this.#endpoint.send(headers, body, this.#stop.signal);
@@ -119,6 +122,7 @@ export class OutgoingWebhookSender {
         this.#counters.delivered.add();
         return true;
       }
+
       if (this.#stop.signal.aborted) return false;
       this.#counters.failed.add();
       if (delivery.isRejected) rejections++;
@@ -127,8 +131,10 @@ export class OutgoingWebhookSender {
         await this.#sendToDlq(record, delivery.reason);
         return true;
       }
+
       await this.#wait(batch, retryDelayMs(attempt, delivery, random));
     }
+
     return false;
   }
 

@@ -27,15 +27,18 @@ export function webhooks(context: GatewayContext, keyedWrites: KeyedWrites, opti
     ([name, webhook]) => new OutgoingWebhookSender({ name, webhook, kafka, records, clock, random, logger, metrics }),
   );
   const route = kafkaRoutes(clock);
+
   const receive = route('POST /webhooks/:name', 'Receives a signed message', RECEIVE, async (request) => {
     const { params, headers } = request;
     const webhook = incoming.get(params['name']!);
     if (webhook === undefined) throw new HttpError(404, `there is no webhook ${params['name']}`);
+
     const { topic, signature, secret } = webhook;
     checkSignatureHeaders(signature, headers, clock.nowMs());
     const value = await request.bytes();
     const id = checkSignature(signature, { headers, body: value, secret, nowMs: clock.nowMs() });
     const kept = KEPT_HEADERS.flatMap((name) => (headers[name] === undefined ? [] : [[name, String(headers[name])]]));
+
     // The signature has already authorized the sender. Only the value is serialized: the key is the message's ID, whatever the topic's key schema.
     const [encoded] = (await topicSchemas?.encode(topic, [{ value }], async () => {})) ?? [];
     const { records: written } = await keyedWrites.write({
@@ -48,6 +51,7 @@ export function webhooks(context: GatewayContext, keyedWrites: KeyedWrites, opti
     });
     return written[0]!;
   });
+
   return {
     routes: [receive],
     close: async () => {

@@ -55,6 +55,7 @@ export class Player {
       ...(accept !== undefined && { accept }),
       ...(isChunked ? { 'transfer-encoding': 'chunked' } : { 'content-length': Buffer.byteLength(content) }),
     };
+
     const [incoming] = (await once(request(url, { method, headers, agent: false }).end(content), 'response')) as [
       IncomingMessage,
     ];

@@ -28,8 +28,10 @@ for (const [part, steps] of Object.entries(script))
       .trimEnd()
       .split('\n');
     assert.equal(lines.length, steps.length);
+
     const player = await Player.open(gateway.url);
     const described = new Set<string>();
+
     for (const [i, step] of steps.entries()) {
       const place = `${part}:${i + 1}`;
       const { outcome, made } = await player.play(step);
@@ -40,6 +42,7 @@ for (const [part, steps] of Object.entries(script))
         continue;
       }
       assert.deepEqual({ [place]: outcome }, { [place]: expected });
+
       // Later requests of a kind have forms that are accepted, but not described.
       const kind = `${step[0]} ${made.status}`;
       if (made.method !== 'HEAD') await compareWithDescription(described.has(kind) ? { ...made, request: '' } : made);

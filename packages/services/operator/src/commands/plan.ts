@@ -21,16 +21,19 @@ export async function plan(context: CommandContext): Promise<number> {
   const { operands, installation, print } = context;
   if (operands.length === 0)
     throw new StateError('name the files with the resources; /dev/stdin reads those of kubectl get -o yaml');
+
   const given = (await Promise.all(operands.map(readResources))).flat().map((resource) => {
     return { ...resource, metadata: { namespace: installation.namespace, ...resource.metadata } };
   });
   if (given.length === 0) throw new StateError('these files have no resource of kafka.strimzi.io or skarab.io');
+
   let isRejected = false;
   const report = (title: string, lines: readonly string[]): void => {
     isRejected ||= lines.some(isRejection);
     for (const line of [`${title}:`, ...(lines.length === 0 ? ['Nothing changes.'] : lines).map((one) => `  ${one}`)])
       print(line);
   };
+
   const clusterOf = (one: Resource) =>
     `${one.metadata.namespace}/${one.kind === KAFKA.kind ? one.metadata.name : labelOf(one, CLUSTER_LABEL)}`;
   const isOfCluster = ({ apiVersion, kind }: Resource): boolean =>
@@ -40,10 +43,12 @@ export async function plan(context: CommandContext): Promise<number> {
     const lines = await planCluster(new Names(namespace, name), resources, context).catch(formatRejection);
     report(`Kafka ${key}`, lines);
   }
+
   for (const resource of given.filter((one) => !isOfCluster(one))) {
     const lines = validateResource(resource);
     if (lines.length > 0) report(`${resource.kind} ${resource.metadata.namespace}/${resource.metadata.name}`, lines);
   }
+
   return isRejected ? 1 : 0;
 }
 
@@ -67,19 +72,23 @@ async function planCluster(
     return items.filter((object) => labelOf(object, CLUSTER_LABEL) === cluster);
   };
   const [running, runningPools] = [await api.get(KAFKA, namespace, cluster), await list(POOL)];
+
   const applied = <Type extends Resource>(kind: Kind<Type>, existing: readonly Type[]): Type[] => {
     const byName = new Map<string, Resource>(existing.map((one) => [one.metadata.name, one]));
     for (const one of given)
       if (one.kind === kind.kind) byName.set(one.metadata.name, { ...byName.get(one.metadata.name), ...one });
     return [...byName.values()] as Type[];
   };
+
   const [kafka] = applied<KafkaResource>(KAFKA, running ? [running] : []);
   if (kafka === undefined)
     throw new InvalidResourceError(
       `There is no such Kafka. Name its file too, or correct the label ${CLUSTER_LABEL} of the pool.`,
     );
+
   const findings = validateResource(kafka);
   if (findings.some(isRejection)) return findings;
+
   const objects = belongingTo(
     kafka,
     (await Promise.all([POD, PVC, CONFIG_MAP, SERVICE, ROUTE].map((kind) => list<KubeObject>(kind)))).flat(),
@@ -88,6 +97,7 @@ async function planCluster(
   const current: Installation = stored[INSTALLATION_KEY]
     ? JSON.parse(stored[INSTALLATION_KEY])
     : { ...own, image: "the operator's image" };
+
   const spec = buildClusterSpec(kafka, applied<PoolResource>(POOL, runningPools), {
     ...current,
     image: own.image || current.image,

@@ -105,6 +105,7 @@ export class ConnectApi {
       await objects.apply(CONFIG_MAP, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: target }, data }, owner);
       return;
     }
+
     if (command !== 'alter' && command !== 'reset')
       throw new InvalidResourceError(`The offsets have no command ${command}. Use list, alter or reset.`);
     if (state !== 'STOPPED')
@@ -112,6 +113,7 @@ export class ConnectApi {
         `Set the state of the connector ${name} to stopped, so that its offsets can change.`,
       );
     if (command === 'reset') return void (await this.#send('DELETE', path));
+
     const source = spec.alterOffsets?.fromConfigMap.name;
     const text = source && (await objects.fetch(CONFIG_MAP, namespace, source))?.data?.[key];
     if (!text) throw new InvalidResourceError(`Name a ConfigMap in alterOffsets that has the key ${key}.`);

@@ -76,6 +76,7 @@ async function reconcileConnector(resource: ConnectorResource, context: Reconcil
   const { name, annotations = {} } = resource.metadata;
   const connector = buildConnector(name, resource.spec);
   await FINALIZER.set(resource, true, context);
+
   const api = connectApiFor(connect, context);
   const { status: connectorStatus, problem, autoRestart } = await api.apply(connector, resource.status?.autoRestart);
   const commands: Record<string, (value: string) => Promise<void>> = {
@@ -88,12 +89,14 @@ async function reconcileConnector(resource: ConnectorResource, context: Reconcil
     await run(annotations[annotation]);
     await removeAnnotations(CONNECTOR, resource, [annotation], context);
   }
+
   const status = {
     connectorStatus,
     autoRestart,
     tasksMax: Number(connector.config['tasks.max']) || 1,
     topics: await api.topicsOf(name),
   };
+
   return {
     conditions: [problem === undefined ? READY : notReady(problem)],
     status,

@@ -27,9 +27,11 @@ export const mirrorMakerController: Controller<MirrorResource> = {
     // Change no connector until the rollout has finished, because a new connector may need files that only the new pods have.
     if (!pods.isReady || workload.spec.replicas === 0)
       return { ...pods, status: { ...pods.status, autoRestartStatuses: restarts } };
+
     const api = new ConnectApi(urlOf(resource, workload), context);
     for (const name of await api.names())
       if (isMirrorConnector(name) && !connectors.some((one) => one.name === name)) await api.delete(name);
+
     const results: ConnectorResult[] = [];
     for (const one of connectors)
       results.push(
@@ -38,6 +40,7 @@ export const mirrorMakerController: Controller<MirrorResource> = {
           restarts?.find(({ connectorName }) => connectorName === one.name),
         ),
       );
+
     if (results.every(({ status }) => status !== undefined)) await runCommands(resource, connectors, api, context);
     const problem = results.find((one) => one.problem !== undefined)?.problem;
     const status = {
@@ -45,6 +48,7 @@ export const mirrorMakerController: Controller<MirrorResource> = {
       connectors: results.flatMap((one) => one.status ?? []),
       autoRestartStatuses: results.flatMap((one) => one.autoRestart ?? []),
     };
+
     return {
       conditions: pods.conditions.with(0, problem === undefined ? READY : notReady(problem)),
       status,
@@ -68,6 +72,7 @@ async function runCommands(
       `The annotation ${annotation} must name one of: ${connectors.map((one) => one.name).join(', ')}.`,
     );
   };
+
   for (const annotation of [RESTART, RESTART_TASK]) {
     if (annotations[annotation] === undefined) continue;
     const [given, rest = ''] = annotations[annotation].split(':');
@@ -75,6 +80,7 @@ async function runCommands(
     await (annotation === RESTART ? api.restart(name, rest) : api.restartTask(name, rest));
     await removeAnnotations(MIRROR_MAKER, resource, [annotation], context);
   }
+
   if (annotations[OFFSETS] === undefined) return;
   const connector = named(annotations[OFFSETS_CONNECTOR], OFFSETS_CONNECTOR);
   await api.offsets(annotations[OFFSETS], connector, `${connector.name.replace('->', '--')}.json`, resource);

@@ -67,6 +67,7 @@ async function advance(
   const step = decideRebalance(resource, execution);
   await FINALIZER.set(resource, step.type === 'start' || execution?.isOpen === true, context);
   if (execution !== undefined) await reportProgress(resource, execution, context);
+
   switch (step.type) {
     case 'enter': {
       const { state, reason } = step;
@@ -107,6 +108,7 @@ async function propose(
     limitsOf(resource.spec),
   );
   await writeReport(resource, proposalReport(proposal), context);
+
   const { summary } = optimizationJson(proposal, rebalancer.settings);
   const status = {
     sessionId: `${generation}.${rebalancer.newId()}`,

@@ -69,6 +69,7 @@ async function reconcile(resource: TopicResource, context: ReconcileContext): Pr
     await FINALIZER.set(resource, false, context);
     return { conditions: [{ type: 'Unmanaged', status: 'True' }], status: {} };
   }
+
   const { kafka, connection } = await requireCluster(resource, context);
   checkTopicOwnership(resource, context.objects.list(TOPIC, context.namespace));
   const { admin } = connection;
@@ -76,6 +77,7 @@ async function reconcile(resource: TopicResource, context: ReconcileContext): Pr
   const wanted = toConfigStrings(config);
   const conditions = Object.keys(wanted).some(isThrottle) ? [READY, THROTTLES] : [READY];
   await FINALIZER.set(resource, true, context);
+
   const described = await admin.describeTopics(name).catch(ignoring(UNKNOWN));
   const existing = described && (await readTopic(admin, described, replicas).catch(ignoring(UNKNOWN)));
   if (described === undefined || existing === undefined) {
@@ -84,17 +86,20 @@ async function reconcile(resource: TopicResource, context: ReconcileContext): Pr
     if (created !== undefined) return { conditions, status: { topicName: name, topicId: created.topicId } };
     return { requeueAfterMs: STALE_BROKER_MS };
   }
+
   if (partitions !== undefined && partitions < existing.factors.length)
     throw new InvalidResourceError(
       `Kafka cannot remove partitions. Set spec.partitions to ${existing.factors.length} again.`,
       'NotSupported',
     );
+
   const other = existing.factors.find((factor) => factor !== (replicas ?? factor));
   if (other !== undefined && kafka.spec?.cruiseControl === undefined)
     throw new InvalidResourceError(
       `The topic has ${other} replicas. Set spec.replicas to that, or allow moves with spec.cruiseControl in the Kafka.`,
       'NotSupported',
     );
+
   await alter(admin, existing, wanted, partitions);
   const replicasChange = await changeReplicas(resource, other === undefined ? undefined : replicas, connection);
   return {

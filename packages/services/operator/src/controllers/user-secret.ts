@@ -37,6 +37,7 @@ export async function writeUserSecret(
     authentication!.type === 'tls'
       ? await certificateData(user, existing, kafka, signer, context)
       : await passwordData(user, existing, kafka, context);
+
   const metadata = buildMetadata(
     user.metadata.name,
     { 'app.kubernetes.io/name': 'strimzi-user-operator' },
@@ -89,12 +90,14 @@ async function certificateData(
   const { name } = user.metadata;
   if (name.length > MAX_NAME_LENGTH)
     throw new InvalidResourceError(`A user with a certificate needs a name of at most ${MAX_NAME_LENGTH} characters.`);
+
   const { validityMs, renewalMs } = buildCaPolicy({ ...kafka.spec?.clientsCa, ...user.spec?.authentication });
   const leftMs = expiryOf(existing, name, signer) - clock.nowMs();
   const isDue =
     leftMs < renewalMs && (leftMs < DAY_MS || isInWindow(kafka.spec?.maintenanceTimeWindows ?? [], clock.nowMs()));
   const ca = secretData({ 'ca.crt': signer.pem });
   if (!isDue && !isAnnotated(existing, FORCE_RENEW)) return { ...existing?.data, ...ca };
+
   const identity = await pki.issue(signer, { commonName: name, validityMs });
   // Keep the keystore password, because a client that reloads the keystore may still use the old one.
   const password = secretText(existing, 'user.password') || pki.password();

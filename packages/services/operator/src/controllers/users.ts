@@ -64,11 +64,13 @@ async function reconcile(resource: UserResource, context: ReconcileContext): Pro
     throw new InvalidResourceError(
       `The Kafka ${kafka.metadata.name} checks no ACLs. Give it an authorization of the type simple, or remove the user's.`,
     );
+
   checkPrivileges(username, acls, kafka);
   const hasSecret = authentication !== undefined && authentication.type !== 'tls-external';
   const existing = await context.objects.fetch(SECRET, context.namespace, name);
   if (hasSecret && existing !== undefined) checkOwner(existing, resource);
   await FINALIZER.set(resource, true, context);
+
   const secret = hasSecret
     ? await writeUserSecret(resource, existing, kafka, connection.ca('clients').current, context)
     : undefined;
@@ -76,11 +78,13 @@ async function reconcile(resource: UserResource, context: ReconcileContext): Pro
     await context.objects.delete(SECRET, existing);
   const former = resource.status?.username ?? username;
   if (former !== username) await revoke(admin, kafka, former);
+
   // Set ACLs and quotas before the password, so that they apply from the user's first connection.
   const changes = [
     hasAcls(kafka) && (await setAcls(admin, username, acls)),
     await setQuotas(admin, username, toKafkaQuotas(quotas)),
   ];
+
   // Kafka does not reveal passwords, so every reconciliation sets it. The salt is fixed, because a new salt would fail the SCRAM authentications in flight.
   if (username === name) await setPassword(admin, name, secretText(secret, 'password') ?? null, Buffer.from(uid!));
   return {

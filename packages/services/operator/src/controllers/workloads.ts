@@ -78,6 +78,7 @@ export async function runWorkload(workload: Workload, context: ReconcileContext)
   const policy = workload.peers === undefined ? objects.get(NETWORK_POLICY, namespace, name) : undefined;
   if (policy !== undefined && (isOwnedBy(policy, resource) || isFromStrimzi(policy, resource)))
     await objects.delete(NETWORK_POLICY, policy);
+
   const message = describeRolloutWait(workload, objects.get(STATEFUL_SET, namespace, name), context);
   const image = isStrimziImage(spec.image)
     ? [{ reason: 'Image', message: `${spec.image} is not a Skarab image, so the pods run ${installation.image}.` }]
@@ -85,6 +86,7 @@ export async function runWorkload(workload: Workload, context: ReconcileContext)
   const labelSelector = Object.entries(selectorOf(workload))
     .map((pair) => pair.join('='))
     .join();
+
   return {
     isReady: message === undefined,
     isInProgress: true,
@@ -124,6 +126,7 @@ function describeRolloutWait(
     [replicas, readyReplicas, updatedReplicas].every((count) => count === wanted)
   )
     return undefined;
+
   const name = nameOf(workload.resource, workload);
   for (let index = 0; index < wanted; index++) {
     const pod = objects.get(POD, namespace, `${name}-${index}`);
@@ -131,6 +134,7 @@ function describeRolloutWait(
       return `Delete the StrimziPodSet ${name}, so that its pods are replaced.`;
     if (!isReady(pod)) return `The pod ${name}-${index} ${describeUnreadyPod(pod, name)}.`;
   }
+
   return `Waiting for the StatefulSet ${name} to update its pods.`;
 }
 

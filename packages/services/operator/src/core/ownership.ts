@@ -80,6 +80,7 @@ export function withOwnership<Type extends KubeObject>(object: Type, owner: Kube
     [MANAGER_LABEL]: 'skarab-operator',
   };
   const given = { ...object.metadata.annotations, [OWNER]: `${owner.kind}/${name}` };
+
   const annotations = {
     ...given,
     [KEYS]: Object.keys({ ...labels, ...given })
@@ -87,6 +88,7 @@ export function withOwnership<Type extends KubeObject>(object: Type, owner: Kube
       .join(),
   };
   const metadata = { ownerReferences: [referenceTo(owner)], ...object.metadata, namespace, labels, annotations };
+
   // Leave `data` out of the digest, because a digest of a Secret's values would help an attacker to guess them.
   const revision = digestOf({ ...object, metadata, data: undefined });
   return { ...object, metadata: { ...metadata, annotations: { ...annotations, [REVISION]: revision } } };

@@ -87,6 +87,7 @@ export class ControllerManager {
     const { namespace, name } = object.metadata;
     const owner = ownerOf(object);
     const hasNewIntent = !isSame(triggeringMetadata(before), triggeringMetadata(after));
+
     for (const [controller, queue] of this.#queues) {
       const add = (target: string): void => queue.add(`${namespace}/${target}`);
       if (object.kind === controller.kind.kind && hasNewIntent) add(name);
@@ -100,6 +101,7 @@ export class ControllerManager {
         for (const one of [before, after]) if (one !== undefined) names(one, objects).forEach(add);
       }
     }
+
     if (object.kind === POD.kind && after?.metadata.deletionTimestamp && !before?.metadata.deletionTimestamp)
       void this.#terminating.check(namespace!);
     if (after === undefined) this.#terminating.released.delete(object.metadata.uid);
@@ -139,6 +141,7 @@ export class ControllerManager {
   #createQueue(controller: Controller): WorkQueue {
     const fieldSupport = new FieldValidator(controller.fieldSupport);
     const failures = new Map<string, number>();
+
     return new WorkQueue(this.#context.clock, controller.concurrency ?? 8, async (key) => {
       const [namespace, name] = key.split('/') as [string, string];
       const resource = this.#context.objects.get(controller.kind, namespace, name);
@@ -149,6 +152,7 @@ export class ControllerManager {
         return undefined;
       // Check an unmanaged resource again later: it becomes ours if Strimzi is uninstalled.
       if (!this.#isServed(resource, controller)) return BACKOFF.maxMs;
+
       const { requeueAfterMs, hasFailed } = await runReconciliation(
         controller,
         fieldSupport,
@@ -176,6 +180,7 @@ export class ControllerManager {
     const { namespace = '', name, uid } = metadata;
     logger.info({ kind, namespace, name, reason }, message);
     const time = formatTimestamp(clock.nowMs());
+
     const event = {
       apiVersion: 'v1',
       kind: 'Event',
@@ -189,6 +194,7 @@ export class ControllerManager {
       reason,
       message: message.slice(0, 1000),
     };
+
     await objects
       .create(EVENT, event)
       .catch((error: Error) => logger.debug({ error: error.message }, 'Cannot record an event'));

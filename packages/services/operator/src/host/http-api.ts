@@ -111,6 +111,7 @@ export class HttpApi implements KubernetesApi {
     };
     const body = await this.#send('GET', queryPath(kind, selection, query), signal);
     const input = Readable.from(body.stream()!);
+
     try {
       for await (const line of createInterface({ input })) {
         const event = parse(line);
@@ -154,6 +155,7 @@ export class HttpApi implements KubernetesApi {
     const { server = NO_SERVER, skipTLSVerify } = this.#config.getCurrentCluster() ?? {};
     if (server === NO_SERVER && !skipTLSVerify)
       throw new StateError('no Kubernetes cluster is configured; set KUBECONFIG, or name a file with --kubeconfig');
+
     const { baseServer, httpApi } = this.#config.makeApiClient(GenericApi).configuration;
     const request = baseServer.makeRequestContext(path, method as HttpMethod);
     await this.#config.applySecurityAuthentication(request);
@@ -164,6 +166,7 @@ export class HttpApi implements KubernetesApi {
       request.setHeaderParam('content-type', method === 'PATCH' ? 'application/merge-patch+json' : 'application/json');
       request.setBody(JSON.stringify(content));
     }
+
     const { httpStatusCode, body } = await httpApi
       .send(request)
       .toPromise()
@@ -173,6 +176,7 @@ export class HttpApi implements KubernetesApi {
         });
       });
     if (httpStatusCode < 300) return body;
+
     const text = await body.text();
     throw new ApiError(
       httpStatusCode,

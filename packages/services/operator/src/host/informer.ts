@@ -102,6 +102,7 @@ export class Informer {
     const ended = new AbortController();
     const end = (): void => ended.abort();
     let timer = clock.after(SILENCE_MS, end);
+
     const onEvent = ({ type, object }: WatchEvent): void => {
       timer.cancel();
       timer = clock.after(SILENCE_MS, end);
@@ -109,6 +110,7 @@ export class Informer {
       if (type === 'DELETED') this.deleted(object);
       else if (type !== 'BOOKMARK') this.#put(object);
     };
+
     signal.addEventListener('abort', end);
     try {
       await api.watch(this.#kind, this.#selection, version, onEvent, ended.signal);

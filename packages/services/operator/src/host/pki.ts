@@ -85,6 +85,7 @@ export class Pki {
       certificate: new X509Certificate(signer.pem),
     });
     const { pem, notAfterMs } = certificateOf(certificate);
+
     return {
       key,
       chain: [pem, ...signer.chain.map((one) => one.pem)].join(''),
@@ -105,6 +106,7 @@ export class Pki {
       writeCertificate({ ...request, ...this.#validity(validityMs) }, { key: createPrivateKey(key) }),
     );
     if (previous === undefined) return { ...own, key, chain: [] };
+
     const issuer = { key: createPrivateKey(previous.key), certificate: new X509Certificate(previous.pem) };
     const crossCertificate = writeCertificate(
       { ...request, ...this.#validity(previous.notAfterMs - this.#clock.nowMs()) },

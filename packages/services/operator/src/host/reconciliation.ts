@@ -32,6 +32,7 @@ export async function runReconciliation(
       if (message !== undefined)
         await context.event({ reason, message }, result.isInProgress && type !== 'Warning' ? 'Normal' : 'Warning');
   };
+
   try {
     const result = await callController(controller, resource, errors, context);
     await report(result);
@@ -81,6 +82,7 @@ export async function writeStatus(
   // Read the resource again: the reconciliation may have changed it, or removed its last finalizer and so deleted it.
   const latest = context.objects.get(kind, context.namespace, resource.metadata.name);
   if (latest === undefined || latest.metadata.uid !== resource.metadata.uid) return [];
+
   const previous = latest.status?.conditions ?? [];
   const conditions = withTimes(result.conditions ?? previous, previous, context.clock.nowMs());
   const status = {

@@ -134,6 +134,7 @@ export class MemoryApi implements KubernetesApi {
   ): Promise<void> {
     this.#note('watch', kind, '');
     if (Number(version) < this.#compacted) throw new ApiError(410, 'too old resource version');
+
     const { promise, resolve } = Promise.withResolvers<void>();
     let isDead = this.dropsWatches;
     const send = (event: WatchEvent): void => {
@@ -142,6 +143,7 @@ export class MemoryApi implements KubernetesApi {
     };
     for (const event of this.#history) if (Number(event.object.metadata.resourceVersion) > Number(version)) send(event);
     this.#watches.add(send);
+
     const timer = this.#clock.after(WATCH_SECONDS * 1000, () => {
       if (isDead || this.dropsWatches) return;
       onEvent({
@@ -212,6 +214,7 @@ export class MemoryApi implements KubernetesApi {
       generation = 0,
     } = before?.metadata ?? {};
     const isNewSpec = before === undefined || !isSame(before['spec'], next['spec']);
+
     const object = copy({
       ...next,
       metadata: {
@@ -222,6 +225,7 @@ export class MemoryApi implements KubernetesApi {
         generation: generation + Number(isNewSpec),
       },
     });
+
     this.#objects.set(keyOf(object.kind, object.metadata.namespace, object.metadata.name), object);
     this.#emit(before === undefined ? 'ADDED' : 'MODIFIED', object);
     if (object.metadata.deletionTimestamp && before?.metadata.finalizers?.length && !object.metadata.finalizers?.length)

@@ -98,6 +98,7 @@ export class KafkaModel implements NodeClient {
     const live = this.#liveVoters();
     if (live.length * 2 <= this.voters.length) this.leaderId = undefined;
     else if (!live.includes(this.leaderId!)) [this.leaderId, this.elections] = [live[0], this.elections + 1];
+
     for (const process of this.processes.values()) {
       const { id, startedMs } = process;
       if (!has(process, 'broker') || this.leaderId === undefined) continue;
@@ -106,12 +107,14 @@ export class KafkaModel implements NodeClient {
         for (const one of this.partitions) if (one.leader !== id) one.isr = one.isr.filter((other) => other !== id);
         continue;
       }
+
       if (!this.isServing(id) || nowMs < startedMs + (this.catchUpMs.get(id) ?? 4000)) continue;
       for (const one of this.partitions.filter(({ replicas, isr }) => replicas.includes(id) && !isr.includes(id))) {
         one.isr.push(id);
         one.leader ??= id;
       }
     }
+
     if (this.#move === undefined || nowMs < this.#move.endMs) return;
     this.#move.end();
     this.#move = undefined;
@@ -221,6 +224,7 @@ export class KafkaModel implements NodeClient {
       isFetching: this.#processOf(voter) !== undefined,
       isCaughtUp: live.includes(voter.id),
     }));
+
     const observers = this.processes
       .values()
       .filter((process) => !this.voters.some((voter) => this.#processOf(voter) === process))

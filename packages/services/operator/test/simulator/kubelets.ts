@@ -85,6 +85,7 @@ export class Kubelets {
       ([, id, directoryId]) => ({ id: Number(id), directoryId: directoryId! }),
     );
     const volume = pvc?.metadata.uid ?? uid!;
+
     const directoryId = getOrInsert(this.#volumes, volume, () => {
       const own = initialVoters.find((voter) => voter.id === id)?.directoryId;
       if ([...this.#volumes.values()].includes(own!))

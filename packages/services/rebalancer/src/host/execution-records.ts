@@ -57,6 +57,7 @@ export async function saveStart(
   for (const part of serializeProposal(proposal)) await lease.put(`proposal/${status.id}/${parts++}`, part);
   const previous = latestExecution(lease.store);
   const { operation, namedBrokers, brokers } = proposal;
+
   const listed = (kind: string, before: readonly number[] | undefined, field: 'replicas' | 'leaders'): number[] => {
     const gaining = brokers.filter((broker) => broker.after[field] > broker.before[field]).map(({ id }) => id);
     return [
@@ -66,6 +67,7 @@ export async function saveStart(
       ]),
     ];
   };
+
   const record: ExecutionRecord = {
     status,
     limits,
@@ -77,6 +79,7 @@ export async function saveStart(
     removedBrokers: listed('remove-brokers', previous?.removedBrokers, 'replicas'),
     demotedBrokers: listed('demote-brokers', previous?.demotedBrokers, 'leaders'),
   };
+
   await lease.put(EXECUTION, record);
   await lease.store.deleteObsolete(
     (name) => name.startsWith('proposal/') && !name.startsWith(`proposal/${status.id}/`),
@@ -107,6 +110,7 @@ export async function loadProposal(
   const slice = new TimeSlice(clock);
   const values: unknown[] = [];
   let rest = '';
+
   for (let part = 0; part < record.parts && (hasMoves || values.length === 0); part++) {
     const text = store.get<string>(`proposal/${record.status.id}/${part}`);
     if (text === undefined)
@@ -116,5 +120,6 @@ export async function loadProposal(
     for (const line of lines) values.push(JSON.parse(line));
     if (slice.isOver) await slice.renew();
   }
+
   return { ...(values[0] as Proposal), moves: hasMoves ? (values.slice(1) as Proposal['moves']) : [] };
 }

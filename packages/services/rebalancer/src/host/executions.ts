@@ -68,6 +68,7 @@ export class Executions {
           throw new RebalanceError('BUSY', 'Another execution has not ended. Wait for its end, resume it, or stop it');
       };
       throwIfRunning();
+
       return this.#underLease(store, async (lease) => {
         throwIfRunning();
         const { progress } = new Execution(proposal.moves, limits, 0);

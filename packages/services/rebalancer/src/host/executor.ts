@@ -81,6 +81,7 @@ export class Executor {
     const context = this.#context;
     const execution = this.#execution;
     if (isStopRequested(this.#lease.store, this.status.id)) execution.stop();
+
     const moves = execution.watched();
     const snapshot = await readCluster(context, selectionOf(moves));
     if (this.#previous !== undefined) deriveBrokerRates(this.#previous, snapshot);
@@ -88,12 +89,14 @@ export class Executor {
     const nowMs = context.clock.monotonicMs();
     const step = await finishInSlices(execution.step(moves, snapshot, nowMs), context.clock, signal);
     this.#rate.follow(snapshot.brokers, step.copying, nowMs);
+
     // Skip the throttles after a fatal error. Setting them may be what failed, and the moves must still be cancelled.
     if (this.#errors.length === 0) await this.#throttles.apply(step, this.#rate.value, snapshot.brokers);
     signal.throwIfAborted();
     await sendStep(context, this.#lease, execution, step);
     const { progress, notes } = execution;
     this.#start ??= { progress, atMs: nowMs };
+
     const leftMs = timeLeftMs(
       progress,
       this.#start.progress,

@@ -44,12 +44,14 @@ export async function readCluster(context: HostContext, selection?: Selection): 
   const { holders, led } = await finishInSlices(indexByBroker(topics, selection), context.clock);
   const readMs = context.clock.monotonicMs();
   const limit = new ConcurrencyLimit(BROKERS_AT_ONCE);
+
   const ifItResponds = <Result>(work: Promise<Result>): Promise<Result | undefined> =>
     work.catch((error: unknown) => {
       if (!(error instanceof KafkaError) || !error.retriable) throw error;
       context.logger.debug({ error: error.message }, 'A broker does not respond');
       return undefined;
     });
+
   const read = async ({ brokerId: id, host, rack, isFenced }: (typeof nodes)[number]): Promise<BrokerState> => {
     const broker = { id, host, rack, isAlive: !isFenced, disks: [] };
     if (isFenced || (selection !== undefined && !selection.brokers.has(id) && !holders.has(id))) return broker;
@@ -59,6 +61,7 @@ export async function readCluster(context: HostContext, selection?: Selection): 
       await ifItResponds(readOffsets(context, id, led.get(id)));
     return { ...broker, ...logs, latencyMs: await ifItResponds(probe(context, id)) };
   };
+
   const brokers = await Promise.all(nodes.map((node) => limit.run(() => read(node))));
   for (const id of holders.difference(new Set(brokers.map((broker) => broker.id))))
     brokers.push({ id, host: '', rack: null, isAlive: false, disks: [] });
@@ -92,6 +95,7 @@ async function readLogs(
   const response = await call(BROKER_TIMEOUT_MS).sendOnce(broker, describeLogDirsApi, request);
   checkResponse(response.errorCode);
   let unknownReplicas = 0;
+
   for (const [disk, result] of response.results.entries()) {
     for (const { name, partitions } of result.topics) {
       const topic = topics.get(name);
@@ -105,6 +109,7 @@ async function readLogs(
       }
     }
   }
+
   return { disks: response.results.map(diskOf), counters: readCounters(BROKER_COUNTERS, response), unknownReplicas };
 }
 
@@ -146,6 +151,7 @@ async function readOffsets({ call }: HostContext, broker: number, led: readonly 
     return found;
   };
   if (led.length === 0) return;
+
   const [ends, starts] = [await offsetsAt(LATEST), await offsetsAt(EARLIEST)];
   for (const { name, state } of led) {
     const [start, end] = [starts, ends].map((offsets) => offsets.get(`${name}-${state.partition}`));

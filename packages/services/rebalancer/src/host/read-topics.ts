@@ -24,11 +24,13 @@ export async function readTopics(context: HostContext, names?: readonly string[]
   const ongoing = await listReassignments(context.call());
   const byName = new Map(ongoing.map((one) => [`${one.topic}-${one.partition}`, one]));
   const topics = new Map<string, TopicState & { partitions: PartitionState[] }>();
+
   for (const chunk of names === undefined ? [[]] : chunksOf(names.toSorted(), TOPICS_PER_REQUEST)) {
     for await (const { name, topicId: id, partitions, errorCode } of describePages(context, chunk)) {
       if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) continue;
       checkResponse(errorCode);
       const topic = getOrInsert(topics, id, () => ({ name: name!, id, minInSyncReplicas: 1, partitions: [] }));
+
       for (const { partitionIndex: partition, leaderId, replicaNodes, isrNodes, offlineReplicas } of partitions) {
         const moving = byName.size === 0 ? undefined : byName.get(`${name}-${partition}`);
         topic.partitions[partition] = {
@@ -45,6 +47,7 @@ export async function readTopics(context: HostContext, names?: readonly string[]
       }
     }
   }
+
   // Drop a topic that was recreated between two pages, which shows as a topic ID without partition 0.
   const whole = [...topics.values()].filter(({ partitions }) => partitions[0] !== undefined);
   for (const chunk of chunksOf(whole, TOPICS_PER_REQUEST)) await readMinInSync(context, chunk);

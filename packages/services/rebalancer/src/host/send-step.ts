@@ -30,20 +30,24 @@ export async function sendStep(
         execution.onRejected(move, outcome.message.replace(/\.$/, ''));
       return false;
     });
+
   const reassign = async (moves: readonly Move[], replicasOf: (move: Move) => readonly number[] | null) => {
     if (moves.length === 0) return [];
     const targets = moves.map((move) => ({ topic: move.topic, partition: move.partition, replicas: replicasOf(move) }));
     return accepted(moves, await alterReassignments(await call(), targets));
   };
+
   const rejected = new Set<Move>();
   for (const [brokerId, placements] of Map.groupBy(step.placements, ([, disk]) => disk.brokerId)) {
     const moves = placements.map(([move]) => move);
     const placed = accepted(moves, await alterLogDirs(await call(), brokerId, placements));
     for (const move of moves) if (!placed.includes(move)) rejected.add(move);
   }
+
   for (const move of step.reverted) if (!rejected.has(move)) execution.onCancelled(move);
   const cancelled = await reassign(step.cancellations, () => null);
   for (const move of cancelled) execution.onCancelled(move);
+
   // Restore the original replica order. A cancellation reorders the old replicas, which would change the preferred leader.
   await reassign(cancelled, ({ from }) => from);
   const starting = step.reassignments.filter((move) => !rejected.has(move));
@@ -67,6 +71,7 @@ async function alterLogDirs(
   }));
   const { results } = await access.sendOnce(brokerId, alterReplicaLogDirsApi, { dirs });
   const errors = new Map<string, KafkaError>();
+
   for (const { topicName, partitions } of results) {
     for (const result of partitions) {
       const error = errorIn(result);
@@ -74,5 +79,6 @@ async function alterLogDirs(
         errors.set(`${topicName}-${result.partitionIndex}`, error);
     }
   }
+
   return errors;
 }

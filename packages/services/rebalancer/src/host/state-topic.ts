@@ -22,6 +22,7 @@ export async function createStateTopic(context: HostContext, name: string, propo
     brokers: new Set(proposal.brokers.map(({ id }) => id)),
   });
   const replicas = new Map(proposal.brokers.map(({ id, after }) => [id, after.replicas]));
+
   const staying = brokers
     .flatMap(({ id, rack, disks }) => {
       const disk = disks.find(({ path, isOnline, isCordoned }) => isOnline && !isCordoned && !isEmptied(id, path));
@@ -32,12 +33,14 @@ export async function createStateTopic(context: HostContext, name: string, propo
   const chosen = Array.from({ length: STATE_REPLICAS }, (_, round) => racks.flatMap((rack) => rack[round] ?? []))
     .flat()
     .slice(0, STATE_REPLICAS);
+
   for (const { id, path } of chosen) {
     if (!proposal.emptied.some(({ brokerId }) => brokerId === id)) continue;
     // Choose the log directory in advance. The broker remembers it until it gets the replica.
     const dirs = [{ path, topics: [{ name, partitions: [0] }] }];
     await context.call().sendTo(id, alterReplicaLogDirsApi, { dirs });
   }
+
   const topic = { name, assignment: [chosen.map(({ id }) => id)], configs: STATE_TOPIC_CONFIGS };
   const [outcome] = (await createTopics(context.call(), [topic])).values();
   if (outcome instanceof KafkaError && outcome.code !== 'TOPIC_ALREADY_EXISTS') throw outcome;

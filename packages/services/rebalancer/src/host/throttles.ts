@@ -93,6 +93,7 @@ export class Throttles {
     const responding = brokers.filter(({ disks }) => disks.length > 0);
     const nodes = responding.map(({ id }): Resource => ({ type: 'BROKER', name: String(id) }));
     await this.#readOriginals([CLUSTER, ...nodes, ...topics]);
+
     const wanted = [CLUSTER, ...nodes, ...topics].flatMap((resource): Setting[] => {
       const original = this.#originals.get(keyOf(resource))?.values ?? {};
       const { leaders = [], followers = [] } = lists.get(resource.name) ?? {};
@@ -105,6 +106,7 @@ export class Throttles {
         ? []
         : [{ ...resource, values: Object.fromEntries(names.map((name) => [name, wantedValue(name)])) }];
     });
+
     for (const key of wanted.map(keyOf)) if (!this.#changed.has(key)) this.#changed.set(key, undefined);
     await this.#save();
     const due = wanted.filter((setting) => this.#changed.get(keyOf(setting)) !== JSON.stringify(setting.values));
@@ -112,6 +114,7 @@ export class Throttles {
       this.#changed.set(keyOf(setting), JSON.stringify(setting.values)),
     );
     if (failure !== undefined) throw failure[1];
+
     const keys = new Set(wanted.map(keyOf));
     await this.#restore(({ type }, key) => type === 'TOPIC' && !keys.has(key));
   }
@@ -152,6 +155,7 @@ export class Throttles {
   async #readOriginals(resources: readonly Resource[]): Promise<void> {
     const unknown = resources.filter((resource) => !this.#originals.has(keyOf(resource)));
     if (unknown.length === 0) return;
+
     const namesOf = ({ type }: Resource): string[] => (type === 'TOPIC' ? [LEADER_REPLICAS, FOLLOWER_REPLICAS] : RATES);
     const queries = unknown.map((resource) => ({
       type: resource.type,
@@ -159,9 +163,11 @@ export class Throttles {
       configs: namesOf(resource),
     }));
     const outcomes = await describeConfigs(this.#context.call(await this.#lease.confirm()), queries);
+
     for (const resource of unknown) {
       const outcome = outcomes.get(resourceName(resource))!;
       if (outcome instanceof KafkaError) throw outcome;
+
       const source = resource.type === 'TOPIC' ? 'TOPIC' : resource.name === '' ? 'DEFAULT_BROKER' : 'BROKER';
       const own = outcome.configs.filter((entry) => entry.source === `DYNAMIC_${source}_CONFIG`);
       const entries = namesOf(resource).flatMap((name): [string, string | null][] => {

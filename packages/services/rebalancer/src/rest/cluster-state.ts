@@ -21,6 +21,7 @@ export function* buildClusterStateResponse(
     Counts,
     Counts,
   ];
+
   const lists: Lists = {
     offline: [],
     'with-offline-replicas': [],
@@ -28,6 +29,7 @@ export function* buildClusterStateResponse(
     'under-min-isr': [],
     ...(isVerbose && { other: [] }),
   };
+
   for (const topic of snapshot.topics) {
     for (const state of topic.partitions) {
       if (state.leader !== NO_BROKER) leaders[state.leader]!++;
@@ -40,6 +42,7 @@ export function* buildClusterStateResponse(
     }
     yield;
   }
+
   const paths = (isOnline: boolean) =>
     byBroker(({ disks }) => disks.filter((disk) => disk.isOnline === isOnline).map(({ path }) => path));
   const brokerState = {
@@ -75,6 +78,7 @@ function summaryOf(
   const mean = (counts: readonly number[]): number => sum(counts) / counts.length;
   const deviation = (counts: readonly number[], middle = mean(counts)): number =>
     Math.sqrt(mean(counts.map((count) => (count - middle) ** 2)));
+
   return {
     Brokers: brokers.length,
     Topics: topics.length,

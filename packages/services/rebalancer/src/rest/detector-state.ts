@@ -22,6 +22,7 @@ export function detectorState(rest: RestContext): object {
   const typesWith = (heals: boolean) => [
     ...new Set(KINDS.filter((kind) => anomalies.mayHeal(kind) === heals).map((kind) => TYPES[kind][0])),
   ];
+
   const lists = Object.fromEntries(KINDS.map((kind): [string, object[]] => [TYPES[kind][1], []]));
   for (const { finding, sinceMs, healing } of anomalies.reported) {
     const waiting = anomalies.mayHeal(finding.kind) && finding.fix !== undefined ? 'CHECK_WITH_DELAY' : 'IGNORED';
@@ -33,6 +34,7 @@ export function detectorState(rest: RestContext): object {
       status: healing === undefined ? waiting : healing.hasStarted ? 'FIX_STARTED' : 'FIX_FAILED_TO_START',
     });
   }
+
   return {
     selfHealingEnabled: typesWith(true),
     selfHealingDisabled: typesWith(false),

@@ -57,6 +57,7 @@ export function loadRoutes({ route, rebalancer, context }: RestContext): Declare
     rebalancer.withSample(async (snapshot) =>
       inSlices(use(await inSlices(buildModel(snapshot, NO_RESTRICTIONS, rebalancer.settings)), snapshot)),
     );
+
   return [
     route('GET /load', 'Describes the load of the brokers', { query: LOAD, returns: ANY_OBJECT }, (_, { query }) =>
       withModel(function* (model) {
@@ -123,9 +124,11 @@ function* partitionLoads(
     /^(?:(\d+)(?:-(\d+))?)?$/.exec(query.partition ?? '') ?? [];
   if (resource === undefined) throw new HttpError(400, 'resource must be disk, cpu, nw_in or nw_out');
   if (range === undefined) throw new HttpError(400, 'partition must be a number, or a range such as 0-9');
+
   const topics = topicMatcher(snapshot)(query.topic ?? '.*');
   const weight = (index: number, of: Resource): number => model.weights[model.rowOf(model.leaderOf[index]!) + of]!;
   const selected: number[] = [];
+
   for (const [index, { partition, leader }] of model.partitions.entries()) {
     const isInRange = partition >= Number(first) && partition <= Number(last);
     if (
@@ -136,7 +139,9 @@ function* partitionLoads(
       selected.push(index);
     if (index % 1024 === 0) yield;
   }
+
   const sorted = yield* sortInSteps(selected, (a, b) => weight(b, resource) - weight(a, resource));
+
   return sorted
     .values()
     .take(query.entries ?? Infinity)

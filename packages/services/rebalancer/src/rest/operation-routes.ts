@@ -37,13 +37,16 @@ export function operationRoutes(rest: RestContext): DeclaredRoute[] {
       async (request, { query }) =>
         asIs(await runTask(rest, request, query, () => operationOf(query as QueryOf<Extra>, request))),
     );
+
   const rebalance = (query: QueryOf<typeof DISKS>): Operation => ({
     kind: query.rebalance_disk ? 'rebalance-disks' : 'rebalance',
   });
+
   const onBrokers =
     (kind: 'add-brokers' | 'remove-brokers') =>
     ({ brokerid }: { readonly brokerid: number[] }): Operation => ({ kind, brokers: brokerid });
   const logDirs = noted('Disks such as 1-/data/b. Separate them with commas.', v.string());
+
   return [
     rest.route(
       'GET /proposals',

@@ -7,6 +7,7 @@ export const MIB = 1024 * KIB;
 
 export function optimizationJson(proposal: Proposal, settings: GoalSettings) {
   const { totals, goals, brokers, load, warnings } = proposal;
+
   return {
     summary: {
       numReplicaMovements: totals.replicaMoves,
@@ -58,6 +59,7 @@ export function loadJson(brokers: readonly BrokerReport[], when: 'before' | 'aft
   const statsOf = (those: readonly BrokerReport[]) => {
     const sum = (field: keyof BrokerLoad): number => those.reduce((total, broker) => total + broker[when][field], 0);
     const capacity = those.reduce((total, { diskCapacity }) => total + diskCapacity, 0);
+
     return {
       Host: those[0]!.host,
       Rack: those[0]!.rack ?? those[0]!.host,
@@ -76,6 +78,7 @@ export function loadJson(brokers: readonly BrokerReport[], when: 'before' | 'aft
       NumCore: those.length,
     };
   };
+
   return {
     hosts: [...Map.groupBy(brokers, ({ host }) => host).values()].map(statsOf),
     brokers: brokers.map((broker) => ({

@@ -28,6 +28,7 @@ export async function runTask(
   const operation = await operationOf();
   const priorities = parsePriorities(query);
   const given = request.headers[TASK_HEADER];
+
   const asked = {
     id: typeof given === 'string' && given !== '' ? given : undefined,
     url: `${request.method} ${request.url}`,
@@ -36,10 +37,12 @@ export async function runTask(
     executes: query.dryrun === false,
   };
   const id = rebalancer.newId();
+
   const work = async (): Promise<Proposal> => {
     const proposal = await proposeAndExecute(rest, query, operation, priorities, { ...asked, id });
     return query.verbose ? proposal : { ...proposal, moves: proposal.moves.slice(0, LISTED_MOVES) };
   };
+
   const known = tasks.find(asked);
   // Don't restart an unknown task that executes moves. The task may already have run, before a restart or on another instance. If it is an undo, running it twice would redo the moves.
   if (known === undefined && asked.id !== undefined && asked.executes)
@@ -47,6 +50,7 @@ export async function runTask(
       400,
       'This instance has no such task. Look for it in user_tasks, or leave out User-Task-ID to start a new one',
     );
+
   const task = known ?? tasks.start(asked, id, () => work().catch((error: unknown) => logBug(rest, error)));
   await withDeadline(context.clock, settings.maxBlockMs, task.settled, () => {});
   task.isDelivered = task.outcome !== undefined;
@@ -76,6 +80,7 @@ async function proposeAndExecute(
   };
   if (query.dryrun === false) await untilIdle(rest, query.stop_ongoing_execution === true);
   else if (isStopping(monitor.execution?.status)) await whileStopping(rest).catch(() => {});
+
   const proposal =
     operation === 'undo'
       ? await rebalancer.proposeUndo()
@@ -84,6 +89,7 @@ async function proposeAndExecute(
     const origin = { client, url: url.slice(0, 2000), reason: query.reason?.slice(0, 1000) ?? 'No reason provided' };
     monitor.follow(await rebalancer.execute(proposal, { id, origin, settings }));
   }
+
   return proposal;
 }
 

@@ -36,6 +36,7 @@ export function stateRoutes(rest: RestContext): DeclaredRoute[] {
     }),
     anomaly_detector: () => ({ AnomalyDetectorState: detectorState(rest) }),
   };
+
   return [
     rest.route(
       'GET /state',
@@ -64,11 +65,13 @@ export function stateRoutes(rest: RestContext): DeclaredRoute[] {
         )
         .sort((a, b) => Number(a.StartMs) - Number(b.StartMs))
         .slice(-(query.entries ?? Infinity));
+
       const userTasks = [];
       for (const { response, ...task } of selected) {
         const body = query.fetch_completed_task ? await response() : undefined;
         userTasks.push({ ...task, originalResponse: body && JSON.stringify(body) });
       }
+
       return asIs(respond(query, { userTasks }));
     }),
   ];
@@ -77,12 +80,14 @@ export function stateRoutes(rest: RestContext): DeclaredRoute[] {
 async function executorState({ rebalancer }: RestContext): Promise<object> {
   const record = await rebalancer.executions.latest().catch((error: Error) => error);
   if (record instanceof Error) return { state: 'NO_TASK_IN_PROGRESS', error: messageOf(record) };
+
   const common = {
     recentlyRemovedBrokers: record?.removedBrokers ?? [],
     recentlyDemotedBrokers: record?.demotedBrokers ?? [],
     latestExecution: record?.status,
   };
   if (record === undefined || hasEnded(record.status)) return { state: 'NO_TASK_IN_PROGRESS', ...common };
+
   const { id, state, operation, origin, startedMs, progress } = record.status;
   const { moves, done, inFlight, failed, cancelled, obsolete, bytes, copiedBytes } = progress;
   const kind = operation.endsWith('-disks')
@@ -92,6 +97,7 @@ async function executorState({ rebalancer }: RestContext): Promise<object> {
       : 'INTER_BROKER_REPLICA';
   // Strimzi parses the start time from the first date in `triggeredTaskReason`, and fails if it has milliseconds.
   const date = new Date(startedMs).toISOString().replace(/\.\d+/, '');
+
   return {
     state: state === 'stopping' ? 'STOPPING_EXECUTION' : `${kind}_MOVEMENT_TASK_IN_PROGRESS`,
     triggeredUserTaskId: id,
@@ -173,6 +179,7 @@ function listedExecution(
     if (id !== latest.status.id) return { summary: {}, loadAfterOptimization: { hosts: [], brokers: [] } };
     return optimizationJson(await rebalancer.executions.loadProposal(latest, false), rebalancer.settings);
   };
+
   return {
     UserTaskId: id,
     RequestURL: origin.url ?? origin.reason,

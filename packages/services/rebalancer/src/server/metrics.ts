@@ -13,6 +13,7 @@ export function registerMetrics({ metrics, clock }: ServiceContext, rebalancer: 
       const status = monitor.execution?.status;
       return status === undefined || hasEnded(status) ? 0 : read(status);
     });
+
   ofExecution('running', 'Whether any rebalancer of the cluster is executing.', () => 1);
   ofExecution('moves', 'The number of moves in the current execution.', ({ progress }) => progress.moves);
   ofExecution('moves_done', 'The number of completed moves.', ({ progress }) => progress.done);
@@ -21,11 +22,13 @@ export function registerMetrics({ metrics, clock }: ServiceContext, rebalancer: 
     'The bytes that remain to be copied.',
     ({ progress }) => progress.bytes - progress.copiedBytes,
   );
+
   ofExecution('seconds_left', 'The estimated time until the execution ends.', ({ leftMs }) => leftMs / 1000);
   ofExecution('throttle_bytes_per_second', 'The current replication throttle.', ({ throttle }) => throttle);
   metrics.collected(`${PREFIX}executions_total`, 'Executions that this instance has ended.', 'counter', ['state'], () =>
     Object.entries(monitor.endedCounts).map(([state, count]) => [{ state }, count]),
   );
+
   metrics.collected(`${PREFIX}anomalies`, 'The current anomalies of each kind.', 'gauge', ['kind'], () =>
     ANOMALY_KINDS.map((kind) => [
       { kind },
@@ -35,6 +38,7 @@ export function registerMetrics({ metrics, clock }: ServiceContext, rebalancer: 
   metrics.collected(`${PREFIX}anomaly`, 'It is 1 for each current anomaly.', 'gauge', ['kind', 'subject'], () =>
     monitor.anomalies.reported.map(({ finding: { kind, subject } }) => [{ kind, subject }, 1]),
   );
+
   metrics.collected(
     `${PREFIX}webhook_failures_total`,
     'Requests to the webhook that have failed.',
@@ -42,6 +46,7 @@ export function registerMetrics({ metrics, clock }: ServiceContext, rebalancer: 
     [],
     () => [[{}, monitor.webhook?.failures ?? 0]],
   );
+
   const startMs = clock.monotonicMs();
   metrics.gauge(
     `${PREFIX}sample_age_seconds`,

@@ -113,6 +113,7 @@ export class Monitor {
     const { clock } = this.#context;
     const { signal } = this.#closed;
     this.execution = await this.#rebalancer.executions.latest().catch(() => this.execution);
+
     const findings = await this.#rebalancer
       .withSample((snapshot) => this.#examine(snapshot))
       .catch((error: KafkaError) => {
@@ -124,6 +125,7 @@ export class Monitor {
     for (const anomaly of found) this.#report('found', anomaly, anomaly.finding.text);
     for (const anomaly of ended) this.#report('ended', anomaly, `This has ended: ${anomaly.finding.text}`);
     await this.webhook?.flush(signal);
+
     const due = this.anomalies.nextToHeal(clock.nowMs());
     if (due === undefined || (this.execution !== undefined && !hasEnded(this.execution.status))) return;
     await this.#heal(due);

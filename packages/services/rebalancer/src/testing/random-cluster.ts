@@ -44,10 +44,12 @@ export function randomCluster(random: Random, shape: Shape): ClusterSnapshot {
     Math.exp(sigma * Math.sqrt(-2 * Math.log(1 - random.next())) * Math.cos(2 * Math.PI * random.next()));
   const topics: TopicState[] = [];
   let bytes = 0;
+
   for (let count = 0; count < total; count += topics.at(-1)!.partitions.length) {
     const factor = factors[random.int(factors.length)]!;
     const [topicBytes, retention, readers] = [GIB * spread(1.2), 40_000 * spread(0.7), 1.5 * spread(0.6)];
     const length = Math.min(total - count, 1 + random.int(topicSize));
+
     const partitions = Array.from({ length }, (_, partition): PartitionState => {
       const size = Math.round(topicBytes * spread(0.4));
       const bytesIn = size / retention;
@@ -59,6 +61,7 @@ export function randomCluster(random: Random, shape: Shape): ClusterSnapshot {
     });
     topics.push({ name: `topic-${topics.length}`, id: `id-${topics.length}`, minInSyncReplicas: 1, partitions });
   }
+
   const totalBytes = Math.ceil(bytes / fullness / shape.brokers / disks);
   const brokers = Array.from({ length: shape.brokers }, (_, id) => ({
     id,
@@ -109,6 +112,7 @@ export function withUsage(snapshot: ClusterSnapshot): ClusterSnapshot {
 export function afterMoves(snapshot: ClusterSnapshot, moves: readonly Move[]): ClusterSnapshot {
   const byName = new Map(moves.map((move) => [`${move.topic}-${move.partition}`, move]));
   const brokers = new Map(snapshot.brokers.map((broker) => [broker.id, broker]));
+
   const moved = (state: PartitionState, move: Move | undefined): PartitionState => {
     if (move === undefined) return state;
     const logs = move.to.flatMap((broker) => {
@@ -121,6 +125,7 @@ export function afterMoves(snapshot: ClusterSnapshot, moves: readonly Move[]): C
     const offline = state.offline.filter((id) => move.to.includes(id));
     return { ...state, leader: move.leader, replicas: move.to, isr, offline, logs };
   };
+
   const topics = snapshot.topics.map((topic) => ({
     ...topic,
     partitions: topic.partitions.map((state) => moved(state, byName.get(`${topic.name}-${state.partition}`))),

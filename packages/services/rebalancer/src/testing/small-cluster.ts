@@ -31,6 +31,7 @@ export function smallCluster(
     const logs = alive.map((broker) => ({ broker, disk, size, isFuture: false }));
     return { partition, leader: alive[0] ?? NO_BROKER, isr: alive, offline, logs, ...given };
   };
+
   return withUsage({
     brokers: brokers.map(({ rack = null, disks = [1000], isDead = false }, id) => ({
       id,

@@ -53,12 +53,14 @@ test('gives each client the properties of its cluster, and lets the more specifi
     offset.storage.replication.factor = 1
     tasks.max = 2
     A->B.tasks.max = 3`);
+
   const connector = connectorProperties(file, FLOW);
   const consumer = clientProperties(connector, 'source', 'consumer', 'role');
   assert.deepEqual(
     [connector['tasks.max'], consumer['security.protocol'], consumer['max.partition.fetch.bytes']],
     ['3', 'SASL_SSL', '5'],
   );
+
   const worker = workerProperties(file, FLOW);
   const names = [
     'producer.security.protocol',

@@ -65,6 +65,7 @@ export function parseFlows(file: Properties, targets: readonly string[] = []): F
   const aliases = parseAliases(file);
   const unknown = targets.find((target) => !aliases.includes(target));
   if (unknown !== undefined) throw new ConfigError('clusters', unknown, `the file has only ${aliases.join(', ')}`);
+
   const flows = aliases
     .flatMap((source) => (targets.length > 0 ? [...new Set(targets)] : aliases).map((target) => ({ source, target })))
     .filter((flow) => flow.source !== flow.target && (isEnabled(file, flow) || emitsHeartbeats(file, flow)));
@@ -75,14 +76,17 @@ export function parseFlows(file: Properties, targets: readonly string[] = []): F
       '',
       'No source->target replication flows. Enable one, such as: A->B.enabled = true',
     );
+
   const needsSource = (flow: Flow): boolean =>
     isEnabled(file, flow) &&
     !('bootstrap.servers' in clientProperties(connectorProperties(file, flow), 'source', 'consumer', ''));
+
   for (const alias of flows.flatMap((flow) => (needsSource(flow) ? [flow.source, flow.target] : [flow.target]))) {
     const name = `${alias}.bootstrap.servers`;
     if ((file[name] ?? file['bootstrap.servers']) === undefined)
       throw new ConfigError(name, null, '', `Missing required configuration "${name}"`);
   }
+
   return flows;
 }
 
@@ -107,6 +111,7 @@ function clusterProperties(file: Properties, alias: string): Properties {
 /** Returns the properties of a flow's Connect worker, which uses the target cluster. */
 export function workerProperties(file: Properties, flow: Flow): Properties {
   const { source, target } = flow;
+
   return {
     'client.id': nameOfFlow(flow),
     'group.id': `${source}-mm2`,

@@ -34,12 +34,14 @@ export function newAssociation(resource: Resource, requested: AssociationSetting
     .replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5');
   const association = { ...resource, associationType, subject, guid, lifecycle, frozen };
   if (lifecycle === 'WEAK') checkWeak(association, hasSchema, requested.subject !== undefined);
+
   if (hasSchema && frozen !== isCreate) {
     const detail = isCreate
       ? 'cannot be false when schema is provided for create'
       : 'cannot be true when creating via upsert; use create instead';
     throw invalidAssociation('frozen', detail);
   }
+
   if (frozen && subject !== own) throw invalidAssociation('subject', `frozen associations must use subject '${own}'`);
   if (frozen && !hasSchema)
     throw invalidAssociation('schema', 'schema must be provided when creating a frozen association');
@@ -100,6 +102,7 @@ export function deleteAssociations(
       throw associationExists(subject);
     owners.set(subject, association);
   }
+
   const purges = subjectPurges(state, [...owners.keys()]);
   return deleted.flatMap((key) => [
     { keytype: 'ASSOC', key, association: undefined } as const,

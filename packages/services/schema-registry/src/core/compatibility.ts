@@ -54,11 +54,13 @@ export function* findIncompatibilities(
   const schema = yield* parser.parseNew(context, content, config);
   const messages = validateFields ? fieldConflicts(schema, content, versions[0]?.stored) : [];
   let warnings: readonly string[] = [];
+
   for (const { version, stored } of compatibilityLevel === 'NONE' ? [] : versions) {
     if (stored.schemaType !== content.schemaType) {
       messages.push('Incompatible because of different schema type');
       break;
     }
+
     const found = yield* compare(config, schema, parser.parseWhole(context, stored));
     const reasons = failOnWarnings ? [...found.messages, ...found.warnings] : found.messages;
     if (!failOnWarnings && warnings.length === 0 && found.warnings.length > 0)
@@ -67,8 +69,10 @@ export function* findIncompatibilities(
       messages.push(...reasons, `{oldSchemaVersion: ${version}}`, `{oldSchema: '${stored.schema}'}`);
       break;
     }
+
     yield;
   }
+
   if (messages.length > 0)
     messages.push(`{validateFields: '${validateFields}', compatibility: '${compatibilityLevel}'}`);
   return { messages, warnings };
@@ -79,6 +83,7 @@ function* compare(config: SubjectConfig, schema: Schema, parsing: Steps<Schema>)
   const { compatibilityLevel: level = 'NONE', compatibilityPolicy } = config;
   const options = { isLenient: compatibilityPolicy === 'LENIENT' };
   const texts = (found: readonly Incompatibility[]): string[] => found.map((one) => describe(schema.type, one));
+
   try {
     const old = yield* parsing;
     const verdicts = level.startsWith('BACKWARD')

@@ -48,6 +48,7 @@ export function deleteVersion(
   const { version, stored, isDeleted } = found;
   if (isPermanent && !isDeleted) throw versionNotSoftDeleted(subject, version);
   if (!isPermanent && isDeleted) throw versionSoftDeleted(subject, version);
+
   const isLastLive = state.versionsOf(subject).every((other) => other === found || other.isDeleted);
   if (isPermanent || isLastLive) checkUnassociated(state, subject);
   checkUnused(state, [found], isPermanent);
@@ -55,6 +56,7 @@ export function deleteVersion(
     const settings = state.versionsOf(subject).length === 1 ? settingsRemoval(state, subject) : [];
     return { records: [...removalRecords(state, [found]), ...settings], result: version };
   }
+
   const { id, schemaType, schema, references, metadata, ruleSet } = stored;
   const content = { id, schemaType, schema, references, metadata, ruleSet };
   return { records: [{ keytype: 'SCHEMA', subject, version, ...content, deleted: true }], result: version };

@@ -69,6 +69,7 @@ export function* findRegistered(
   const { state } = dependencies;
   const same = yield* versionsWithSchema(dependencies, subject, given, { normalize, withDeleted: false });
   const latest = state.versionsOf(subject).findLast(({ isDeleted }) => !isDeleted);
+
   // A match must also have the requested ID and version, because a schema may be imported again with another ID, or registered again as another version.
   const versions = same.filter(
     (other) =>
@@ -78,12 +79,14 @@ export function* findRegistered(
   const config = state.config(subject);
   const own = withContract(config, given);
   const inherited = withContract(config, inheritContract(latest?.stored, given));
+
   const isInherited = ({ stored }: SubjectVersion): boolean =>
     hasVersionProperty(stored) && !hasVersionProperty(given)
       ? isSameContract(withVersionProperty(stored, 0), withVersionProperty(inherited, 0))
       : isSameContract(stored, inherited);
   const found = versions.findLast(({ stored }) => isSameContract(stored, own)) ?? versions.findLast(isInherited);
   if (found === undefined) return undefined;
+
   const { stored } = found;
   const isByVersion =
     (version !== undefined && id === undefined) || (hasVersionProperty(stored) && !hasVersionProperty(given));
@@ -118,12 +121,14 @@ export function* register(
   const { id, version, ...given } = schema;
   checkSubject(subject);
   checkMode(state, subject, id);
+
   const context = contextOf(subject);
   const config = state.config(subject);
   const text = yield* parser.text(context, given, normalize);
   const next = state.nextVersion(subject);
   const number = version === undefined || version === -1 ? next : version;
   let stored: SchemaContent;
+
   if (id === undefined) {
     if (number !== next) throw invalidSchema('Version is not one more than previous version');
     stored = { ...withContract(config, inheritContract(state.latestSchema(subject), given)), schema: text };
@@ -139,11 +144,13 @@ export function* register(
     if (state.versionsOf(subject).some((other) => other.version === number && other.stored.id !== id))
       throw notPermitted(`Overwrite version ${number} of subject ${subject} is not permitted.`);
   }
+
   const guid = computeGuid(stored);
   const pending = earlier.filter(isSchemaRecord).filter((record) => contextOf(record.subject) === context);
   const twin = [...state.schemasByGuid(context, guid), ...pending].find((other) => isSameContent(other, stored));
   const chosenId = id ?? twin?.id ?? Math.max(state.lastId(context), ...pending.map((record) => record.id)) + 1;
   if (chosenId > MAX_INT || number > MAX_INT) throw new RestError(50005, 'Error while generating a schema ID');
+
   const isNewContext = context !== DEFAULT_CONTEXT && !state.contexts().includes(context) && pending.length === 0;
   const records: RegistryRecord[] = [
     ...(isNewContext ? [{ keytype: 'CONTEXT', context, exists: true } as const] : []),

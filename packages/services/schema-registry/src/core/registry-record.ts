@@ -119,6 +119,7 @@ const TENANT = 'default';
 
 export function encodeRecord(record: RegistryRecord): EncodedRecord {
   const { keytype } = record;
+
   switch (keytype) {
     case 'SCHEMA': {
       const { subject, version } = record;
@@ -191,6 +192,7 @@ export function decodeRecord(keyJson: string, valueText: string | null): Registr
   const key = JSON.parse(keyJson) as Fields;
   const value = valueText === null || valueText === '' ? undefined : (JSON.parse(valueText) as Fields);
   const subject = (key['subject'] ?? '') as string;
+
   switch (key['keytype']) {
     case 'SCHEMA': {
       const place = { keytype: 'SCHEMA', subject, version: numberIn(key, 'version') } as const;

@@ -81,11 +81,13 @@ export function* versionsWithSchema(
   const context = contextOf(subject);
   const versions = state.versionsOf(subject).filter(({ isDeleted }) => withDeleted || !isDeleted);
   const references = referencesKey(content);
+
   const withText = (text: string): SubjectVersion[] =>
     versions.filter(
       ({ stored }) =>
         stored.schema === text && stored.schemaType === content.schemaType && referencesKey(stored) === references,
     );
+
   let same: SubjectVersion[];
   let wanted: string;
   try {
@@ -97,12 +99,14 @@ export function* versionsWithSchema(
     if (same.length === 0 || !(error instanceof RestError)) throw error;
     return same;
   }
+
   // Generated Avro classes send their schema with the referenced types inlined, and without references.
   const mayBeInlined = content.schemaType === 'AVRO' && content.references.length === 0;
   const equal: SubjectVersion[] = [];
   for (const version of new Set(versions).difference(new Set(same)))
     if (mayBeInlined || referencesKey(version.stored) === references)
       if ((yield* parser.identifyStored(context, version.stored)) === wanted) equal.push(version);
+
   return [...equal, ...same];
 }
 

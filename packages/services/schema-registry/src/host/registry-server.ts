@@ -155,6 +155,7 @@ class RegistryLogic implements ServiceLogic {
       dependencies.state,
       access,
     );
+
     // Check access again before each action, because the subject may have become an alias while the request waited.
     const permitted = async <Result>(
       act: (dependencies: RegistryDependencies, call: ApiCall) => Result | Steps<Result>,
@@ -162,6 +163,7 @@ class RegistryLogic implements ServiceLogic {
       checkAccess(endpoint, call);
       return finishInTurns(toSteps(act(dependencies, call)), this.#context.clock);
     };
+
     // Refresh before reads that could be stale. A plain write needs no refresh here, because the leader catches up before it decides.
     if (known !== undefined || (read !== undefined && !endpoint.isImmutable?.(dependencies, call)))
       await node.reads.ready();
@@ -183,9 +185,11 @@ class RegistryLogic implements ServiceLogic {
   ): Promise<HttpResponse> {
     const endMs = this.#context.clock.monotonicMs() + CHANGE_TIMEOUT_MS;
     let failure = new RestError(50004, 'Error while forwarding the request: the leader is unknown');
+
     for (;;) {
       const leader = await election.elected(CHANGE_TIMEOUT_MS);
       if (leader === undefined || this.#context.clock.monotonicMs() > endMs) throw failure;
+
       try {
         if (leader.writer !== undefined) {
           const result = await writer.write(decide, request.signal);

@@ -11,6 +11,7 @@ test('makes no changes whose clients have left while they waited', async () => {
   const leader = { writer: { producerId: 1, epoch: 0 }, url: '', term: 1 };
   const writer = new RegistryWriter(log, { leader, leave: () => {} });
   const made: string[] = [];
+
   const change = (name: string, signal: AbortSignal): Promise<unknown> => {
     const decide = (): RegistryDecision => {
       made.push(name);
@@ -18,6 +19,7 @@ test('makes no changes whose clients have left while they waited', async () => {
     };
     return writer.write(decide, signal);
   };
+
   const client = new AbortController();
   const changes = [
     change('first', new AbortController().signal),
@@ -26,6 +28,7 @@ test('makes no changes whose clients have left while they waited', async () => {
   ];
   client.abort();
   outage.resolve();
+
   const results = await Promise.allSettled(changes);
   assert.deepEqual(
     results.map(({ status }) => status),

@@ -51,6 +51,7 @@ export class RegistryWriter {
       this.#lastOffset = await this.#log.catchUp();
       this.#sequence = new RecordSequence(writer);
     }
+
     const sequence = this.#sequence;
     try {
       // Append NOOP records for all sequence numbers with an unknown outcome. Afterwards, no earlier append can add a record to the topic any more, whether it came from this leader or a predecessor. The state is then complete.

@@ -142,10 +142,12 @@ export class CallerClients {
       const { username, password } = credentials;
       return { key: hashOf(credentials), open: () => ({ mechanism, username, password }) };
     }
+
     if (credentials?.kind === 'token' && passesTokens) {
       const token = credentials.latest ?? (() => Promise.resolve(credentials.token));
       return { key: hashOf(credentials), open: () => ({ mechanism: 'OAUTHBEARER', token }) };
     }
+
     if (tokens !== undefined && caller !== ANONYMOUS_CALLER) {
       const owner = formatPrincipal(principal);
       return {

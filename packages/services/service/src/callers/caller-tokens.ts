@@ -53,11 +53,13 @@ export class CallerTokens {
    */
   async create(owner: string): Promise<CallerToken> {
     const { mechanism, admin, random, logger } = this.#options;
+
     try {
       // The service must be a renewer, because only a token's owner and renewers may expire it.
       const renewers = [await this.#findOwnPrincipal()];
       const token = await admin().createDelegationToken({ owner, renewers, maxLifetimeMs: LIFETIME_MS });
       const { tokenId, hmac, issueTimestamp, expiryTimestamp } = token;
+
       const client = scramClient({
         mechanism: scramMechanism(mechanism)!,
         user: tokenId,
@@ -108,6 +110,7 @@ export class CallerTokens {
     const endMs = clock.monotonicMs() + PROPAGATION_MS;
     const { nodes } = await admin().describeCluster();
     await using probe = kafka.withSasl(client).admin();
+
     const check = async (nodeId: number): Promise<void> => {
       let rejection: unknown;
       for (;;) {
@@ -124,6 +127,7 @@ export class CallerTokens {
         }
       }
     };
+
     await Promise.all(nodes.map(({ nodeId }) => check(nodeId)));
   }
 }

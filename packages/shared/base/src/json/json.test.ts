@@ -36,6 +36,7 @@ test('the strict syntax rejects what JSON.parse rejects', () => {
     '/**/1',
     '1\0',
   ];
+
   for (const text of invalid) {
     assert.throws(() => JSON.parse(text), SyntaxError);
     assert.throws(() => parse(text), SyntaxError, text);

@@ -40,6 +40,7 @@ test('derives settings from several configurations', () => {
     'offsets.retention.minutes': '1',
     'metadata.max.idle.interval.ms': '0',
   });
+
   assert.equal(broker.nodeId, 1);
   assert.equal(broker.get('broker.id'), 1);
   assert.deepEqual(broker.processRoles, new Set(['broker', 'controller']));
@@ -54,6 +55,7 @@ test('derives settings from several configurations', () => {
   assert.equal(broker.metadataMaxIdleIntervalMs, undefined);
   assert.deepEqual([...broker.quorumVoters.keys()], [1, 2]);
   assert.deepEqual(broker.quorumBootstrapServers, [{ host: 'localhost', port: 9093 }]);
+
   assert.deepEqual(
     broker.maxConnectionsPerIpOverrides,
     new Map([
@@ -124,6 +126,7 @@ test('returns warnings for the start of a node', () => {
     'my.plugin.key': 'x',
     'background.threads': '9',
   };
+
   const { warnings } = BrokerConfig.fromProperties(new Map(Object.entries(properties)));
   assert.deepEqual(
     warnings.filter((warning) => !warning.includes('KIP-848')),
@@ -211,6 +214,7 @@ test('recognizes IP addresses', () => {
     false,
     false,
   ]);
+
   const v6 = [
     '::1',
     '::',

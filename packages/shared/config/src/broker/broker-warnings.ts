@@ -37,6 +37,7 @@ function roleWarnings(config: ParsedBrokerConfig): string[] {
   if (config.processRoles.has('controller')) return [];
   const names = config.listeners.controllerNames;
   const isSet = (name: string): boolean => config.originals.has(name);
+
   return [
     ...(names.length > 1
       ? [

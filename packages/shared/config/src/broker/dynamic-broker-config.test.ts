@@ -22,6 +22,7 @@ test('dynamic layers override the file, and listeners are notified of changes', 
     changed: new Set(['log.roll.ms', 'log.roll.hours']),
     warnings: [],
   });
+
   config.updateBroker(mapOf({ 'log.roll.ms': '8', 'listener.name.plaintext.max.connections': '9' }));
   config.updateBroker(mapOf({ 'listener.name.plaintext.max.connections': '9' }));
   stop();
@@ -56,6 +57,7 @@ test('stored configurations that cannot be applied are ignored with a warning', 
       'message.max.bytes': '9',
     }),
   );
+
   assert.deepEqual(update, {
     changed: new Set(['message.max.bytes']),
     warnings: [
@@ -115,6 +117,7 @@ test('resolves variables in every layer', () => {
   const providerFor = (name: string): ConfigProvider | undefined =>
     name === 'P' ? { get: (_path, key) => key.length.toString() } : undefined;
   const variable = `$\{p:${'k'.repeat(7)}}`;
+
   const config = new DynamicBrokerConfig(
     BrokerConfig.fromProperties(
       resolveConfigVariables(minimalProperties({ ...providers, 'num.partitions': variable }), providerFor),
@@ -124,6 +127,7 @@ test('resolves variables in every layer', () => {
   assert.equal(config.current.get('num.partitions'), 7);
   config.updateBroker(mapOf({ ...providers, 'max.connections': variable }));
   assert.equal(config.current.get('max.connections'), 7);
+
   const absent = mapOf({ 'config.providers': 'q', 'config.providers.q.class': 'Q' });
   const reason =
     'Invalid value Q for configuration config.providers.q.class: Could not load config provider class or one of its dependencies';
@@ -156,6 +160,7 @@ test('rejects changes that a running broker cannot make', () => {
       from,
       BrokerConfig.fromProperties(minimalProperties({ 'listener.name.plaintext.ssl.protocol': 'a', ...more })),
     );
+
   assert.equal(fault({}), undefined);
   assert.equal(fault({ 'num.io.threads': '16' }), undefined);
   assert.equal(
@@ -166,6 +171,7 @@ test('rejects changes that a running broker cannot make', () => {
     fault({ 'num.io.threads': '3' }),
     'Dynamic thread count update validation failed for num.io.threads=3, value should be at least half the current value 8',
   );
+
   assert.equal(
     fault({ 'log.cleaner.threads': '3' }),
     'Log cleaner threads cannot be increased to more than double the current value 1',
@@ -174,6 +180,7 @@ test('rejects changes that a running broker cannot make', () => {
     fault({ 'log.local.retention.ms': '5', 'log.retention.ms': '4' }),
     'Invalid value 5 for configuration log.local.retention.ms: Value must not be more than log.retention.ms property value: 4',
   );
+
   assert.equal(
     fault({ 'log.local.retention.bytes': '-1', 'log.retention.bytes': '4' }),
     'Invalid value -1 for configuration log.local.retention.bytes: Value must not be -1 as log.retention.bytes value is set as 4.',
@@ -182,6 +189,7 @@ test('rejects changes that a running broker cannot make', () => {
     fault({ 'listener.name.plaintext.ssl.protocol': 'b' }),
     'Configs cannot be updated dynamically for existing listener ListenerName(PLAINTEXT), restart broker or create a new listener for update',
   );
+
   assert.equal(fault({ 'listener.name.plaintext.max.connections': '4' }), undefined);
   assert.equal(fault({ 'listener.name.plaintext.max.connections': '0' }), 'Invalid max.connections 0');
   assert.equal(fault({ 'max.connections': '0' }), 'Invalid max.connections 0');
@@ -194,6 +202,7 @@ test('rejects changes that a running broker cannot make', () => {
     }),
     'Security protocol cannot be updated for existing listener ListenerName(PLAINTEXT)',
   );
+
   assert.equal(
     fault({
       listeners: 'SSL://:1,CONTROLLER://:2',
@@ -210,6 +219,7 @@ test('describes a broker and the defaults of the cluster', () => {
   const options = { names: ['max.connections', 'ssl.key.password', 'x.y'], includeSynonyms: true };
   const common = { readOnly: false, isSensitive: false, documentation: null };
   const cluster = { name: 'max.connections', value: ' 7 ', source: ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG };
+
   assert.deepEqual(describeBroker(config, options), [
     {
       ...common,
@@ -239,6 +249,7 @@ test('describes a broker and the defaults of the cluster', () => {
       configType: 9,
     },
   ]);
+
   assert.deepEqual(describeClusterDefaults(config, {}), [
     {
       ...common,

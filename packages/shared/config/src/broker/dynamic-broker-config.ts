@@ -150,8 +150,10 @@ export class DynamicBrokerConfig {
     const wasUnapplied = this.#unappliedNames;
     if (replaced.size === 0 && configs.size === 0 && wasUnapplied.length === 0)
       return { changed: new Set(), warnings: [] };
+
     const warnings: string[] = [];
     const previous = this.#current;
+
     const apply = (resolved: Configs): void => {
       const { applied, ignored } = applicableConfigs(resolved, perBroker, this.#fixedPrefixes);
       warnings.push(...ignored, ...inertAmong(applied.keys()).map(inertWarning));

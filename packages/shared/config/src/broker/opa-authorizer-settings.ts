@@ -48,6 +48,7 @@ export function opaAuthorizerSettings(properties: ReadonlyMap<string, string>): 
     if (Number.isInteger(value) && value >= 0) return value;
     throw new ConfigError(name, text(name), 'expected a whole number');
   };
+
   const path = text('opa.authorizer.truststore.path');
   return {
     url: urlOf(text('opa.authorizer.url')),

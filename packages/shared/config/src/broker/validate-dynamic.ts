@@ -63,6 +63,7 @@ export function applicableConfigs(
     for (const name of names) applied.delete(name);
     if (names.length > 0) ignored.push(`${reason}: ${hashSetToText(names)}`);
   };
+
   const source = perBroker ? 'broker' : 'default cluster';
   ignore((name) => !isApplicableValue(name, configs), `Dynamic ${source} config contains invalid values`);
   ignore((name) => isReadOnly(name, fixedPrefixes), 'Non-dynamic configs will be ignored');

@@ -38,6 +38,7 @@ function checkBrokerOnly(config: ParsedBrokerConfig): void {
     0, names, `${names} must contain at least one value when running KRaft with just the broker role`);
   require(listeners.controller.length ===
     0, names, `${names} must not contain a value appearing in the 'listeners' configuration when running KRaft with just the broker role`);
+
   for (const name of listeners.controllerNames.map(normalizeListenerName)) {
     if (listeners.securityProtocols.has(name)) continue;
     throw ruleError(
@@ -45,6 +46,7 @@ function checkBrokerOnly(config: ParsedBrokerConfig): void {
       `Controller listener with name ${name} defined in ${names} not found in listener.security.protocol.map  (an explicit security mapping for each controller listener is required if listener.security.protocol.map is non-empty, or if there are security protocols other than PLAINTEXT in use)`,
     );
   }
+
   require(!config.get(
     'controller.quorum.auto.join.enable',
   ), 'controller.quorum.auto.join.enable', "controller.quorum.auto.join.enable is only supported when process.roles contains the 'controller' role.");

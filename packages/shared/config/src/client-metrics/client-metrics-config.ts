@@ -49,11 +49,14 @@ export function validateClientMetricsConfigs(
   const configs = withoutNulls(overrides, 'client metrics');
   if (isConfigProblem(configs)) return configs;
   if (subscription === '') return invalidRequest("Subscription name can't be empty");
+
   for (const name of configs.keys()) {
     if (!clientMetricsConfigDef.has(name)) return invalidRequest(`Unknown client metrics configuration: ${name}`);
   }
+
   const malformed = catchConfigProblem(() => void clientMetricsConfigDef.parse(configs));
   if (malformed !== undefined) return malformed;
+
   const values = clientMetricsConfigDef.parse(configs);
   const intervalMs = Number(values.get('interval.ms'));
   if (intervalMs < minIntervalMs || intervalMs > maxIntervalMs) {
@@ -61,6 +64,7 @@ export function validateClientMetricsConfigs(
       `Invalid value ${intervalMs} for interval.ms, interval must be between 100 and 3600000 (1 hour)`,
     );
   }
+
   const match = values.get('match');
   return catchConfigProblem(() => {
     for (const pattern of Array.isArray(match) ? match : []) parsePattern(pattern);

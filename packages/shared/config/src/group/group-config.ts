@@ -45,6 +45,7 @@ export function resolveGroupConfig(overrides: ReadonlyMap<string, string>, broke
     overrides.has(name) ? clamp(name, Number(values.get(name)), broker) : Number(values.get(name));
   const shareAutoOffsetReset = parseShareAutoOffsetReset(values.get('share.auto.offset.reset'));
   assert(shareAutoOffsetReset !== undefined, 'share.auto.offset.reset is not validated');
+
   return {
     consumerSessionTimeoutMs: bounded('consumer.session.timeout.ms'),
     consumerHeartbeatIntervalMs: bounded('consumer.heartbeat.interval.ms'),

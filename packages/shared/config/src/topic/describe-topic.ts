@@ -70,18 +70,21 @@ export function effectiveTopicConfig(
 ): { readonly value: string | null; readonly source: number } {
   const own = overrides.get(name);
   if (own !== undefined) return { value: own, source: ConfigSource.TOPIC_CONFIG };
+
   const key = topicConfigDef.get(name);
   const sources: (readonly [Configs, number])[] = [
     [layers.brokerConfigs, ConfigSource.DYNAMIC_BROKER_CONFIG],
     [layers.clusterConfigs, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG],
     [layers.staticConfigs, ConfigSource.STATIC_BROKER_CONFIG],
   ];
+
   for (const [layer, source] of sources) {
     for (const synonym of key?.synonyms ?? []) {
       const text = layer.get(synonym.name);
       if (text !== undefined) return { value: inUnit(text, synonym.multiplier), source };
     }
   }
+
   return { value: key?.default ?? null, source: ConfigSource.DEFAULT_CONFIG };
 }
 

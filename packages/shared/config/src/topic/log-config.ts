@@ -64,10 +64,12 @@ export function buildLogConfig(values: ConfigValues<TopicConfigValues>): LogConf
   const cleanupPolicy = values.get('cleanup.policy');
   const compressionType = values.get('compression.type') as BrokerCompressionType;
   const isTiered = values.get('remote.storage.enable');
+
   const localRetention = (unit: 'bytes' | 'ms'): number => {
     const local = values.get(`local.retention.${unit}`);
     return local === SAME_AS_WHOLE_LOG ? values.get(`retention.${unit}`) : local;
   };
+
   return {
     segmentBytes: values.get('internal.segment.bytes') ?? values.get('segment.bytes'),
     segmentMs: orNever(values.get('segment.ms')),

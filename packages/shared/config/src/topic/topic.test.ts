@@ -84,6 +84,7 @@ test('overrides take precedence over the configuration of the broker, and that o
   });
   const own = mapOf({ 'cleanup.policy': 'delete,compact', 'compression.type': 'gzip', 'internal.segment.bytes': '77' });
   const base = resolveTopicConfig(new Map(), configured);
+
   assert.deepEqual(base, {
     ...resolveTopicConfig(new Map(), broker()),
     retentionMs: 120_000,
@@ -96,6 +97,7 @@ test('overrides take precedence over the configuration of the broker, and that o
     delete: false,
     maxMessageBytes: 100,
   });
+
   assert.deepEqual(resolveTopicConfig(own, configured), {
     ...base,
     compact: true,
@@ -118,6 +120,7 @@ test('validates the configurations of tiered topics with the messages of Kafka',
     errorFor({ ...on, 'local.retention.ms': '5', 'retention.ms': '4' }),
     'Invalid value 5 for configuration local.retention.ms: Value must not be more than retention.ms property value: 4',
   );
+
   assert.equal(
     errorFor({ ...on, 'local.retention.bytes': '-1', 'retention.bytes': '4' }),
     'Invalid value -1 for configuration local.retention.bytes: Value must not be -1 as retention.bytes value is set as 4.',
@@ -134,6 +137,7 @@ test('describes sources and synonyms in order of precedence', () => {
   layered.updateCluster(mapOf({ 'log.retention.ms': '2' }));
   layered.updateBroker(mapOf({ 'log.retention.ms': '1' }));
   const options = { names: ['retention.ms'], includeSynonyms: true };
+
   assert.deepEqual(describeTopic(mapOf({ 'retention.ms': ' 9 ' }), layered, options), [
     {
       name: 'retention.ms',

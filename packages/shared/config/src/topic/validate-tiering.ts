@@ -42,16 +42,19 @@ export function checkTieredTopic(
         'If you want to disable remote storage and delete all remote data, please set `remote.storage.enable=false,remote.log.delete.on.disable=true`.',
     );
   }
+
   if (!isSystemEnabled) {
     const text =
       'Tiered Storage functionality is disabled in the broker. Topic cannot be configured with remote log storage.';
     throw ruleError(ENABLE, text);
   }
+
   if (values.get('cleanup.policy').includes('compact')) {
     const text =
       'Remote log storage only supports topics with cleanup.policy=delete or cleanup.policy being an empty list.';
     throw ruleError('cleanup.policy', text);
   }
+
   checkLocalRetention(values);
   if (values.get('remote.log.copy.disable')) checkSameRetention(values);
 }

@@ -232,6 +232,7 @@ export class ClassicMembership {
     this.#isHeartbeatInFlight = true;
     const { groupId, groupInstanceId = null, heartbeatIntervalMs } = this.#settings;
     const { memberId, generationId } = this;
+
     const call: Call<HeartbeatRequest, HeartbeatResponse> = {
       api: heartbeatApi,
       request: newHeartbeatRequest({ groupId, memberId, generationId, groupInstanceId }),
@@ -249,6 +250,7 @@ export class ClassicMembership {
         this.#heartbeatAtMs = nowMs + this.#ports.backoff.delayMs(0);
       },
     };
+
     return { to: 'coordinator', ...call };
   }
 

@@ -40,12 +40,14 @@ test('the first request is full, later ones hold only changed partitions', () =>
   });
   assert.equal(handler.onResponse(ErrorCode.NONE, 99), true);
   assert.deepEqual(summaryOf(handler.build(wanted(5, 8))), { session: [99, 1], fetched: [[1, 8]], forgotten: [] });
+
   handler.onResponse(ErrorCode.NONE, 99);
   assert.deepEqual(summaryOf(handler.build(wanted(5, undefined, 3))), {
     session: [99, 2],
     fetched: [[2, 3]],
     forgotten: [1],
   });
+
   handler.onResponse(ErrorCode.NONE, 99);
   assert.deepEqual(summaryOf(handler.build(wanted(5, undefined, 3))), { session: [99, 3], fetched: [], forgotten: [] });
 });

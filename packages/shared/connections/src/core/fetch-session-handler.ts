@@ -55,10 +55,12 @@ export class FetchSessionHandler {
         forgottenTopicsData: [],
       };
     }
+
     const changed = [...wanted].filter(([key, now]) => !isSame(this.#partitions.get(key), now)).map(([, now]) => now);
     const forgotten = [...this.#partitions].filter(([key, { topicId }]) => wanted.get(key)?.topicId !== topicId);
     this.#partitions = new Map(wanted);
     if (wanted.size === 0 && forgotten.length === 0) return undefined;
+
     return {
       sessionId: this.#sessionId,
       sessionEpoch: this.#nextEpoch,
@@ -106,12 +108,14 @@ function isSame(before: FetchPosition | undefined, now: FetchPosition): boolean 
 
 function topicsOf(partitions: Iterable<FetchPosition>): FetchRequestFetchTopic[] {
   const topics: FetchRequestFetchTopic[] = [];
+
   for (const position of partitions) {
     let topic = topics.at(-1);
     if (topic?.topicId !== position.topicId || topic.topic !== (position.topic ?? '')) {
       topic = { topic: position.topic ?? '', topicId: position.topicId, partitions: [] };
       topics.push(topic);
     }
+
     topic.partitions.push(
       newFetchRequestFetchPartition({
         partition: position.partition,
@@ -123,6 +127,7 @@ function topicsOf(partitions: Iterable<FetchPosition>): FetchRequestFetchTopic[]
       }),
     );
   }
+
   return topics;
 }
 

@@ -11,6 +11,7 @@ test('a response matches only the oldest request', () => {
     deadlineMs: 100,
     context: 'a',
   };
+
   const second = {
     correlationId: requests.nextCorrelationId(),
     apiKey: 1,
@@ -19,6 +20,7 @@ test('a response matches only the oldest request', () => {
     context: 'b',
   };
   requests.add(first);
+
   requests.add(second);
   assert.equal(requests.isFull, true);
   assert.equal(requests.nextDeadlineMs, 50);

@@ -26,6 +26,7 @@ test('sends one request per broker at a time and gathers later items for the nex
   const { sent, sender } = batches();
   const first = [sender.submit(1, 'a1'), sender.submit(1, 'b1'), sender.submit(2, 'c1')];
   await turn();
+
   const second = [sender.submit(1, 'a2'), sender.submit(1, 'b2')];
   await turn();
   assert.deepEqual(
@@ -35,6 +36,7 @@ test('sends one request per broker at a time and gathers later items for the nex
       [2, ['c1']],
     ],
   );
+
   for (const { respond } of sent) respond();
   assert.deepEqual(await Promise.all(first), ['a1@1', 'b1@1', 'c1@2']);
   await turn();

@@ -113,6 +113,7 @@ export class ClientConnection {
     const setup = clock.after(setupTimeoutMs, () =>
       connection.#fail('CONNECT', `no connection after ${setupTimeoutMs} ms`),
     );
+
     try {
       await connection.#opened.promise;
       setup.cancel();
@@ -122,6 +123,7 @@ export class ClientConnection {
       setup.cancel();
       openingSignal?.removeEventListener('abort', abort);
     }
+
     connection.#isInUse = true;
     return connection;
   }
@@ -131,14 +133,17 @@ export class ClientConnection {
     this.#address = address;
     this.#requests = new RequestsInFlight(options.maxInFlight);
     this.#opened.promise.catch(() => {});
+
     const { sasl, requestTimeoutMs, clock } = options;
     if (sasl !== undefined) {
       const send = <Request, Response>(api: Api<Request, Response>, request: Request): Promise<Response> =>
         this.#send(api, this.versionOf(api), request, requestTimeoutMs);
       this.#session = new SaslSession(sasl, address, send, clock, requestTimeoutMs);
     }
+
     this.#frameMemory = options.frameMemory ?? UNPOOLED;
     this.#assembler = new FrameAssembler(options.maxResponseBytes, this.#frameMemory, (frame) => this.#onFrame(frame));
+
     this.#socket = options.dialer.dial(address, {
       onOpen: () => {
         this.#isOpen = true;
@@ -286,6 +291,7 @@ export class ClientConnection {
     use?: (response: Response) => Result,
   ): Promise<Result> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
+
     return new Promise((resolve, reject) => {
       const { clock } = this.#options;
       const sentAtMs = clock.monotonicMs();
@@ -332,9 +338,11 @@ export class ClientConnection {
       this.#fail('BAD_RESPONSE', 'response without a request');
       return;
     }
+
     const { apiKey, apiVersion, context } = request;
     const { onResponse, clock } = this.#options;
     onResponse?.(context.api, clock.monotonicMs() - context.sentAtMs, frame.length);
+
     let response: unknown;
     try {
       response = context.decode(decodeResponseFrame(frame, apiKey, apiVersion).body, apiVersion);
@@ -342,6 +350,7 @@ export class ClientConnection {
       context.reject(this.#fail('BAD_RESPONSE', `cannot decode a response of API ${apiKey}: ${String(error)}`));
       return;
     }
+
     if (context.use === undefined) context.resolve(response);
     else this.#lend(response, frame, context.use, context);
   }

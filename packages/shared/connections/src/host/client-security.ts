@@ -68,11 +68,13 @@ function saslClient(properties: ReadonlyMap<string, string>): SaslClient {
       name,
       'clients can authenticate with PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER and GSSAPI',
     );
+
   const { options } = module;
   const [user, password] = [options.get('username'), options.get('password')];
   if (user === undefined || password === undefined)
     throw new ConfigError('sasl.jaas.config', null, 'must set username="…" and password="…"');
   if (mechanism === undefined) return plainClient(user, password);
+
   const isToken = options.get('tokenauth')?.toLowerCase() === 'true';
   return scramClient({ mechanism, user, password, isToken, random: systemRandom });
 }

@@ -173,6 +173,7 @@ export class ClusterClient {
     const lookingUp = this.#bootstrap.lookUp();
     if (lookingUp !== undefined) await lookingUp;
     let failure: unknown;
+
     for (const channel of this.#candidates()) {
       this.#used.add(channel);
       try {
@@ -187,6 +188,7 @@ export class ClusterClient {
         failure = error;
       }
     }
+
     this.#bootstrap.onUnreachable();
     throw failure ?? new StateError('the client is closed');
   }
@@ -289,6 +291,7 @@ export class ClusterClient {
     await this.#refreshes.next();
     const { createsTopics: allowAutoTopicCreation } = this;
     const topics = this.#topicsInUse().map((name) => newMetadataRequestTopic({ name }));
+
     try {
       const response = await this.sendToAny(metadataApi, newMetadataRequest({ topics, allowAutoTopicCreation }));
       if (response.errorCode !== ErrorCode.NONE) throw new ApiError(response.errorCode);

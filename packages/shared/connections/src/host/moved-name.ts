@@ -23,15 +23,18 @@ export function abandonWhenMoved(socket: Socket, host: string, clock: Clock, loo
   if (isIP(host) !== 0) return;
   const tried = new Set<string>();
   let timer: Timer | undefined;
+
   const check = async (): Promise<void> => {
     const addresses = await lookUp(host).catch(() => []);
     if (!socket.connecting) return;
     if (addresses.length === 0 || addresses.some((address) => tried.has(address))) checkLater();
     else socket.destroy(Object.assign(new Error(`the name has moved to ${addresses[0]}`), { code: 'EHOSTUNREACH' }));
   };
+
   const checkLater = (): void => {
     timer = clock.after(CHECK_INTERVAL_MS, () => void check());
   };
+
   // Begin the DNS checks only after the socket's own lookup, so that a slow name server gets one lookup at a time.
   socket.on('lookup', (error, address) => {
     if (error) return;

@@ -151,10 +151,12 @@ export class NodeChannel {
     const isSuperseded = onAttempt?.();
     const slow =
       isSuperseded && clock.after(SLOW_ATTEMPT_MS, () => void isSuperseded().then((is) => is && opening.abort()));
+
     try {
       if (this.#isClosed) throw this.#closedError();
       if (address === undefined)
         throw new TransportError('UNKNOWN_ADDRESS', `the address of ${node} is unknown`, { retriable: true });
+
       const setupTimeoutMs = this.#setupTimeout.delayMs(this.#attempts.failures);
       const connection = await ClientConnection.open(address, {
         ...this.#options,
@@ -166,6 +168,7 @@ export class NodeChannel {
         connection.close();
         throw this.#closedError();
       }
+
       this.#attempts.reset();
       this.#connection = connection;
       this.#connectedTo = address;

@@ -70,9 +70,11 @@ export class SaslSession {
     const startMs = this.#clock.monotonicMs();
     const handshake = await this.#send(saslHandshakeApi, newSaslHandshakeRequest({ mechanism }));
     if (handshake.errorCode !== ErrorCode.NONE) throw rejection(handshakeFailure(mechanism, handshake));
+
     const exchange = this.#client.begin(this.#address.host, this.#address.port);
     let lifetimeMs = 0;
     let challenge: Uint8Array = Buffer.alloc(0);
+
     for (;;) {
       const authBytes = await exchange.respond(challenge).catch((error: unknown) => {
         throw rejection(error instanceof Error ? error.message : String(error), error);
@@ -85,6 +87,7 @@ export class SaslSession {
       challenge = response.authBytes;
       lifetimeMs = Number(response.sessionLifetimeMs);
     }
+
     this.#renewAtMs = lifetimeMs > 0 ? startMs + lifetimeMs * RENEWAL_FRACTION : Number.POSITIVE_INFINITY;
   }
 

@@ -41,6 +41,7 @@ export function wrapSocket(
     isOpen = true;
     events.onOpen((socket as { _handle?: { fd?: number } })._handle?.fd);
   });
+
   socket.on('error', (error) => {
     // A reset before the connection is open comes from the TLS handshake, because a failed TCP connect has another error code.
     const isHandshake = openEvent === 'secureConnect' && !isOpen && isReset(error);
@@ -53,6 +54,7 @@ export function wrapSocket(
   });
   socket.on('end', () => socket.destroy());
   socket.on('close', () => events.onClosed(failure, isRefused, isUntrusted));
+
   return {
     write(chunks, onWritten) {
       socket.cork();

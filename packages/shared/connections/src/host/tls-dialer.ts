@@ -19,6 +19,7 @@ export interface ClientTls {
 export function tlsDialer(tls: () => ClientTls, addressOf = (host: string, _port: number): string => host): Dialer {
   // Loaded on first use, because it takes megabytes of memory.
   const { connect } = process.getBuiltinModule('node:tls');
+
   return {
     dial({ host, port }, events) {
       const { context, isHostVerified } = tls();

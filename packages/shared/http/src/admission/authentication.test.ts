@@ -32,11 +32,13 @@ test('after ten wrong passwords, a network must wait for a minute, but not with 
       onChecked(token === 'valid' ? { user: 'alice', expiresAtMs: 1 } : { status: 'invalid_token' }),
     users as unknown as UserFile,
   );
+
   const attempt = (address: string, authorization: string) =>
     subject.callerOf(requestWith(authorization, address)).then(
       ({ principal }) => principal.name,
       ({ status, headers }) => headers['retry-after'] ?? status,
     );
+
   const [right, wrong] = ['bob:right', 'bob:wrong'].map((login) => `Basic ${Buffer.from(login).toString('base64')}`);
   for (let i = 0; i < 10; i++) assert.equal(await attempt(`2001:db8::${i}`, 'Bearer expired'), 401);
   for (let i = 0; i < 10; i++) assert.equal(await attempt(`2001:db8::${i}`, wrong!), 401);

@@ -96,10 +96,12 @@ export type DeclareRoute<Context> = <
  */
 export function routesIn<Context>(style: ApiStyle<Context>): DeclareRoute<Context> {
   const { prefix = '', defaults, serve, readJson = (request) => request.json(), refuse, clock } = style;
+
   return (call, summary, details, handle) => {
     const [method = '', path = ''] = call.split(' ');
     const { query = {}, body, returns, statuses = [returns === undefined ? 204 : 200] } = details;
     const status = statuses[0]!;
+
     const respond = async (request: HttpRequest, context: Context): Promise<HttpResponse> => {
       const input = {
         query: checkQuery(query, request.query, refuse),
@@ -109,6 +111,7 @@ export function routesIn<Context>(style: ApiStyle<Context>): DeclareRoute<Contex
       if (result instanceof WholeResponse) return result.response;
       return returns === undefined ? { status, headers: {}, body: '' } : json(status, result);
     };
+
     const route: DeclaredRoute = {
       ...defaults,
       ...details,

@@ -52,6 +52,7 @@ async function openApiDocument(info: ApiInfo, routes: readonly Described[]): Pro
   const { toJsonSchema } = await import('@valibot/to-json-schema');
   const ignoreActions = ['check', 'raw_check', 'transform'];
   const schemas: Record<string, JsonSchema> = {};
+
   const withReferences = (name: string, value: JsonSchema | null): unknown => {
     if (name === '$schema') return undefined;
     const title = value?.['title'];
@@ -59,16 +60,19 @@ async function openApiDocument(info: ApiInfo, routes: readonly Described[]): Pro
     schemas[title] = value!;
     return { $ref: `#/components/schemas/${title}` };
   };
+
   const convert: Convert = (schema) => {
     const converted = toJsonSchema(schema, { target: 'draft-2020-12', typeMode: 'output', ignoreActions });
     return JSON.parse(JSON.stringify(converted), withReferences);
   };
+
   const paths: Record<string, Record<string, object>> = {};
   for (const route of routes) {
     const template = templateOf(route.path);
     // If two routes have the same path and method, the first wins, as it does when requests are served.
     paths[template] = { [route.method.toLowerCase()]: operationOf(route, info, convert), ...paths[template] };
   }
+
   return {
     openapi: '3.1.1',
     info: { title: info.title, version: '1', description: info.description },
@@ -84,11 +88,13 @@ function operationOf(route: Described, { error, params = {} }: ApiInfo, convert:
   const { method, path, summary, query = {}, headers = {}, body, returns, statuses } = route;
   const contentOf = (schema: Schema, types: readonly string[] = JSON_TYPES): object =>
     Object.fromEntries(types.map((type) => [type, { schema: convert(schema) }]));
+
   const parameter = (place: string, name: string, of: Schema): object => {
     const { description, ...schema } = convert(of);
     const isRequired = place === 'path' || (place === 'query' && !v.is(of, undefined));
     return { name, in: place, required: isRequired, schema, description };
   };
+
   const parameters = [
     ...[...path.matchAll(PARAMETER)].map(([, name]) => parameter('path', name!, params[name!] ?? v.string())),
     ...Object.entries(query).map(([name, schema]) => parameter('query', name, schema)),
@@ -96,12 +102,14 @@ function operationOf(route: Described, { error, params = {} }: ApiInfo, convert:
       parameter('header', name, v.pipe(v.string(), v.description(note))),
     ),
   ];
+
   const plain = statuses === undefined ? contentOf(v.string(), ['text/plain']) : undefined;
   const responses = (statuses ?? [200]).map((status) => {
     const schema = status < 400 || returns === undefined ? returns : v.union([returns, error]);
     const content = status === 204 ? undefined : (plain ?? (schema && contentOf(schema, route.responseTypes)));
     return [status, { description: status < 400 ? 'Success' : 'Failure', content }];
   });
+
   return {
     operationId: nameOf(method, path),
     summary,

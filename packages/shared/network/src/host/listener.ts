@@ -89,6 +89,7 @@ export class Listener implements ServerListener {
   constructor(options: ListenerOptions) {
     this.#options = options;
     const probe = options.probe ?? silentProbe;
+
     this.#settings = {
       listenerName: options.name,
       maxRequestBytes: options.maxRequestBytes,
@@ -105,6 +106,7 @@ export class Listener implements ServerListener {
         onClosed: (connection) => this.#onClosed(connection as ServerConnection),
       },
     };
+
     this.#slots = options.slots ?? new ConnectionSlots(NO_LIMITS);
     this.#counted = {
       maxConnections: options.maxConnections ?? unlimited,
@@ -112,6 +114,7 @@ export class Listener implements ServerListener {
       onFree: () => this.#admitWaiting(),
       closeLongestIdle: () => this.#closeLongestIdle(),
     };
+
     this.#slots.register(this.#counted);
     this.#server = createServer({ pauseOnConnect: true, noDelay: true, keepAlive: true }, (socket) => {
       if (options.keepsProcessAlive === false) socket.unref();
@@ -143,10 +146,12 @@ export class Listener implements ServerListener {
    */
   bind(): Promise<void> {
     const { name, host, port, backlog, buffers = {} } = this.#options;
+
     return new Promise((resolve, reject) => {
       const onError = (error: NodeJS.ErrnoException): void =>
         reject(listenError(`${host}:${port} (listener ${name})`, error));
       this.#server.once('error', onError);
+
       const onListening = (): void => {
         this.#server.off('error', onError);
         this.#server.on('error', (error) =>
@@ -155,6 +160,7 @@ export class Listener implements ServerListener {
         setSocketBuffers((this.#server as { _handle?: { fd?: number } })._handle?.fd, buffers);
         resolve();
       };
+
       try {
         const socket = bindSocket(host, port);
         if (socket !== undefined) this.#server.listen(socket, backlog, onListening);
@@ -238,18 +244,21 @@ export class Listener implements ServerListener {
       socket.destroy();
       return;
     }
+
     const { ipThrottleMs, clock } = this.#options;
     const throttleMs = ipThrottleMs?.(address, clock.monotonicMs()) ?? 0;
     if (throttleMs > 0) {
       this.#refuse(socket, throttleMs);
       return;
     }
+
     if (this.#slots.hasReachedLimit(address)) {
       this.#settings.probe.onRefused();
       this.#options.logger.info({ listener: this.name, address }, 'refusing connection above the address limit');
       socket.destroy();
       return;
     }
+
     this.#settings.probe.onAccepted();
     const transport = (this.#options.transport ?? tcpTransport)(socket);
     this.#connections.add(new ServerConnection(transport, this.#settings, this.#sequence++));

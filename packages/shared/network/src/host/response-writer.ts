@@ -109,9 +109,11 @@ export class ResponseWriter {
   /** Code path: fetch, step 9 — sends file bytes with `sendfile(2)`, or piece by piece. */
   async #sendSource(source: ByteSource): Promise<void> {
     const transport = this.#transport;
+
     try {
       const total = source.byteLength;
       let offset = 0;
+
       while (offset < total && !transport.isClosed) {
         const sent = transport.sendFile?.(source, offset) ?? 'unable';
         if (typeof sent === 'number') {

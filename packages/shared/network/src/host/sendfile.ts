@@ -71,10 +71,12 @@ function loadKernel(): Kernel | null {
     sched_yield: { arguments: [], return: 'i32' },
   });
   if (libc === null) return null;
+
   const { functions, pointerTo } = libc;
   const offset = new BigInt64Array(1);
   const byte = new Uint8Array(8);
   const vector = new BigInt64Array([pointerTo(byte.buffer), 1n]);
+
   return {
     ...functions,
     offset,

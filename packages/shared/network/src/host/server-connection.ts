@@ -95,12 +95,14 @@ export class ServerConnection implements PeerConnection {
     this.#openedAtMs = settings.clock.monotonicMs();
     this.lastActiveMs = this.#openedAtMs;
     this.#assembler = new FrameAssembler(settings.maxRequestBytes, settings.framePool, (frame) => this.#enqueue(frame));
+
     const onBytesOut = (length: number): void => {
       this.lastActiveMs = settings.clock.monotonicMs();
       settings.probe.onBytesOut(length);
     };
     this.#writer = new ResponseWriter(transport, settings.framePool, { onBytesOut }, () => this.#pump());
     this.#mute = new Mute(settings.clock, () => this.#pump());
+
     transport.start({
       space: () => this.#assembler.space,
       onFilled: (length) => this.#onReceived(length),
@@ -212,12 +214,14 @@ export class ServerConnection implements PeerConnection {
     this.lastActiveMs = clock.monotonicMs();
     probe.onBytesIn(length);
     this.#stall.onMoved(length);
+
     let failure: FrameError | undefined;
     if (chunk === undefined) this.#assembler.fill(length);
     else {
       if (this.sasl !== undefined) this.#assembler.maxBytes = Math.min(maxRequestBytes, this.sasl.maxFrameBytes);
       failure = this.#assembler.push(chunk, length);
     }
+
     this.#pump();
     if (failure !== undefined) {
       const limit = failure.maxBytes === maxRequestBytes ? 'socket.request.max.bytes' : 'sasl.server.max.receive.size';

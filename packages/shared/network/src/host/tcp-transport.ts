@@ -50,6 +50,7 @@ function takeOver(
   const inner = accepted as unknown as SocketInternals;
   const handle = inner._handle;
   inner._handle = null;
+
   const options = {
     handle,
     allowHalfOpen: true,
@@ -63,6 +64,7 @@ function takeOver(
       },
     },
   };
+
   const socket = new Socket(options as ConstructorParameters<typeof Socket>[0]);
   const outer = socket as unknown as SocketInternals;
   outer.server = inner.server;

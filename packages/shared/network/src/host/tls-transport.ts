@@ -74,11 +74,13 @@ export class TlsTransport extends SocketTransport {
       this.close(new Error(`untrusted client certificate: ${secured.authorizationError}`));
       return;
     }
+
     const principal = certificate === undefined ? ANONYMOUS : this.#acceptor.principalOf(certificate);
     if (principal === undefined) {
       this.close(new Error('no rule of ssl.principal.mapping.rules applies to the client certificate'));
       return;
     }
+
     this.#deadline?.cancel();
     this.#acceptor.onEnded(this);
     this.#session = {
@@ -87,13 +89,16 @@ export class TlsTransport extends SocketTransport {
       principal,
     };
     this.#acceptor.settings.onHandshake?.(this.remoteAddress, undefined);
+
     const onRead = (length: number): boolean => {
       events.onBytes(sharedReceiveBuffer, length);
       return this.mayContinue(false, length);
     };
+
     if (!readInto(sharedReceiveBuffer, secured, onRead))
       secured.on('data', (chunk: Buffer) => events.onBytes(chunk, chunk.length));
     secured.on('drain', () => events.onDrained());
+
     // After a TLS error, Node would go on reading, and keep all further bytes in memory.
     secured.on('error', (error) => this.close(error));
     secured.allowHalfOpen = true;

@@ -53,6 +53,7 @@ export class Relay {
       { onBytesOut: () => this.#onSent() },
       () => void this.#confirm(),
     );
+
     transport.start({
       space: () => undefined,
       onFilled: () => {},

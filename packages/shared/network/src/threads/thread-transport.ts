@@ -82,6 +82,7 @@ export class ThreadTransport implements Transport {
     const inMemory: Uint8Array[] = [];
     const files: ByteSource[] = [];
     let bytes = 0;
+
     for (const chunk of chunks) {
       const { byteLength } = chunk;
       bytes += byteLength;
@@ -92,17 +93,20 @@ export class ThreadTransport implements Transport {
         inMemory.push(chunk);
         continue;
       }
+
       const region = chunk.fileRegion?.();
       if (region === undefined) return undefined;
       parts.push({ fd: region.fd, position: region.position, byteLength, isRecent: chunk.isRecent === true });
       files.push(chunk);
     }
+
     if (this.isClosed) for (const file of files) file.release();
     else {
       this.#writes.push({ bytes, files });
       this.queuedBytes += bytes;
       this.#mailbox.post({ kind: 'write', id: this.#id, parts }, inMemory);
     }
+
     return bytes;
   }
 

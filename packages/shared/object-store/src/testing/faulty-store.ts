@@ -129,6 +129,7 @@ export class FaultyObjectStore implements ObjectStore {
     this.counts[operation]++;
     this.maxInFlightCount = Math.max(this.maxInFlightCount, ++this.inFlightCount);
     const fault = this.script(operation, key) ?? this.#drawFault();
+
     const respond = async (limited: AbortSignal): Promise<Result> => {
       if (fault === 'hang') return new Promise(() => {});
       const delayMs = this.delayMs + size / this.bytesPerMs + (fault === 'slow' ? this.slowMs : 0);
@@ -141,6 +142,7 @@ export class FaultyObjectStore implements ObjectStore {
       if (fault === 'lostResponse' && operation !== 'upload') throw failure();
       return result;
     };
+
     return this.#requests.send(`${operation} ${key}`, signal, respond).finally(() => this.inFlightCount--);
   }
 

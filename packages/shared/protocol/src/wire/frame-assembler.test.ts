@@ -57,6 +57,7 @@ test('receives most of a large frame in place and releases buffers that it outgr
   const stream = Buffer.concat(sent.map(frame));
   const held = new Set<unknown>();
   const received: Buffer[] = [];
+
   const counting: FrameMemory = {
     acquire(length) {
       const fresh = Buffer.alloc(length);
@@ -68,6 +69,7 @@ test('receives most of a large frame in place and releases buffers that it outgr
   const assembler = new FrameAssembler(1 << 24, counting, (whole) => received.push(whole));
   const shared = Buffer.alloc(50_000);
   let copied = 0;
+
   for (let position = 0; position < stream.length; ) {
     const { space } = assembler;
     const length = Math.min(1 + random.int(100_000), (space ?? shared).length, stream.length - position);
@@ -78,6 +80,7 @@ test('receives most of a large frame in place and releases buffers that it outgr
     } else assembler.fill(length);
     position += length;
   }
+
   assert.deepEqual(received, sent);
   assert.deepEqual([...held], received);
   assert.ok(copied < 1_000_000, `${copied} bytes were copied`);

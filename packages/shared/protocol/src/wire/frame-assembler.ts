@@ -76,6 +76,7 @@ export class FrameAssembler {
   /** Consumes `chunk[0, length)` and keeps no view of it. After an error the connection must be closed. */
   push(chunk: Buffer, length: number): FrameError | undefined {
     let position = 0;
+
     while (position < length) {
       if (this.#headerLength < 4) {
         const taken = Math.min(4 - this.#headerLength, length - position);
@@ -89,9 +90,11 @@ export class FrameAssembler {
         this.#received = 0;
         this.#frame = undefined;
       }
+
       position += this.#take(chunk, position, length);
       if (this.#received === this.#frameLength) this.#emit();
     }
+
     return undefined;
   }
 

@@ -81,6 +81,7 @@ export function writeUuid(uuid: Uuid, bytes: Buffer, position: number): void {
     bytes.fill(0, position, position + 16);
     return;
   }
+
   let seen = uuid.length === 22 ? 0 : 64;
   let at = position;
   for (let i = 0; i < 20; i += 4) {
@@ -93,6 +94,7 @@ export function writeUuid(uuid: Uuid, bytes: Buffer, position: number): void {
     bytes[at++] = (x << 4) | (y >> 2);
     bytes[at++] = (y << 6) | z;
   }
+
   const w = SEXTETS[uuid.charCodeAt(20)]!;
   const x = SEXTETS[uuid.charCodeAt(21)]!;
   bytes[at] = (w << 2) | (x >> 4);

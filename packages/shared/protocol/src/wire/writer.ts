@@ -167,6 +167,7 @@ export class Writer {
     const position = this.#reserve(lengthSize + length);
     const buffer = this.#buffer;
     let at = position + lengthSize;
+
     for (let i = 0; i < length; i++) {
       const code = value.charCodeAt(i);
       if (code > 0x7f) {
@@ -175,11 +176,13 @@ export class Writer {
       }
       buffer[at++] = code;
     }
+
     if (flexible) buffer[position] = length + 1;
     else {
       buffer[position] = 0;
       buffer[position + 1] = length;
     }
+
     return true;
   }
 

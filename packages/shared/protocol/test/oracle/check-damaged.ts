@@ -37,6 +37,7 @@ export async function checkDamaged(
 ): Promise<DamageReport> {
   const classes = new Map(subjects.map(({ schema, javaClass }) => [schema.name, javaClass]));
   const report: DamageReport = { equal: 0, refused: 0, stricter: 0 };
+
   const one = async (): Promise<void> => {
     const sample = corpus[random.int(corpus.length)]!;
     const input = mutate(sample.bytes, random);
@@ -53,9 +54,11 @@ export async function checkDamaged(
     assert.equal(ours.toString('hex'), theirs.bytes.toString('hex'), where);
     report.equal++;
   };
+
   for (let done = 0; done < count; done += 500) {
     await Promise.all(Array.from({ length: Math.min(500, count - done) }, one));
   }
+
   return report;
 }
 

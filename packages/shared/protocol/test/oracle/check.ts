@@ -70,9 +70,11 @@ async function compare(
   const where = `${subject.schema.name} v${version} ${label}`;
   const bytes = encode(subject, version, message);
   assert.equal(subject.size(message, version), bytes.length, `${where}: size`);
+
   const reader = new Reader(bytes);
   assert.deepEqual(subject.decode(reader, version), message, `${where}: round trip`);
   reader.expectEnd();
+
   const reading = await oracle.decode(subject.javaClass, version, bytes).catch((cause: unknown) => {
     throw new Error(`${where}: Kafka cannot read our bytes`, { cause });
   });
@@ -83,6 +85,7 @@ async function compare(
     `${where}: JSON of Kafka`,
   );
   if (bytesDependOnTags(message)) return;
+
   const written = await oracle
     .encode(subject.javaClass, version, toJson(subject.schema, version, message, false))
     .catch((cause: unknown) => {

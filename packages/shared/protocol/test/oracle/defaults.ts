@@ -15,6 +15,7 @@ function defaultValue({ type, defaultText }: Field): unknown {
   if (defaultText === 'null') return null;
   if (type.kind === 'array') return [];
   if (type.kind === 'struct') return defaultStruct(type.struct);
+
   switch (type.name) {
     case 'bool':
       return defaultText === 'true';

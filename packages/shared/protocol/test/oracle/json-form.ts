@@ -25,6 +25,7 @@ export function toJson(schema: Message, version: number, message: Fields, sizes:
     }
     return `{${members.join(',')}}`;
   };
+
   const render = (type: FieldType, value: unknown): string => {
     if (value === null) return 'null';
     if (type.kind === 'struct') return object(type.struct, value as Fields);
@@ -41,6 +42,7 @@ export function toJson(schema: Message, version: number, message: Fields, sizes:
         return JSON.stringify(value);
     }
   };
+
   return object(schema.structs[0]!, message);
 }
 

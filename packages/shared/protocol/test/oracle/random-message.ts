@@ -59,12 +59,14 @@ export function randomMessage(
     }
     return message;
   };
+
   const value = (field: Field, depth: number): unknown => {
     if (contains(field.nullable, version) && !small && random.int(4) === 0) return null;
     if (field.tagged !== null && !small && random.int(3) === 0)
       return defaults({ ...NO_STRUCT, fields: [field] })[field.name];
     return typed(field.type, depth);
   };
+
   const typed = (type: FieldType, depth: number): unknown => {
     if (type.kind === 'primitive')
       return small ? smallPrimitive(type.name, random) : randomPrimitive(type.name, random);

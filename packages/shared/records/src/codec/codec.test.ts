@@ -156,10 +156,12 @@ test('reads lz4 frames with checksums and content size, and rejects invalid ones
     const header = Uint8Array.of(flags, descriptor, ...(flags & 8 ? [3, 0, 0, 0, 0, 0, 0, 0] : []));
     return Uint8Array.of(0x04, 0x22, 0x4d, 0x18, ...header, (xxhash32(header) >>> 8) & 0xff, ...rest);
   };
+
   const stored = [3, 0, 0, 0x80, 97, 98, 99];
   const sum = xxhash32(Buffer.from('abc'));
   const checksum = [sum & 0xff, (sum >>> 8) & 0xff, (sum >>> 16) & 0xff, sum >>> 24];
   const end = [0, 0, 0, 0];
+
   const read = (bytes: Uint8Array): string => Buffer.from(decompress('lz4', bytes)).toString();
   assert.equal(read(frame(0x60, 0x40, ...stored, ...end)), 'abc');
   assert.equal(read(frame(0x68, 0x70, ...stored, ...end)), 'abc');
@@ -170,6 +172,7 @@ test('reads lz4 frames with checksums and content size, and rejects invalid ones
   assert.throws(() => read(frame(0x60, 0x30, ...stored, ...end)), /block descriptor/);
   assert.throws(() => read(frame(0x64, 0x40, ...stored, ...end)), /truncated/);
   assert.throws(() => read(frame(0x60, 0x40, 1, 0, 1, 0)), /exceeds/);
+
   const wrong = frame(0x60, 0x40, ...stored, ...end);
   wrong[6]! ^= 1;
   assert.throws(() => read(wrong), /header checksum/);

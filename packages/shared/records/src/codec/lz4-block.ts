@@ -41,6 +41,7 @@ export function encodeLz4Block(
   to: number,
 ): number {
   const output = target.bytes;
+
   for (let i = 0; i <= plan.count; i++) {
     const isLast = i === plan.count;
     const literals = isLast ? end - from : plan.literalLengths[i]!;
@@ -51,11 +52,13 @@ export function encodeLz4Block(
     from += literals;
     to += literals;
     if (isLast) break;
+
     const offset = plan.offsets[i]!;
     output[to++] = offset;
     output[to++] = offset >>> 8;
     if (match >= 15) to = writeLength(output, to, match - 15);
     from += match + MIN_MATCH;
   }
+
   return to;
 }

@@ -46,10 +46,12 @@ for (const { codec, compressor, reference } of codecs) {
     );
     const frames = [...plain.map((bytes) => compress(codec, bytes)), ...(await Promise.all(plain.map(streamed)))];
     const frame = (): Uint8Array => frames[random.int(frames.length)]!;
+
     const split = (bytes: Uint8Array): Uint8Array[] => {
       const at = random.int(bytes.length);
       return [bytes.subarray(0, at), bytes.subarray(at)];
     };
+
     const damaged = (bytes: Uint8Array): Uint8Array => bytes.with(random.int(bytes.length), random.int(256));
     const series: (() => Uint8Array[])[] = [
       () => [frame()],
@@ -61,6 +63,7 @@ for (const { codec, compressor, reference } of codecs) {
       () => [Buffer.concat([frame(), random.bytes(1 + random.int(8))])],
       () => [Buffer.concat([frame(), new Uint8Array(1 + random.int(8))])],
     ];
+
     for (let round = 0; round < 1500; round++) {
       for (const input of series[random.int(series.length)]!()) {
         // With a tiny output buffer, libzstd does not notice that an empty frame states a size.

@@ -25,6 +25,7 @@ function round(lane: number, word: number): number {
 export function xxhash32(bytes: Uint8Array, start = 0, end: number = bytes.length): number {
   let i = start;
   let hash = PRIME_5;
+
   if (end - start >= 16) {
     let lane1 = (PRIME_1 + PRIME_2) | 0;
     let lane2 = PRIME_2;
@@ -38,10 +39,12 @@ export function xxhash32(bytes: Uint8Array, start = 0, end: number = bytes.lengt
     }
     hash = rotate(lane1, 1) + rotate(lane2, 7) + rotate(lane3, 12) + rotate(lane4, 18);
   }
+
   hash = (hash + (end - start)) | 0;
   for (; i <= end - 4; i += 4) {
     hash = Math.imul(rotate((hash + Math.imul(readWord(bytes, i), PRIME_3)) | 0, 17), PRIME_4);
   }
+
   for (; i < end; i++) hash = Math.imul(rotate((hash + Math.imul(bytes[i]!, PRIME_5)) | 0, 11), PRIME_1);
   hash = Math.imul(hash ^ (hash >>> 15), PRIME_2);
   hash = Math.imul(hash ^ (hash >>> 13), PRIME_3);

@@ -72,15 +72,18 @@ test('has the same result as validateAndAssignOffsets for all source and target 
 test('has the same result as validateAndAssignOffsets for damaged records', async () => {
   const random = seededRandom(SEED);
   const sources = compressionTypes.map((compression) => buildBatch({ records: someRecords(20, SEED), compression }));
+
   for (let round = 0; round < 1500; round++) {
     const damaged = Buffer.from(sources[random.int(sources.length)]!);
     for (let i = random.int(2); i >= 0; i--)
       damaged[layout.RECORD_BATCH_OVERHEAD + random.int(damaged.length - layout.RECORD_BATCH_OVERHEAD)] =
         random.int(256);
+
     new RecordBatch(damaged).stampCrc();
     const rules = { ...options, compactedTopic: random.int(2) === 0 };
     const inspected = await inspectAndAssign(Buffer.from(damaged), rules);
     const atOnce = validateAndAssignOffsets(damaged, rules);
+
     // Records without consecutive offsets are renumbered by validateAndAssignOffsets, but rejected by inspectBatch.
     if (atOnce.ok && atOnce.isRebuilt) assert.ok(!inspected.ok);
     else
@@ -119,16 +122,19 @@ test('rejects batches that become too large or exceed the decompression limit, a
   });
   assert.ok(!grown.ok);
   assert.equal(grown.error, 10);
+
   const bounded = await inspectAndAssign(buildBatch({ records: zeros, compression: 'zstd' }), {
     ...options,
     maxDecompressedBytes: 9_000_000,
   });
   assert.ok(!bounded.ok);
   assert.deepEqual([bounded.error, bounded.message], [87, 'zstd: decompressed size exceeds 9000000 bytes']);
+
   const keyless = Array.from({ length: 300_000 }, () => ({ timestamp: NOW, key: null, value: null }));
   const bytes = buildBatch({ records: keyless, compression: 'zstd' });
   const rules = { ...options, compactedTopic: true };
   assert.equal(validateAtOnce(bytes, rules, new ExpansionAllowance(() => {})), null);
+
   const faulty = await inspectAndAssign(bytes, rules);
   assert.ok(!faulty.ok);
   assert.match(faulty.message, /due to 300000 record errors in total/);

@@ -55,6 +55,7 @@ async function inspect(
   const check = new RecordCheck(batch, options);
   const checked = decodeInPieces(batch, check, pause, options.maxDecompressedBytes);
   const packed: Uint8Array[] = [];
+
   if (isRebuilt) {
     let size = RECORD_BATCH_OVERHEAD;
     for await (const piece of compressPieces(target, checked, options.compressionLevel)) {
@@ -64,6 +65,7 @@ async function inspect(
       await pause();
     }
   } else for await (const piece of checked) freeMemory(piece);
+
   const { errors, errorCount, maxTimestamp, isContiguous } = check.finish();
   if (errorCount > 0) return recordFailure(errors, errorCount);
   if (!isContiguous || (isRebuilt && batch.timestampType !== 'CreateTime')) {
@@ -71,6 +73,7 @@ async function inspect(
     const message = `Offsets of a large record batch in the append to ${options.topicPartition} are not consecutive`;
     return batchFailure(ValidationErrorCode.INVALID_RECORD, message);
   }
+
   const rebuilt = isRebuilt ? withRecordBytes(batch, packed, target) : batch;
   return { ok: true, batch: rebuilt, maxTimestamp, sourceCompression, isRebuilt };
 }

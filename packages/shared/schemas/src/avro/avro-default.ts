@@ -12,6 +12,7 @@ export function checkDefaults(types: Iterable<AvroNamedType>): void {
 
   function fits(type: AvroType, node: JsonNode | undefined): boolean {
     if (++steps > MAX_STEPS) throw new SchemaError('The defaults have too many combinations to be checked');
+
     switch (type.type) {
       case 'null':
         return node === null;

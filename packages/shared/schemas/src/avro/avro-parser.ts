@@ -76,9 +76,11 @@ export class AvroParser {
     if (typeof node === 'string') return this.#lookUp(node, namespace);
     if (isJsonArray(node)) return this.#union(node, namespace);
     if (!isJsonObject(node)) throw new SchemaError(`Not a type: ${textOf(node)}`);
+
     const parsed = this.#parsed.get(node);
     if (parsed !== undefined) return parsed;
     const type = node.get('type');
+
     switch (type) {
       case 'record':
       case 'error':
@@ -92,6 +94,7 @@ export class AvroParser {
       case 'map':
         return { type, values: this.#type(node.get('values'), namespace), properties: otherThan(RESERVED, node) };
     }
+
     if (typeof type !== 'string') throw new SchemaError(`No type: ${textOf(node)}`);
     if (!AVRO_PRIMITIVES.has(type)) return this.#lookUp(type, namespace);
     return { type: type as AvroPrimitiveName, properties: otherThan(RESERVED, node) };
@@ -132,6 +135,7 @@ export class AvroParser {
     const defined = this.#define(node, record);
     const nodes = node.get('fields');
     if (!isJsonArray(nodes)) throw new SchemaError(`Record ${record.fullName} has no fields`);
+
     const names = new Set<string>();
     for (const field of nodes) {
       const parsed = this.#field(field, record.fullName);
@@ -139,6 +143,7 @@ export class AvroParser {
       names.add(parsed.name);
       fields.push(parsed);
     }
+
     return defined;
   }
 

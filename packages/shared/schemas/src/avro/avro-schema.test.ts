@@ -94,12 +94,14 @@ test('rejects invalid schemas with a reason', () => {
     '[{"type":"fixed","name":"F","size":1},{"type":"array","items":{"type":"fixed","name":"F","size":2}}]':
       /redefine: F/,
   };
+
   for (const [text, message] of Object.entries(invalid))
     assert.throws(
       () => new AvroSchema(text).validate(),
       (error) => error instanceof SchemaError && message.test(error.message),
       text,
     );
+
   const deep = `${'{"type":"array","items":'.repeat(600)}"int"${'}'.repeat(600)}`;
   assert.throws(() => new AvroSchema(deep), /deeper than 500/);
 });

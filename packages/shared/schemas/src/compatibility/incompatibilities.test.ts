@@ -90,10 +90,12 @@ test("Confluent's recorded verdicts are reproduced, and ours become warnings whe
     [...text.matchAll(/^([A-Z]+) (\w+) \w+ (.*)/gm)].map(([, type, level, reason]) => [`${type} ${reason}`, level!]),
   );
   const wrong: string[] = [];
+
   for (const [type, file] of TABLES.slice(1))
     for (const { level, reason, old, new: newer } of readChanges(type, file)) {
       const theirs = theirLevels.get(`${type} ${reason}`) ?? level;
       if (theirs === 'INVALID' || theirs === 'ERROR') continue;
+
       for (const [direction, reader, writer] of [
         ['BACKWARD', newer, old],
         ['FORWARD', old, newer],
@@ -106,6 +108,7 @@ test("Confluent's recorded verdicts are reproduced, and ours become warnings whe
           wrong.push(`${direction} ${reason}: only we accept`);
       }
     }
+
   assert.deepEqual(wrong, []);
 });
 
@@ -129,6 +132,7 @@ test('messages name the place and both sides', () => {
       "READER_FIELD_MISSING_DEFAULT_VALUE | /fields/1 | The field 'b' at path '/fields/1' in the new schema has no default value and is missing in the old schema | b",
     ],
   );
+
   assert.deepEqual(
     describeChange('JSON', '{"type":"object"}', '{"properties":{"id":{"type":"string"}},"additionalProperties":false}'),
     [
@@ -136,6 +140,7 @@ test('messages name the place and both sides', () => {
       "ADDITIONAL_PROPERTIES_REMOVED | #/additionalProperties | The keyword at path '#/additionalProperties' in the new schema is not present in the old schema",
     ],
   );
+
   assert.deepEqual(
     describeChange('PROTOBUF', 'message Car { string a = 2; } message Bus {}', 'message Car { int32 a = 2; }'),
     [
@@ -208,6 +213,7 @@ test('a change beside an unchanged recursive part of a JSON Schema is compared a
   const ref = (name: string) => ({ $ref: `#/definitions/${name}` });
   const many = (name: string) => ({ oneOf: [ref(name), { type: 'array', items: ref(name) }] });
   const kinds = ['page', 'panel', 'menu'];
+
   const schema = (themes: string[], nameType = 'string'): string => {
     const nodes = kinds.map((kind) => [
       kind,
@@ -227,6 +233,7 @@ test('a change beside an unchanged recursive part of a JSON Schema is compared a
       definitions: { base, ...Object.fromEntries(nodes) },
     });
   };
+
   assert.deepEqual(describeChange('JSON', schema(['light']), schema(['light', 'dark'])), []);
   assert.notDeepEqual(describeChange('JSON', schema(['light']), schema(['light'], 'integer')), []);
 });

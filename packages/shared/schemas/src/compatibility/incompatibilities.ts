@@ -26,6 +26,7 @@ export function incompatibilities(
     const message = `The ${names.reader} schema has type ${reader.type} and the ${names.writer} schema has type ${writer.type}`;
     return [{ type: 'SCHEMA_TYPE_CHANGED', message, path: '/' }];
   }
+
   return unlessTooComplex(() => {
     if (reader instanceof AvroSchema && writer instanceof AvroSchema)
       return new AvroCompatibility(names).compare(reader.root, writer.root);

@@ -92,12 +92,14 @@ export class JsonCompatibility {
       const message = `The ${this.#names.reader} schema refers at path '${path}' to ${reference.uri}, which is missing`;
       referenced.push({ type: 'REFERENCE_MISSING', path, message });
     }
+
     if (reference?.hasSiblings === false) return referenced;
     const reader = this.#writer.withEvaluated(schema, ['allOf']);
     const types = allowedTypes(parts);
     const unread = types.difference(new Set(declaredTypes(reader.get('type'))));
     if (unread.size > 0)
       return [jsonReason(unread.size === types.size ? 'TYPE_CHANGED' : 'TYPE_NARROWED', path, this.#names)];
+
     return [
       ...referenced,
       ...this.#compareValues(reader, parts, path),

@@ -45,6 +45,7 @@ export class JsonContentComparison {
     const patterns = all.reduce((sum, schema) => sum + membersOf(schema, 'patternProperties').size, 0);
     this.#search(names.size * (all.length + patterns) + patterns * patterns);
     const required = requiredBy([reader]);
+
     return [
       ...[...names].flatMap((name) =>
         this.#compareMember('PROPERTY', {
@@ -65,6 +66,7 @@ export class JsonContentComparison {
   compareElements(reader: JsonObject, parts: readonly JsonObject[], path: string): readonly Incompatibility[] {
     const length = Math.max(...[reader, ...parts].map(tupleLength));
     const found: Incompatibility[] = [];
+
     // The last index stands for all elements beyond the tuples.
     for (let index = 0; index <= length; index++) {
       if (parts.some((part) => isBeyondEnd(part, index))) break;
@@ -78,12 +80,14 @@ export class JsonContentComparison {
         );
       else found.push(...this.#compareRest('ADDITIONAL_ITEMS', rule.schema, schemasOf(given), `${path}/${rule.path}`));
     }
+
     if (
       reader.get('uniqueItems') === true &&
       !parts.some((part) => part.get('uniqueItems') === true || isBeyondEnd(part, 1))
     ) {
       found.push(jsonReason('UNIQUE_ITEMS_ADDED', `${path}/uniqueItems`, this.#names));
     }
+
     return [...found, ...this.#compareContains(reader, parts, path)];
   }
 
@@ -100,6 +104,7 @@ export class JsonContentComparison {
   ): readonly Incompatibility[] {
     const { rules, given, path, writerPath } = member;
     const isWritten = given.some(({ isDeclared }) => isDeclared);
+
     return rules.flatMap((rule) => {
       if (this.#isLenient && what === 'PROPERTY' && isOneSided(rule, given)) return [];
       const place = rule.isDeclared ? `${path}/${rule.path}` : writerPath;
@@ -130,6 +135,7 @@ export class JsonContentComparison {
       : [...this.#compareRest('ADDITIONAL_PROPERTIES', rest, writtenRest, `${path}/additionalProperties`)];
     const readerPatterns = membersOf(reader, 'patternProperties');
     const written = new Map<string, readonly JsonNode[]>();
+
     for (const pattern of parts.flatMap((part) => [...membersOf(part, 'patternProperties').keys()]))
       written.set(
         pattern,
@@ -137,6 +143,7 @@ export class JsonContentComparison {
           (part) => membersOf(part, 'patternProperties').get(pattern) ?? part.get('additionalProperties') ?? [],
         ),
       );
+
     for (const [pattern, given] of written) {
       const schema = readerPatterns.get(pattern);
       const rule = { schema: schema ?? rest, path: `patternProperties/${pattern}`, isDeclared: schema !== undefined };
@@ -144,6 +151,7 @@ export class JsonContentComparison {
       const writerPath = `${path}/${rule.path}`;
       found.push(...this.#compareMember('PROPERTY', { rules: [rule], given: declared, path, writerPath }));
     }
+
     for (const [pattern, schema] of readerPatterns) {
       if (written.has(pattern)) continue;
       const rule = { schema, path: `patternProperties/${pattern}`, isDeclared: true };
@@ -153,6 +161,7 @@ export class JsonContentComparison {
         found.push(...this.#compareMember('PROPERTY', { rules: [rule], given: undeclared, path, writerPath: path }));
       }
     }
+
     return found;
   }
 
@@ -176,6 +185,7 @@ export class JsonContentComparison {
   /** `dependencies` was split into `dependentRequired` and `dependentSchemas` in 2019-09. */
   #compareDependencies(reader: JsonObject, parts: readonly JsonObject[], path: string): readonly Incompatibility[] {
     const required = requiredBy(parts);
+
     return DEPENDENCIES.flatMap((keyword) =>
       [...membersOf(reader, keyword)].flatMap(([trigger, dependency]) => {
         if (parts.some((part) => rulesOfProperty(part, trigger, false).some(({ schema }) => schema === false)))

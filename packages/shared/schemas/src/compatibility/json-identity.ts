@@ -94,11 +94,13 @@ export class JsonIdentity {
       if (this.#uncertain.has(known)) this.#doubts++;
       return known;
     }
+
     if (this.#open.has(node) || this.#open.size === MAX_DEPTH) {
       this.#doubts++;
       this.#uncertain.add(++this.#last);
       return this.#last;
     }
+
     const doubts = this.#doubts;
     this.#open.add(node);
     const id = isJsonArray(node)

@@ -15,6 +15,7 @@ function sentenceFor(type: string, at: string, { reader: own, writer: other }: S
     return `An array or combined type ${at} has fewer elements in the ${own} schema than the ${other} schema`;
   if (/_EXTENDED$/.test(type))
     return `An array or combined type ${at} has more elements in the ${own} schema than the ${other} schema`;
+
   if (/_TO_OPEN_/.test(type))
     return `The ${own} schema has an open content model and has a property or item ${at} which is missing in the ${other} schema`;
   if (/_TO_UNOPEN_/.test(type))

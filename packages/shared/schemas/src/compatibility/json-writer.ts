@@ -35,10 +35,12 @@ export class JsonWriter {
     const parts = new Set<JsonObject>();
     const seen = new Set<JsonNode>();
     const pending = [...schemas];
+
     for (let schema = pending.pop(); schema !== undefined; schema = pending.pop()) {
       if (schema === false) return undefined;
       if (!isJsonObject(schema) || seen.has(schema)) continue;
       seen.add(schema);
+
       const reference = this.#references.targetOf(schema);
       if (reference?.target !== undefined) pending.push(reference.target);
       if (reference !== undefined && !reference.hasSiblings) {
@@ -46,6 +48,7 @@ export class JsonWriter {
         if (reference.target === undefined) parts.add(schema);
         continue;
       }
+
       const own = this.#without(this.withEvaluated(schema, APPLICATORS), 'allOf');
       // `unevaluatedItems` guarantees nothing if other keywords may evaluate the elements, so it is dropped then.
       const canEvaluate = [...APPLICATORS, '$ref', 'contains'].some((keyword) => schema.has(keyword));
@@ -53,6 +56,7 @@ export class JsonWriter {
       parts.add(reference?.target === undefined ? known : this.#without(known, '$ref'));
       pending.push(...schemasIn(schema.get('allOf')));
     }
+
     return allowedTypes([...parts]).size === 0 ? undefined : [...parts];
   }
 
@@ -68,6 +72,7 @@ export class JsonWriter {
     const bases = parts.map((part) => SUMS.reduce((base, keyword) => this.#without(base, keyword), part));
     if (sums.length > 0 && combinations > MAX_COMBINATIONS)
       return sums.map(({ part, keyword }) => this.#branchesOf(part, keyword).map((branch) => [...bases, ...branch]));
+
     const [first] = sums;
     if (first !== undefined) {
       const { part, keyword } = first;
@@ -75,9 +80,11 @@ export class JsonWriter {
       return [this.#branchesOf(part, keyword).map((branch) => [...rest, ...branch])];
     }
     if (!canListTypes) return [];
+
     const values = parts.map(valuesOf).find((listed) => listed !== undefined && listed.length <= MAX_VALUES);
     if (values !== undefined && values.length > 1)
       return [values.map((value) => [...parts, this.only('const', value)])];
+
     const types = values === undefined ? typeNames(allowedTypes(parts)) : [];
     return types.length > 1 ? [types.map((type) => [...parts, this.only('type', type)])] : [];
   }

@@ -41,6 +41,7 @@ function checkedParts(schema: JsonObject): JsonNode[] {
     if (!isJsonArray(schema.get(keyword) ?? [])) throw new SchemaError(`${keyword} must be an array`);
   if (![schema.get('type') ?? []].flat().every((type) => TYPES.includes(type)))
     throw new SchemaError(`type must be one or several of ${TYPES.join(', ')}`);
+
   const named = MAPS.flatMap((keyword) => {
     const value = schema.get(keyword) ?? new Map();
     if (!isJsonObject(value)) throw new SchemaError(`${keyword} must be an object`);
@@ -48,6 +49,7 @@ function checkedParts(schema: JsonObject): JsonNode[] {
   });
   for (const pattern of [schema.get('pattern'), ...membersOf(schema, 'patternProperties').keys()])
     if (typeof pattern === 'string') compilePattern(pattern);
+
   const optional = [
     ...NEWER_SINGLES.map((keyword) => schema.get(keyword)),
     ...DEPENDENCIES.flatMap((keyword) => [...membersOf(schema, keyword).values()]),

@@ -23,6 +23,7 @@ test('patterns of JavaScript and of Java match what they match there', () => {
     ['^(?P<first>a)$', 'a', 'b'],
     ['^\\++$', '++', ''],
   ];
+
   for (const [pattern, match, other] of samples)
     assert.deepEqual(
       [match, other].map((text) => compilePattern(pattern).test(text)),

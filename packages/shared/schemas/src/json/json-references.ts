@@ -45,9 +45,11 @@ export class JsonReferences {
   add({ root, references, draft }: JsonDocuments): void {
     const targets = new Map<string, JsonNode>();
     const hasSiblings = DRAFTS_WITH_SIBLINGS.test(draft ?? '');
+
     const index = (node: JsonNode, outer: string, document = node, around = node): void => {
       if (isJsonArray(node)) for (const element of node) index(element, outer, document, around);
       if (!isJsonObject(node)) return;
+
       const uri = idOf(node, outer);
       let base = outer;
       if (uri !== undefined) {
@@ -56,25 +58,31 @@ export class JsonReferences {
         if (node === document || !targets.has(key)) targets.set(key, node);
         base = uri.replace(/#.*/, '');
       }
+
       const resource = base === outer ? around : node;
       for (const keyword of ['$anchor', '$dynamicAnchor']) {
         const anchor = node.get(keyword);
         if (typeof anchor === 'string') targets.set(`${base}#${anchor}`, node);
       }
+
       if (REFERRING.some((keyword) => typeof node.get(keyword) === 'string'))
         this.#places.set(node, { base, resource, document, targets, hasSiblings });
       for (const member of node.values()) index(member, base, document, resource);
     };
+
     for (const [name, document] of references) {
       const uri = resolveUri(name, ROOT);
       targets.set(uri, document);
       index(document, uri);
     }
+
     targets.set(ROOT, root);
     index(root, ROOT);
+
     // A referenced document can also be found by its name resolved against the `$id` of the root schema.
     const own = isJsonObject(root) ? idOf(root, ROOT) : undefined;
     if (own === undefined) return;
+
     for (const [name, document] of references) {
       const uri = resolveUri(name, own);
       if (!targets.has(uri)) targets.set(uri, document);

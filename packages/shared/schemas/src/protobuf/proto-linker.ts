@@ -240,6 +240,7 @@ class ProtoLinker {
       } else options.uninterpretedOption.push(option);
     }
     if (values.size > MAX_OPTIONS) throw new SchemaError(`A declaration has more than ${MAX_OPTIONS} options`);
+
     // Set each option only once, with all its values: setting an extension decodes and encodes everything that it already holds.
     const failed = new Set<string>();
     for (const [name, value] of values)

@@ -66,6 +66,7 @@ class ProtoParser {
     const tokens = this.#tokens;
     const file = create(FileDescriptorProtoSchema, { name });
     this.#syntax(file);
+
     while (tokens.next !== '') {
       if (tokens.skip(';')) continue;
       if (tokens.skip('package')) {
@@ -79,12 +80,14 @@ class ProtoParser {
       else if (tokens.skip('extend')) this.#extend(file.extension, file.messageType);
       else tokens.fail('a declaration');
     }
+
     return file;
   }
 
   #syntax(file: FileDescriptorProto): void {
     const tokens = this.#tokens;
     const { Edition } = this.#runtime;
+
     if (tokens.skip('syntax')) {
       tokens.expect('=');
       const syntax = this.#end(tokens.string().toString());
@@ -129,6 +132,7 @@ class ProtoParser {
     const message = create(DescriptorProtoSchema, { name });
     const mapEntries: DescriptorProto[] = [];
     const scope = { fields: message.field, messages: message.nestedType, mapEntries };
+
     this.#block(() => {
       if (tokens.skip('message')) message.nestedType.push(this.#message());
       else if (tokens.skip('enum')) message.enumType.push(this.#enum());
@@ -139,6 +143,7 @@ class ProtoParser {
       else if (tokens.skip('option')) this.#option(message, MessageOptionsSchema);
       else this.#field(scope);
     });
+
     for (const entry of mapEntries) message.nestedType.push(entry);
     this.#addOptionalOneofs(message);
     this.#depth--;
@@ -186,11 +191,13 @@ class ProtoParser {
     const labels = { optional: Label.OPTIONAL, required: Label.REQUIRED, repeated: Label.REPEATED };
     const written = Object.hasOwn(labels, tokens.next) ? (tokens.take() as keyof typeof labels) : undefined;
     if (written !== undefined && oneofIndex !== undefined) tokens.fail('a field without label');
+
     const typeName = tokens.path();
     const field = create(FieldDescriptorProtoSchema, { label: labels[written ?? 'optional'] });
     if (extendee !== undefined) field.extendee = extendee;
     if (oneofIndex !== undefined) field.oneofIndex = oneofIndex;
     if (written === 'optional' && this.#isProto3 && extendee === undefined) field.proto3Optional = true;
+
     if (typeName === 'map' && mapEntries !== undefined && tokens.next === '<') {
       if (written !== undefined) tokens.fail('a map without label');
       this.#mapField(field, mapEntries);
@@ -200,10 +207,12 @@ class ProtoParser {
       else field.typeName = typeName;
       field.name = tokens.word();
     }
+
     tokens.expect('=');
     field.number = tokens.integer();
     if (field.number < 1 || field.number >= END_OF_FIELDS)
       throw new SchemaError(`Field ${field.name} has the invalid number ${field.number}`);
+
     this.#fieldOptions(field);
     if (typeName === 'group') {
       field.type = Type.GROUP;
@@ -211,6 +220,7 @@ class ProtoParser {
       messages.push(this.#message(field.name));
       field.name = field.name.toLowerCase();
     } else tokens.expect(';');
+
     fields.push(field);
   }
 
@@ -225,17 +235,20 @@ class ProtoParser {
     tokens.expect('<');
     const keyName = tokens.word();
     if (!MAP_KEYS.has(keyName)) throw new SchemaError(`Invalid type of map keys: ${keyName}`);
+
     tokens.expect(',');
     const valueName = tokens.path();
     tokens.expect('>');
     field.name = tokens.word();
     field.label = Label.REPEATED;
     field.typeName = `${camelCase(`_${field.name}`)}Entry`;
+
     const entryField = (name: string, number: number, typeName: string): FieldDescriptorProto => {
       const type = fieldTypeOf(typeName);
       const typed = type === undefined ? { typeName } : { type };
       return create(FieldDescriptorProtoSchema, { name, number, label: Label.OPTIONAL, ...typed });
     };
+
     const entry = create(DescriptorProtoSchema, {
       name: field.typeName,
       field: [entryField('key', 1, keyName), entryField('value', 2, valueName)],
@@ -335,6 +348,7 @@ class ProtoParser {
     const tokens = this.#tokens;
     const statement: (Range | string)[] = [];
     getOrInsert(this.#layout.reserved, type, () => []).push(statement);
+
     if (tokens.isString || tokens.isWord) {
       do {
         const name = tokens.isString ? tokens.string().toString() : tokens.word();
@@ -348,6 +362,7 @@ class ProtoParser {
         else type.reservedRange.push(create(EnumDescriptorProto_EnumReservedRangeSchema, range));
       }
     }
+
     tokens.expect(';');
   }
 
@@ -370,6 +385,7 @@ class ProtoParser {
     const tokens = this.#tokens;
     const method = create(MethodDescriptorProtoSchema, { name: tokens.word() });
     tokens.expect('(');
+
     if (tokens.skip('stream')) method.clientStreaming = true;
     method.inputType = tokens.path();
     tokens.expect(')');
@@ -379,6 +395,7 @@ class ProtoParser {
     method.outputType = tokens.path();
     tokens.expect(')');
     if (tokens.skip(';')) return method;
+
     this.#block(() => {
       tokens.expect('option');
       this.#option(method, MethodOptionsSchema);

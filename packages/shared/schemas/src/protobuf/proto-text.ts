@@ -185,6 +185,7 @@ class ProtoWriter {
       const name = `${camelCase(`_${field.name}`)}Entry`;
       if (field.typeName === name || field.typeName === `${scope}${name}`) byEntry.set(name, field);
     }
+
     const entries = new Map<FieldDescriptorProto, DescriptorProto>();
     for (const message of messages.toReversed()) {
       const field = message.options?.mapEntry === true ? byEntry.get(message.name) : undefined;
@@ -192,6 +193,7 @@ class ProtoWriter {
       entries.set(field, message);
       byEntry.delete(message.name);
     }
+
     return entries;
   }
 

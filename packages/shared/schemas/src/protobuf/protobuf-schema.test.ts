@@ -122,6 +122,7 @@ message A {
   message B {}
 }
 `;
+
   const schema = new ProtobufSchema(new ProtobufSchema(text).serializedText());
   assert.equal(schema.canonicalText(), text);
   assert.deepEqual(schema.messageIndexes('A.B'), [0, 1]);
@@ -225,6 +226,7 @@ message M {
 }
 `,
   ];
+
   for (const text of texts) {
     const schema = new ProtobufSchema(text);
     assert.equal(schema.canonicalText(), text);
@@ -257,6 +259,7 @@ test('rejects invalid schemas with a reason', () => {
     'enum E { A = 3000000000; }': /an integer of 32 bits/,
     AAAA: /neither the text/,
   };
+
   for (const [text, message] of Object.entries(invalid))
     assert.throws(
       () => new ProtobufSchema(text).serializedText(),

@@ -15,9 +15,11 @@ export function jsonDocument(text: string): TaggedDocument {
   /** Visits a schema and its subschemas. `prefix` is the schema's path, and `loose` is that path without branch steps such as `oneof.1`. `isField` is true for the schema of a property, whose tags count as the tags of that field. */
   function visit(node: JsonNode | undefined, prefix: string, loose: string, isField = false): void {
     if (!isJsonObject(node)) return;
+
     const add = (type: EntityType, end: string, schema: JsonObject, isAlias: boolean): void => {
       places.push({ type, path: prefix + end, otherPath: loose + end, isAlias, list: tagsInJson(schema) });
     };
+
     const enter = (schema: JsonNode | undefined, step: string, isProperty = false): void =>
       visit(schema, `${prefix}${step}.`, `${loose}${step}.`, isProperty);
     if (isRecord(node)) add('sr_record', 'object', node, isField);
@@ -25,12 +27,14 @@ export function jsonDocument(text: string): TaggedDocument {
       add('sr_field', `object.${name}`, schema, false);
       enter(schema, `object.${name}`, true);
     }
+
     for (const keyword of ['definitions', '$defs'])
       for (const [name, schema] of membersOf(node, keyword)) {
         const step = `${isRecord(node) ? 'object.' : ''}${keyword}.${name}`;
         add('sr_field', step, schema, isRecord(schema));
         enter(schema, step);
       }
+
     enter(node.get('items'), 'array');
     enter(node.get('not'), 'not');
     for (const keyword of ['if', 'then', 'else']) enter(node.get(keyword), `conditional.${keyword}`);

@@ -51,6 +51,7 @@ function tagsIn(options: { uninterpretedOption: UninterpretedOption[] }, name: s
     const [value] = values.values();
     return value instanceof Map ? value : new Map();
   };
+
   return {
     owner: options,
     get: () =>

@@ -97,6 +97,7 @@ function parseModule(tokens: Tokens): LoginModule {
   if (flag.kind !== 'text') throw new StateError('Login module control flag is not available in the JAAS config');
   if (!CONTROL_FLAGS.has(flag.text.toUpperCase()))
     throw new StateError(`Invalid login module control flag '${flag.text}' in JAAS config`);
+
   const options = new Map<string, string>();
   while (!tokens.isAtEnd && !tokens.isSymbol(';')) {
     const key = tokens.next()!.text;
@@ -108,6 +109,7 @@ function parseModule(tokens: Tokens): LoginModule {
     }
     options.set(key, value.text);
   }
+
   if (tokens.next() === undefined) throw new StateError('JAAS config entry not terminated by semi-colon');
   return { name, options };
 }

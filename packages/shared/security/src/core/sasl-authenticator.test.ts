@@ -200,6 +200,7 @@ test('supports mechanisms that need several tokens and evaluate them asynchronou
   };
   const authenticator = authenticatorOf({ SLOW: slow });
   authenticate(authenticator, handshake('SLOW'));
+
   const results: AuthenticationResult[] = [];
   for (const result of [
     { state: 'challenge', token: Buffer.from('who?') },

@@ -137,11 +137,13 @@ export class SaslAuthenticator {
       this.#hasFailed = result.failure !== undefined;
       onDone(result);
     };
+
     const exchange = this.#exchange;
     if (exchange === undefined) {
       finish(this.#handshake(frame));
       return;
     }
+
     const token = exchange.readToken(frame);
     if (token === undefined)
       finish({ response: null, failure: 'a request without a token during authentication', isOutOfOrder: true });
@@ -171,6 +173,7 @@ export class SaslAuthenticator {
   #handshake(frame: Buffer): AuthenticationResult {
     const { apiKey, apiVersion, header, body } = decodeRequestFrame(frame);
     if (!isKnownVersion(apiKey, apiVersion)) return { response: null, failure: `SaslHandshake version ${apiVersion}` };
+
     const { mechanism: name } = saslHandshakeApi.decodeRequest(body, apiVersion);
     const { mechanisms } = this.#settings;
     const mechanism = mechanisms.get(name);
@@ -182,6 +185,7 @@ export class SaslAuthenticator {
     const chunks = encodeResponseFrame(header.correlationId, apiKey, apiVersion, encodeResponse, message);
     const response = chunks as Uint8Array[];
     if (mechanism === undefined) return { response, failure: `Unsupported SASL mechanism ${name}` };
+
     this.#exchange = {
       mechanism: name,
       maxReauthMs: mechanism.maxReauthMs,
@@ -193,6 +197,7 @@ export class SaslAuthenticator {
 
   #onEvaluated(exchange: Exchange, token: ReceivedToken, result: SaslResult, nowMs: number): AuthenticationResult {
     const { mechanism } = exchange;
+
     switch (result.state) {
       case 'challenge':
         return { response: token.accept(result.token, 0) };
@@ -201,9 +206,11 @@ export class SaslAuthenticator {
       case 'complete': {
         const change = changeOf(this.#session, { mechanism, principal: result.principal });
         if (change !== undefined) return rejection(token, change);
+
         const credentialsMs = result.lifetimeMs ?? Number.POSITIVE_INFINITY;
         const maxReauthMs = exchange.maxReauthMs > 0 ? exchange.maxReauthMs : Number.POSITIVE_INFINITY;
         const lifetimeMs = Math.max(0, Math.round(Math.min(credentialsMs, maxReauthMs)));
+
         this.#session = {
           mechanism,
           principal: result.principal,

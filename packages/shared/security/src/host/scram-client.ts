@@ -58,6 +58,7 @@ function newExchange(
   };
 
   let isBegun = false;
+
   return {
     async respond(challenge) {
       if (!isBegun) {

@@ -35,12 +35,14 @@ export function readJks(
   const cursor = new ByteCursor(bytes, 4, 'truncated JKS store');
   const int32 = (): number => cursor.take(4).readInt32BE(0);
   const version = int32();
+
   const certificate = (): X509Certificate => {
     if (version === 2) cursor.counted(2); // the type, which is always X.509
     return parseCertificate(cursor.counted(4));
   };
   const keys: KeyEntry[] = [];
   const trusted: X509Certificate[] = [];
+
   for (let remaining = int32(); remaining > 0; remaining--) {
     const tag = int32();
     const alias = cursor.counted(2).toString('utf8');
@@ -52,6 +54,7 @@ export function readJks(
       keys.push({ alias, privateKey, chain: Array.from({ length: int32() }, certificate) });
     } else throw new CorruptDataError(`unknown entry ${tag} in a JKS store`);
   }
+
   return { keys, trusted };
 }
 

@@ -40,6 +40,7 @@ export function readPkcs12(
   const [, authenticated, macData] = readElements(readDer(bytes));
   const content = readOctets(contentOf(authenticated).content);
   if (macData !== undefined && password !== undefined) checkMac(macData, content, password);
+
   const bags = readElements(readDer(content)).flatMap((part) => bagsOf(part, password));
   const certificates = bags
     .filter(({ type }) => type === CERTIFICATE_BAG)
@@ -49,6 +50,7 @@ export function readPkcs12(
       isTrusted: attributes.has(TRUSTED_KEY_USAGE),
     }));
   const known = certificates.map(({ certificate }) => certificate);
+
   const keys = bags
     .filter(({ type }) => type === KEY_BAG || type === ENCRYPTED_KEY_BAG)
     .map(({ type, value, attributes }, index) => {

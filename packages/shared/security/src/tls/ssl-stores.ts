@@ -45,6 +45,7 @@ export function loadKeyStore(configs: SslConfigs, readFile: FileReader): Certifi
   const password = configs.get('ssl.keystore.password') ?? undefined;
   const keyPassword = configs.get('ssl.key.password') ?? undefined;
   const key = configs.get('ssl.keystore.key');
+
   const chain = configs.get('ssl.keystore.certificate.chain');
   if (key !== null) {
     const fault =
@@ -56,24 +57,29 @@ export function loadKeyStore(configs: SslConfigs, readFile: FileReader): Certifi
     if (fault) throw ruleFault('ssl.keystore.key', fault);
     return loadPem('ssl.keystore.key', () => ({ keys: [keyEntryOf(key, chain ?? '', keyPassword)], trusted: [] }));
   }
+
   if (chain !== null)
     throw ruleFault(
       'ssl.keystore.certificate.chain',
       'SSL certificate chain is specified, but private key is not specified',
     );
+
   if (path === null) {
     if (password === undefined) return undefined;
     throw ruleFault('ssl.keystore.location', 'SSL key store is not specified, but key store password is specified.');
   }
+
   if (type !== PEM) {
     if (password !== undefined) return loadFile('ssl.keystore', type, path, readFile, password, keyPassword);
     throw ruleFault('ssl.keystore.password', 'SSL key store is specified, but key store password is not specified.');
   }
+
   if (password !== undefined)
     throw ruleFault(
       'ssl.keystore.password',
       'SSL key store password cannot be specified with PEM format, only key password may be specified',
     );
+
   const text = readText('ssl.keystore', type, path, readFile);
   return loadPem(`ssl.keystore.location (${path})`, () => ({
     keys: [keyEntryOf(text, text, keyPassword)],
@@ -99,6 +105,7 @@ export function loadTrustStore(configs: SslConfigs, readFile: FileReader): reado
     if (fault) throw ruleFault('ssl.truststore.certificates', fault);
     return loadPem('ssl.truststore.certificates', () => someCertificatesIn(certificates));
   }
+
   if (path === null) {
     if (password === undefined) return undefined;
     throw ruleFault(
@@ -106,12 +113,14 @@ export function loadTrustStore(configs: SslConfigs, readFile: FileReader): reado
       'SSL trust store is not specified, but trust store password is specified.',
     );
   }
+
   if (type === PEM) {
     if (password !== undefined)
       throw ruleFault('ssl.truststore.password', 'SSL trust store password cannot be specified for PEM format.');
     const text = readText('ssl.truststore', type, path, readFile);
     return loadPem(`ssl.truststore.location (${path})`, () => someCertificatesIn(text));
   }
+
   const trusted = trustedCertificates(loadFile('ssl.truststore', type, path, readFile, password));
   if (trusted.length > 0) return trusted;
   const advice = 'import them with keytool -importcert, or use a PEM file and ssl.truststore.type=PEM';

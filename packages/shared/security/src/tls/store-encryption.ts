@@ -146,6 +146,7 @@ function derivePkcs12(
   const secret = Buffer.concat([utf16PasswordOf(password), Buffer.alloc(2)]);
   const input = Buffer.concat([repeatToBlocks(salt, blockBytes), repeatToBlocks(secret, blockBytes)]);
   const output: Buffer[] = [];
+
   for (let size = 0; size < length; ) {
     let hash = crypto().createHash(digest).update(diversifier).update(input).digest();
     for (let i = 1; i < iterations; i++) hash = crypto().hash(digest, hash, 'buffer');
@@ -154,6 +155,7 @@ function derivePkcs12(
     const addend = repeatToBlocks(hash, blockBytes).subarray(0, blockBytes);
     for (let at = 0; at < input.length; at += blockBytes) addWithOne(input.subarray(at, at + blockBytes), addend);
   }
+
   return Buffer.concat(output).subarray(0, length);
 }
 

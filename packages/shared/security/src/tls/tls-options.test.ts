@@ -34,6 +34,7 @@ test('returns options that node:tls accepts, and that describe the listener', ()
   });
   const { options } = serverTlsOptions(secured, 'requested', readFileSync);
   createSecureContext(options);
+
   const { minVersion, maxVersion, ciphers, requestCert, rejectUnauthorized } = options;
   assert.deepEqual(
     { minVersion, maxVersion, ciphers, requestCert, rejectUnauthorized },

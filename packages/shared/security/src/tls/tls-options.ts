@@ -40,6 +40,7 @@ export function serverTlsOptions(configs: SslConfigs, clientAuth: ClientAuth, re
     const text = `ssl.keystore.location ${reason}: a listener with SSL needs a private key and its certificate`;
     throw new ConfigError('ssl.keystore.location', null, '', text);
   }
+
   const isRequested = clientAuth !== 'none';
   // If no client certificates are requested, pass an empty list of CAs. Without a list, Node would load all of the platform's CAs.
   const trusted = isRequested ? loadTrustStore(configs, readFile) : [];
@@ -49,6 +50,7 @@ export function serverTlsOptions(configs: SslConfigs, clientAuth: ClientAuth, re
     .filter((entry) => entry.chain.length > 0 && !standard.includes(entry))
     .map((entry) => contextOptions(configs, [entry], trusted));
   for (const each of [options, ...alternatives]) newContext(each);
+
   return {
     keyStore,
     options: {

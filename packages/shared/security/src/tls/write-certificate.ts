@@ -40,6 +40,7 @@ export function writeCertificate(request: CertificateRequest, issuer: Issuer): X
   const keyInfo = publicKey.export({ type: 'spki', format: 'der' });
   const keyId = ('raw' in subject ? keyIdOf(subject) : undefined) ?? crypto().hash('sha1', keyInfo, 'buffer');
   const issuerKeyId = issuer.certificate === undefined ? keyId : keyIdOf(issuer.certificate);
+
   const extensions = [
     extension('2.5.29.19', isCa ? sequence(TRUE) : sequence(), TRUE),
     // The keyUsage extension: digitalSignature, plus keyCertSign and cRLSign for a CA, or keyEncipherment otherwise.
@@ -48,6 +49,7 @@ export function writeCertificate(request: CertificateRequest, issuer: Issuer): X
     ...(issuerKeyId === undefined ? [] : [extension('2.5.29.35', sequence(encodeDer(0x80, issuerKeyId)))]),
     ...(hosts.length === 0 ? [] : [extension('2.5.29.17', sequence(...hosts.map(alternativeName)))]),
   ];
+
   const content = sequence(
     explicit(0, encodeInteger(2)),
     encodeDer(DerTag.INTEGER, Buffer.from([1]), request.serial),
@@ -58,6 +60,7 @@ export function writeCertificate(request: CertificateRequest, issuer: Issuer): X
     keyInfo,
     explicit(3, sequence(...extensions)),
   );
+
   return parseCertificate(
     Buffer.from(sequence(content, algorithm, bits(0, crypto().sign('sha256', content, issuer.key)))),
   );

@@ -31,6 +31,7 @@ function certificateBag({ raw }: X509Certificate, attributes: readonly Uint8Arra
 export function writePkcs12({ key, trusted = new Map() }: Pkcs12Contents, password: string): Buffer {
   const anyUse = attribute(TRUSTED_KEY_USAGE, objectId('2.5.29.37.0'));
   const bags = [...trusted].map(([alias, certificate]) => certificateBag(certificate, [named(alias), anyUse]));
+
   if (key !== undefined) {
     const own = [named(key.alias), attribute(LOCAL_KEY_ID, octets(Buffer.from([1])))];
     const encrypted = key.privateKey.export({
@@ -44,6 +45,7 @@ export function writePkcs12({ key, trusted = new Map() }: Pkcs12Contents, passwo
       ...key.chain.map((one, index) => certificateBag(one, index === 0 ? own : [])),
     );
   }
+
   const content = sequence(data(sequence(...bags)));
   const salt = crypto().randomBytes(16);
   const mac = computeMac(Buffer.from(content), password, {

@@ -25,9 +25,11 @@ export function lockDirectory(directory: string, name: string): (() => void) | n
     name,
   );
   if (heldHere.has(path)) return null;
+
   const fd = onDisk('lock', path, () => takeFile(path));
   if (fd === null) return null;
   heldHere.add(path);
+
   return () => {
     if (!heldHere.delete(path)) return;
     try {

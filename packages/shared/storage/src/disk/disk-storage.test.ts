@@ -26,15 +26,18 @@ test('open descriptors stay within the limit', () => {
     });
     assert.equal(storage.openFileCount, 10);
   }
+
   const target = Buffer.alloc(12);
   files.forEach((file, i) => {
     assert.equal(file.read(target, 8), `${i}.`.length);
   });
   assert.equal(storage.openFileCount, 10);
+
   for (const file of files.slice(0, 20)) file.retain();
   assert.equal(storage.openFileCount, 20);
   storage.close();
   assert.equal(storage.openFileCount, 20);
+
   for (const file of files) {
     if (files.indexOf(file) < 20) file.release();
     file.delete();

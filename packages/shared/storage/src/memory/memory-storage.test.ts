@@ -11,6 +11,7 @@ test('a storage and its copies do not see changes of each other', () => {
   const file = original.file('/data/a');
   file.write([Buffer.from('abc')], 0);
   original.lock('/data', 'lock');
+
   const copies = [original.copy(), original.copy()];
   // All append at the same position, where the original has spare capacity.
   file.write([Buffer.from('1')], 3);
@@ -19,6 +20,7 @@ test('a storage and its copies do not see changes of each other', () => {
     [original, ...copies].map((storage) => textOf(storage, '/data/a')),
     ['abc1', 'abc2', 'abc3'],
   );
+
   const third = original.copy();
   file.write([Buffer.from('X')], 0);
   third.file('/data/a').truncate(1);

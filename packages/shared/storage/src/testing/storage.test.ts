@@ -44,6 +44,7 @@ test('a crash keeps synced data and a prefix of later writes, and fails pending 
     const storage = new FaultyStorage(seededRandom(seed));
     const process = storage.attach();
     process.makeDirectory('/data');
+
     const file = process.file('/data/a');
     file.write([Buffer.from('synced')], 0);
     await file.sync();
@@ -53,6 +54,7 @@ test('a crash keeps synced data and a prefix of later writes, and fails pending 
     storage.crash();
     assert.throws(() => file.read(Buffer.alloc(1), 0), StorageError);
     await assert.rejects(process.replaceFileDurably('/data/a', Buffer.from('x')), StorageError);
+
     const text = Buffer.from(storage.readFile('/data/a')!).toString();
     assert.ok('synced one two'.startsWith(text) && text.startsWith('synced'), text);
     kept.add(text);

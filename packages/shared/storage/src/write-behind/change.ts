@@ -42,6 +42,7 @@ export class ChangeApplier {
   apply(change: Change): void {
     const storage = this.#storage;
     const { path } = change;
+
     switch (change.kind) {
       case 'write':
         this.#file(path).write([change.bytes], change.position);

@@ -61,9 +61,11 @@ export class PendingChanges {
     const found = (origin: LookUp['origin']): LookUp => ({ origin, sources, patches: patches.reverse(), changedNames });
     let path = wanted;
     let changes = this.#changesOf(path);
+
     for (let index = changes.length - 1; index >= 0; index--) {
       const { number, change } = changes[index]!;
       if (parentOf(change.path) === path) changedNames.add(baseName(change.path));
+
       if (change.kind === 'rename') {
         if (parentOf(change.target) === path) changedNames.add(baseName(change.target));
         if (isWithin(path, change.path)) return found('absent');
@@ -82,6 +84,7 @@ export class PendingChanges {
         if (isPatch(change)) patches.push({ number, change });
       }
     }
+
     return found('onDisk');
   }
 

@@ -84,10 +84,12 @@ test('after random changes, it shows what a plain storage shows, however many of
     const plain = new MemoryStorage();
     plain.makeDirectory('/a');
     writers['/a'].isHanging = true;
+
     for (let step = 0; step < 80; step++) {
       const [directory, other] = [`/a/d${below(3)}`, `/a/d${below(3)}`];
       const [path, target] = [`${directory}/f${below(3)}`, `${other}/f${below(3)}`];
       const [bytes, position] = [random.bytes(below(8)), below(10)];
+
       const changes: ((of: Storage) => unknown)[] = [
         (of) => of.makeDirectory(directory),
         (of) => of.file(path).write([bytes], bytes.length === 0 ? 0 : position),
@@ -100,12 +102,14 @@ test('after random changes, it shows what a plain storage shows, however many of
       const change = changes[below(changes.length)]!;
       const outcomeOn = (of: Storage) => Promise.try(change, of).catch((error: StorageError) => error.errno);
       assert.equal(await outcomeOn(storage), await outcomeOn(plain), `seed ${seed}, step ${step}`);
+
       for (let count = below(3); count > 0; count--) {
         writers['/a'].step();
         if (below(2) === 0) await nextTurn();
       }
       assert.deepEqual(treeOf(storage, '/a'), treeOf(plain, '/a'), `seed ${seed}, step ${step}`);
     }
+
     writers['/a'].resume();
     await storage.whenWritten('/a');
     assert.deepEqual(treeOf(disk, '/a'), treeOf(plain, '/a'), `seed ${seed}`);

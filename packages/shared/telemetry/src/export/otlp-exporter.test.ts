@@ -16,11 +16,13 @@ async function scene(t: TestContext, statusOf: (body: string, count: number) => 
     headers.push([request.headers['content-type'], request.headers.authorization]);
     response.writeHead(statusOf(body, received.length)).end();
   });
+
   await new Promise<void>((resolve) => collector.listen(0, '127.0.0.1', resolve));
   t.after(() => {
     collector.close();
     collector.closeAllConnections();
   });
+
   const dropped = { count: 0 };
   const clock: Clock = { ...systemClock, after: (_delayMs, callback) => systemClock.after(1, callback) };
   const exporter = new OtlpExporter({
@@ -31,6 +33,7 @@ async function scene(t: TestContext, statusOf: (body: string, count: number) => 
     logger: silentLogger,
   });
   t.after(() => exporter.stop());
+
   const untilReceived = async (count: number): Promise<void> => {
     await until(() => received.length >= count);
   };

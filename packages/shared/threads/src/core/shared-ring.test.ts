@@ -15,6 +15,7 @@ test('never allocates a byte that the receiver owns, in any order of allocations
     const random = seededRandom(seed);
     const [sender, receiver] = rings();
     const owned: (readonly [number, number])[] = [];
+
     for (let step = 0; step < 500; step++) {
       if (owned.length > 0 && random.int(5) < 2) {
         receiver.release(owned.shift()![1]);

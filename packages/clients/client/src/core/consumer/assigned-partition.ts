@@ -183,9 +183,11 @@ export class AssignedPartition {
       let records: AnyRecord[] = [];
       fetched.take(max, records);
       this.#position = fetched.next;
+
       // If the application has modified the fetched bytes, they cannot be decoded again. Drop all responses. The records are then fetched again, starting at the position.
       if (fetched.isChanged) this.#fetched.length = 0;
       else if (fetched.isDone) this.#fetched.shift();
+
       const { topic, partition } = this;
       const lastOffset = this.#position.offset - 1;
       if (records.length === 0 && lastOffset >= firstOffset)
@@ -195,6 +197,7 @@ export class AssignedPartition {
       this.#delivered = fetched;
       return this.#deliver(records);
     }
+
     return undefined;
   }
 

@@ -82,11 +82,13 @@ function rebalance(generationId: number, ...scenes: readonly [Scene, ...Scene[]]
       metadata: (request as JoinGroupRequest).protocols[0]!.metadata,
     }),
   );
+
   const protocolName = (joins[0]!.request as JoinGroupRequest).protocols[0]!.name;
   for (const [i, join] of joins.entries()) {
     const fields = { generationId, protocolName, leader: leader.id, memberId: scenes[i]!.id };
     join.onResponse(newJoinGroupResponse({ ...fields, members: i === 0 ? members : [] }), scenes[i]!.nowMs);
   }
+
   const partitions = Array.from({ length: PARTITIONS }, () => newMetadataResponsePartition());
   const topics = [newMetadataResponseTopic({ name: 't', partitions })];
   leader.call('Metadata').onResponse(newMetadataResponse({ topics }), leader.nowMs);

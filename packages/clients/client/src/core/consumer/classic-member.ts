@@ -175,6 +175,7 @@ export class ClassicMember implements GroupMember, GroupProtocol {
       return { memberId, instanceId, ...decodeSubscription(metadata) };
     });
     const topics = [...new Set(subscriptions.flatMap((subscription) => subscription.topics))];
+
     this.#next = this.#topicCall(
       topics,
       (counts, nowMs) => {
@@ -217,6 +218,7 @@ export class ClassicMember implements GroupMember, GroupProtocol {
     const pattern = this.#pattern;
     const known = this.#counts;
     const topics = pattern === undefined ? [...(known?.keys() ?? [])] : null;
+
     return this.#topicCall(
       topics,
       (counts, nowMs) => {

@@ -108,11 +108,13 @@ export class ConsumerGroupMember implements GroupMember {
   step(nowMs: number): MemberStep {
     const calls: MemberCall[] = [];
     if (this.error !== undefined) return { calls, wakeAtMs: Number.POSITIVE_INFINITY };
+
     const lookup = this.#topicNames.step(
       (this.#target ?? []).map(({ topicId }) => topicId),
       nowMs,
     );
     calls.push(...lookup.calls);
+
     let { wakeAtMs } = lookup;
     if (this.#topics instanceof FilteredTopics) {
       const search = this.#topics.step(nowMs);
@@ -120,6 +122,7 @@ export class ConsumerGroupMember implements GroupMember {
       wakeAtMs = Math.min(wakeAtMs, search.wakeAtMs);
       if (this.#topics.names === undefined && this.#epoch === 0) return { calls, wakeAtMs };
     }
+
     // A member that has lost its partitions joins again once it has stopped reading them.
     if (this.#isBusy || this.rebalance?.isLost === true) return { calls, wakeAtMs };
     if (nowMs >= this.#heartbeatAtMs) calls.push(this.#heartbeat());
@@ -160,6 +163,7 @@ export class ConsumerGroupMember implements GroupMember {
     const { maxPollIntervalMs: rebalanceTimeoutMs, groupRemoteAssignor, clientRack } = this.#settings;
     const topics = this.#topics instanceof FilteredTopics ? (this.#topics.names ?? []) : this.#topics;
     const isPattern = topics instanceof RegExp;
+
     const request = this.#requestOf({
       memberEpoch: this.#epoch,
       ...(this.#sends === 'all' && {
@@ -173,6 +177,7 @@ export class ConsumerGroupMember implements GroupMember {
     });
     this.#isBusy = true;
     this.#sends = 'nothing';
+
     const call: Call<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> = {
       api: consumerGroupHeartbeatApi,
       request,
@@ -185,6 +190,7 @@ export class ConsumerGroupMember implements GroupMember {
   #onResponse(response: ConsumerGroupHeartbeatResponse, nowMs: number): void {
     const { errorCode, errorMessage, memberEpoch, heartbeatIntervalMs, assignment } = response;
     if (isCoordinatorGone(errorCode)) this.#ports.forgetCoordinator();
+
     if (errorCode === ErrorCode.FENCED_MEMBER_EPOCH || errorCode === ErrorCode.UNKNOWN_MEMBER_ID) {
       this.#isBusy = false;
       this.#onFenced();
@@ -198,6 +204,7 @@ export class ConsumerGroupMember implements GroupMember {
       this.lastHeartbeatMs = nowMs;
       if (assignment !== null) this.#target = assignment.topicPartitions;
       if (this.#target !== undefined && this.#target.length > 0) this.#firstPauseMs = Number.POSITIVE_INFINITY;
+
       // If something changed while the request was in flight, send the next heartbeat at once.
       const pauseMs = this.#sends === 'nothing' ? Math.min(heartbeatIntervalMs, this.#firstPauseMs) : 0;
       this.#heartbeatAtMs = nowMs + pauseMs;

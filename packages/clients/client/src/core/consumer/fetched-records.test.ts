@@ -109,9 +109,11 @@ test('a batch has the records of several small responses, also after it was inte
   add([batch(4, 1, 1), marker(5, 1, ControlRecordType.ABORT)], aborted);
   add([batch(6, 1, 1)]);
   add([batch(7, 1)]);
+
   const delivery = partition.take(3)!;
   const offsetsOf = (records: readonly { offset: number }[]): number[] => records.map(({ offset }) => offset);
   assert.deepEqual(offsetsOf(delivery.records), [1, 2, 6]);
+
   delivery.done = 1;
   partition.finish(delivery);
   add([batch(8, 1)]);

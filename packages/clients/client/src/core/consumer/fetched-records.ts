@@ -197,14 +197,17 @@ export class FetchedRecords {
         this.isChanged = true;
         return undefined;
       }
+
       this.#batch = batch;
       if (!this.#isSkipped(batch) && !isPassed) {
         this.#reader = new RecordReader(batch);
         this.#seenAt = Math.max(this.#seenAt, this.#at + batch.sizeInBytes);
         return this.#reader;
       }
+
       this.#finishBatch();
     }
+
     return undefined;
   }
 

@@ -205,16 +205,20 @@ test('continues at the end of the common log after an unclean election', () => {
 
 test('changes a position that is not in the log only after the application has processed the records before it', () => {
   const ends = [{ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE }, { divergingEpoch: { epoch: 3, endOffset: 11n } }];
+
   for (const [i, end] of ends.entries()) {
     const scene = new Scene(1);
     scene.respond(scene.call(), [{ partitionIndex: 0, records: records(10, 3) }]);
+
     const respond = (): void => {
       scene.nowMs += 1000;
       scene.respond(scene.call(), [{ partitionIndex: 0, ...end }]);
     };
+
     respond();
     const delivery = scene.assignment.take(9)!;
     assert.equal(delivery.records.length, 3);
+
     respond();
     assert.deepEqual(scene.events, []);
     delivery.done = 3;

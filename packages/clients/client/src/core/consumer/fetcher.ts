@@ -124,6 +124,7 @@ export class Fetcher {
     let wakeAtMs = Number.POSITIVE_INFINITY;
     let buffered = 0;
     let isWaiting = false;
+
     for (const partition of this.#assignment) {
       // Skip paused partitions. They keep their unread records, and must not delay the fetches of the other partitions.
       if (!isFetched(partition)) continue;
@@ -135,12 +136,14 @@ export class Fetcher {
         isWaiting = true;
         continue;
       }
+
       const broker = this.#brokerOf(partition, leader, nowMs);
       if (this.#isFull(partition, bufferedBytes, nowMs))
         broker.fullForMs = Math.max(broker.fullForMs, nowMs - partition.fullSinceMs!);
       else if (partition.retryAtMs > nowMs) wakeAtMs = Math.min(wakeAtMs, partition.retryAtMs);
       else broker.ready.push({ partition, position: partition.fetchPosition, leader });
     }
+
     const calls: BrokerCall<FetchRequest, FetchResponse>[] = [];
     for (const broker of this.#brokers.values()) {
       const { ready, fullForMs } = broker;
@@ -152,6 +155,7 @@ export class Fetcher {
       if (readyAtMs > nowMs) wakeAtMs = Math.min(wakeAtMs, readyAtMs);
       else calls.push(this.#fetch(broker, ready, fullForMs));
     }
+
     this.waitingSinceMs = isWaiting ? (this.waitingSinceMs ?? nowMs) : undefined;
     return { calls, wakeAtMs, needsMetadata };
   }
@@ -188,6 +192,7 @@ export class Fetcher {
     const { fetchMaxWaitMs, fetchMinBytes, fetchMaxBytes, isolation, rack } = this.#settings;
     const wanted = new Map<string, FetchPosition>();
     const requested = new Map<string, Requested>();
+
     for (const one of ready) {
       const { topic, partition } = one.partition;
       const { leaderEpoch: currentLeaderEpoch, topicId } = one.leader;
@@ -205,6 +210,7 @@ export class Fetcher {
       requested.set(`${topic} ${partition}`, one);
       requested.set(`${topicId} ${partition}`, one);
     }
+
     const hasIds = ready.every(({ leader }) => leader.topicId !== ZERO_UUID);
     const request = newFetchRequest({
       ...broker.session.build(wanted)!,
@@ -216,6 +222,7 @@ export class Fetcher {
       rackId: rack,
     });
     broker.isBusy = true;
+
     return {
       nodeId: broker.nodeId,
       api: hasIds ? fetchApi : withNames,
@@ -245,6 +252,7 @@ export class Fetcher {
       for (const { leader } of isExpected ? [] : requested.values()) this.#metadata.markStale(leader);
       return;
     }
+
     broker.failures = 0;
     this.waitingSinceMs = nowMs;
     // The response counts for all requested partitions, because an incremental fetch response omits those that have not changed.
@@ -279,11 +287,13 @@ export class Fetcher {
       else this.#retryLater(partition, nowMs);
       return;
     }
+
     if (errorCode === ErrorCode.NONE) {
       partition.topicId = leader.topicId;
       this.#onRecords(partition, position, data, nowMs);
       return;
     }
+
     partition.replica = undefined;
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       // A follower may be lagging, so ask the leader before resetting the position.
@@ -295,12 +305,14 @@ export class Fetcher {
       else this.#retryLater(partition, nowMs);
       return;
     }
+
     const error = new ApiError(errorCode);
     const isRetriable = error.retriable || errorCode === ErrorCode.UNKNOWN_SERVER_ERROR;
     if (!isRetriable || errorCode === ErrorCode.CORRUPT_MESSAGE) {
       this.#fail(partition, error);
       return;
     }
+
     this.#retryLater(partition, nowMs);
     this.#metadata.markStale(leader);
     this.#metadata.applyLeader(partition.topic, partition.partition, data.currentLeader, nodeEndpoints);
@@ -321,6 +333,7 @@ export class Fetcher {
       else this.#events.onTruncated(partition, to);
       return;
     }
+
     const isCommitted = isolation === 'read_committed';
     partition.endOffset = Number(isCommitted ? data.lastStableOffset : data.highWatermark);
     partition.logStartOffset = Number(data.logStartOffset);
@@ -330,8 +343,10 @@ export class Fetcher {
       if (partition.failures > 0) this.#retryLater(partition, nowMs);
       return;
     }
+
     partition.failures = 0;
     if (!(records instanceof Uint8Array) || records.length === 0) return;
+
     const aborted = isCommitted ? (abortedTransactions ?? []) : [];
     try {
       partition.add(new FetchedRecords(partition.source, records, position, aborted, checkCrcs));

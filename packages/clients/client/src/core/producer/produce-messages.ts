@@ -38,6 +38,7 @@ export function buildProduceRequest(
   const topics = new Map<string, TopicProduceData>();
   let hasIds = true;
   let timeoutMs = 0;
+
   for (const { queue, batch, leader } of batches) {
     let topic = topics.get(queue.topic);
     if (topic === undefined) {
@@ -48,6 +49,7 @@ export function buildProduceRequest(
     timeoutMs = Math.max(timeoutMs, batch.timeoutMs ?? requestTimeoutMs);
     topic.partitionData.push({ index: queue.partition, records: batch.bytes });
   }
+
   const topicData = [...topics.values()];
   const request = { transactionalId: transactionalId ?? null, acks, timeoutMs, topicData };
   if (transactionalId !== undefined && !usesTransactionV2) return { api: beforeTransactionV2, request };

@@ -37,6 +37,7 @@ export interface OutcomeContext {
 
 export function outcomeOf(errorCode: ErrorCode, context: OutcomeContext): ProduceOutcome {
   const { recordCount, isOldest, isIdempotent, isTransactional, isForgotten } = context;
+
   switch (errorCode) {
     case ErrorCode.NONE:
     // An earlier attempt has written the batch. That was so long ago that the broker no longer remembers the batch's offset.

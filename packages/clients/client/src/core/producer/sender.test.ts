@@ -164,6 +164,7 @@ test('a lost request makes later batches wait, and all arrive in order', () => {
   const bench = new Bench();
   bench.introduce();
   bench.sender.isFlushing = true;
+
   const calls = ['a', 'b', 'c', 'd'].map((value) => {
     bench.write(value);
     return bench.step()[0]!;
@@ -172,12 +173,14 @@ test('a lost request makes later batches wait, and all arrive in order', () => {
   for (const call of calls.slice(1)) bench.deliver(call);
   bench.write('e');
   bench.nowMs += 200;
+
   const [retry, ...others] = bench.step();
   assert.deepEqual(
     [retry!.batches.length, others.length, bench.step().length],
     [1, 0, 0],
     'only the oldest is repeated',
   );
+
   bench.deliver(retry!);
   bench.finish();
   assert.equal(bench.log(), '0 a b c d e');
@@ -315,6 +318,7 @@ test('no batch overtakes the first one, also after the producer ID or the topic 
   const partition = bench.cluster.partitions[0]!;
   partition.maxRecords = 2;
   bench.sender.isFlushing = true;
+
   const changes = [
     () => {},
     () => {
@@ -325,6 +329,7 @@ test('no batch overtakes the first one, also after the producer ID or the topic 
       bench.announce();
     },
   ];
+
   for (const change of changes) {
     change();
     partition.forget();
@@ -414,10 +419,12 @@ test('incomplete batches wait only while a request is in flight', () => {
 test('asks for another step only if it has left batches behind', () => {
   const bench = new Bench(2, { maxRequestSize: 100 });
   bench.introduce();
+
   const step = (): unknown => {
     const { calls, hasMore } = bench.sender.step(bench.nowMs);
     return [calls.flatMap(({ batches }) => batches.map(({ batch }) => valuesOf(batch)[0])).join(), hasMore];
   };
+
   bench.sender.isFlushing = true;
   bench.write('a');
   bench.write('b');
@@ -428,6 +435,7 @@ test('asks for another step only if it has left batches behind', () => {
       ['b', false],
     ],
   );
+
   // A request has room for one batch, and partitions are served in rotation.
   bench.write('c');
   bench.write('d');
@@ -453,11 +461,13 @@ function runRandom(seed: number): void {
   const acknowledged = new Set<string>();
   const inFlight: ProduceCall[] = [];
   const late: ProduceCall[] = [];
+
   const note = (): void => {
     for (const { batch, error } of bench.sender.settled.splice(0))
       if (error === undefined) for (const value of valuesOf(batch)) acknowledged.add(value);
   };
   let written = 0;
+
   for (let turn = 0; turn < 400 || !bench.sender.isIdle; turn++) {
     assert.ok(turn < 5000, `seed ${seed}: stuck`);
     const isOver = turn >= 400;
@@ -468,8 +478,10 @@ function runRandom(seed: number): void {
     if (needsMetadata && random.next() < 0.5) bench.announce();
     note();
     if (late.length > 0 && random.next() < 0.2) bench.cluster.respond(late.shift()!);
+
     // Brokers respond in order, but each at its own pace.
     const call = inFlight.find((candidate) => random.next() < 0.5 || candidate === inFlight.at(-1));
+
     if (call !== undefined && inFlight.find(({ nodeId }) => nodeId === call.nodeId) === call) {
       const outcome = isOver ? 1 : random.next();
       if (outcome < 0.1) {
@@ -486,9 +498,11 @@ function runRandom(seed: number): void {
         inFlight.splice(inFlight.indexOf(call), 1);
       }
     }
+
     note();
     bench.nowMs += random.int(40);
   }
+
   for (const partition of bench.cluster.partitions) {
     const numbers = partition.values.map((value) => Number.parseFloat(value));
     assert.deepEqual(numbers, [...new Set(numbers)], `seed ${seed}: written twice`);
@@ -498,6 +512,7 @@ function runRandom(seed: number): void {
       `seed ${seed}: out of order`,
     );
   }
+
   const stored = new Set(bench.cluster.partitions.flatMap(({ values }) => values));
   for (const value of acknowledged) assert.ok(stored.has(value), `seed ${seed}: ${value} was lost`);
 }

@@ -156,6 +156,7 @@ export class Sender {
     const broker = this.#endRequest(call);
     if (response.throttleTimeMs > 0) broker.throttledUntilMs = nowMs + response.throttleTimeMs;
     const results = responsesByPartition(response);
+
     for (const sent of call.batches) {
       const { topic, partition } = sent.queue;
       const result = results(topic, sent.leader.topicId, partition);
@@ -167,10 +168,12 @@ export class Sender {
         );
         continue;
       }
+
       if (isStaleLeader(result.errorCode)) {
         this.#metadata.markStale(sent.leader);
         this.#metadata.applyLeader(topic, partition, result.currentLeader, response.nodeEndpoints);
       }
+
       this.#onResult(sent, result, nowMs);
     }
   }
@@ -214,14 +217,17 @@ export class Sender {
     if (queue.exhausts(this.identity)) this.identity = undefined;
     const batch = this.identity && queue.next(this.identity);
     if (batch === undefined || !this.gate(queue.topic, queue.partition)) return;
+
     const leader = this.#metadata.leaderOf(queue.topic, queue.partition);
     if (leader === undefined) {
       this.#needsMetadata = true;
       return;
     }
+
     if (queue.awaitsFirst(leader.topicId, nowMs)) return;
     const broker = this.#brokerOf(leader.nodeId);
     if (broker.requestsInFlight >= this.#settings.maxInFlightRequests) return;
+
     // Skip the retry backoff if the partition has a new leader.
     const earliestMs = Math.max(broker.throttledUntilMs, batch.leader === leader ? batch.retryAtMs : 0);
     const dueAtMs = Math.max(earliestMs, this.#dueAtMs(queue, batch, broker));
@@ -302,6 +308,7 @@ export class Sender {
       this.#settle(sent, result);
       return;
     }
+
     const error = new ApiError(errorCode, errorMessage);
     if (outcome === 'failed') {
       this.#onRefused(sent, error, recordErrors);

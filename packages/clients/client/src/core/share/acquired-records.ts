@@ -21,6 +21,7 @@ export function acquiredRecords(
     for (let offset = Number(firstOffset); offset <= Number(lastOffset); offset++) counts.set(offset, deliveryCount);
   const records: ShareRecord<unknown, unknown>[] = [];
   let missing: AcknowledgeType = AcknowledgeType.GAP;
+
   try {
     for (const batch of iterateBatches(bytes instanceof Uint8Array ? bytes : new Uint8Array())) {
       if (batch.isControlBatch) continue;
@@ -37,5 +38,6 @@ export function acquiredRecords(
     if (!(error instanceof CorruptDataError)) throw error;
     missing = AcknowledgeType.RELEASE;
   }
+
   return { records, others: new Map([...counts.keys()].map((offset) => [offset, missing])) };
 }

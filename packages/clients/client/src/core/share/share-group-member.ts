@@ -103,6 +103,7 @@ export class ShareGroupMember {
   #onResponse(response: ShareGroupHeartbeatResponse, nowMs: number): void {
     const { errorCode, errorMessage, memberEpoch, heartbeatIntervalMs, assignment } = response;
     if (isCoordinatorGone(errorCode)) this.#ports.forgetCoordinator();
+
     if (errorCode === ErrorCode.FENCED_MEMBER_EPOCH || errorCode === ErrorCode.UNKNOWN_MEMBER_ID) {
       this.#isBusy = false;
       this.#epoch = 0;

@@ -40,12 +40,14 @@ test('acknowledges the records of partitions that were reassigned', () => {
   };
   const limit = { maxRecords: 10, maxWaitMs: 500, isStrict: false };
   const backoff = new ExponentialBackoff({ initialMs: 100, maxMs: 1000 }, seededRandom(1));
+
   const session = new ShareSession(1, settings, new ClusterMetadata(), backoff, {
     onRecords: (those) => records.push(...those),
     onRefused: assert.fail,
     onReset: () => assert.fail('the session has started again'),
     onAcknowledged: (_partition, _types, errorCode) => assert.equal(errorCode, 0),
   });
+
   const [lost, kept] = [shared(0), shared(1)];
   const batch = buildBatch({ records: [0, 1].map(() => ({ timestamp: 0, key: null, value: Buffer.from('v') })) });
   const acquired = [newAcquiredRecords({ firstOffset: 0n, lastOffset: 1n, deliveryCount: 1 })];
@@ -68,6 +70,7 @@ test('acknowledges the records of partitions that were reassigned', () => {
     const result = newShareAcknowledgeResponsePartitionData({ partitionIndex: record.partition });
     onResponse(newShareAcknowledgeResponse({ responses: [{ topicId, partitions: [result] }] }), 0);
   };
+
   finish(records[0]!);
   const next = session.fetch([kept], limit);
   assert.equal(next.api, shareFetchApi);

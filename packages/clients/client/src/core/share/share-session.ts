@@ -139,6 +139,7 @@ export class ShareSession {
       const acknowledgement = this.flush([]);
       if (acknowledgement !== undefined) return acknowledgement;
     }
+
     for (const { source, leader } of partitions) this.#topics.set(leader.topicId, source.topic);
     const forgotten = [...this.#fetched.values()].filter((partition) => !wanted.has(nameOf(partition.source)));
     const sent = this.#takePending();
@@ -148,6 +149,7 @@ export class ShareSession {
         acknowledgementBatches: acknowledgementBatches(sent.get(nameOf(partition.source)) ?? new Map()),
       }),
     );
+
     const request = newShareFetchRequest({
       groupId,
       memberId,
@@ -161,9 +163,11 @@ export class ShareSession {
       topics,
       forgottenTopicsData: this.#epoch === 0 ? [] : byTopic(forgotten, ({ source }) => source.partition),
     });
+
     this.#fetched = wanted;
     for (const [name, partition] of wanted) this.#known.set(name, partition);
     this.#isBusy = true;
+
     return {
       nodeId: this.nodeId,
       api: shareFetchApi,
@@ -186,9 +190,11 @@ export class ShareSession {
     if (this.#canRenew) for (const record of renewed) this.acknowledge(record, AcknowledgeType.RENEW);
     const sent = this.#takePending();
     if (sent.size === 0 && !isLast) return undefined;
+
     const isRenewal = this.#canRenew && renewed.length > 0;
     const { groupId, memberId } = this.#settings;
     const partitions = [...this.#known.values()].filter((partition) => sent.has(nameOf(partition.source)));
+
     const request = newShareAcknowledgeRequest({
       groupId,
       memberId,
@@ -200,6 +206,7 @@ export class ShareSession {
       })),
     });
     this.#isBusy = true;
+
     return {
       nodeId: this.nodeId,
       api: isRenewal ? withRenewal : shareAcknowledgeApi,

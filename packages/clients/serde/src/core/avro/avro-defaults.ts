@@ -71,6 +71,7 @@ function plainValue(type: AvroType, node: JsonNode, logicalTypes: LogicalTypes):
     case 'enum':
       if (typeof node === 'string') return node;
   }
+
   throw new SchemaError(`Invalid default for ${avroTypeName(type)}`);
 }
 

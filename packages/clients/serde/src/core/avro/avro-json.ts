@@ -75,6 +75,7 @@ function write(writing: Writing, type: AvroType, value: unknown, path: string): 
       `the value${path} is not ${isReadable && isDecimal(type) ? 'a decimal with the digits of its type' : avroTypeName(type)}`,
     );
   };
+
   switch (type.type) {
     case 'null':
       checked(value, value === null);

@@ -114,10 +114,12 @@ class ReaderCompiler {
     const known = getOrInsert(this.#records, writer, () => new Map());
     const existing = known.get(reader);
     if (existing !== undefined) return existing;
+
     const names: (string | undefined)[] = [];
     const reads: Read[] = [];
     const isReordered = writer !== reader;
     const size = Math.max(decodedSizeOf(writer.fields), decodedSizeOf(reader.fields));
+
     const read: Read = (input) => {
       addDecodedSize(size);
       const record: Record<string, unknown> = {};
@@ -128,6 +130,7 @@ class ReaderCompiler {
       }
       return isReordered ? inOrderOf(reader, record) : record;
     };
+
     known.set(reader, read);
     const missing = new Set(reader.fields);
     const targets = targetsOf(writer, reader);
@@ -137,6 +140,7 @@ class ReaderCompiler {
       names.push(target?.name);
       reads.push(this.compile(field.type, target?.type ?? field.type));
     }
+
     for (const { name, type, default: node } of missing) {
       const fail = (): never => {
         throw new SchemaError(`Field ${name} of ${reader.fullName} is not in the writer's schema and has no default`);
@@ -144,6 +148,7 @@ class ReaderCompiler {
       names.push(name);
       reads.push(node === undefined ? fail : () => defaultValue(type, node, this.#logicalTypes));
     }
+
     return read;
   }
 }

@@ -110,6 +110,7 @@ export function mismatch(
   const plain = logical === undefined ? value : logical.toAvro(value, type);
   const isValid = (ok: boolean): string | undefined =>
     ok ? undefined : `${path} is not ${nameOf(type)}: ${show(value)}${adviceFor(type, value)}`;
+
   switch (type.type) {
     case 'null':
       return isValid(plain == null);

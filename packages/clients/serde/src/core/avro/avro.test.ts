@@ -30,6 +30,7 @@ test('records are read into the fields of the reader', () => {
     { name: 'gone', type: 'string' },
     { name: 'b', type: 'int' },
   );
+
   const own = record(
     'Order',
     { name: 'b', type: 'long' },
@@ -39,6 +40,7 @@ test('records are read into the fields of the reader', () => {
   const value = resolve(written, own, { a: 1, gone: 'x', b: 2 });
   assert.deepEqual(value, { b: 2, renamed: 1, added: [1] });
   assert.deepEqual(Object.keys(value as object), ['b', 'renamed', 'added']);
+
   const strict = record('Order', { name: 'c', type: 'int' });
   assert.throws(
     () => resolve(written, strict, { a: 1, gone: '', b: 2 }),
@@ -141,12 +143,14 @@ test('malformed bytes are an error, not a crash', () => {
     [{ type: 'fixed', name: 'F', size: 8 }, '00'],
     [{ type: 'enum', name: 'E', symbols: ['A'] }, '02'],
   ];
+
   for (const [schema, hex] of invalid)
     assert.throws(
       () => read(schema, schema, Buffer.from(hex, 'hex')),
       { code: 'CORRUPT_DATA' },
       JSON.stringify(schema),
     );
+
   const map = { type: 'map', values: { type: 'map', values: 'int' } };
   const hostile = resolve(map, map, JSON.parse('{"__proto__":{"polluted":1}}')) as object;
   assert.deepEqual([Object.keys(hostile), Reflect.get(hostile, 'polluted')], [['__proto__'], undefined]);

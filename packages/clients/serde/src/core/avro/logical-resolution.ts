@@ -30,12 +30,14 @@ export function conversionOf(writer: AvroType, reader: AvroType, known: LogicalT
   const refuse = (what: string): never => {
     throw new SchemaError(`Cannot read ${what} of the type ${written ?? writer.type} as ${wanted ?? reader.type}`);
   };
+
   // The bytes of a decimal cannot be read as a string, nor the other way round.
   const isTextAndDecimal = [written, wanted].includes('decimal') && [writer.type, reader.type].includes('string');
   if (isTextAndDecimal) return () => refuse('a value');
   if (written === undefined || wanted === undefined) return logical && ((raw) => logical.fromAvro(raw, reader));
   // Convert with the writer's type, because the scale of a decimal must come from the writer.
   if (written === wanted) return logical && ((raw) => logical.fromAvro(raw, written === 'decimal' ? writer : reader));
+
   const [from, to] = [TIME_UNITS.get(written), TIME_UNITS.get(wanted)];
   if (from === undefined || to === undefined || from[0] !== to[0]) return () => refuse('a value');
   return (raw) => {

@@ -85,6 +85,7 @@ export function murmur3(bytes: Uint8Array): Uint8Array {
     );
     if (isWhole) second.rotate(31).add(first).multiply(FIVE).add(N2);
   }
+
   const size = new Word(0, bytes.length);
   second.add(first.xor(size).add(second.xor(size)));
   for (const word of [first, second]) word.fold().multiply(F1).fold().multiply(F2).fold();

@@ -86,6 +86,7 @@ export function wrapSerde<T>(
 ): Serde<T> {
   if (inner.prepareTopic !== undefined) outer.prepareTopic = (context, use) => inner.prepareTopic!(context, use);
   if (inner.prepare === undefined) return outer;
+
   outer.prepare = (bytes, context, record) => {
     let parts: readonly (Uint8Array | null)[];
     try {
@@ -101,6 +102,7 @@ export function wrapSerde<T>(
     }
     return all;
   };
+
   return outer;
 }
 

@@ -39,16 +39,19 @@ export function subscribe(spec: ForeignKeyJoinSpec, isVersioned: boolean): Opera
   return (node) => {
     const { task } = node;
     const [primaryKeys, foreignKeys, values] = [spec.primaryKey(task), spec.foreignKey(task), spec.leftValue(task)];
+
     return (record) => {
       const { key, value, old } = record;
       if (isVersioned && !record.isLatest) return node.drop('superseded', record, SUPERSEDED);
       if (value === null && old === null) return;
+
       const hash = value === null ? null : murmur3(bytesOf(values.encode(value)));
       const primaryKey = bytesOf(primaryKeys.encode(key));
       const send = (foreignKey: unknown, instruction: number): void => {
         const subscription: Subscription = { instruction, hash, primaryKey, partition: task.partition };
         node.forward(createRecord(foreignKey, subscription, record.timestamp, record.headers));
       };
+
       const was = old === null ? null : (spec.foreignKeyOf(old, key) ?? null);
       const is = value === null ? null : (spec.foreignKeyOf(value, key) ?? null);
       if (is === null && !spec.isLeft) {
@@ -56,6 +59,7 @@ export function subscribe(spec: ForeignKeyJoinSpec, isVersioned: boolean): Opera
         if (was !== null) send(was, Instruction.deleteAndRespond);
         return;
       }
+
       const hasMoved = was !== null && (is === null || foreignKeys.encodeKey(was) !== foreignKeys.encodeKey(is));
       if (hasMoved) send(was, Instruction.delete);
       send(is, spec.isLeft || hasMoved ? Instruction.respondAlways : Instruction.respondIfFound);
@@ -132,9 +136,11 @@ export function resolveResponse(spec: ForeignKeyJoinSpec): Operator {
     const [lookUp, values] = [spec.left.open(node.task), spec.leftValue(node.task)];
     const isHashOf = (bytes: Uint8Array | undefined, hash: Uint8Array) =>
       bytes !== undefined && Buffer.compare(murmur3(bytes), hash) === 0;
+
     return (record) => {
       const { hash, value } = record.value as Response;
       const left = lookUp(record.key);
+
       // After a migration from Java, a subscription has the hash of the bytes that Java wrote. Our serde may serialize the same value differently. So compare the hash with both the stored bytes and our own serialization.
       const isCurrent =
         left === undefined || hash === null
@@ -146,6 +152,7 @@ export function resolveResponse(spec: ForeignKeyJoinSpec): Operator {
           record,
           'it responds to an earlier value of its key, and a later response follows',
         );
+
       const exists = left !== undefined && (value !== null || spec.isLeft);
       node.forward(
         createRecord(

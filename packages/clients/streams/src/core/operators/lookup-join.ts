@@ -64,11 +64,13 @@ function delayed(node: ProcessorNode, { store: spec, graceMs, idleMs }: Grace, j
   return (record) => {
     const { timestamp, headers } = record;
     if (record.key === null || record.value === null || timestamp < time.ms - graceMs) return join(record);
+
     const prefix = `\0${timeKey(timestamp)}${store.key.encodeKey(record.key)}`;
     const value = bytesOf(store.value.encode(record.value));
     do counter = (counter + 1) & 0x7fff_ffff;
     while (store.bytes.get(prefix + int32Key(counter)) !== undefined);
     const { topic, offset } = task.recordContext;
+
     const buffered = writeBuffered({
       timestamp,
       offset,
@@ -80,6 +82,7 @@ function delayed(node: ProcessorNode, { store: spec, graceMs, idleMs }: Grace, j
       value,
       bufferTime: 0,
     });
+
     store.bytes.put(prefix + int32Key(counter), buffered);
     store.send(prefix + int32Key(counter), buffered, Math.floor(task.nowMs));
     time.ms = Math.max(time.ms, timestamp);

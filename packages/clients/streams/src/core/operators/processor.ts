@@ -162,6 +162,7 @@ function windowWriter(
       node.task.drop(node.name, 'expired', timestamp, `its window is older than the retention of ${store.plan.name}`);
     store.expire();
   };
+
   const idAt = (key: unknown, timeMs: number, tail?: ByteKey) =>
     store.idAt(store.key.encodeKey(key), requireTimestamp(timeMs), tail);
   const reader = windowReader(store);
@@ -171,6 +172,7 @@ function windowWriter(
       set: (key: unknown, { start, end }: { start: number; end: number }, value: unknown) =>
         put(idAt(key, end, timeKey(requireTimestamp(start))), value),
     };
+
   return {
     ...reader,
     get: (key: unknown, start: number) => store.value.decodeTimestamped(store.read(idAt(key, start))) ?? undefined,

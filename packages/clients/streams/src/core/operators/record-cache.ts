@@ -49,6 +49,7 @@ export class RecordCache implements Cache {
   ): void {
     const task = this.#task;
     let update = this.#updates.get(id);
+
     if (update === undefined) {
       update = {
         id,
@@ -63,14 +64,17 @@ export class RecordCache implements Cache {
         older: undefined,
         newer: undefined,
       };
+
       this.#updates.set(id, update);
     } else this.#unlink(update);
+
     update.timestamped = timestamped;
     update.timestamp = timestamp;
     update.loggedAt = loggedAt;
     update.topic = task.recordContext.topic;
     update.offset = task.recordContext.offset;
     update.size = OVERHEAD_SIZE + id.length + (timestamped?.length ?? 0) + (update.before?.length ?? 0);
+
     // Copy the header values. They are views into the fetch response, and would keep all of it in memory.
     update.headers =
       headers.length === 0 ? headers : headers.map(({ key, value }) => ({ key, value: value && Buffer.from(value) }));

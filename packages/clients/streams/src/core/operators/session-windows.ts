@@ -8,9 +8,11 @@ import { WindowResults, type WindowSpec } from './window-results.ts';
 /** Aggregates by session windows. A record merges all sessions of its key that are within the inactivity gap. The old sessions are deleted, so downstream processors see a tombstone for each. */
 export function sessionWindows(spec: WindowSpec, gapMs: number, merge: Adder): Operator {
   const { initial, add } = spec;
+
   return (node) => {
     const results = new WindowResults(node, spec, 1);
     const { writer, store } = results;
+
     return (record) => {
       if (node.dropIfNull(record, false)) return;
       const { key, timestamp } = record;
@@ -20,6 +22,7 @@ export function sessionWindows(spec: WindowSpec, gapMs: number, merge: Adder): O
       const keyBytes = store.key.encodeKey(key);
       const merged: ByteEntry[] = [];
       let [start, end, value] = [timestamp, timestamp, initial()];
+
       for (const entry of store.fetch(keyBytes, timestamp - gapMs, Number.POSITIVE_INFINITY)) {
         const session = store.windowOf(entry[0], key);
         if (session.start > timestamp + gapMs) continue;
@@ -28,6 +31,7 @@ export function sessionWindows(spec: WindowSpec, gapMs: number, merge: Adder): O
         start = Math.min(start, session.start);
         end = Math.max(end, session.end);
       }
+
       if (end < closeMs) results.dropLate(record, start, end);
       else {
         // Aggregate and serialize before changing the store, so that a record that fails and is skipped deletes no session.
@@ -38,6 +42,7 @@ export function sessionWindows(spec: WindowSpec, gapMs: number, merge: Adder): O
             const session = store.windowOf(id, key);
             writer.update(id, before, createRecord(session, null, session.end, headers), timestamp);
           }
+
         const before = start === end ? merged[0]?.[1] : undefined;
         writer.update(
           store.idAt(keyBytes, end, timeKey(start)),
@@ -47,6 +52,7 @@ export function sessionWindows(spec: WindowSpec, gapMs: number, merge: Adder): O
           encoded,
         );
       }
+
       results.finish(record.headers);
     };
   };

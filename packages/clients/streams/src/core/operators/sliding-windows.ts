@@ -53,6 +53,7 @@ class SlidingWindowUpdate {
     let latestWithRecord: Uint8Array | undefined;
     let lastBefore: Uint8Array | undefined;
     let previousMs: number | undefined;
+
     for (const [id, timestamped] of store.fetch(this.#key, leftStart - this.#spanMs, timestamp + 1, true)) {
       const start = store.timeOf(id);
       this.#starts.add(start);
@@ -62,11 +63,13 @@ class SlidingWindowUpdate {
         previousMs = timestampOf(timestamped);
         break;
       }
+
       this.#addTo(start, timestamped);
       if (start > leftStart) latestWithRecord ??= timestamped;
       else if (timestampOf(timestamped) < timestamp) previousMs = timestampOf(timestamped);
       else return;
     }
+
     const previousRight = previousMs === undefined ? undefined : previousMs + 1;
     if (previousRight !== undefined && !this.#starts.has(previousRight) && previousRight >= leftStart)
       this.#addTo(previousRight, undefined);
@@ -104,12 +107,14 @@ class SlidingWindowUpdate {
       this.#results.dropLate(this.#record, start, end);
       return;
     }
+
     const { initial, add } = this.#spec;
     const result = requireAggregate(
       add(base === undefined ? initial() : store.value.decodeTimestamped(base), value, key),
     );
     const latest = before === undefined ? timestamp : Math.max(timestamp, timestampOf(before));
     const id = store.idAt(this.#key, start);
+
     writer.update(
       id,
       before ?? store.read(id),

@@ -53,20 +53,24 @@ export function joinSide(spec: StreamJoinSpec, isLeft: boolean): Operator {
   const [backMs, aheadMs] = isLeft ? [spec.beforeMs, spec.afterMs] : [spec.afterMs, spec.beforeMs];
   const isOuter = kind === 'outer' || (kind === 'left' && isLeft);
   const join: Joiner = isLeft ? joiner : (own, other, key) => joiner(other, own, key);
+
   return (node) => {
     const others = node.task.store<WindowStore>(isLeft ? spec.right : spec.left);
     const unmatched =
       spec.unmatched && node.task.shared(`join ${spec.unmatched.name}`, () => new UnmatchedRecords(spec, node));
     const backlog = Backlog.of(node, spec.left.name);
+
     return (record) => {
       const { key, value, timestamp, headers } = record;
       const timeMs = unmatched?.observe(timestamp) ?? timestamp;
       if (isOuter && key === null && value !== null)
         return node.forward(createRecord(key, join(value, null, key) ?? null, timestamp, headers));
       if (node.dropIfNull(record, true)) return;
+
       if (timestamp === timeMs) unmatched?.emitClosed(record, aheadMs);
       const keyBytes = others.key.encodeKey(key);
       let isUnmatched = true;
+
       backlog.forEach(
         node,
         record,
@@ -85,6 +89,7 @@ export function joinSide(spec: StreamJoinSpec, isLeft: boolean): Operator {
           );
         },
       );
+
       if (!isUnmatched || !isOuter) return;
       if (timestamp + aheadMs < timeMs)
         node.forward(createRecord(key, join(value, null, key) ?? null, timestamp, headers));
@@ -160,9 +165,11 @@ class UnmatchedRecords {
   readonly #searchPage = (): boolean => {
     const search = this.#search;
     if (search === undefined) return false;
+
     const { kind, afterMs, beforeMs, graceMs } = this.#spec;
     const { bytes } = this.#store;
     const page = bytes.range(search.cursor, undefined, false, PAGE_LENGTH);
+
     for (const [id, list] of page) {
       const isLeft = isLeftKey(id);
       this.#searchFromMs = timeAt(id, 0);
@@ -171,12 +178,14 @@ class UnmatchedRecords {
         this.#emit(id, list, search.cause);
         continue;
       }
+
       search[isLeft ? 'isLeftOpen' : 'isRightOpen'] = true;
       if (search.isLeftOpen && search.isRightOpen && readUnmatched(list).length > 1) return this.#end();
       if (kind === 'outer') continue;
       this.#searchFromMs = timeAt(bytes.range('', undefined, true, 1)[0]![0], 0);
       return this.#end();
     }
+
     if (page.length < PAGE_LENGTH) return this.#end();
     search.cursor = `${page.at(-1)![0]}\0`;
     return true;

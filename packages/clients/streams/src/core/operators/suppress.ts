@@ -79,6 +79,7 @@ class SuppressBuffer implements Cache {
     const before = store.read(key);
     const earlier = before && readBuffered(before);
     const value = record.value === null ? null : bytesOf(store.value.encode(record.value));
+
     const old = record.old === null ? null : bytesOf(store.value.encode(record.old));
     const prior = earlier === undefined ? old : earlier.prior;
     const bufferTime = earlier?.bufferTime ?? (this.#spec.isFinal ? (record.key as Windowed<unknown>).end : timestamp);
@@ -88,6 +89,7 @@ class SuppressBuffer implements Cache {
       writeBuffered({ timestamp, offset, topic, partition: task.partition, headers, prior, old, value, bufferTime }),
       before,
     );
+
     this.#unlogged.add(key);
     if (before === undefined) this.#keyCount++;
     this.#due.notice(bufferTime);

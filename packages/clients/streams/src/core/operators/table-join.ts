@@ -25,6 +25,7 @@ export function tableJoinSide(spec: TableJoinSpec, isLeft: boolean, isVersioned:
   const emitsWithoutMatch = spec.kind === 'outer' || (spec.kind === 'left' && isLeft);
   const join: Joiner = (own, other, key) =>
     isLeft ? resultOf(spec, own, other, key) : resultOf(spec, other, own, key);
+
   return (node) => {
     const lookUp = (isLeft ? spec.right : spec.left).open(node.task);
     return (record) => {

@@ -58,6 +58,7 @@ export function regroup(
     const codec = openKeyCodec(node.task);
     const isSame = (a: unknown, b: unknown) =>
       a === b || (typeof a === 'object' && Buffer.compare(bytesOf(codec.encode(a)), bytesOf(codec.encode(b))) === 0);
+
     return (record) => {
       if (isVersioned && !record.isLatest)
         return node.drop('superseded', record, 'the table has a later version of its key');

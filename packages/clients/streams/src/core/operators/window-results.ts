@@ -39,6 +39,7 @@ export class WindowResults {
     this.#lagMs = lagMs;
     const time = task.time(`${name}#${spec.index}`);
     this.#time = time;
+
     // Java does not commit a processor's stream time. After a migration from Java, recover it from the store and from the last emitted final results.
     time.ms = Math.max(time.ms, this.store.observedMs);
     if (spec.isFinal) {
@@ -47,6 +48,7 @@ export class WindowResults {
       this.store.watcher = new DueEntries(this.store.bytes, 't', closeTime.ms - lagMs + 1);
       this.#final = { due: this.store.watcher, closeTime };
     }
+
     if (spec.idleMs !== undefined)
       task.idleTimes.unshift({ afterMs: spec.idleMs, time, onAdvanced: () => this.finish(NO_HEADERS) });
   }

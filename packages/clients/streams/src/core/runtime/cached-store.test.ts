@@ -50,8 +50,10 @@ for (const limitBytes of [0, 8000, 1_000_000])
     let [committed, current]: [Model, Model] = [new Map(), new Map()];
     let store = new CachedStore(diskOf(disk), cache);
     let writing: Changes | undefined;
+
     for (let step = 0; step < 12_000; step++) {
       const [action, key] = [random.int(100), someKey()];
+
       if (action < 55) {
         const value = random.int(4) === 0 ? null : someKey();
         store.put(key, value === null ? null : Buffer.from(value, 'latin1'));

@@ -156,6 +156,7 @@ export class CachedStore implements ByteStore, Evictable {
       if (!entry.isUnwritten) this.#unwritten.push(entry);
       entry.isUnwritten = true;
     }
+
     this.unwrittenBytes += unwrittenGrowth;
     this.#cache.unwrittenBytes += unwrittenGrowth;
     this.#endTransaction();

@@ -15,6 +15,7 @@ export function heartbeatTopology(
       .sort()
       .map((key) => ({ key, value: configs[key]! })),
   });
+
   return {
     epoch: 0,
     subtopologies: subtopologies.map((subtopology) => {

@@ -30,10 +30,12 @@ function joined() {
   const backoff = new ExponentialBackoff({ initialMs: 1, maxMs: 1 }, seededRandom(1));
   const member = new StreamsMember(description, { backoff, forgetCoordinator: () => {}, onWaiting: () => {} });
   let nowMs = 0;
+
   const next = (): Call => {
     nowMs += 1000;
     return member.step(nowMs) as Call;
   };
+
   const heartbeat = (fields: Partial<StreamsGroupHeartbeatResponse> = {}): StreamsGroupHeartbeatRequest => {
     const call = next();
     call.onResponse(newStreamsGroupHeartbeatResponse({ memberEpoch: 1, heartbeatIntervalMs: 1000, ...fields }), nowMs);

@@ -42,12 +42,14 @@ export function serializePartitionKey(
   const codec = new Codec(plan.key, plan.serdeTopic, true);
   const windowSize = windowSizeOf(plan);
   if (windowSize === 0) return bytesOf(codec.encode(key));
+
   const bytes = bytesOf(codec.encode(isInner ? { key, start: 0, end: 0 } : key));
   const isRepartitioned = subtopology?.nodes.some(
     ({ source }) => source?.role === 'internal' && source.key === plan.key,
   );
   if (!isRepartitioned) return bytes.subarray(0, -windowSize);
   if (!isInner) return bytes;
+
   throw new TypeError(
     `${plan.name} is grouped by key and window, so the windows of a key are in different partitions: write it to a topic, and query a table of that`,
   );

@@ -47,11 +47,13 @@ export function buildDlqRecord(failure: RecordFailure, topic: string): OutgoingR
     partition: String(failure.partition),
     offset: String(failure.offset),
   };
+
   const added = Object.entries(facts).map(([name, text]) => ({
     key: `__streams.errors.${name}`,
     value: Buffer.from(text.slice(0, MAX_HEADER_LENGTH)),
   }));
   const headers = [...failure.headers, ...added];
+
   return {
     topic,
     partition: undefined,

@@ -17,12 +17,14 @@ export function sourceFilter(plan: StorePlan, partition: number, handling: Handl
   if (plan.changelogConfigs !== undefined) return () => true;
   const { name: processorNodeId, serdeTopic: topic } = plan;
   const [keys, values] = [new Codec(plan.key, topic, true), new Codec(plan.value, topic, false)];
+
   return ({ offset, timestamp, keyBytes: key, valueBytes: value, headers }) => {
     const drop = (reason: TaskEvent['reason'], message: string): false => {
       handling.report({ type: 'dropped', reason, processorNodeId, topic, partition, offset, timestamp, message });
       return false;
     };
     if (key === null) return drop('null-key', `${processorNodeId} dropped a record: its key is null`);
+
     try {
       keys.decode(key);
       if (value !== null) values.decode(value);

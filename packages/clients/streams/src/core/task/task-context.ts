@@ -198,6 +198,7 @@ export class TaskContext {
     const { topic, offset, record } = this.recordContext;
     const [key, value] = [record?.keyBytes ?? null, record?.valueBytes ?? null];
     const { partition } = this;
+
     const failure = {
       stage,
       processorNodeId,
@@ -210,12 +211,14 @@ export class TaskContext {
       headers: record?.headers ?? headers,
       timestamp,
     };
+
     const { deadLetters } = this.settings;
     try {
       checkDecision(handlerOf(this.settings)(failure), failure);
     } catch (thrown) {
       this.failFatally(thrown);
     }
+
     if (deadLetters !== undefined) this.send(buildDlqRecord(failure, deadLetters));
     this.report('dropped', processorNodeId, 'error', timestamp, describeFailure(failure));
   }

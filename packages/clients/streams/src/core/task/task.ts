@@ -44,12 +44,14 @@ export class Task {
       ports,
       settings,
     );
+
     const metadata = committed.map((each) => readCommitMetadata(each.metadata));
     for (const [name, timeMs] of metadata.flatMap(({ times }) => times))
       context.time(name).ms = Math.max(context.time(name).ms, timeMs);
     this.#context = context;
     this.#queues = openProcessors(nodes, context);
     this.inputs = this.#queues.map(({ topic }) => topic);
+
     for (const [index, { topic, offset }] of committed.entries()) {
       const queue = this.#queues.find((each) => each.topic === topic);
       if (queue === undefined) continue;
@@ -57,6 +59,7 @@ export class Task {
       queue.timeMs = metadata[index]!.partitionTimeMs;
       context.streamTimeMs = Math.max(context.streamTimeMs, queue.timeMs);
     }
+
     this.#schedule = new TimerSchedule(context);
   }
 
@@ -150,9 +153,11 @@ export class Task {
       if (done >= FLUSHES_PER_CALL) return undefined;
       work = this.#hasRoomForCalls() ? this.#continueJob() || this.#flush(PAGE_LENGTH) : 0;
     }
+
     if (context.fatal !== undefined) throw context.fatal.error;
     this.#commit = context.calls.every(({ isEmpty }) => isEmpty) ? 'none' : 'waiting';
     if (this.#commit === 'waiting') return undefined;
+
     context.isDirty = false;
     const times = [...context.times].filter(([, { ms }]) => ms >= 0).map(([name, { ms }]) => [name, ms] as const);
     return this.#queues
@@ -191,12 +196,15 @@ export class Task {
   #work(): number {
     const context = this.#context;
     if (context.loads > 0 || !this.#hasRoomForCalls()) return 0;
+
     const evicted = context.cachedBytes > context.settings.cacheBytes ? this.#flush(16) : 0;
     if (evicted > 0) return evicted;
     if (context.jobs.size > 0) return this.#continueJob();
+
     let oldest: RecordQueue | undefined;
     let oldestMs = NEVER;
     let hasEmpty = false;
+
     for (const queue of this.#queues) {
       hasEmpty ||= queue.length === 0;
       if (queue.length === 0) continue;
@@ -206,15 +214,18 @@ export class Task {
       oldest = queue;
       oldestMs = head.timestamp;
     }
+
     if (oldest === undefined) return this.#idle();
     this.#schedule.endIdling();
     if (hasEmpty && this.#waitsForEmptyInput()) return 0;
+
     oldest.processHead();
     if (context.timers.length > 0) {
       // Stream-time timers fire only after all results of the record have been forwarded.
       if (context.jobs.size > 0) context.jobs.add(this.#fireTimers);
       else this.#fireTimers();
     }
+
     if (++this.#sinceSweep >= RECORDS_PER_SWEEP) this.#sweep();
     return 1;
   }

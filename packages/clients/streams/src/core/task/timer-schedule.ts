@@ -52,10 +52,12 @@ export class TimerSchedule {
     const task = this.#task;
     const { idleTimes, nowMs } = task;
     if (idleTimes.length === 0) return;
+
     const shortestMs = Math.min(...idleTimes.map(({ afterMs }) => afterMs));
     this.#idle ??= { sinceMs: nowMs, startsMs: idleTimes.map(({ time }) => time.ms), dueMs: nowMs + shortestMs };
     const { sinceMs, startsMs, dueMs } = this.#idle;
     if (nowMs < dueMs) return;
+
     this.#idle.dueMs = nowMs + Math.min(shortestMs, IDLE_TICK_MS);
     task.recordContext = TIMER_CONTEXT;
     for (const [index, { afterMs, time, onAdvanced }] of idleTimes.entries()) {

@@ -54,12 +54,14 @@ export function describeAsMermaid(nodes: readonly GraphNode[]): string {
       shapes.push(`  x${ids.size}${open}"${name}"${close}`);
       return `x${ids.size}`;
     });
+
   const idOf = (node: GraphNode) => `n${nodes.indexOf(node)}`;
   const boxes = groupConnectedNodes(nodes).flatMap((group, id) => [
     `  subgraph s${id} ["${isGlobalGroup(group) ? 'Global table' : `Sub-topology ${id}`}"]`,
     ...group.map((node) => `    ${idOf(node)}("${node.name}")`),
     '  end',
   ]);
+
   const edges = nodes.flatMap((node) => [
     ...(node.source?.topics ?? []).map(({ name }) => `  ${outside('[/', name, '/]')} --> ${idOf(node)}`),
     ...node.parents.map((parent) => `  ${idOf(parent)} --> ${idOf(node)}`),

@@ -22,6 +22,7 @@ export function makePlan(graph: Graph, applicationId: string): Plan {
     .filter(isGlobalGroup)
     .flatMap((nodes) => nodes.flatMap(({ stores }) => stores))
     .map((spec) => buildStorePlan(spec, applicationId));
+
   const stores = [...subtopologies.flatMap((each) => each.stores), ...globalStores];
   const repartitions = subtopologies.flatMap(({ repartitionSources }) => repartitionSources.map(({ name }) => name));
   for (const names of [stores.map(({ name }) => name), repartitions]) {
@@ -29,11 +30,13 @@ export function makePlan(graph: Graph, applicationId: string): Plan {
     if (repeated !== undefined)
       throwTopologyError(`two stores or repartition topics have the name ${repeated}: rename one of them`);
   }
+
   for (const topic of [...repartitions, ...stores.flatMap(({ changelog }) => changelog ?? [])]) {
     const reason = reasonInvalidTopicName(topic);
     if (reason !== null)
       throwTopologyError(`the application ID and a name together make an invalid topic name: ${reason}`);
   }
+
   return { applicationId, subtopologies, globalStores };
 }
 
@@ -43,11 +46,13 @@ function buildSubtopology(graph: Graph, id: number, nodes: readonly GraphNode[],
   const namesOf = (topics: readonly TopicRef[], isInternal: boolean) => [
     ...new Set(topics.filter((topic) => topic.isInternal === isInternal).map(nameOf)),
   ];
+
   const sinks = nodes.flatMap(({ sink }) => (sink === undefined || sink === 'routed' ? [] : [sink]));
   const copartitioned = graph.copartitioned
     .filter(([first]) => nodes.includes(first!))
     .map((sources) => topicsOf(sources).map(nameOf));
   const specs = new Set(nodes.flatMap(({ stores }) => stores).filter(({ isGlobal }) => !isGlobal));
+
   return {
     id,
     sourceTopics: namesOf(topicsOf(nodes), false),

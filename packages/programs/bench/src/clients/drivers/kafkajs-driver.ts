@@ -13,10 +13,12 @@ export function kafkajsDriver(
     connection ??= producer.connect();
     return connection;
   };
+
   const subscribed = async (): Promise<void> => {
     await consumer.connect();
     await consumer.subscribe(subscription);
   };
+
   return {
     async send(value) {
       await connected();

@@ -113,6 +113,7 @@ test('the range assignor assigns contiguous ranges, static members first', () =>
     topic!.id,
     assignment.get(topic!.id)!,
   ]);
+
   assert.deepEqual(
     runs.map(([memberId, , partitions]) => [memberId, partitions[0], partitions.length]),
     [

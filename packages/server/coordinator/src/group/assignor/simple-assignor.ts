@@ -42,6 +42,7 @@ function balance(members: readonly ShareMemberSpec[], partitions: readonly strin
   const sharing = partitions.length === 0 ? 0 : Math.ceil(members.length / partitions.length);
   const average = members.length === 0 ? 0 : (sharing * partitions.length) / members.length;
   const sharedBy = new Map(partitions.map((partition) => [partition, new Set<string>()]));
+
   const slots = members.map(({ memberId, assignment }, index) => {
     const desired = Math.ceil(average * (index + 1)) - Math.ceil(average * index);
     const kept = new Set<string>();
@@ -55,6 +56,7 @@ function balance(members: readonly ShareMemberSpec[], partitions: readonly strin
       }
     return { memberId, desired, kept };
   });
+
   let unfilled = slots.filter(({ kept, desired }) => kept.size < desired);
   for (const [partition, owners] of sharedBy) {
     for (const slot of unfilled) {
@@ -66,6 +68,7 @@ function balance(members: readonly ShareMemberSpec[], partitions: readonly strin
       unfilled = [...unfilled.filter((other) => other !== slot), ...(slot.kept.size < slot.desired ? [slot] : [])];
     }
   }
+
   return new Map(slots.map(({ memberId, kept }) => [memberId, kept]));
 }
 

@@ -43,6 +43,7 @@ export function assignUniformHomogeneous(group: GroupSpec): GroupAssignment | nu
   const subscribed = new Set(topicIds);
   const targets = new Map<string, Assignment>();
   const unfilled: UnfilledMember[] = [];
+
   for (const [index, { memberId, assignment: old }] of members.entries()) {
     let takesExtra = extraCount > 0;
     const kept = keep(old, subscribed, minimumQuota + Number(takesExtra), unassigned);
@@ -53,10 +54,12 @@ export function assignUniformHomogeneous(group: GroupSpec): GroupAssignment | nu
       remainingQuota--;
       takesExtra = false;
     }
+
     if (remainingQuota > 0) unfilled.push({ memberId, remainingQuota, kept: kept.assignment });
     if (takesExtra) extraCount--;
     targets.set(memberId, kept.assignment);
   }
+
   return fill(targets, unfilled, unassigned) ? targets : null;
 }
 

@@ -25,6 +25,7 @@ export function describeGroup(
     const { error: errorCode, message: errorMessage } = wrongGroup(group, groupId, 'classic');
     return newDescribedGroup({ groupId, groupState: 'Dead', errorCode, errorMessage });
   }
+
   const protocolName = group.isIn('Stable') ? group.protocolName : null;
   return newDescribedGroup({
     groupId,

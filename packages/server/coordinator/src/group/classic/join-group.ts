@@ -110,10 +110,12 @@ function joinExistingMember(
     if (groupInstanceId !== null) return reject(joining, '', ErrorCode.UNKNOWN_SERVER_ERROR);
     return addMember(deps, group, joining, memberId);
   }
+
   const error = group.validateMember(memberId, groupInstanceId);
   if (error !== ErrorCode.NONE) return reject(joining, memberId, error);
   const member = group.member(memberId);
   const during = `during ${group.stateName}; client reason: ${joinReason(request)}`;
+
   switch (group.state) {
     case 'PreparingRebalance':
       return rejoin(deps, group, joining, `Member ${memberId} is joining group ${during}`);

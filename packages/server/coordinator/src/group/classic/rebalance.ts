@@ -43,6 +43,7 @@ export function prepareRebalance(
   if (state === 'CompletingRebalance') propagateError(deps, group, ErrorCode.REBALANCE_IN_PROGRESS, nowMs);
   group.pendingSyncMembers.clear();
   deps.timers.cancel(syncKey(groupId));
+
   const isInitial = group.isEmpty;
   group.transitionTo('PreparingRebalance', nowMs);
   deps.logger.info({ groupId, state, generationId, reason }, 'preparing to rebalance');
@@ -52,6 +53,7 @@ export function prepareRebalance(
     awaitFirstMembers(deps, groupId, initialRebalanceDelayMs, remainingMs, nowMs);
     return nothing;
   }
+
   if (group.hasAllMembersJoined) return completeJoinPhase(deps, group, nowMs);
   scheduleJoinPhaseEnd(deps, group, nowMs);
   return nothing;
@@ -109,6 +111,7 @@ export function completeJoinPhase(
   const { groupId } = group;
   // The timer may belong to an earlier group with this ID, which a failed write has removed.
   if (!group.isIn('PreparingRebalance')) return nothing;
+
   deps.timers.cancel(joinKey(groupId));
   removeAbsentDynamicMembers(deps, group);
   if (!group.maybeElectNewJoinedLeader() && group.members.size > 0) {
@@ -116,6 +119,7 @@ export function completeJoinPhase(
     scheduleJoinPhaseEnd(deps, group, nowMs);
     return nothing;
   }
+
   group.initNextGeneration(nowMs);
   const { generationId } = group;
   if (group.isEmpty) {
@@ -126,6 +130,7 @@ export function completeJoinPhase(
         deps.logger.warn({ groupId, error: errorName(error) }, 'failed to write empty metadata of group');
     });
   }
+
   deps.logger.info({ groupId, generationId, memberCount: group.members.size }, 'stabilized group');
   for (const member of group.members.values()) {
     group.completeJoin(member, group.joinResponse(member.memberId));
@@ -133,6 +138,7 @@ export function completeJoinPhase(
     member.isNew = false;
     group.pendingSyncMembers.add(member.memberId);
   }
+
   deps.timers.schedule(syncKey(groupId), nowMs + group.rebalanceTimeoutMs, null, (dueMs) =>
     expirePendingSync(deps, groupId, generationId, dueMs),
   );

@@ -22,6 +22,7 @@ export function expireSession(
     group.remove(memberId);
     return completeIfAllJoined(deps, group, nowMs);
   }
+
   const member = group.members.get(memberId);
   if (member === undefined || member.hasSatisfiedHeartbeat) return nothing;
   deps.logger.info({ groupId, memberId }, 'removing member whose session expired');

@@ -35,6 +35,7 @@ export function replaceStaticMember(
   const { request, reply, nowMs } = joining;
   const { groupInstanceId } = request;
   assert(groupInstanceId !== null, 'only a static member is replaced');
+
   const oldLeaderId = group.leaderId;
   const member = group.replaceStaticMember(groupInstanceId, oldMemberId, newMemberId);
   // The session timer of the old member ID need not be cancelled, because it will find no member when it fires.
@@ -43,6 +44,7 @@ export function replaceStaticMember(
   const before: MemberBefore = { oldMemberId, oldLeaderId, protocols, rebalanceTimeoutMs, sessionTimeoutMs };
   group.update(member, copyProtocols(request.protocols), request.rebalanceTimeoutMs, request.sessionTimeoutMs, reply);
   const clientReason = `client reason: ${joinReason(request)}`;
+
   switch (group.state) {
     case 'Stable': {
       if (group.selectProtocol() === group.protocolName) return keepGeneration(deps, group, joining, member, before);

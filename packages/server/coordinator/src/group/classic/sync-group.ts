@@ -35,6 +35,7 @@ export function syncGroup(
     reply.send(newSyncGroupResponse({ errorCode: error }));
     return nothing;
   }
+
   const { memberId } = request;
   removePendingSync(deps, group, memberId);
   if (group.isIn('Stable')) {
@@ -43,6 +44,7 @@ export function syncGroup(
     reply.send(newSyncGroupResponse({ protocolType, protocolName, assignment }));
     return nothing;
   }
+
   group.parkSync(group.member(memberId), reply);
   return group.isLeader(memberId) ? checkpointAssignment(deps, group, request) : nothing;
 }
@@ -73,6 +75,7 @@ function checkpointAssignment(
   const assignments = new Map<string, Uint8Array>();
   for (const id of group.members.keys()) assignments.set(id, assigned.get(id) ?? EMPTY_BYTES);
   deps.logger.info({ groupId, generationId, memberId }, 'assignment received from leader');
+
   return checkpointed([group.toRecord(assignments)], null, (error, nowMs) => {
     // A rebalance that has started since the assignment was appended invalidates the assignment.
     if (!group.isIn('CompletingRebalance') || group.generationId !== generationId) return;

@@ -46,10 +46,12 @@ export function joinConsumerGroup(
 ): Verdict<null, GroupRecord> {
   const { request, context, reply } = joining;
   if (isMigrationDisabled(deps.config.consumerMigrationPolicy)) return rejected(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+
   const isNew = request.memberId === '';
   const memberId = isNew ? randomUuid((length) => deps.random.bytes(length)) : request.memberId;
   const full = checkGroupSize(deps, group, memberId);
   if (full !== null) return full;
+
   const names = request.protocols.map(({ name }) => name);
   if (!group.supportsClassicProtocols(request.protocolType, names))
     return rejected(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
@@ -57,6 +59,7 @@ export function joinConsumerGroup(
     reply.send(newJoinGroupResponse({ memberId, errorCode: ErrorCode.MEMBER_ID_REQUIRED }));
     return nothing;
   }
+
   return joinWithId(deps, group, joining, memberId);
 }
 
@@ -97,6 +100,7 @@ function joinWithId(
     const rejection = downgradeReplacing(deps, group, replaced, next, isStale, records, nowMs);
     return rejection ?? checkpointed(records, null, whenJoined(deps, joining, next, true));
   }
+
   const target = maybeUpdateTargetAssignment(deps, { group, ...update, before, after }, records, nowMs);
   if (target.kind === 'rejection') return target;
   const next = reconcile(target);
@@ -111,6 +115,7 @@ function memberAfter(
 ): ConsumerMember {
   const { groupInstanceId, rebalanceTimeoutMs, sessionTimeoutMs, protocols } = request;
   const rackId = subscription.rackId ?? '';
+
   return {
     ...before,
     instanceId: groupInstanceId ?? before.instanceId,
@@ -141,6 +146,7 @@ function whenJoined(
     protocolType: CONSUMER_PROTOCOL_TYPE,
     protocolName: classic?.supportedProtocols[0]?.name ?? null,
   });
+
   return (error, nowMs) => {
     if (error !== ErrorCode.NONE) return;
     endJoin(deps, groupId, memberId);

@@ -60,6 +60,7 @@ export function syncConsumerGroup(
   const { groupId, memberId, protocolType, protocolName } = request;
   const member = findMember(group, memberId, request.groupInstanceId, request.generationId);
   if ('kind' in member) return member;
+
   const [protocol] = member.classic.supportedProtocols;
   if (protocolType !== null && protocolType !== CONSUMER_PROTOCOL_TYPE)
     return rejected(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
@@ -69,6 +70,7 @@ export function syncConsumerGroup(
     awaitJoin(deps, groupId, member, nowMs);
     return rejected(ErrorCode.REBALANCE_IN_PROGRESS);
   }
+
   return checkpointed([], null, (error, endMs) => {
     if (error !== ErrorCode.NONE) return;
     endSync(deps, groupId, memberId);

@@ -31,6 +31,7 @@ interface Reconciliation {
 /** Returns the member after its next reconciliation step, or the same member if no step is possible. Rejects a member that must rejoin. */
 export function nextAssignment(reconciliation: Reconciliation): ConsumerMember | Rejection {
   const { member, targetEpoch, hasSubscriptionChanged, owned } = reconciliation;
+
   switch (member.state) {
     case MemberState.STABLE:
       if (member.memberEpoch !== targetEpoch) return computeNext(reconciliation, member.memberEpoch);
@@ -105,6 +106,7 @@ function computeNext(reconciliation: Reconciliation, memberEpoch: number): Consu
   const revoked = new Map<Uuid, Map<number, number>>();
   const added = new Map<Uuid, readonly number[]>();
   let isWaiting = false;
+
   for (const topicId of new Set([...target.keys(), ...member.assignedPartitions.keys()])) {
     const step = topicStep(reconciliation, topicId);
     if (step.kept.size > 0) assigned.set(topicId, step.kept);
@@ -112,6 +114,7 @@ function computeNext(reconciliation: Reconciliation, memberEpoch: number): Consu
     if (step.added.length > 0) added.set(topicId, step.added);
     isWaiting ||= step.isWaiting;
   }
+
   const previousMemberEpoch = member.memberEpoch;
   if (revoked.size > 0 && ownsAny(owned, revoked))
     return {
@@ -122,11 +125,13 @@ function computeNext(reconciliation: Reconciliation, memberEpoch: number): Consu
       assignedPartitions: assigned,
       partitionsPendingRevocation: revoked,
     };
+
   for (const [topicId, partitions] of added) {
     const epochs = assigned.get(topicId) ?? new Map<number, number>();
     for (const partition of partitions) epochs.set(partition, targetEpoch);
     assigned.set(topicId, epochs);
   }
+
   return {
     ...member,
     state: isWaiting ? MemberState.UNRELEASED_PARTITIONS : MemberState.STABLE,

@@ -33,6 +33,7 @@ export function describeConsumerGroup(
     const { error: errorCode, message: errorMessage } = wrongGroup(group, groupId, 'consumer');
     return newDescribedGroup({ groupId, errorCode, errorMessage });
   }
+
   const [defaultAssignor] = assignors.keys();
   return newDescribedGroup({
     groupId,

@@ -101,6 +101,7 @@ function convert(
     { generationId: group.groupEpoch, protocolType: CONSUMER_PROTOCOL_TYPE, currentStateTimestampMs: nowMs },
     members.map(classicMemberOf),
   );
+
   for (const member of classic.members.values()) {
     const version = embeddedVersion(member.metadata(classic.protocolName ?? ''));
     if (version === null)
@@ -108,6 +109,7 @@ function convert(
     const target = group.targets.get(targetOwner(member.memberId)) ?? NO_PARTITIONS;
     member.assignment = writeAssignment(target, topics.image, version);
   }
+
   return classic;
 }
 

@@ -25,10 +25,12 @@ export function fenceMembers<R>(
 ): Decision<R, GroupRecord> {
   if (members.length === 0) return decided([], response);
   if (canDowngradeWithout(deps, group, members)) return downgradeWithout(deps, group, members, response, nowMs);
+
   const { groupId } = group;
   const records: GroupRecord[] = members.flatMap(({ memberId }) => memberTombstones(groupId, memberId));
   const regexes = abandonedRegexes(group, members);
   for (const regex of regexes) records.push(regexTombstone(groupId, regex));
+
   const metadataHash = deps.topics.hashOf(subscriptionsWithout(group, members, regexes).topics());
   const groupEpoch = group.groupEpoch + 1;
   records.push(groupEpochRecord(groupId, groupEpoch, metadataHash));

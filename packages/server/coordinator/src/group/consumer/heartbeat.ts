@@ -126,6 +126,7 @@ function responseOf(
   const isFull = rebalanceTimeoutMs !== -1 && hasSubscription && topicPartitions !== null;
   const hasNews =
     memberEpoch === 0 || isFull || !isSameEpochAssignment(before.assignedPartitions, after.assignedPartitions);
+
   return newConsumerGroupHeartbeatResponse({
     memberId: after.memberId,
     memberEpoch: after.memberEpoch,

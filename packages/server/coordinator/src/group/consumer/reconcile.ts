@@ -32,6 +32,7 @@ export function maybeReconcile(
   nowMs: number,
 ): ConsumerMember | Rejection {
   if (!hasSubscriptionChanged && isReconciledTo(member, target.epoch)) return member;
+
   const next = nextAssignment({
     member,
     targetEpoch: target.epoch,
@@ -42,10 +43,12 @@ export function maybeReconcile(
     partitionEpoch: (topicId, partition) => group.partitionEpochs.get(topicId, partition),
   });
   if ('kind' in next || isSameMember(next, member)) return next;
+
   const { groupId } = group;
   records.push(currentAssignmentRecord(groupId, next));
   // Members of the classic protocol have join and sync timers instead.
   if (next.classic !== null) return next;
+
   if (next.state === MemberState.UNREVOKED_PARTITIONS) awaitRevocation(deps, groupId, next, nowMs);
   else endRevocation(deps, groupId, next.memberId);
   return next;

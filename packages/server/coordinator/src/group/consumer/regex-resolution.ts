@@ -80,6 +80,7 @@ function step(deps: ResolutionDependencies, resolution: Resolution, nowMs: numbe
   const { regexes, found, mayDescribe } = resolution;
   const scan = resolution.scan ?? beginScan(deps, nowMs);
   resolution.scan = scan;
+
   for (let cost = 0; cost < COST_PER_SLICE; cost++) {
     const { done, value: topic } = scan.names.next();
     if (done === true) {
@@ -89,6 +90,7 @@ function step(deps: ResolutionDependencies, resolution: Resolution, nowMs: numbe
       continueLater(deps, resolution, nowMs + DECISION_INTERVAL_MS);
       return nothing;
     }
+
     let isAllowed: boolean | undefined;
     for (const [regex, compiled] of regexes) {
       cost += 1 + (regex.length * topic.length) / PRODUCT_PER_COST;
@@ -101,6 +103,7 @@ function step(deps: ResolutionDependencies, resolution: Resolution, nowMs: numbe
       if (isAllowed) found.get(regex)!.push(topic);
     }
   }
+
   continueLater(deps, resolution, nowMs + 1);
   return nothing;
 }
@@ -118,11 +121,14 @@ function finish(
     if (isGivenUp)
       deps.logger.warn({ groupId, length: regex.length }, 'stopped matching a regular expression that takes too long');
   }
+
   const group = deps.registry.get(groupId);
   if (!(group instanceof ConsumerGroup)) return nothing;
+
   const records: GroupRecord[] = [];
   const subscriptions = group.subscriptions.copy();
   let isBumped = false;
+
   for (const [regex, topics] of found) {
     if (!group.regexCounts.has(regex)) continue;
     const before = group.resolvedRegexes.get(regex)?.topics ?? [];
@@ -133,6 +139,7 @@ function finish(
     }
     records.push(regexRecord(groupId, regex, topics, image.version, startedMs));
   }
+
   const metadataHash = deps.topics.hashOf(subscriptions.topics());
   if (isBumped || metadataHash !== group.metadataHash) {
     const groupEpoch = group.groupEpoch + 1;
@@ -140,5 +147,6 @@ function finish(
     deps.logger.info({ groupId, groupEpoch }, 'bumped group epoch because regular expressions match other topics');
     group.onMetadataRefreshed(groupEpoch);
   }
+
   return decided(records, null);
 }

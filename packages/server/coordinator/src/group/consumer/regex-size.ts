@@ -29,9 +29,11 @@ export function expandedSize(regex: string): number {
       group.total++;
       group.last++;
     } else add(sizeOf(token));
+
     // Stop early to keep the numbers finite. The total can only grow, because every group counts at least once.
     if (group.total > Number.MAX_SAFE_INTEGER) return group.total;
   }
+
   return groups.reduce((sum, { total }) => sum + total, 0);
 }
 

@@ -35,6 +35,7 @@ export function maybeUpdateRegexes(
   const newRegex = subscribedRegexOf(after);
   const isChanged = before.subscribedTopicRegex !== after.subscribedTopicRegex;
   let isNew = false;
+
   if (isChanged) {
     if (oldRegex !== null && group.regexCounts.get(oldRegex) === 1)
       records.push(regexTombstone(group.groupId, oldRegex));
@@ -42,6 +43,7 @@ export function maybeUpdateRegexes(
     const rejection = isNew && newRegex !== null ? validateRegex(newRegex) : null;
     if (rejection !== null) return rejection;
   }
+
   const isKnown = newRegex === null ? oldRegex !== null : !isNew && group.resolvedRegexes.has(newRegex);
   maybeResolve(deps, group, before, after, isNew, mayDescribe, nowMs);
   if (!isChanged) return 'none';
@@ -68,15 +70,18 @@ function maybeResolve(
 ): void {
   if (!isNew && group.regexCounts.size === 0) return;
   if (isResolving(deps, group.groupId)) return;
+
   const [last] = group.resolvedRegexes.values();
   const lastRefreshMs = last?.timestampMs ?? Number.NEGATIVE_INFINITY;
   if (nowMs <= lastRefreshMs + MIN_REFRESH_INTERVAL_MS) return;
+
   // Count the expressions after the member's change. As in JVM Kafka, an unchanged expression is removed and added again, which can move it to the end of the map.
   const counts = new Map(group.regexCounts);
   const oldRegex = subscribedRegexOf(before);
   const newRegex = subscribedRegexOf(after);
   if (oldRegex !== null) decrement(counts, oldRegex);
   if (newRegex !== null) increment(counts, newRegex);
+
   const isDue =
     isNew ||
     counts.size !== group.resolvedRegexes.size ||

@@ -21,6 +21,7 @@ import { newConsumerMember, withCurrentAssignment, withMetadata } from './consum
 export function replayConsumerGroupRecord(deps: ReplayDependencies, record: ConsumerGroupRecord): void {
   const group = replayedGroup(deps, ConsumerGroup, record);
   if (group === null) return;
+
   switch (record.type) {
     case 'consumerGroupMetadata':
       replayEpoch(deps, group, record);

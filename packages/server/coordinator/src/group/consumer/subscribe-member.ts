@@ -75,8 +75,10 @@ function joinStatic(
       ErrorCode.UNRELEASED_INSTANCE_ID,
       `Static member ${memberId} with instance id ${instanceId} cannot join the group because the instance id is owned by ${existing.memberId} member.`,
     );
+
   const replacement = { ...existing, memberId, memberEpoch: 0, previousMemberEpoch: 0 };
   const { groupId } = group;
+
   // The timers of the old member keep running in case the write fails. If the write succeeds, they find no member when they fire.
   records.push(
     ...memberTombstones(groupId, existing.memberId),

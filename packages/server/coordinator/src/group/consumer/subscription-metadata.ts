@@ -29,6 +29,7 @@ export function maybeUpdateSubscriptionMetadata(
   const { groupId } = group;
   if (!isBumped && !group.needsMetadataRefresh)
     return { groupEpoch: group.groupEpoch, subscriptionType: group.subscriptionType };
+
   const subscriptions = subscriptionsAfter(group, before, after);
   const metadataHash = topics.hashOf(subscriptions.topics());
   const isKnown =
@@ -41,6 +42,7 @@ export function maybeUpdateSubscriptionMetadata(
     records.push(groupEpochRecord(groupId, groupEpoch, metadataHash));
     logger.info({ groupId, groupEpoch, metadataHash: String(metadataHash) }, 'bumped group epoch');
   }
+
   group.onMetadataRefreshed(groupEpoch);
   if (group.hasSubscriptionMetadataRecord.get()) records.push(partitionMetadataTombstone(groupId));
   return { groupEpoch, subscriptionType };

@@ -49,11 +49,13 @@ export function maybeUpdateTargetAssignment(
   const { assignmentIntervalMs } = deps.groupConfigs.consumer(group.groupId);
   if (epoch >= groupEpoch || !isNextTargetDue(group.target, assignmentIntervalMs, nowMs))
     return { kind: 'target', epoch, assignment: group.targetOf(after) };
+
   const [defaultAssignor] = deps.assignors.values();
   const assignor = deps.assignors.get(preferredAssignor(group, before, after) ?? '') ?? defaultAssignor!;
   const spec = groupSpecOf(deps, change);
   const assigned = assignor.assign(spec);
   if (assigned === null) return rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
+
   const { groupId } = group;
   deps.logger.info({ groupId, groupEpoch, assignor: assignor.name }, 'computed a new target assignment');
   for (const { memberId } of spec.members) {
@@ -61,6 +63,7 @@ export function maybeUpdateTargetAssignment(
     const target = assigned.get(memberId) ?? NO_PARTITIONS;
     if (old === undefined || !isSameAssignment(old, target)) records.push(targetRecord(groupId, memberId, target));
   }
+
   records.push(targetEpochRecord(groupId, groupEpoch, nowMs));
   return { kind: 'target', epoch: groupEpoch, assignment: assigned.get(after.memberId) ?? NO_PARTITIONS };
 }
@@ -74,6 +77,7 @@ function groupSpecOf({ topics }: TargetDependencies, { group, subscriptionType, 
     const ids = getOrInsert(topicIds, names, () => new SubscribedTopicIds(names, image));
     return { memberId: member.memberId, instanceId: member.instanceId, topicIds: ids, assignment };
   };
+
   const specs = new Map<string, MemberSpec>();
   for (const member of group.orderedMembers())
     specs.set(member.memberId, specOf(member, group.targets.get(member.memberId) ?? NO_PARTITIONS));
@@ -83,6 +87,7 @@ function groupSpecOf({ topics }: TargetDependencies, { group, subscriptionType, 
     else specs.delete(memberId);
     maxSize = Math.max(maxSize, specs.size);
   }
+
   const order = hashOrder([...specs.keys()], javaHashCode, grownCapacity(maxSize));
   return {
     members: order.map((memberId) => specs.get(memberId)!),

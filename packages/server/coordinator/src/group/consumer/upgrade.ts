@@ -41,11 +41,13 @@ export function upgradeClassicGroup(
   const { groupId } = classic;
   const obstacle = obstacleToUpgrade(deps, classic);
   if (obstacle !== null) return cannotUpgrade(groupId, obstacle);
+
   const errorCode = ErrorCode.REBALANCE_IN_PROGRESS;
   for (const member of classic.members.values()) {
     classic.completeJoin(member, newJoinGroupResponse({ memberId: member.memberId, errorCode }));
     classic.completeSync(member, newSyncGroupResponse({ errorCode }));
   }
+
   const group = convert(deps, classic);
   if ('kind' in group) return group;
   records.push(...classic.tombstones(), ...recordsOf(group));
@@ -54,6 +56,7 @@ export function upgradeClassicGroup(
     endTimers(deps, groupId, memberId);
     renewConsumerSession(deps, groupId, memberId, metadata!.sessionTimeoutMs, nowMs);
   }
+
   deps.logger.info({ groupId }, 'converted the classic group to a consumer group');
   return group;
 }
@@ -105,12 +108,14 @@ function convertMember(
   // The member may have no metadata for the group's protocol: during the first rebalance of a group, and after the member has changed its protocols.
   const protocol = member.protocols.find(({ name }) => name === protocolName);
   if (protocol === undefined) return rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
+
   const assigned = member.assignment.length === 0 ? undefined : readAssignment(member.assignment);
   const subscription = readSubscription(protocol.metadata);
   if (assigned === null || subscription === null) return 'the embedded consumer protocol is malformed.';
   if ((assigned?.userData?.length ?? 0) > 0)
     return 'an unsupported custom assignor is in use. Please refer to the documentation or switch to a default assignor before re-attempting the upgrade.';
   const target = assigned === undefined ? NO_PARTITIONS : assignmentByIds(assigned, image);
+
   return {
     target,
     member: {

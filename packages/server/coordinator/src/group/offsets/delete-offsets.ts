@@ -31,6 +31,7 @@ export function deleteOffsets(
   const group = registry.get(groupId);
   const error = group?.validateOffsetDelete() ?? ErrorCode.GROUP_ID_NOT_FOUND;
   if (group === undefined || error !== ErrorCode.NONE) return rejected(error);
+
   const records: GroupRecord[] = [];
   const topics = request.topics.map(({ name, partitions }) => {
     const isSubscribed = group.isSubscribedToTopic(name);

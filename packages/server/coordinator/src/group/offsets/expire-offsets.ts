@@ -24,11 +24,14 @@ export function expireOffsets(
   const byTopic = offsets.committed.ofGroup(groupId);
   const hasPending = offsets.hasPendingInGroup(groupId);
   if (byTopic === undefined) return { tombstones: [], hasOffsetsLeft: hasPending };
+
   const base = group.retentionBase();
   if (base === null) return { tombstones: [], hasOffsetsLeft: true };
+
   const retentionMs = config.offsetsRetentionMinutes * 60_000;
   const tombstones: GroupRecord[] = [];
   let hasOffsetsLeft = hasPending;
+
   for (const [topic, partitions] of byTopic) {
     const isSubscribed = group.isSubscribedToTopic(topic);
     for (const [partition, offset] of partitions) {
@@ -38,6 +41,7 @@ export function expireOffsets(
       else hasOffsetsLeft = true;
     }
   }
+
   return { tombstones, hasOffsetsLeft };
 }
 

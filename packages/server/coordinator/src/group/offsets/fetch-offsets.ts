@@ -38,6 +38,7 @@ export function fetchOffsets(
   const error =
     group?.validateOffsetFetch(request.memberId, request.memberEpoch, !requireStable) ?? ErrorCode.GROUP_ID_NOT_FOUND;
   if (error !== ErrorCode.NONE && error !== ErrorCode.GROUP_ID_NOT_FOUND) return rejected(error);
+
   const { committed } = store;
   const known = error === ErrorCode.NONE;
   const offsets = known

@@ -62,6 +62,7 @@ export function groupEpochRecord(groupId: string, epoch: number, metadataHash: b
 /** The metadata and the subscription of a member. */
 export function memberRecord(groupId: string, member: ConsumerMember): ConsumerGroupRecord {
   const { classic } = member;
+
   return {
     type: 'consumerGroupMemberMetadata',
     key: { groupId, memberId: member.memberId },

@@ -54,12 +54,14 @@ test('records have the same bytes as in Kafka', () => {
       '00'.repeat(15) +
       '01',
   ]);
+
   assert.deepEqual(hexOf(offsetCommitRecord('g', 't', 1, { ...offset, leaderEpoch: null, expireTimestampMs: 5n })), [
     '00010001670001740000' + '0001',
     '0001' + '7fffffffffffffff' + '00046ec3a965' + '0000018bcfe56800' + '0000000000000005',
   ]);
   assert.deepEqual(hexOf(offsetCommitTombstone('g', 't', 1)), ['000100016700017400000001', null]);
   const group = { groupId: 'g', protocolType: 'consumer', protocolName: 'range', generationId: 2, leaderId: 'm' };
+
   assert.deepEqual(hexOf(groupMetadataRecord({ ...group, currentStateTimestampMs: null, members: [member] })), [
     '0002000167',
     '0003' +
@@ -78,6 +80,7 @@ test('records have the same bytes as in Kafka', () => {
       '0000000101' +
       '000000020203',
   ]);
+
   assert.deepEqual(hexOf(newGroupRecord('g', 7)), [
     '0002000167',
     '0003' + '0000' + '00000000' + 'ffff' + 'ffff' + '0000000000000007' + '00000000',
@@ -110,6 +113,7 @@ test('all record types of Kafka are known', () => {
     const record = groupRecordSerde.decode(Uint8Array.of(0, type, 0, 1, 103, 0, 1, 116, 0, 0, 0, 0), null);
     return typeof record === 'number' ? 'unknown' : record.type;
   });
+
   assert.deepEqual(
     Object.fromEntries([...Map.groupBy(types, (type) => type)].map(([type, all]) => [type, all.length])),
     {
@@ -136,6 +140,7 @@ test('all record types of Kafka are known', () => {
       streamsGroupCurrentMemberAssignment: 1,
     },
   );
+
   assert.equal(groupRecordSerde.decode(Uint8Array.of(0, 9), null), 9);
 });
 

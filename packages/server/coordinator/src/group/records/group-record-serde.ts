@@ -64,6 +64,7 @@ export const groupRecordSerde: CoordinatorRecordSerde<GroupRecord> = {
     const number = keyReader.int16();
     const type = typesByNumber.get(number);
     if (type === undefined) return number;
+
     const codec = groupRecordCodecs.get(number)!;
     const highest = codec.valueVersions.max;
     const valueReader = valueBytes === null ? null : new Reader(valueBytes);
@@ -72,6 +73,7 @@ export const groupRecordSerde: CoordinatorRecordSerde<GroupRecord> = {
       throw new CorruptDataError(
         `value of record type ${number} has version ${valueVersion}, expected 0 to ${highest}`,
       );
+
     const key = codec.key.decode(keyReader, 0);
     let value = null;
     if (valueReader !== null)
@@ -79,6 +81,7 @@ export const groupRecordSerde: CoordinatorRecordSerde<GroupRecord> = {
         number === GroupRecordType.LEGACY_OFFSET_COMMIT
           ? newOffsetCommitValue(decodeLegacyOffsetCommitValue(valueReader, valueVersion))
           : codec.value.decode(valueReader, valueVersion);
+
     const hasVersions = type === 'offsetCommit' || type === 'groupMetadata';
     // The cast is safe: the record type number pairs the key and value types, which the codec's type cannot express.
     return (hasVersions ? { type, key, value, valueVersion } : { type, key, value }) as GroupRecord;

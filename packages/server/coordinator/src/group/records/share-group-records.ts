@@ -108,6 +108,7 @@ export function shareStatePartitionsRecord(
       topicName: name,
       partitions: [...intSetOrder([...partitions])],
     }));
+
   return {
     type: 'shareGroupStatePartitionMetadata',
     key: { groupId },

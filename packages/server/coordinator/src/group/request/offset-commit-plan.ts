@@ -41,6 +41,7 @@ export function planOffsetCommit(
   const responseTopics = new Map<string, OffsetCommitResponseTopic>();
   const add = (topic: OffsetCommitResponseTopic): void =>
     mergeTopic(responseTopics, hasTopicIds ? topic.topicId : topic.name, topic);
+
   const reject = (
     { topicId, name }: OffsetCommitRequestTopic,
     rejected: readonly OffsetCommitRequestPartition[],
@@ -49,6 +50,7 @@ export function planOffsetCommit(
     const partitions = rejected.map(({ partitionIndex }) => ({ partitionIndex, errorCode }));
     add(newOffsetCommitResponseTopic({ topicId, name, partitions }));
   };
+
   for (const requested of request.topics) {
     const topic = hasTopicIds
       ? { ...requested, name: view.topicName(requested.topicId) ?? '' }
@@ -58,6 +60,7 @@ export function planOffsetCommit(
       reject(topic, topic.partitions, error);
       continue;
     }
+
     const count = view.partitionCount(topic.name) ?? 0;
     const exists = ({ partitionIndex }: OffsetCommitRequestPartition) => partitionIndex >= 0 && partitionIndex < count;
     const unknown = topic.partitions.filter((partition) => !exists(partition));
@@ -65,6 +68,7 @@ export function planOffsetCommit(
     const partitions = topic.partitions.filter(exists);
     if (partitions.length > 0) forwarded.push({ ...topic, partitions });
   }
+
   return {
     forward: forwarded.length === 0 ? null : { ...request, topics: forwarded },
     finish: (response) => {

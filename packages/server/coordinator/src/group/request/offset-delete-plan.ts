@@ -37,6 +37,7 @@ export function planOffsetDelete(
     const partitions = rejected.map(({ partitionIndex }) => ({ partitionIndex, errorCode }));
     mergeTopic(responseTopics, name, newOffsetDeleteResponseTopic({ name, partitions }));
   };
+
   for (const { name, partitions } of request.topics) {
     const count = view.partitionCount(name) ?? 0;
     const exists = ({ partitionIndex }: OffsetDeleteRequestPartition) => partitionIndex >= 0 && partitionIndex < count;
@@ -51,6 +52,7 @@ export function planOffsetDelete(
       if (known.length > 0) forwarded.push({ name, partitions: known });
     }
   }
+
   return {
     forward: { ...request, topics: forwarded },
     finish: (response) => {

@@ -110,6 +110,7 @@ function planSomeTopics(
     else if (!mayDescribe(name)) rejected.push(reject({ ...topic, name }, ErrorCode.TOPIC_AUTHORIZATION_FAILED));
     else topics.push({ ...topic, name });
   }
+
   return {
     forward: { ...group, topics },
     finish: (response) =>

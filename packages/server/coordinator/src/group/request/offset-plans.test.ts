@@ -83,10 +83,12 @@ test('OffsetCommit by name gets topic IDs and loses unknown and unauthorized par
   );
   const plan = planOffsetCommit(request, 9, view, allowed);
   assert.deepEqual(plan.forward, commitOf(['open', ids.open, [0]], ['open', ids.open, [1]]));
+
   const response = committed(
     ['open', ids.open, [[0, ErrorCode.NONE]]],
     ['open', ids.open, [[1, ErrorCode.OFFSET_METADATA_TOO_LARGE]]],
   );
+
   assert.deepEqual(
     plan.finish(response),
     committed(
@@ -110,6 +112,7 @@ test('OffsetCommit by ID gets topic names', () => {
   const request = commitOf(['', ids.open, [0]], ['', ids.gone, [0, 1]], ['', ZERO_UUID, [3]]);
   const plan = planOffsetCommit(request, 10, view, allowed);
   assert.deepEqual(plan.forward, commitOf(['open', ids.open, [0]]));
+
   assert.deepEqual(
     plan.finish(committed(['open', ids.open, [[0, ErrorCode.NONE]]])),
     committed(
@@ -139,12 +142,14 @@ test('OffsetDelete loses unknown and unauthorized partitions', () => {
       name,
       partitions: partitions.map((partitionIndex) => newOffsetDeleteRequestPartition({ partitionIndex })),
     });
+
   const request = newOffsetDeleteRequest({
     groupId: 'g',
     topics: [topic('open', 0, 5), topic('secret', 0), topic('gone', 1)],
   });
   const plan = planOffsetDelete(request, view, allowed);
   assert.deepEqual(plan.forward, newOffsetDeleteRequest({ groupId: 'g', topics: [topic('open', 0)] }));
+
   const responseTopic = (name: string, ...partitions: [number, ErrorCode][]) =>
     newOffsetDeleteResponseTopic({
       name,
@@ -152,6 +157,7 @@ test('OffsetDelete loses unknown and unauthorized partitions', () => {
         newOffsetDeleteResponsePartition({ partitionIndex, errorCode }),
       ),
     });
+
   assert.deepEqual(
     plan.finish(newOffsetDeleteResponse({ topics: [responseTopic('open', [0, ErrorCode.NONE])] })),
     newOffsetDeleteResponse({
@@ -162,6 +168,7 @@ test('OffsetDelete loses unknown and unauthorized partitions', () => {
       ],
     }),
   );
+
   const failed = newOffsetDeleteResponse({ errorCode: ErrorCode.GROUP_ID_NOT_FOUND });
   assert.deepEqual(planOffsetDelete(request, view, allowed).finish(failed), failed);
 });
@@ -184,6 +191,7 @@ test('OffsetFetch of every version is converted to groups, and their responses b
     metadata: 'm',
     errorCode: ErrorCode.NONE,
   };
+
   const group = newOffsetFetchResponseGroup({
     groupId: 'g',
     topics: [newOffsetFetchResponseTopics({ name: 'open', partitions: [newOffsetFetchResponsePartitions(partition)] })],
@@ -194,6 +202,7 @@ test('OffsetFetch of every version is converted to groups, and their responses b
       topics: [newOffsetFetchResponseTopic({ name: 'open', partitions: [newOffsetFetchResponsePartition(partition)] })],
     }),
   );
+
   const failed = newOffsetFetchResponseGroup({ groupId: 'g', errorCode: ErrorCode.NOT_COORDINATOR });
   assert.deepEqual(offsetFetchResponse([failed], 7), newOffsetFetchResponse({ errorCode: ErrorCode.NOT_COORDINATOR }));
   assert.deepEqual(offsetFetchResponse([group, failed], 9), newOffsetFetchResponse({ groups: [group, failed] }));
@@ -227,6 +236,7 @@ test('OffsetFetch of some topics rejects unauthorized topics and unknown IDs', (
     memberEpoch: 3,
     topics: [requested('', ids.gone), requested('', ids.secret), requested('', ids.open)],
   });
+
   const plan = planOffsetFetch(byId, 10, view, allowed);
   assert.deepEqual(plan.forward, { ...byId, topics: [requested('open', ids.open)] });
   assert.deepEqual(
@@ -237,6 +247,7 @@ test('OffsetFetch of some topics rejects unauthorized topics and unknown IDs', (
       ['secret', ids.secret, ErrorCode.TOPIC_AUTHORIZATION_FAILED],
     ),
   );
+
   const byName = newOffsetFetchRequestGroup({ groupId: 'g', topics: [requested('gone', ZERO_UUID)] });
   assert.deepEqual(planOffsetFetch(byName, 9, view, allowed).forward, byName);
   const failed = newOffsetFetchResponseGroup({ groupId: 'g', errorCode: ErrorCode.NOT_COORDINATOR });
@@ -265,15 +276,18 @@ test('a topic that is listed 20,000 times takes linear time', () => {
     allowed,
   );
   assert.equal(commit.finish(null).topics[0]?.partitions.length, times);
+
   const deleted = newOffsetDeleteRequestTopic({ name: 'gone', partitions: [newOffsetDeleteRequestPartition()] });
   const deletion = planOffsetDelete(newOffsetDeleteRequest({ groupId: 'g', topics: many(deleted) }), view, allowed);
   assert.equal(deletion.finish(newOffsetDeleteResponse()).topics[0]?.partitions.length, times);
+
   const inTransaction = newTxnOffsetCommitRequestTopic({
     name: 'gone',
     partitions: [newTxnOffsetCommitRequestPartition()],
   });
   const transactional = newTxnOffsetCommitRequest({ groupId: 'g', topics: many(inTransaction) });
   assert.equal(planTxnOffsetCommit(transactional, 5, view, allowed).finish(null).topics[0]?.partitions.length, times);
+
   const { user, system } = process.cpuUsage(startedAt);
   assert.ok(user + system < 2_000_000, `took ${(user + system) / 1000} ms`);
 });

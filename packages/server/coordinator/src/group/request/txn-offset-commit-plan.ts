@@ -39,6 +39,7 @@ export function planTxnOffsetCommit(
     const partitions = rejected.map(({ partitionIndex }) => ({ partitionIndex, errorCode }));
     mergeTopic(responseTopics, name, { name, partitions });
   };
+
   for (const { name, partitions } of request.topics) {
     const count = view.partitionCount(name) ?? 0;
     const exists = ({ partitionIndex }: TxnOffsetCommitRequestPartition): boolean =>
@@ -52,6 +53,7 @@ export function planTxnOffsetCommit(
     if (unknown.length > 0) reject(name, unknown, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     if (known.length > 0) forwarded.push({ name, partitions: known });
   }
+
   return {
     forward: forwarded.length === 0 ? null : { ...request, topics: forwarded },
     finish: (response) => {

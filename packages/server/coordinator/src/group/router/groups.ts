@@ -51,10 +51,12 @@ export function deleteGroups(router: GroupRouter, { request, reply, nowMs }: Cal
   const byPartition = Map.groupBy(groupIds, (groupId) => router.partitionFor(groupId));
   const results = new Map<string, DeletableGroupResult>();
   let waiting = byPartition.size;
+
   const respondWhenComplete = (): void => {
     if (waiting === 0)
       reply.send(newDeleteGroupsResponse({ results: groupIds.map((groupId) => results.get(groupId)!) }));
   };
+
   for (const [partition, ids] of byPartition) {
     router.runtime.write(
       partition,
@@ -69,5 +71,6 @@ export function deleteGroups(router: GroupRouter, { request, reply, nowMs }: Cal
       nowMs,
     );
   }
+
   if (byPartition.size === 0) respondWhenComplete();
 }

@@ -34,6 +34,7 @@ export function joinGroup(router: GroupRouter, call: Call<'joinGroup'>): void {
   const { context, request, nowMs } = call;
   const { groupId, memberId, sessionTimeoutMs } = request;
   const { minSessionTimeoutMs, maxSessionTimeoutMs } = router.config;
+
   // JoinGroup version 0 has no rebalance timeout, so the session timeout is used instead.
   const rebalanceTimeoutMs = context.apiVersion === 0 ? sessionTimeoutMs : request.rebalanceTimeoutMs;
   const reply = new Reply<ReturnType<typeof newJoinGroupResponse>>((response) =>
@@ -44,10 +45,12 @@ export function joinGroup(router: GroupRouter, call: Call<'joinGroup'>): void {
     reject(ErrorCode.INVALID_GROUP_ID);
     return;
   }
+
   if (sessionTimeoutMs < minSessionTimeoutMs || sessionTimeoutMs > maxSessionTimeoutMs) {
     reject(ErrorCode.INVALID_SESSION_TIMEOUT);
     return;
   }
+
   const joining = { context, request: { ...request, rebalanceTimeoutMs }, reply, nowMs };
   router.runtime.write(
     router.partitionFor(groupId),
@@ -67,10 +70,12 @@ export function syncGroup(router: GroupRouter, { context, request, reply, nowMs 
     reject(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
     return;
   }
+
   if (groupId === '') {
     reject(ErrorCode.INVALID_GROUP_ID);
     return;
   }
+
   router.runtime.write(
     router.partitionFor(groupId),
     ({ deps }) => decideSyncGroup(deps, request, reply, nowMs),

@@ -30,6 +30,7 @@ export function offsetFetch(router: GroupRouter, { context, request, reply, nowM
   const { apiVersion } = context;
   const partition = router.partitionFor(request.group.groupId);
   const reject = (error: ErrorCode): void => reply.send(errorResponse('offsetFetch', request, error, apiVersion));
+
   if (request.requireStable) {
     router.runtime.write(
       partition,
@@ -42,6 +43,7 @@ export function offsetFetch(router: GroupRouter, { context, request, reply, nowM
     );
     return;
   }
+
   router.runtime.read(
     partition,
     ({ deps }) => fetchOffsets(deps, request),

@@ -32,6 +32,7 @@ export function shareGroupHeartbeat(
     reject(invalid.error, invalid.message);
     return;
   }
+
   router.runtime.write(
     router.partitionFor(request.groupId),
     ({ deps }) => decideHeartbeat(deps, context, request, nowMs),

@@ -94,10 +94,12 @@ function stay(
   const existing = deps.registry.get(groupId);
   if (existing === undefined && !isJoining)
     return rejected(ErrorCode.GROUP_ID_NOT_FOUND, `Share group ${groupId} not found.`);
+
   const group = existing ?? new ShareGroup(groupId, deps.timeline);
   if (!(group instanceof ShareGroup)) return wrongGroup(group, groupId, 'share');
   const before = memberBefore(deps, group, request);
   if ('kind' in before) return before;
+
   const records: GroupRecord[] = [];
   const after = memberAfter(before, context, request);
   if (!hasSameMetadata(before, after)) records.push(shareMemberRecord(groupId, after));
@@ -106,6 +108,7 @@ function stay(
   const subscriptions = group.subscriptions.copy();
   subscriptions.removeNames(before.subscribedTopicNames);
   subscriptions.addNames(after.subscribedTopicNames);
+
   const { groupEpoch, isBumped } = groupEpochAfter(deps, group, haveNamesChanged || isPending, subscriptions, records);
   const target = maybeUpdateShareTarget(deps, group, groupEpoch, after, records, nowMs);
   const next = reconciled(deps, after, target, isBumped);
@@ -211,6 +214,7 @@ function statesToInitialize(
   const isTakingTooLong = nowMs - sinceMs >= config.shareInitializeRetryIntervalMs;
   const missing = missingStates(statePartitions, names, topics.image, isTakingTooLong);
   if (missing.size === 0) return null;
+
   initializationsSinceMs.set(groupId, nowMs);
   records.push(shareStatePartitionsRecord(groupId, withInitializing(statePartitions, missing), topics.image));
   const isKnown = (topicId: Uuid): boolean =>
@@ -233,6 +237,7 @@ function responseOf(
     memberEpoch === 0 ||
     subscribedTopicNames !== null ||
     !isSameAssignment(before.assignedPartitions, after.assignedPartitions);
+
   return newShareGroupHeartbeatResponse({
     memberId: after.memberId,
     memberEpoch: after.memberEpoch,

@@ -52,6 +52,7 @@ export function alterShareOffsets(
   const group = registry.get(groupId) ?? new ShareGroup(groupId, timeline);
   if (!(group instanceof ShareGroup)) return wrongGroup(group, groupId, 'share');
   if (!group.isEmpty) return rejected(ErrorCode.NON_EMPTY_GROUP);
+
   const begun = new Map<Uuid, StatePartitions>();
   const states = topics.flatMap((requested) => {
     const topic = image.topicByName(requested.topicName);
@@ -62,6 +63,7 @@ export function alterShareOffsets(
     begun.set(topic.id, { name: topic.name, partitions: new Set(partitions.map(({ partition }) => partition)) });
     return partitions.length === 0 ? [] : [{ topicId: topic.id, partitions }];
   });
+
   const response: AlteredOffsets = {
     errorCode: ErrorCode.NONE,
     errorMessage: null,
@@ -69,6 +71,7 @@ export function alterShareOffsets(
     states: states.length === 0 ? null : { groupId, stateEpoch: group.groupEpoch, topics: states },
   };
   if (begun.size === 0) return answered(response);
+
   return decided(
     [shareStatePartitionsRecord(groupId, withInitializing(group.statePartitions, begun), image)],
     response,
@@ -100,13 +103,16 @@ export function beginOffsetsDeletion(
   const group = registry.get(groupId);
   if (!(group instanceof ShareGroup)) return wrongGroup(group, groupId, 'share');
   if (!group.isEmpty) return rejected(ErrorCode.NON_EMPTY_GROUP);
+
   const nothing: OffsetsToDelete = { errorCode: ErrorCode.NONE, errorMessage: null, failed: [], states: [] };
   const known = group.states.get();
   if (known === null) return answered(nothing);
+
   const initialized = new Map(known.initialized);
   const deleting = new Set(known.deleting);
   const failed: DeletedTopicResponse[] = [];
   const states: StateList[number][] = [];
+
   for (const { topicName } of topics) {
     const topic = image.topicByName(topicName);
     const errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
@@ -114,6 +120,7 @@ export function beginOffsetsDeletion(
       failed.push(newDeletedTopic({ topicName, errorCode }));
       continue;
     }
+
     const deleted =
       initialized.get(topic.id)?.partitions ?? (deleting.has(topic.id) && Array(topic.partitionCount).keys());
     if (deleted === false) {
@@ -121,10 +128,12 @@ export function beginOffsetsDeletion(
       failed.push(newDeletedTopic({ topicName, errorCode, errorMessage }));
       continue;
     }
+
     states.push({ topicId: topic.id, partitions: [...deleted] });
     initialized.delete(topic.id);
     deleting.add(topic.id);
   }
+
   const record = shareStatePartitionsRecord(groupId, { ...known, initialized, deleting }, image);
   return decided([record], { ...nothing, failed, states });
 }
@@ -166,5 +175,6 @@ export function withoutDeletedTopics(
     };
     records.push(shareStatePartitionsRecord(group.groupId, left, topics.image));
   }
+
   return records;
 }

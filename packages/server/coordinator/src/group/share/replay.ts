@@ -18,6 +18,7 @@ export function replayShareGroupRecord(deps: ReplayDependencies, record: ShareGr
   const { groupId } = record.key;
   const group = replayedGroup(deps, ShareGroup, record);
   if (group === null) return;
+
   switch (record.type) {
     case 'shareGroupMetadata':
       if (record.value === null) removeGroup(deps, groupId);
@@ -45,6 +46,7 @@ export function replayShareGroupRecord(deps: ReplayDependencies, record: ShareGr
     case 'shareGroupCurrentMemberAssignment': {
       const { memberId } = record.key;
       const before = group.members.get(memberId);
+
       if (record.value !== null) {
         const { memberEpoch, previousMemberEpoch, assignedPartitions } = record.value;
         const assigned = assignmentOf(assignedPartitions);
@@ -57,6 +59,7 @@ export function replayShareGroupRecord(deps: ReplayDependencies, record: ShareGr
           previousMemberEpoch: LEAVE_EPOCH,
           assignedPartitions: NO_PARTITIONS,
         });
+
       break;
     }
     case 'shareGroupStatePartitionMetadata':

@@ -57,6 +57,7 @@ export function missingStates(
       if (known?.has(partition) !== true) partitions.add(partition);
     missing.set(topic.id, { name, partitions });
   }
+
   return missing;
 }
 

@@ -26,6 +26,7 @@ export function maybeUpdateShareTarget(
   const { assignmentIntervalMs } = deps.groupConfigs.share(groupId);
   if (last.epoch >= groupEpoch || !isNextTargetDue(last, assignmentIntervalMs, nowMs))
     return { epoch: last.epoch, assignment: group.targetOf(changed.memberId) };
+
   const members = new Map(group.members);
   members.set(changed.memberId, changed);
   const { image } = deps.topics;
@@ -34,6 +35,7 @@ export function maybeUpdateShareTarget(
     topicIds: subscribedTopicNames.flatMap((name) => image.topicByName(name)?.id ?? []),
     assignment: group.targetOf(memberId),
   }));
+
   const { initialized } = group.statePartitions;
   const assigned = simpleAssignor(specs, (topicId) => [...(initialized.get(topicId)?.partitions ?? [])]);
   for (const { memberId } of specs) {
@@ -41,6 +43,7 @@ export function maybeUpdateShareTarget(
     const target = assigned.get(memberId) ?? NO_PARTITIONS;
     if (old === undefined || !isSameAssignment(old, target)) records.push(shareTargetRecord(groupId, memberId, target));
   }
+
   records.push(shareTargetEpochRecord(groupId, groupEpoch, nowMs));
   deps.logger.info({ groupId, groupEpoch }, 'computed a new target assignment');
   return { epoch: groupEpoch, assignment: assigned.get(changed.memberId) ?? NO_PARTITIONS };

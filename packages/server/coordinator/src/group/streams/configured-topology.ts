@@ -34,6 +34,7 @@ export interface ConfiguredTopology {
 /** Applies a topology to the topics of `image`. Rejects a topology that no topics could make valid. */
 export function configureTopology(topology: Topology, image: ClusterImage): ConfiguredTopology | Rejection {
   const { epoch } = topology;
+
   try {
     requireSourceTopics(topology, image);
     const countOf = decidePartitionCounts(topology, (topic) => image.topicByName(topic)?.partitionCount);
@@ -41,6 +42,7 @@ export function configureTopology(topology: Topology, image: ClusterImage): Conf
     const subtopologies = new Map(ids.map((id) => [id, configure(topology.subtopologies.get(id)!, countOf)]));
     const missing = missingTopics(topology, subtopologies, image);
     const names = missing.map(({ name }) => name);
+
     const problem =
       missing.length === 0
         ? null
@@ -81,12 +83,14 @@ function configure(subtopology: Subtopology, countOf: CountOf): ConfiguredSubtop
     return count;
   });
   if (counts.length === 0) throw new InvalidTopologyError(ErrorCode.UNKNOWN_SERVER_ERROR, null);
+
   const withCount = (topic: TopicInfo): TopicInfo => {
     const partitions = topic.partitions === 0 ? countOf(topic.name).decided : topic.partitions;
     if (partitions === undefined || partitions < 1)
       throw new InvalidTopologyError(ErrorCode.UNKNOWN_SERVER_ERROR, null);
     return { ...topic, partitions };
   };
+
   return {
     subtopology,
     taskCount: Math.max(...counts),
@@ -106,6 +110,7 @@ function missingTopics(
     for (const topics of [repartitionSourceTopics, stateChangelogTopics])
       for (const name of inHashOrder(topics.map((topic) => topic.name)))
         wanted.put(name, topics.find((topic) => topic.name === name)!);
+
   for (const name of requiredTopics(topology)) {
     const found = image.topicByName(name)?.partitionCount;
     const expected = wanted.get(name)?.partitions;
@@ -115,6 +120,7 @@ function missingTopics(
     const detail = `Existing topic ${name} has different number of partitions: expected ${expected}, found ${found}`;
     throw new WrongTopicsError({ code: StreamsStatus.INCORRECTLY_PARTITIONED_TOPICS, detail });
   }
+
   return wanted.keys().map((name) => creatableTopicOf(wanted.get(name)!));
 }
 

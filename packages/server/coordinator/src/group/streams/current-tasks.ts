@@ -62,6 +62,7 @@ function advance(step: TaskStep, memberEpoch: number): StreamsMember {
       assigned: kept,
       pendingRevocation: revoked,
     };
+
   return {
     ...moved,
     state: hasUnreleased ? StreamsMemberState.UNRELEASED_TASKS : StreamsMemberState.STABLE,
@@ -84,6 +85,7 @@ function differenceOf({ member, targetEpoch, target, processes }: TaskStep): Dif
   const isCopiedHere = (subtopologyId: string, partition: number): boolean =>
     processes.standby(subtopologyId, partition).has(processId) ||
     processes.warmup(subtopologyId, partition).has(processId);
+
   const isHere = (subtopologyId: string, partition: number): boolean =>
     processes.active(subtopologyId, partition) === processId || isCopiedHere(subtopologyId, partition);
   const isRunning = (subtopologyId: string, partition: number): boolean =>
@@ -93,6 +95,7 @@ function differenceOf({ member, targetEpoch, target, processes }: TaskStep): Dif
   const warmup = compare(assigned.warmup, target.warmup, isHere);
   const epochOf = (subtopologyId: string, partition: number): number =>
     assigned.active.get(subtopologyId)!.get(partition)!;
+
   return {
     kept: { active: withEpochs(active.kept, epochOf), standby: standby.kept, warmup: warmup.kept },
     revoked: { active: withEpochs(active.revoked, epochOf), standby: standby.revoked, warmup: warmup.revoked },
@@ -110,6 +113,7 @@ function compare(
   const revoked = new Map<string, ReadonlySet<number>>();
   const added = new Map<string, ReadonlySet<number>>();
   let hasUnreleased = false;
+
   for (const subtopologyId of new Set([...target.keys(), ...current.keys()])) {
     const had = current.get(subtopologyId) ?? new Set<number>();
     const wanted = target.get(subtopologyId) ?? new Set<number>();
@@ -120,6 +124,7 @@ function compare(
     putSome(revoked, subtopologyId, had.difference(wanted));
     putSome(added, subtopologyId, free);
   }
+
   return { kept, revoked, added, hasUnreleased };
 }
 

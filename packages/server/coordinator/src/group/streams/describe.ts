@@ -36,8 +36,10 @@ export function describeStreamsGroup(
     const { error: errorCode, message: errorMessage } = wrongGroup(group, groupId, 'streams');
     return newDescribedGroup({ groupId, errorCode, errorMessage });
   }
+
   const topology = group.topology.getCommitted();
   if (topology === null) return newDescribedGroup({ groupId, errorCode: ErrorCode.UNKNOWN_SERVER_ERROR });
+
   return newDescribedGroup({
     groupId,
     groupState: group.stateName,

@@ -57,5 +57,6 @@ function partitionsOf(
       all.push(newStreamsGroupHeartbeatResponseTopicPartition({ topic, partitions }));
     }
   }
+
   return all;
 }

@@ -32,6 +32,7 @@ export function streamsGroupToJoin(
     const isFull = isJoining && group.members.size >= config.streamsMaxSize;
     return isFull ? fullGroup('streams', config.streamsMaxSize) : group;
   }
+
   if (group === undefined && !isJoining)
     return rejected(ErrorCode.GROUP_ID_NOT_FOUND, `Streams group ${groupId} not found.`);
   if (group !== undefined) {
@@ -39,6 +40,7 @@ export function streamsGroupToJoin(
     logger.info({ groupId }, 'converted an empty classic group to a streams group');
     records.push(...group.tombstones());
   }
+
   // A temporary group for the decision, with its own timeline. The replay of the records creates the group in the shard.
   return new StreamsGroup(groupId, new Timeline());
 }

@@ -101,12 +101,14 @@ function stayInGroup(
   const needsEndpoints = group.endpointEpoch !== request.endpointInformationEpoch;
   const endpoints = needsEndpoints ? partitionsByEndpoint(group, next, topology, deps.topics.image) : [];
   if (endpoints === null) return rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
+
   if (problem !== null) status.push(problem);
   if (group.shutdownRequester !== null)
     status.push({
       code: StreamsStatus.SHUTDOWN_APPLICATION,
       detail: `Streams group member ${group.shutdownRequester} encountered a fatal error and requested a shutdown for the entire application.`,
     });
+
   const response = newStreamsGroupHeartbeatResponse({
     memberId,
     memberEpoch: next.memberEpoch,

@@ -83,6 +83,7 @@ function repartitionCounts(
   const counts = new Map(
     sources.filter(({ partitions }) => partitions !== 0).map(({ name, partitions }) => [name, partitions]),
   );
+
   for (let isMissing = true; isMissing; ) {
     isMissing = false;
     let hasProgress = false;
@@ -96,15 +97,18 @@ function repartitionCounts(
           hasProgress = true;
         }
       }
+
     if (isMissing && !hasProgress)
       throw invalid(
         'Failed to compute number of partitions for all repartition topics. There may be loops in the topology that cannot be resolved.',
       );
   }
+
   if (sources.some(({ name }) => !counts.has(name)))
     throw invalid(
       'Failed to compute number of partitions for all repartition topics, because a repartition source topic is never used as a sink topic.',
     );
+
   return counts;
 }
 
@@ -149,6 +153,7 @@ function copartitioned(
   const repartition = group.filter((topic) => internal.has(topic));
   const foreign = group.filter((topic) => !internal.has(topic));
   if (group.length === 0) return new Map();
+
   const count = foreign.length > 0 ? sameCount(foreign, counts) : internalCount(repartition, fixed, counts, countOf);
   for (const topic of repartition) {
     if (!fixed.has(topic) || counts.get(topic) === count) continue;
@@ -156,6 +161,7 @@ function copartitioned(
       `Number of partitions [${counts.get(topic)}] of repartition topic [${topic}] doesn't match number of partitions [${count}] of the source topic.`,
     );
   }
+
   return new Map(repartition.map((topic) => [topic, count]));
 }
 

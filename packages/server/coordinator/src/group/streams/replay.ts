@@ -18,6 +18,7 @@ import { type Topology, topologyOf } from './topology.ts';
 export function replayStreamsGroupRecord(deps: ReplayDependencies, record: StreamsGroupRecord): void {
   const group = replayedGroup(deps, StreamsGroup, record);
   if (group === null) return;
+
   switch (record.type) {
     case 'streamsGroupMetadata':
       replayEpoch(deps, group, record);

@@ -86,6 +86,7 @@ export function withCurrentTasks(
   value: StreamsGroupCurrentMemberAssignmentValue,
 ): StreamsMember {
   const { memberEpoch, previousMemberEpoch } = value;
+
   return {
     ...member,
     memberEpoch,

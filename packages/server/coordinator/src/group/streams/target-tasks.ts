@@ -53,27 +53,32 @@ export function maybeUpdateTargetTasks(
   const { group, groupEpoch, member } = change;
   const { groupId } = group;
   const last = group.target.get();
+
   const delayed = (reason: string): void =>
     void status.push({
       code: StreamsStatus.ASSIGNMENT_DELAYED,
       detail: `Assignment delayed due to the configured ${reason}.`,
     });
+
   const { epoch } = last;
   if (deps.timers.isScheduled(initialRebalanceKey(groupId))) {
     delayed('initial rebalance delay');
     return { epoch, tasks: NO_TASKS };
   }
+
   const current = { epoch, tasks: member === null ? NO_TASKS : group.targetOf(member.memberId) };
   if (epoch >= groupEpoch) return current;
   if (!isNextTargetDue(last, deps.groupConfigs.streams(groupId).assignmentIntervalMs, nowMs)) {
     delayed('assignment interval');
     return current;
   }
+
   const targets = newTargets(change);
   for (const [memberId, tasks] of targets) {
     const old = group.targets.get(memberId);
     if (old === undefined || !isSameTasks(old, tasks)) records.push(streamsTargetRecord(groupId, memberId, tasks));
   }
+
   records.push(streamsTargetEpochRecord(groupId, groupEpoch, nowMs));
   deps.logger.info({ groupId, groupEpoch }, 'computed a new target assignment');
   return { epoch: groupEpoch, tasks: (member === null ? undefined : targets.get(member.memberId)) ?? NO_TASKS };
@@ -86,6 +91,7 @@ function newTargets({ group, member, topology, standbyCount }: StreamsChange): M
   const memberIds = members.keys();
   if (topology.problem !== null || topology.subtopologies === null)
     return new Map(memberIds.map((memberId) => [memberId, NO_TASKS]));
+
   return assignTasks(
     memberIds.map((memberId) => ({
       memberId,

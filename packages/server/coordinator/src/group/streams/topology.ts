@@ -100,6 +100,7 @@ function textOf(subtopology: Subtopology): string {
       replicationFactor,
       topicConfigs.map(({ key, value }) => [key, value]),
     ]);
+
   return JSON.stringify([
     subtopology.sourceTopics,
     subtopology.sourceTopicRegex,

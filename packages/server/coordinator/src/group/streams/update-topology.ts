@@ -45,11 +45,13 @@ export function updateTopology(
   const known = group.topology.get();
   const topology = chooseTopology(group, known, request, records);
   if ('kind' in topology) return topology;
+
   if (known !== null && member.topologyEpoch < known.epoch)
     status.push({
       code: StreamsStatus.STALE_TOPOLOGY,
       detail: `The member's topology epoch ${member.topologyEpoch} is behind the group's topology epoch ${known.epoch}.`,
     });
+
   const before = group.epoch.get();
   const needsRefresh = known === null || group.configured === null || group.needsMetadataRefresh;
   const metadataHash = needsRefresh ? deps.topics.hashOf(requiredTopics(topology)) : before.metadataHash;
@@ -59,10 +61,12 @@ export function updateTopology(
       ? configureTopology(topology, deps.topics.image)
       : group.configured;
   if ('kind' in configured) return configured;
+
   group.configured = configured;
   const isReady = configured.problem === null;
   const invalid = isReady ? validateKnownTasks(configured, request) : null;
   if (invalid !== null) return invalid;
+
   const validatedTopologyEpoch = isReady ? topology.epoch : -1;
   const standbyCount = deps.groupConfigs.streams(groupId).standbyCount;
   const isBumped =
@@ -71,6 +75,7 @@ export function updateTopology(
     validatedTopologyEpoch !== before.validatedTopologyEpoch ||
     before.assignmentConfigs.get(STANDBY_COUNT) !== String(standbyCount);
   if (!isBumped) return { topology: configured, groupEpoch: before.epoch, standbyCount };
+
   const epoch = before.epoch + 1;
   const assignmentConfigs = new Map([[STANDBY_COUNT, String(standbyCount)]]);
   records.push(streamsEpochRecord(groupId, { epoch, metadataHash, validatedTopologyEpoch, assignmentConfigs }));

@@ -21,6 +21,7 @@ export function initializeState(
   const state = shard.get(key);
   const wrong = checkPartition(key) ?? checkStateEpoch(state, stateEpoch) ?? checkExists(shard, key);
   if (wrong !== null) return rejectedWith(key, wrong);
+
   const record = shareSnapshotRecord(key, {
     snapshotEpoch: state === undefined ? 0 : state.offset.snapshotEpoch + 1,
     stateEpoch,

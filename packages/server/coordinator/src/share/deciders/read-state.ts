@@ -30,10 +30,12 @@ export function readState(
 ): Decision<StateResult | ReadShareGroupStateResponsePartitionResult, ShareRecord> {
   const negative = checkPartition(key);
   if (negative !== null) return rejectedWith(key, negative);
+
   const state = shard.get(key);
   if (state === undefined) return rejectedWith(key, { error: ErrorCode.INVALID_REQUEST, text: READ_UNINITIALIZED });
   const wrong = checkLeaderEpoch(state, leaderEpoch) ?? checkExists(shard, key);
   if (wrong !== null) return rejectedWith(key, wrong);
+
   const { startOffset, stateEpoch, deliveryCompleteCount, stateBatches } = state.offset;
   const result = newReadShareGroupStateResponsePartitionResult({
     partition: key.partition,
@@ -42,6 +44,7 @@ export function readState(
     stateBatches: [...stateBatches],
   });
   if (leaderEpoch === -1 || leaderEpoch === state.leaderEpoch) return answered(result);
+
   const change = { leaderEpoch, startOffset, deliveryCompleteCount, stateBatches: [] };
   return decided([stateChangeRecord(shard, state, change, nowMs)], result);
 }
@@ -53,6 +56,7 @@ export function readStateSummary(
 ): Decision<StateResult | ReadShareGroupStateSummaryResponsePartitionResult, ShareRecord> {
   const wrong = checkPartition(key) ?? checkExists(shard, key);
   if (wrong !== null) return rejectedWith(key, wrong);
+
   const offset = shard.get(key)?.offset;
   const { partition } = key;
   if (offset === undefined)
@@ -65,6 +69,7 @@ export function readStateSummary(
         stateEpoch: UNINITIALIZED_EPOCH,
       }),
     );
+
   const { startOffset, deliveryCompleteCount, leaderEpoch, stateEpoch } = offset;
   return answered(
     newReadShareGroupStateSummaryResponsePartitionResult({

@@ -63,6 +63,7 @@ export function stateChangeRecord(
       deliveryCompleteCount,
       stateBatches: combineStateBatches([], stateBatches, startOffset),
     });
+
   const newStartOffset = startOffset === -1n ? offset.startOffset : startOffset;
   return shareSnapshotRecord(key, {
     snapshotEpoch: offset.snapshotEpoch + 1,

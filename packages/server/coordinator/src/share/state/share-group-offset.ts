@@ -55,6 +55,7 @@ export function offsetAfterUpdate(before: ShareGroupOffset | undefined, value: S
       createTimestampMs: 0n,
       writeTimestampMs: 0n,
     };
+
   const newStartOffset = startOffset === -1n ? before.startOffset : startOffset;
   return {
     ...before,

@@ -78,6 +78,7 @@ function metadataOf(value: TransactionLogValue): TransactionMetadata {
   const state = transactionStateOf(value.transactionStatus);
   if (state === undefined) throw new CorruptDataError(`unknown transaction state ${value.transactionStatus}`);
   const topics = state === 'Empty' ? [] : (value.transactionPartitions ?? []);
+
   return {
     producerId: Number(value.producerId),
     previousProducerId: Number(value.previousProducerId),

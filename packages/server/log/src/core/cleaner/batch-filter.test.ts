@@ -37,6 +37,7 @@ function filterOf(given: Given) {
   for (const [key, offset] of Object.entries(given.map ?? {})) map.put(Buffer.from(key), offset);
   map.latestOffset = given.latestOffset ?? 1000;
   const stats = new CleanerStats();
+
   const task = {
     name: 't-0',
     directory: '/data/t-0',
@@ -52,6 +53,7 @@ function filterOf(given: Given) {
     limits: { dedupeBufferBytes: 0, loadFactor: 0, readBufferBytes: 0, batchBytes: 1_000_000, maxIoBytesPerSecond: 0 },
     seed: 1,
   };
+
   return { filter: new BatchFilter(task, map, new CleanedTransactions(task.abortedTransactions), stats), stats };
 }
 
@@ -144,6 +146,7 @@ test('keeps a tombstone until the delete horizon that the first cleaning sets', 
     records: ['10 -100 a null', '11 -99 b 1'],
   };
   assert.deepEqual(describeBatch(first), expected);
+
   const again = (nowMs: number) => describeBatch(filterOf({ nowMs }).filter.filter(new RecordBatch(first!)));
   assert.deepEqual(again(NOW_MS + RETENTION_MS - 1), expected);
   assert.deepEqual(again(NOW_MS + RETENTION_MS), {
@@ -170,11 +173,13 @@ test('keeps an empty batch if it is the last one of an active producer or of the
   const lastRecords = [{ producerId: 7, producerEpoch: 2, lastDataOffset: 10 }];
   const emptied = filterOf({ map: { a: 500 }, lastRecords }).filter.filter(batch)!;
   assert.deepEqual(describeBatch(emptied), { offsets: [10, 10], horizonMs: null, records: [] });
+
   const { lastSequence, producerId, producerEpoch, partitionLeaderEpoch, maxTimestamp } = new RecordBatch(emptied);
   assert.deepEqual(
     { lastSequence, producerId, producerEpoch, partitionLeaderEpoch, maxTimestamp },
     { lastSequence: 30, producerId: 7, producerEpoch: 2, partitionLeaderEpoch: 4, maxTimestamp: NOW_MS - 100 },
   );
+
   const again = filterOf({ lastRecords }).filter;
   assert.deepEqual(describeBatch(again.filter(new RecordBatch(emptied))), describeBatch(emptied));
   assert.equal(filterOf({}).filter.filter(new RecordBatch(emptied)), null);

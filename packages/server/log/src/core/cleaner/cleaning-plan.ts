@@ -38,6 +38,7 @@ export class CleaningPlan {
     this.#state = state;
     this.#truncationCount = state.truncationCount;
     this.#segments = new Map(segments.map((segment) => [segment.baseOffset, segment]));
+
     this.task = {
       name: log.name,
       directory: log.directory,

@@ -44,16 +44,19 @@ export function hashKey(key: Uint8Array, seed: number, target: Uint32Array): voi
   let h3 = h1;
   let h4 = h1;
   const end = length - (length % 16);
+
   for (let p = 0; p < end; p += 16) {
     h1 = (Math.imul(rotate(h1 ^ mix(wordAt(key, p), C1, 15, C2), 19) + h2, 5) + 0x561ccd1b) | 0;
     h2 = (Math.imul(rotate(h2 ^ mix(wordAt(key, p + 4), C2, 16, C3), 17) + h3, 5) + 0x0bcaa747) | 0;
     h3 = (Math.imul(rotate(h3 ^ mix(wordAt(key, p + 8), C3, 17, C4), 15) + h4, 5) + 0x96cd1c35) | 0;
     h4 = (Math.imul(rotate(h4 ^ mix(wordAt(key, p + 12), C4, 18, C1), 13) + h1, 5) + 0x32ac3b17) | 0;
   }
+
   h1 ^= mix(lastWordAt(key, end), C1, 15, C2) ^ length;
   h2 ^= mix(lastWordAt(key, end + 4), C2, 16, C3) ^ length;
   h3 ^= mix(lastWordAt(key, end + 8), C3, 17, C4) ^ length;
   h4 ^= mix(lastWordAt(key, end + 12), C4, 18, C1) ^ length;
+
   h1 = (h1 + h2 + h3 + h4) | 0;
   h2 = avalanche(h2 + h1);
   h3 = avalanche(h3 + h1);

@@ -57,10 +57,12 @@ test('does not clean segments at or after the last stable offset', () => {
   const bound = () => assessLog(log, null, START_MS).upperBoundOffset;
   log.updateHighWatermark(3);
   assert.equal(bound(), 2);
+
   log.updateHighWatermark(2);
   assert.equal(bound(), 2);
   log.updateHighWatermark(1);
   assert.equal(bound(), 0);
+
   const open = logOf();
   appendValues(open.fixture, open.log, ['x'], {
     producerId: 1,
@@ -68,6 +70,7 @@ test('does not clean segments at or after the last stable offset', () => {
     baseSequence: 0,
     isTransactional: true,
   });
+
   open.log.roll();
   appendValues(open.fixture, open.log, ['y']);
   open.log.updateHighWatermark(open.log.logEndOffset);

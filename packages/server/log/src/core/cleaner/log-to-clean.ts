@@ -36,11 +36,13 @@ export function assessLog(log: PartitionLog, checkpoint: number | null, nowMs: n
   const isCheckpointInvalid = checkpoint !== null && (checkpoint < logStartOffset || checkpoint > logEnd.offset);
   const firstDirtyOffset = checkpoint === null || isCheckpointInvalid ? logStartOffset : checkpoint;
   const firstUncleanable = Math.max(firstDirtyOffset, firstUncleanableOffset(log, firstDirtyOffset, nowMs));
+
   // Only whole segments are cleaned.
   const upperBoundOffset = (segments.inactiveFrom(firstUncleanable)[0] ?? segments.active).baseOffset;
   const cleanBytes = sizeOf(segments.range(-1, firstDirtyOffset));
   const cleanableBytes = sizeOf(segments.range(Math.min(firstDirtyOffset, upperBoundOffset), upperBoundOffset));
   const totalBytes = cleanBytes + cleanableBytes;
+
   return {
     log,
     firstDirtyOffset,

@@ -22,6 +22,7 @@ test('reads pieces of complete batches, and enlarges the buffer for a large one'
   const file = fileOf(...batches);
   const pieces: [number, number][] = [];
   const reader = new PieceReader(256);
+
   runStepsNow(
     reader.read(file, 0, file.size(), (piece, position) => {
       assert.deepEqual(Buffer.from(piece), Buffer.concat(batches).subarray(position, position + piece.length));
@@ -29,12 +30,14 @@ test('reads pieces of complete batches, and enlarges the buffer for a large one'
       return true;
     }),
   );
+
   const [a, b, c, d] = batches.map(({ length }) => length) as [number, number, number, number];
   assert.deepEqual(pieces, [
     [0, a + b],
     [a + b, c],
     [a + b + c, d],
   ]);
+
   const first: number[] = [];
   runStepsNow(reader.read(file, a, a + b, (_piece, position) => first.push(position) > 5));
   assert.deepEqual(first, [a]);

@@ -21,10 +21,12 @@ export function groupSegments(segments: readonly SegmentToClean[], limits: Segme
   const groups: SegmentToClean[][] = [];
   // The combined sizes of the last group, as if it were one segment.
   let merged: SegmentToClean | undefined;
+
   for (const [index, segment] of segments.entries()) {
     // The base offset of the next segment is the only known upper bound of this segment's offsets.
     const lastOffset = (segments[index + 1]?.baseOffset ?? limits.upperBoundOffset) - 1;
     merged &&= withSizesOf(merged, segment);
+
     const fits =
       merged !== undefined &&
       merged.size <= segmentBytes &&
@@ -35,8 +37,10 @@ export function groupSegments(segments: readonly SegmentToClean[], limits: Segme
       merged = segment;
       groups.push([]);
     }
+
     groups.at(-1)!.push(segment);
   }
+
   return groups;
 }
 

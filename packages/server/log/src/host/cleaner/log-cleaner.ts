@@ -269,12 +269,15 @@ export class LogCleaner {
 
   async #clean({ log }: LogToClean): Promise<boolean> {
     if (!this.#isCleanable(log)) return false;
+
     // The assessment took several event-loop turns, so this log may have changed.
     const found = assessLog(log, this.#checkpoints.get(log), this.#owner.clock.nowMs());
     if (!needsCleaning(found)) return false;
+
     const controller = new AbortController();
     this.#states.start(log.name, () => controller.abort());
     let plan: CleaningPlan | null = null;
+
     try {
       plan = this.#plan(found);
       // Wait for pending writes, because a cleaner thread reads the files directly and would not see them.

@@ -40,11 +40,13 @@ export class ThreadRunner implements CleaningRunner {
   async run(task: CleaningTask, commit: CommitCleaned, signal: AbortSignal): Promise<CleaningOutcome> {
     const { loop, logger, minBytes = MIN_THREAD_BYTES } = this.#options;
     if (!this.#isAvailable) return loop.run(task, commit, signal);
+
     const size = task.segments.reduce((sum, segment) => sum + segment.size, 0);
     if (size < minBytes && !this.#heavy.has(task.name)) {
       const outcome = await this.#runSmall(task, commit, signal);
       if (outcome !== null) return outcome;
     }
+
     const thread = this.#idle.pop() ?? new CleanerThread(this.#options.entry ?? 'cleaner-thread');
     const failure = await thread.ready;
     if (failure !== null) {
@@ -52,6 +54,7 @@ export class ThreadRunner implements CleaningRunner {
       logger.warn({ error: failure.message }, 'cannot start a cleaner thread, cleaning logs on the event loop');
       return loop.run(task, commit, signal);
     }
+
     try {
       return await thread.run(task, commit, signal);
     } finally {

@@ -45,6 +45,7 @@ test('an append has the same result and writes the same bytes, whichever thread 
     { messageTimestampBeforeMaxMs: 5 },
   ];
   const errorCodes = new Set<number>();
+
   for (const config of configs) {
     const [alone, helped] = [logWith(config), logWith(config)];
     for (let round = 0; round < 40; round++) {
@@ -60,6 +61,7 @@ test('an append has the same result and writes the same bytes, whichever thread 
       );
       if (inspection !== undefined) errorCodes.add(expected.errorCode);
     }
+
     const [expected, actual] = [alone, helped].map((log) => {
       fixture.endTurn();
       return Buffer.from(
@@ -68,6 +70,7 @@ test('an append has the same result and writes the same bytes, whichever thread 
     });
     assert.ok(actual!.equals(expected!) && actual!.length > 0);
   }
+
   assert.deepEqual(
     [...errorCodes].sort((a, b) => a - b),
     [0, 2, 10, 32, 87],

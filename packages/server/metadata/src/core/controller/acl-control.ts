@@ -47,6 +47,7 @@ export function createAcls(
   const existing = new Set<string>();
   for (const acl of state.image.acls.acls.values()) existing.add(aclKey(acl));
   const records: MetadataRecord[] = [];
+
   const results = request.creations.map((creation) => {
     const reason = reasonInvalid(creation);
     if (reason !== null) return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: reason };
@@ -64,21 +65,25 @@ export function createAcls(
 export function deleteAcls(state: ControllerState, request: DeleteAclsRequest): Decision<DeleteAclsResponse> {
   const removed = new Set<Uuid>();
   const filterResults: DeleteAclsFilterResult[] = [];
+
   for (const filter of request.filters) {
     const reason = reasonInvalidFilter(filter);
     if (reason !== null) {
       filterResults.push(newDeleteAclsFilterResult({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage: reason }));
       continue;
     }
+
     const matching = [...state.image.acls.acls].filter(([, acl]) => aclMatches(filter, acl));
     for (const [id] of matching) removed.add(id);
     if (removed.size > MAX_RECORDS) {
       const message = `Cannot remove more than ${MAX_RECORDS} acls in a single delete operation.`;
       return reject(ErrorCode.INVALID_REQUEST, message);
     }
+
     const matchingAcls = matching.map(([, acl]) => newDeleteAclsMatchingAcl({ errorMessage: null, ...acl }));
     filterResults.push(newDeleteAclsFilterResult({ errorMessage: null, matchingAcls }));
   }
+
   const records = [...removed].map((id): MetadataRecord => {
     return { type: 'RemoveAccessControlEntryRecord', version: 0, data: newRemoveAccessControlEntryRecord({ id }) };
   });
@@ -132,15 +137,18 @@ function reasonInvalid(creation: AclCreation): string | null {
   if (resourceType === CLUSTER_RESOURCE_TYPE && resourceName !== CLUSTER_RESOURCE_NAME) {
     return `The only valid name for the CLUSTER resource is ${CLUSTER_RESOURCE_NAME}`;
   }
+
   if (resourceName === '') return 'Invalid empty resource name';
   if (!isDefinite(RESOURCE_TYPES, resourceType)) return `Invalid resourceType ${nameOf(RESOURCE_TYPES, resourceType)}`;
   if (resourcePatternType !== LITERAL && resourcePatternType !== PREFIXED) {
     return `Invalid patternType ${nameOf(PATTERN_TYPES, resourcePatternType)}`;
   }
+
   if (!isDefinite(OPERATIONS, operation)) return `Invalid operation ${nameOf(OPERATIONS, operation)}`;
   if (!isDefinite(PERMISSION_TYPES, permissionType)) {
     return `Invalid permissionType ${nameOf(PERMISSION_TYPES, permissionType)}`;
   }
+
   if (principal.includes(':')) return null;
   return (
     `Could not parse principal from \`${principal}\` (no colon is present separating the principal type from the ` +

@@ -46,11 +46,13 @@ function bootstrapRecords(bootstrap: BootstrapMetadata, isOpen: boolean, default
   const message =
     `Performing controller activation. The metadata log appears to be empty. Appending ${records.length} bootstrap record(s) ` +
     `at metadata.version ${metadataVersionName(metadataVersion)} from bootstrap source '${source}'.`;
+
   // Eligible leader replicas require a cluster-wide min.insync.replicas, instead of a separate value in each node's properties file.
   const isElr = bootstrapLevel(records, ELR_VERSION_FEATURE) > 0;
   const cluster = { type: ConfigResourceType.BROKER, name: '' } as const;
   const all = isElr ? [...records, configRecord(cluster, MIN_IN_SYNC_REPLICAS, defaultMinIsr)] : records;
   if (!isMetadataTransactionSupported(metadataVersion)) return decideAtomically(all, message);
+
   const begin = newBeginTransactionRecord({ name: 'Bootstrap records' });
   return decide(
     [

@@ -83,6 +83,7 @@ export class AlterConfigs {
     for (const request of requested) counts.set(requestKey(request), (counts.get(requestKey(request)) ?? 0) + 1);
     const records: MetadataRecord[] = [];
     const responses: ResourceResponse[] = [];
+
     for (const request of requested) {
       const count = counts.get(requestKey(request)) ?? 0;
       if (count === 0) continue;
@@ -92,6 +93,7 @@ export class AlterConfigs {
         responses.push(responseOf(request, failure(ErrorCode.INVALID_REQUEST, 'Duplicate resource.')));
         continue;
       }
+
       const result = this.#changeOne(request, access, change);
       if ('error' in result) responses.push(responseOf(request, result.error));
       else if (records.length + result.records.length > MAX_RECORDS) {
@@ -101,6 +103,7 @@ export class AlterConfigs {
         responses.push(responseOf(request, failure(ErrorCode.NONE)));
       }
     }
+
     return { records, responses };
   }
 

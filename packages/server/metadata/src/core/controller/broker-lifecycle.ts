@@ -58,8 +58,10 @@ export class BrokerLifecycle {
       const message = `Receive a heartbeat from broker ${brokerId} before registration`;
       return reject(ErrorCode.STALE_BROKER_EPOCH, message);
     }
+
     const stale = this.#cluster.reasonStaleEpoch(brokerId, brokerEpoch);
     if (stale !== null) return { ok: false, error: stale };
+
     const { heartbeats, index } = this.#state;
     const { current, next } = heartbeats.nextState(request, registrationOffset, index.hasLeaderships(brokerId));
     const broker = this.#state.image.cluster.brokers.get(brokerId)!;
@@ -68,6 +70,7 @@ export class BrokerLifecycle {
     const metadataOffset = toNumber(request.currentMetadataOffset);
     heartbeats.touch(brokerId, isFenced, metadataOffset);
     records.push(...this.#directoryRecords(broker, request));
+
     return decide(records, {
       inControlledShutdown: next === 'CONTROLLED_SHUTDOWN',
       response: newBrokerHeartbeatResponse({

@@ -55,6 +55,7 @@ export function alterClientQuotas(
   const records: MetadataRecord[] = [];
   // Each entity gets one result. An entity that the request names several times gets an error, although its first entry takes effect.
   const outcomes = new Map<string, { readonly entity: QuotaEntity; readonly error: ErrorValue }>();
+
   for (const entry of request.entries) {
     const entity = quotaEntityOf(entry.entity);
     const key = quotaEntityKey(entity);
@@ -63,6 +64,7 @@ export function alterClientQuotas(
     if ('records' in result) records.push(...result.records);
     outcomes.set(key, { entity, error: 'error' in result ? result.error : failure(ErrorCode.NONE) });
   }
+
   const entries = [...outcomes.values()].map(({ entity, error }) => {
     return { errorCode: error.code, errorMessage: error.message, entity: quotaEntityStructs(entity) };
   });
@@ -144,14 +146,17 @@ export function describeClientQuotas(
 
 function fillFilter(filter: QuotaFilter, request: DescribeClientQuotasRequest): ErrorValue | null {
   const { exact, present } = filter;
+
   for (const { entityType, matchType, match } of request.components) {
     if (entityType === '') return invalid('Invalid empty entity type.').error;
     if (exact.has(entityType) || present.has(entityType)) {
       return invalid(`Entity type ${entityType} cannot appear more than once in the filter.`).error;
     }
+
     if (entityType !== USER && entityType !== CLIENT_ID && entityType !== IP) {
       return failure(ErrorCode.UNSUPPORTED_VERSION, `Unsupported entity type ${entityType}`);
     }
+
     if (matchType === MatchType.EXACT) {
       if (match === null) {
         return invalid('Request specified MATCH_TYPE_EXACT, but set match string to null.').error;
@@ -166,6 +171,7 @@ function fillFilter(filter: QuotaFilter, request: DescribeClientQuotasRequest): 
       else present.add(entityType);
     } else return invalid(`Unknown match type ${matchType}`).error;
   }
+
   const types = new Set([...exact.keys(), ...present]);
   if (!types.has(IP) || types.size === 1) return null;
   return invalid(

@@ -74,6 +74,7 @@ export class ClusterControl {
       this.#reasonDirectoriesInvalid(request) ??
       reasonFeaturesUnsupported(request, context.finalizedLevels);
     if (error !== null) return { ok: false, error };
+
     const isSameIncarnation = existing?.incarnationId === request.incarnationId;
     const records: MetadataRecord[] = [];
     let epoch = context.nextWriteOffset;
@@ -84,6 +85,7 @@ export class ClusterControl {
       records.push(...this.#shutdownRecords(request.brokerId, isCleanShutdown));
       this.#state.heartbeats.remove(request.brokerId);
     }
+
     const record = this.#registrationRecord(request, epoch, isSameIncarnation ? existing : undefined);
     this.#state.heartbeats.register(request.brokerId, record.data.fenced);
     // The registration record comes last. If only the earlier batches survive a controller failover, the broker registers again.
@@ -165,6 +167,7 @@ export class ClusterControl {
         `Expected cluster ID ${this.#clusterId}, but got cluster ID ${request.clusterId}`,
       );
     }
+
     const isOther = existing !== undefined && existing.incarnationId !== request.incarnationId;
     const mayBeAlive = isOther && this.#state.heartbeats.hasValidSession(existing, nowMs);
     if (mayBeAlive && !this.#isSuccessor(request, existing)) {
@@ -174,9 +177,11 @@ export class ClusterControl {
           "self-resolve once the heartbeat manager expires the broker's session.",
       );
     }
+
     if (request.isMigratingZkBroker) {
       return failure(ErrorCode.BROKER_ID_NOT_REGISTERED, 'Controller does not support registering ZK brokers.');
     }
+
     return null;
   }
 
@@ -250,6 +255,7 @@ function reasonFeaturesUnsupported(
   if (!supported.has(METADATA_VERSION_FEATURE)) {
     return invalidRegistration(`Request features do not contain '${METADATA_VERSION_FEATURE}'`);
   }
+
   for (const name of new Set([...supported.keys(), ...finalizedLevels.keys()])) {
     const finalized = finalizedLevels.get(name) ?? 0;
     const range = supported.get(name) ?? { min: 0, max: 0 };
@@ -260,6 +266,7 @@ function reasonFeaturesUnsupported(
         `The broker wants a version between ${range.min} and ${range.max}, inclusive.`,
     );
   }
+
   return null;
 }
 

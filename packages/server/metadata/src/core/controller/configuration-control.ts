@@ -168,6 +168,7 @@ export class ConfigurationControl {
   /** Returns the value after a change, null if it removes the configuration, or an error. */
   #valueAfter(resource: ConfigResource, change: ConfigChange, before: string | null): string | null | ErrorValue {
     const { schema } = this.#options;
+
     switch (change.operation) {
       case AlterConfigOp.SET:
         return change.value;
@@ -221,15 +222,18 @@ export class ConfigurationControl {
       if (data.resourceName !== '') return invalid(`Broker-level ${data.name} cannot be altered while ELR is enabled.`);
       if (data.value === null) return invalid(`Cluster-level ${data.name} cannot be removed while ELR is enabled.`);
     }
+
     if (isBroker && data.name === CORDONED_LOG_DIRS) {
       const error = this.#reasonNotCordonable(data.value, existing.get(CORDONED_LOG_DIRS), forwarded);
       if (error !== null) return error;
     }
+
     if (data.value !== null && data.value.length > MAX_VALUE_LENGTH) {
       return invalid(
         `The configuration value cannot be added because it exceeds the maximum value size of ${MAX_VALUE_LENGTH} bytes.`,
       );
     }
+
     return null;
   }
 

@@ -159,6 +159,7 @@ test('describes tokens to owners, renewers and authorized principals', () => {
   const tokens = new Tokens();
   const mine = tokens.create({ renewers });
   const carols = tokens.create({}, carol);
+
   const seen = (requester: Principal, owners: readonly string[] | null = null, mayDescribe = false) => {
     const request = newDescribeDelegationTokenRequest({
       owners: owners?.map((principalName) => ({ principalType: 'User', principalName })) ?? null,
@@ -166,6 +167,7 @@ test('describes tokens to owners, renewers and authorized principals', () => {
     const options = { hmac, requestVersion: 3, requester, mayDescribe: () => mayDescribe };
     return describeDelegationTokens(tokens.state.image.delegationTokens, request, options);
   };
+
   const ids = (...args: Parameters<typeof seen>) => new Set(seen(...args).map(({ tokenId }) => tokenId));
   assert.deepEqual(ids(alice), new Set([mine.tokenId]));
   assert.deepEqual(ids(bob), new Set([mine.tokenId]));
@@ -173,6 +175,7 @@ test('describes tokens to owners, renewers and authorized principals', () => {
   assert.deepEqual(ids(carol, ['bob'], true), new Set([mine.tokenId]));
   assert.deepEqual(ids(bob, null, true), new Set([mine.tokenId, carols.tokenId]));
   assert.deepEqual(ids(alice, []), new Set());
+
   const [described] = seen(alice);
   assert.deepEqual(described, {
     principalType: 'User',
@@ -186,6 +189,7 @@ test('describes tokens to owners, renewers and authorized principals', () => {
     hmac: mine.hmac,
     renewers,
   });
+
   const requested = tokens.create({ ownerPrincipalType: 'User', ownerPrincipalName: 'bob' }, carol);
   assert.deepEqual(ids(carol, ['bob']), new Set([requested.tokenId]));
 });

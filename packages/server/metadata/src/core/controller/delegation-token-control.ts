@@ -69,9 +69,11 @@ export class DelegationTokenControl {
     if (request.renewers.some(({ principalType }) => principalType !== USER_TYPE)) {
       return reject(ErrorCode.INVALID_PRINCIPAL_TYPE);
     }
+
     const { maxLifetimeMs, expiryTimeMs } = this.#settings;
     const now = BigInt(nowMs);
     const maxTimestampMs = later(now, shorter(maxLifetimeMs, request.maxLifetimeMs));
+
     const token: DelegationToken = {
       tokenId: randomUuid(this.#random.bytes),
       owner: formatPrincipal(owner),
@@ -81,6 +83,7 @@ export class DelegationTokenControl {
       maxTimestampMs,
       expirationTimestampMs: sooner(maxTimestampMs, later(now, BigInt(expiryTimeMs))),
     };
+
     const response = newCreateDelegationTokenResponse({
       ...about,
       issueTimestampMs: now,

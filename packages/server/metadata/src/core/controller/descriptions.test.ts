@@ -78,6 +78,7 @@ test('describeClientQuotas rejects invalid filters', () => {
     ]),
     '42 Entity type user cannot appear more than once in the filter.',
   );
+
   assert.equal(quotas([['nonsense', 0, 'x']]), '35 Unsupported entity type nonsense');
   assert.equal(quotas([['user', 0, null]]), '42 Request specified MATCH_TYPE_EXACT, but set match string to null.');
   assert.equal(
@@ -85,6 +86,7 @@ test('describeClientQuotas rejects invalid filters', () => {
     '42 Request specified MATCH_TYPE_SPECIFIED, but also specified a match string.',
   );
   assert.equal(quotas([['user', 7, null]]), '42 Unknown match type 7');
+
   assert.match(
     String(
       quotas([
@@ -125,6 +127,7 @@ test('aclMatches supports literal names, prefixes and wildcards', () => {
     operation: 3,
     permissionType: 3,
   });
+
   const filter = (patternTypeFilter: number, resourceNameFilter: string | null) => ({
     resourceTypeFilter: 2,
     resourceNameFilter,
@@ -134,6 +137,7 @@ test('aclMatches supports literal names, prefixes and wildcards', () => {
     operation: 1,
     permissionType: 1,
   });
+
   const [any, match, literal, prefixed] = [1, 2, 3, 4];
   const entries = [acl('orders', literal!), acl('ord', prefixed!), acl('*', literal!), acl('other', literal!)];
   const found = (kind: number, name: string | null) =>

@@ -36,11 +36,14 @@ export class DirectoryAssignment {
     if (!isDirectoryAssignmentSupported(this.#state.metadataVersion)) {
       return reject(ErrorCode.UNSUPPORTED_VERSION, 'Directory assignment is not supported yet.');
     }
+
     const { brokerId, brokerEpoch } = request;
     const stale = this.#cluster.reasonStaleEpoch(brokerId, brokerEpoch);
     if (stale !== null) return { ok: false, error: stale };
+
     const records: MetadataRecord[] = [];
     const offline: TopicIdPartition[] = [];
+
     const directories = request.directories.map(({ id, topics }) => {
       const isOffline = !this.#cluster.hasOnlineDirectory(brokerId, id);
       const assignOne = (topicId: Uuid, partition: number): ErrorCode => {
@@ -59,6 +62,7 @@ export class DirectoryAssignment {
         })),
       };
     });
+
     records.push(...this.#leadership.shiftRecords(offline, { leaving: brokerId }));
     return decide(records, newAssignReplicasToDirsResponse({ directories }));
   }

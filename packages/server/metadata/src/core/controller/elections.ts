@@ -95,21 +95,25 @@ export class Elections {
   #elect(topicName: string, partitionId: number, electionType: number, records: MetadataRecord[]): ErrorValue {
     const topic = this.#state.image.topics.byName.get(topicName);
     if (topic === undefined) return failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `No such topic as ${topicName}`);
+
     const partition = topic.partitions[partitionId];
     if (partition === undefined) {
       const message = `No such partition as ${topicName}-${partitionId}`;
       return failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message);
     }
+
     const isPreferred = electionType === ElectionType.PREFERRED;
     if (isPreferred ? hasPreferredLeader(partition) : partition.leader !== NO_LEADER) {
       return standardFailure(ErrorCode.ELECTION_NOT_NEEDED);
     }
+
     const record = this.#leadership.change(topic, partitionId, { election: isPreferred ? 'preferred' : 'unclean' });
     if (record === null) {
       return standardFailure(
         isPreferred ? ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE : ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE,
       );
     }
+
     records.push(record);
     return failure(ErrorCode.NONE);
   }

@@ -106,8 +106,10 @@ export class IsrChanges {
     if (proposal.leaderEpoch < partition.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
     if (brokerId !== partition.leader) return ErrorCode.INVALID_REQUEST;
     if (proposal.partitionEpoch < partition.partitionEpoch) return ErrorCode.INVALID_UPDATE_VERSION;
+
     const isr = members.map((member) => member.brokerId);
     if (!isValidIsr(partition.replicas, isr) || !isr.includes(brokerId)) return ErrorCode.INVALID_REQUEST;
+
     const { leaderRecoveryState } = proposal;
     if (leaderRecoveryState === LeaderRecoveryState.RECOVERING) {
       // While a partition recovers from an unclean election, the leader must be the only member of the ISR. A partition that has completed its recovery cannot return to recovering.
@@ -115,6 +117,7 @@ export class IsrChanges {
         return ErrorCode.INVALID_REQUEST;
       }
     } else if (leaderRecoveryState !== LeaderRecoveryState.RECOVERED) return ErrorCode.INVALID_REQUEST;
+
     return members.every((member) => this.#isEligible(member)) ? ErrorCode.NONE : ErrorCode.INELIGIBLE_REPLICA;
   }
 

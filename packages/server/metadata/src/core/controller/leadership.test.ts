@@ -52,6 +52,7 @@ function decidersOver(...records: MetadataRecord[]) {
   const lastOffset = all.length - 1;
   state.apply({ baseOffset: 0, lastOffset, epoch: 1, appendTimestampMs: 0, sizeInBytes: 0, records: all });
   state.activate(0);
+
   const configuration = new ConfigurationControl(state, {
     nodeId: 9,
     schema: testConfigSchema,

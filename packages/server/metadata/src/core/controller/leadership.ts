@@ -50,10 +50,12 @@ export class Leadership {
     const partition = topic.partitions[partitionId]!;
     // If a replica of a leaderless partition moves to an online directory, it can be elected immediately.
     const { directory } = targets;
+
     const isBack = (id: number): boolean =>
       partition.leader === NO_LEADER &&
       directory?.brokerId === id &&
       this.#cluster.hasOnlineDirectory(id, directory.id);
+
     return buildPartitionChange(partition, targets, {
       topicId: topic.id,
       partitionId,

@@ -43,6 +43,7 @@ export class PartitionCreation {
     const duplicates = new Set(request.topics.map(({ name }) => name).filter((name) => !add(seen, name)));
     for (const name of duplicates)
       results.push(result(name, failure(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.')));
+
     for (const topic of request.topics) {
       if (duplicates.has(topic.name)) continue;
       if (!mayAlter(topic.name)) {
@@ -53,6 +54,7 @@ export class PartitionCreation {
       if (!('error' in created)) for (const record of created.plan) records.push(record);
       results.push(result(topic.name, 'error' in created ? created.error : failure(ErrorCode.NONE)));
     }
+
     return decideAtomically(records, newCreatePartitionsResponse({ results }), request.validateOnly);
   }
 
@@ -60,6 +62,7 @@ export class PartitionCreation {
   #create(context: ControllerRequestContext, request: CreatePartitionsTopic, room: number): Planned<MetadataRecord[]> {
     const topic = this.#state.image.topics.byName.get(request.name);
     if (topic === undefined) return { error: failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) };
+
     const count = topic.partitions.length;
     if (request.count === count) return invalidPartitions(`Topic already has ${count} partition(s).`);
     if (request.count < count) {
@@ -67,11 +70,13 @@ export class PartitionCreation {
         `The topic ${request.name} currently has ${count} partition(s); ${request.count} would not be an increase.`,
       );
     }
+
     if (request.name === REMOTE_LOG_METADATA_TOPIC) {
       return invalidPartitions(
         `The topic ${request.name} must keep its ${count} partition(s), or brokers would no longer find their remote segments.`,
       );
     }
+
     const additional = request.count - count;
     if (request.assignments !== null && request.assignments.length !== additional) {
       const message =
@@ -79,13 +84,16 @@ export class PartitionCreation {
         'assignment(s) were specified.';
       return { error: failure(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message) };
     }
+
     // Check the partition limit before placing the replicas. JVM Kafka checks the limit only afterwards, and then responds with UNKNOWN_SERVER_ERROR.
     if (additional > room) {
       const message = 'Excessively large number of partitions per request.';
       return { error: failure(ErrorCode.POLICY_VIOLATION, message) };
     }
+
     const throttleMs = context.chargePartitionMutations?.(additional) ?? null;
     if (throttleMs !== null) return { error: failure(ErrorCode.THROTTLING_QUOTA_EXCEEDED) };
+
     const planned = this.#plan(topic, request, additional);
     if ('error' in planned) return planned;
     const options = this.#state.writerOptions;

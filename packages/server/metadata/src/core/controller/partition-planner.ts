@@ -65,6 +65,7 @@ export class PartitionPlanner {
     if (replicas.length === 0) {
       return invalidAssignment('The manual partition assignment includes an empty replica list.');
     }
+
     const { brokers } = this.#state.image.cluster;
     const sorted = [...replicas].sort((a, b) => a - b);
     for (const [index, id] of sorted.entries()) {
@@ -77,6 +78,7 @@ export class PartitionPlanner {
         return invalidAssignment(`The manual partition assignment includes the broker ${id} more than once.`);
       }
     }
+
     if (replicationFactor === null || replicationFactor === replicas.length) return null;
     return invalidAssignment(
       `The manual partition assignment includes a partition with ${replicas.length} replica(s), but this is not ` +

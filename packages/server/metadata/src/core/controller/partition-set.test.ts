@@ -11,6 +11,7 @@ test('behaves like a set of partition names', () => {
   const random = seededRandom(7);
   const set = new PartitionSet();
   const names = new Set<string>();
+
   for (let i = 0; i < 5000; i++) {
     const [topicId, partition] = [random.int(2) === 0 ? A : B, random.int(200)];
     const name = `${topicId[0]}${partition}`;
@@ -24,6 +25,7 @@ test('behaves like a set of partition names', () => {
     assert.equal(set.has(topicId, partition), names.has(name));
     if (i % 100 === 0) assert.deepEqual(listOf(set).sort(), [...names].sort());
   }
+
   for (const { topicId, partition } of set) set.delete(topicId, partition);
   assert(set.isEmpty, 'deleted during iteration');
 });

@@ -113,6 +113,7 @@ export function listReassignments(
       if (topic !== undefined) wanted.set(topic, partitionIndexes);
     }
   }
+
   const topics = [...wanted].map(([topic, partitions]) => ongoing(topic, partitions));
   return newListPartitionReassignmentsResponse({
     errorMessage: null,

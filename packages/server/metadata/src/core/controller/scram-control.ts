@@ -41,11 +41,13 @@ export function alterScramCredentials(
   for (const { name } of [...request.deletions, ...request.upsertions]) counts.set(name, (counts.get(name) ?? 0) + 1);
   const records: MetadataRecord[] = [];
   const outcomes = new Map<string, ErrorValue>();
+
   const settle = (name: string, validate: () => ErrorValue | null, makeRecord: () => MetadataRecord): void => {
     const error = reasonUnsupported(state) ?? validate() ?? reasonRepeated(counts.get(name) ?? 0);
     outcomes.set(name, outcomes.get(name) ?? error ?? failure(ErrorCode.NONE));
     if (error === null) records.push(makeRecord());
   };
+
   for (const { name, mechanism } of request.deletions) {
     const data = newRemoveUserScramCredentialRecord({ name, mechanism });
     settle(
@@ -54,6 +56,7 @@ export function alterScramCredentials(
       () => ({ type: 'RemoveUserScramCredentialRecord', version: 0, data }),
     );
   }
+
   for (const upsertion of request.upsertions) {
     settle(
       upsertion.name,
@@ -61,6 +64,7 @@ export function alterScramCredentials(
       () => upsertionRecord(deriveKeys, upsertion),
     );
   }
+
   const results = [...outcomes].map(([user, { code, message }]) => ({ user, errorCode: code, errorMessage: message }));
   return decideAtomically(records, newAlterUserScramCredentialsResponse({ results }));
 }

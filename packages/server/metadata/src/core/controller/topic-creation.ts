@@ -77,6 +77,7 @@ export class TopicCreation {
     if (this.#countPartitions(accepted) > MAX_PARTITIONS_PER_REQUEST) {
       return reject(ErrorCode.POLICY_VIOLATION, 'Excessively large number of partitions per request.');
     }
+
     const records: MetadataRecord[] = [];
     const results: CreatableTopicResult[] = [];
     for (const topic of accepted) {
@@ -88,6 +89,7 @@ export class TopicCreation {
         results.push(created.plan.result);
       }
     }
+
     const response = newCreateTopicsResponse({ topics: [...results, ...rejected] });
     return decideAtomically(records, response, request.validateOnly);
   }
@@ -106,13 +108,16 @@ export class TopicCreation {
     if (nameError !== null) return { error: nameError };
     const restoration = planRestoration(requested, access, this.#state.image.topics);
     if ('error' in restoration) return restoration;
+
     const { topic, leaderEpoch } = restoration.plan;
     const configs = this.#configRecords(topic);
     if ('error' in configs) return configs;
+
     const partitions = topic.assignments.length > 0 ? this.#assignAll(topic) : this.#placeAll(topic);
     if ('error' in partitions) return partitions;
     const throttleMs = context.chargePartitionMutations?.(partitions.plan.length) ?? null;
     if (throttleMs !== null) return { error: failure(ErrorCode.THROTTLING_QUOTA_EXCEEDED) };
+
     const topicId = restoration.plan.topicId ?? this.#newTopicId();
     const options = this.#state.writerOptions;
     const records = [
@@ -158,6 +163,7 @@ export class TopicCreation {
     const prefix = 'A manual partition assignment was specified, but';
     if (topic.replicationFactor !== -1) return invalidRequest(`${prefix} replication factor was not set to -1.`);
     if (topic.numPartitions !== -1) return invalidRequest(`${prefix} numPartitions was not set to -1.`);
+
     const byIndex = new Map<number, PartitionRegistration>();
     let replicationFactor: number | null = null;
     for (const { partitionIndex, brokerIds } of topic.assignments) {
@@ -169,6 +175,7 @@ export class TopicCreation {
       replicationFactor = brokerIds.length;
       byIndex.set(partitionIndex, partition.plan);
     }
+
     const plan = [...byIndex.keys()].sort((a, b) => a - b).map((index) => byIndex.get(index)!);
     const isConsecutive = plan.every((partition, index) => byIndex.get(index) === partition);
     if (!isConsecutive) return invalidAssignment('partitions should be a consecutive 0-based integer sequence');
@@ -241,6 +248,7 @@ function splitByAccess(
   const counts = new Map<string, number>();
   for (const { name } of topics) counts.set(name, (counts.get(name) ?? 0) + 1);
   const errors = new Map<string, ErrorValue>();
+
   for (const [name, count] of counts) {
     if (count > 1) errors.set(name, failure(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.'));
     else if (name === CLUSTER_METADATA_TOPIC) {
@@ -250,6 +258,7 @@ function splitByAccess(
       errors.set(name, failure(ErrorCode.TOPIC_AUTHORIZATION_FAILED, 'Authorization failed.'));
     }
   }
+
   return {
     accepted: topics.filter(({ name }) => !errors.has(name)),
     rejected: [...errors].map(([name, error]) => failedResult(name, error)),

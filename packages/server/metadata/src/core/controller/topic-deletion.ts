@@ -49,8 +49,10 @@ export class TopicDeletion {
         ? reject(ErrorCode.INVALID_REQUEST, 'This version does not support topic deletion.')
         : reject(ErrorCode.TOPIC_DELETION_DISABLED);
     }
+
     const results: DeletableTopicResult[] = [];
     const records: MetadataRecord[] = [];
+
     for (const topic of this.#resolve(request, access, results)) {
       const reason = reasonToKeepRecords(this.#state.image, topic.name);
       if (reason !== null) {
@@ -64,6 +66,7 @@ export class TopicDeletion {
       }
       results.push(result(topic.name, topic.id, error));
     }
+
     shuffle(results, this.#random);
     return decideAtomically(records, newDeleteTopicsResponse({ responses: results }));
   }
@@ -77,6 +80,7 @@ export class TopicDeletion {
     const { names, ids } = collect(request, results);
     const { topics } = this.#state.image;
     const found = new Map<Uuid, TopicImage>();
+
     for (const id of ids) {
       const topic = topics.byId.get(id);
       if (topic === undefined) results.push(result(null, id, standardFailure(ErrorCode.UNKNOWN_TOPIC_ID)));
@@ -86,6 +90,7 @@ export class TopicDeletion {
         results.push(result(name, id, standardFailure(ErrorCode.TOPIC_AUTHORIZATION_FAILED)));
       }
     }
+
     for (const name of names) {
       const topic = topics.byName.get(name);
       if (!access.mayDescribe(name)) {
@@ -99,6 +104,7 @@ export class TopicDeletion {
         results.push(invalid(name, topic.id, 'The provided topic name maps to an ID that was already supplied.'));
       } else found.set(topic.id, topic);
     }
+
     return found.values();
   }
 }

@@ -65,12 +65,14 @@ function addPartition(
     if (before?.replicas.includes(brokerId)) changes.deletes.push(where);
     return;
   }
+
   if (before === undefined || before.partitionEpoch !== registration.partitionEpoch) {
     if (registration.leader === brokerId) {
       changes.leaders.push(replica);
       if (before?.leaderEpoch !== registration.leaderEpoch) changes.electedLeaders.push(replica);
     } else changes.followers.push(replica);
   }
+
   const directory = replicaDirectory(registration, brokerId)!;
   if (before === undefined || replicaDirectory(before, brokerId) !== directory) {
     changes.directoryIds.push({ ...where, directory });

@@ -78,11 +78,13 @@ test('an ISR change keeps the leader epoch, a new leader increments it', () => {
     followers: [],
     directories: [],
   });
+
   const election = after(base, (delta) => {
     delta.replayPartitionChange(newPartitionChangeRecord({ topicId: ID, partitionId: 0, leader: 2 }));
   });
   assert.deepEqual(local(election.delta, 1)['followers'], ['a-0']);
   assert.deepEqual(local(election.delta, 2)['elected'], ['a-0']);
+
   const registration = election.image.topics.byId.get(ID)?.partitions[0];
   assert.deepEqual([registration?.leaderEpoch, registration?.partitionEpoch], [1, 1]);
   assert.equal(election.image.topics.byId.get(ID)?.partitions[1], base.topics.byId.get(ID)?.partitions[1]);

@@ -22,6 +22,7 @@ test('derives feature levels from the release unless they are specified', () => 
     'share.version': 1,
     'streams.version': 1,
   });
+
   assert.deepEqual(levels({ releaseVersion: '3.7', hasDynamicQuorum: false }, { 'group.version': 1 }), {
     'metadata.version': 19,
     'kraft.version': 0,

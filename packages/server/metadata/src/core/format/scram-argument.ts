@@ -29,20 +29,25 @@ export function parseScramArgument(argument: string): ScramArgument {
   const input = argument.trim();
   const equals = input.indexOf('=');
   if (equals < 0) throw new StateError(`Failed to find equals sign in SCRAM argument '${input}'`);
+
   const mechanismName = input.slice(0, equals);
   const mechanism = MECHANISMS[mechanismName];
   if (mechanism === undefined) throw new StateError(`The add-scram mechanism ${mechanismName} is not supported.`);
+
   const text = input.slice(equals + 1);
   if (!text.startsWith('[')) throw new StateError('Expected configuration string to start with [');
   if (!text.endsWith(']')) throw new StateError('Expected configuration string to end with ]');
+
   const components = new Map(text.slice(1, -1).split(',').map(splitComponent));
   const { name, salt, iterations, password, saltedpassword, ...unknown } = Object.fromEntries(components);
   if (name === undefined) throw new StateError("You must supply 'name' to add-scram");
+
   const saltBytes = salt === undefined ? null : decodeBase64(salt, 'salt');
   const count = iterations === undefined ? MIN_ITERATIONS : parseIterations(iterations);
   const secret = secretOf(password, saltedpassword, saltBytes);
   const unknownNames = Object.keys(unknown).sort();
   if (unknownNames.length > 0) throw new StateError(`Unknown SCRAM configurations: ${unknownNames.join(', ')}`);
+
   const range = (word: string, bound: number): string =>
     `The 'iterations' value must be ${word} ${bound} for add-scram using ${mechanismName.replaceAll('-', '_')}`;
   if (count < MIN_ITERATIONS) throw new StateError(range('>=', MIN_ITERATIONS));

@@ -74,6 +74,7 @@ test('puts the replicas of a partition on different hosts, whether each host has
 
 test('uses as many hosts and racks as possible for each partition, in any layout', () => {
   const random = seededRandom(2);
+
   for (let layout = 0; layout < 200; layout++) {
     const [rackCount, hostCount] = [1 + random.int(3), 1 + random.int(6)];
     const brokers = Array.from({ length: hostCount }, (_, host) => {

@@ -37,15 +37,18 @@ export function placeReplicas(random: Random, spec: PlacementSpec, brokers: Iter
   if (replicationFactor <= 0) {
     return reject(`Invalid replication factor ${replicationFactor}: the replication factor must be positive.`);
   }
+
   if (racks.unfencedCount === 0) {
     return reject('All brokers are currently fenced, or have all their log directories cordoned.');
   }
+
   if (replicationFactor > racks.brokerCount) {
     return reject(
       `The target replication factor of ${replicationFactor} cannot be reached because only ${racks.brokerCount} ` +
         'broker(s) are registered or some brokers have all their log directories cordoned.',
     );
   }
+
   const assignments = Array.from({ length: spec.partitionCount }, () => racks.place(replicationFactor));
   spreadOverHosts(assignments, usable);
   return { ok: true, assignments };
@@ -157,10 +160,12 @@ class RackList {
       total++;
       if (!broker.fenced) unfenced++;
     }
+
     for (const rack of byName.values()) {
       rack.fenced.initialize(random);
       rack.unfenced.initialize(random);
     }
+
     this.#racks = [...byName.entries()].sort(([a], [b]) => compareRackNames(a, b)).map(([, rack]) => rack);
     this.brokerCount = total;
     this.unfencedCount = unfenced;
@@ -175,10 +180,12 @@ class RackList {
       this.#shuffle();
       this.#epoch = 0;
     }
+
     if (this.#offset === this.#racks.length) this.#offset = 0;
     const replicas: number[] = [];
     let leaderRack = this.#placeLeader(replicas);
     let rackIndex = this.#offset;
+
     while (replicas.length < replicationFactor) {
       let broker = -1;
       // The leader's rack already contributed a replica to the first round.
@@ -187,6 +194,7 @@ class RackList {
       rackIndex = (rackIndex + 1) % this.#racks.length;
       if (broker >= 0) replicas.push(broker);
     }
+
     this.#epoch++;
     this.#offset++;
     return replicas;

@@ -122,6 +122,7 @@ export class MutationQuotas {
 function quotaOf(bucket: MeasuredBucket, limit: number, isStrict: boolean): MutationQuota {
   let owedMs = 0;
   let owedSinceMs = 0;
+
   return {
     charge: (partitionCount, nowMs) => {
       if (!isStrict) bucket.take(partitionCount, limit, nowMs);

@@ -72,6 +72,7 @@ export function newPartition(
 ): PartitionRegistration {
   const leader = isr[0];
   assert(leader !== undefined, 'a new partition needs at least one in-sync replica');
+
   return {
     replicas,
     directories,
@@ -111,6 +112,7 @@ export function mergePartitionChange(
   const replicas = change.replicas ?? partition.replicas;
   const leaderChanges = change.leader !== NO_LEADER_CHANGE;
   const recoveryChanges = change.leaderRecoveryState !== LeaderRecoveryState.NO_CHANGE;
+
   return {
     replicas,
     directories: directoriesOf(change.directories ?? partition.directories, replicas.length),
@@ -145,6 +147,7 @@ export function partitionToRecord(
   data.replicas = [...partition.replicas];
   data.isr = [...partition.isr];
   data.removingReplicas = [...partition.removingReplicas];
+
   data.addingReplicas = [...partition.addingReplicas];
   data.leader = partition.leader;
   data.leaderRecoveryState = partition.leaderRecoveryState;
@@ -154,6 +157,7 @@ export function partitionToRecord(
     if (partition.elr.length > 0) data.eligibleLeaderReplicas = [...partition.elr];
     if (partition.lastKnownElr.length > 0) data.lastKnownElr = [...partition.lastKnownElr];
   }
+
   if (isDirectoryAssignmentSupported(options.metadataVersion)) data.directories = [...partition.directories];
   return { type: 'PartitionRecord', version: partitionRecordVersion(options.metadataVersion), data };
 }

@@ -24,9 +24,11 @@ export function pollFollower(quorum: Quorum, role: FollowerRole): number {
     quorum.becomeProspective();
     return nowMs;
   }
+
   const startsElectionAtMs = mayStartElection ? role.startsElectionAtMs : Number.POSITIVE_INFINITY;
   const leader = addressOf(role.leaderId, role.leaderEndpoints, quorum.options.listener);
   if (leader === null) return Math.min(findLeader(quorum), startsElectionAtMs);
+
   if (role.updateVotersAtMs <= nowMs) {
     const request = voterRequest(quorum, role);
     if (request !== null) {
@@ -38,6 +40,7 @@ export function pollFollower(quorum: Quorum, role: FollowerRole): number {
     }
     role.onVotersUpdated(nowMs);
   }
+
   return Math.min(fetch(quorum, role, leader), startsElectionAtMs, role.updateVotersAtMs);
 }
 

@@ -19,16 +19,19 @@ export function pollResigned(quorum: Quorum, role: ResignedRole): number {
       sendWhenReady(quorum, address, () => buildEndQuorumEpochRequest(quorum, role)),
     );
   }
+
   if (shutdownDeadlineMs !== null) return nextMs;
   if (quorum.isOnlyVoter) {
     // No other replica can be elected, so this replica starts an election immediately, in a new epoch.
     quorum.becomeProspective();
     return nowMs;
   }
+
   if (role.electionDeadlineMs <= nowMs) {
     // Move to the next epoch, because other replicas may still consider this replica the leader of the current epoch.
     quorum.becomeUnattached(role.epoch + 1);
     return nowMs;
   }
+
   return nextMs;
 }

@@ -49,6 +49,7 @@ export function handleFetchRequest(
     quorum.respond(token, { apiKey: ApiKey.FETCH, message: newFetchResponse({ errorCode }) });
     return;
   }
+
   const { currentLeaderEpoch, lastFetchedEpoch } = partition;
   const { replicaState, replicaId, maxBytes, maxWaitMs } = request;
   const fetchOffset = Number(partition.fetchOffset);
@@ -57,6 +58,7 @@ export function handleFetchRequest(
     respondEmpty(quorum, token, context, ErrorCode.INVALID_REQUEST);
     return;
   }
+
   const id = replicaState.replicaId === -1 ? replicaId : replicaState.replicaId;
   const fetch: ParkedFetch = {
     token,
@@ -98,6 +100,7 @@ function tryComplete(quorum: Quorum, fetch: ParkedFetch, mustRespond: boolean): 
     respondEmpty(quorum, token, context, error === ErrorCode.NONE ? ErrorCode.INVALID_REQUEST : error);
     return true;
   }
+
   const validity = validateEnd(log, fetchOffset, fetch.lastFetchedEpoch);
   if (validity.kind === 'valid' && replica.id >= 0) onReplicaFetched(quorum, role, fetch);
   const data = partitionData(quorum, ErrorCode.NONE, role.highWatermark);
@@ -108,9 +111,11 @@ function tryComplete(quorum: Quorum, fetch: ParkedFetch, mustRespond: boolean): 
     const { epoch, offset } = validity.id;
     data.snapshotId = { epoch, endOffset: BigInt(offset) };
   }
+
   const hasRecords = validity.kind === 'valid' && fetchOffset < log.endOffset;
   const hasUpdate = hasRecords || validity.kind !== 'valid' || fetch.highWatermark < (role.highWatermark ?? -1);
   if (!hasUpdate && !mustRespond) return false;
+
   const bytes = hasRecords ? { kind: 'log' as const, offset: fetchOffset, maxBytes } : null;
   quorum.respond(token, { apiKey: ApiKey.FETCH, message: fetchResponse(quorum, context, data) }, bytes);
   return true;

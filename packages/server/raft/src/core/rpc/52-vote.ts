@@ -26,20 +26,24 @@ export function handleVoteRequest(quorum: Quorum, request: VoteRequest, context:
   if (!quorum.isClusterId(request.clusterId)) {
     return newVoteResponse({ errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID });
   }
+
   const partition = onlyPartition(request.topics);
   if (partition === null) return newVoteResponse({ errorCode: ErrorCode.INVALID_REQUEST });
   const { replicaId, replicaEpoch, lastOffsetEpoch, preVote } = partition;
   const respond = (errorCode: ErrorCode, voteGranted = false) => voteResponse(quorum, context, errorCode, voteGranted);
+
   // A candidate's epoch is new, so the candidate's log cannot contain that epoch yet. A pre-vote names the current epoch, which the sender's log may already contain.
   const isPossible = preVote ? lastOffsetEpoch <= replicaEpoch : lastOffsetEpoch < replicaEpoch;
   const lastOffset = Number(partition.lastOffset);
   if (lastOffset < 0 || lastOffsetEpoch < 0 || !isPossible) return respond(ErrorCode.INVALID_REQUEST);
+
   const error = quorum.voterRequestError(replicaId, replicaEpoch);
   if (error !== ErrorCode.NONE) return respond(error);
   if (replicaEpoch > quorum.epoch) quorum.becomeUnattached(replicaEpoch);
   if (!quorum.isAddressee(replicaKey(request.voterId, partition.voterDirectoryId))) {
     return respond(ErrorCode.INVALID_VOTER_KEY);
   }
+
   const candidate = replicaKey(replicaId, partition.replicaDirectoryId);
   const isGranted = quorum.role.canGrantVote(candidate, quorum.isUpToDate(lastOffsetEpoch, lastOffset), preVote);
   const isFirst = quorum.role.votedKey === null;
@@ -54,14 +58,17 @@ export function handleVoteResponse(quorum: Quorum, response: VoteResponse, sourc
     quorum.becomeCandidate();
     return 'retry';
   }
+
   const partition = response.errorCode === ErrorCode.NONE ? onlyPartition(response.topics) : null;
   if (partition === null) return 'backOff';
+
   const { leaderId, leaderEpoch, voteGranted, errorCode } = partition;
   const endpoints = endpointsOf(response.nodeEndpoints, leaderId, quorum.options.listener);
   const outcome = handleCommonResponse(quorum, errorCode, { leaderId, epoch: leaderEpoch, endpoints });
   if (outcome !== null) return outcome;
   if (errorCode !== ErrorCode.NONE) return 'backOff';
   if (role !== quorum.role || (role.kind !== 'prospective' && role.kind !== 'candidate')) return 'retry';
+
   role.election.record(source.nodeId, voteGranted);
   quorum.maybeWin();
   if (role.kind === 'prospective' && role.election.isRejected) leaveProspective(quorum);

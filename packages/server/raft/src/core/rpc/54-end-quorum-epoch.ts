@@ -31,11 +31,14 @@ export function handleEndQuorumEpochRequest(
   if (!quorum.isClusterId(request.clusterId)) {
     return newEndQuorumEpochResponse({ errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID });
   }
+
   const partition = onlyPartition(request.topics);
   if (partition === null) return newEndQuorumEpochResponse({ errorCode: ErrorCode.INVALID_REQUEST });
+
   const { leaderId, leaderEpoch } = partition;
   const error = quorum.voterRequestError(leaderId, leaderEpoch);
   if (error !== ErrorCode.NONE) return epochResponse(quorum, context, error);
+
   const leader = { leaderId, epoch: leaderEpoch, endpoints: request.leaderEndpoints };
   if (contradicts(quorum, leader)) return epochResponse(quorum, context, ErrorCode.INVALID_REQUEST);
   followIfNewer(quorum, leader);
@@ -43,6 +46,7 @@ export function handleEndQuorumEpochRequest(
   if (role.kind === 'follower' && role.leaderId === leaderId) {
     role.fetchDeadlineMs = quorum.nowMs + electionBackoffMs(quorum, candidatesOf(partition));
   }
+
   return epochResponse(quorum, context, ErrorCode.NONE);
 }
 
@@ -58,6 +62,7 @@ export function handleEndQuorumEpochResponse(
     if (role.kind === 'resigned' && quorum.shutdownDeadlineMs !== null) role.onAcknowledged(source.nodeId);
     return 'backOff';
   }
+
   const { leaderId, leaderEpoch, errorCode } = partition;
   const endpoints = endpointsOf(response.nodeEndpoints, leaderId, quorum.options.listener);
   const outcome = handleCommonResponse(quorum, errorCode, { leaderId, epoch: leaderEpoch, endpoints });

@@ -39,15 +39,18 @@ export function handleFetchSnapshotRequest(
 ): FetchSnapshotResult {
   const reject = (errorCode: ErrorCode) => ({ message: newFetchSnapshotResponse({ errorCode }), bytes: null });
   if (!quorum.isClusterId(request.clusterId)) return reject(ErrorCode.INCONSISTENT_CLUSTER_ID);
+
   const [topic] = request.topics;
   const [requested] = topic?.partitions ?? [];
   if (topic === undefined || requested === undefined || request.topics.length !== 1 || topic.partitions.length !== 1) {
     return reject(ErrorCode.INVALID_REQUEST);
   }
+
   const respond = (data: FetchSnapshotResponsePartitionSnapshot, bytes: FetchSnapshotResult['bytes'] = null) => ({
     message: snapshotResponse(quorum, context, topic.name, data),
     bytes,
   });
+
   if (topic.name !== CLUSTER_METADATA_TOPIC || requested.partition !== 0) {
     const data = newFetchSnapshotResponsePartitionSnapshot({
       index: requested.partition,
@@ -56,16 +59,19 @@ export function handleFetchSnapshotRequest(
     });
     return respond(data);
   }
+
   const data = partitionSnapshot(quorum, 0);
   const fail = (errorCode: ErrorCode) => respond({ ...data, errorCode });
   const error = quorum.leaderRequestError(requested.currentLeaderEpoch);
   const { role, log } = quorum;
   if (error !== ErrorCode.NONE || role.kind !== 'leader') return fail(error);
+
   const id = { offset: Number(requested.snapshotId.endOffset), epoch: requested.snapshotId.epoch };
   const size = log.snapshotSizeInBytes(id);
   // The bootstrap snapshot is never served. Each replica has its own, and the first leader writes the content of its bootstrap snapshot to the log.
   if (size === null || compareOffsetAndEpoch(id, BOOTSTRAP_SNAPSHOT_ID) === 0)
     return fail(ErrorCode.SNAPSHOT_NOT_FOUND);
+
   const position = Number(requested.position);
   if (position < 0 || position >= size) return fail(ErrorCode.POSITION_OUT_OF_RANGE);
   if (request.replicaId >= 0)
@@ -83,16 +89,20 @@ export function handleFetchSnapshotResponse(quorum: Quorum, response: FetchSnaps
   if (response.errorCode !== ErrorCode.NONE || topic?.name !== CLUSTER_METADATA_TOPIC || data?.index !== 0) {
     return 'backOff';
   }
+
   const { leaderId, leaderEpoch } = data.currentLeader;
   const errorCode = data.errorCode;
   const endpoints = endpointsOf(response.nodeEndpoints, leaderId, quorum.options.listener);
   const outcome = handleCommonResponse(quorum, errorCode, { leaderId, epoch: leaderEpoch, endpoints });
   if (outcome !== null) return outcome;
+
   const { role } = quorum;
   if (role.kind !== 'follower' || role.fetchingSnapshot === null) return 'retry';
+
   const isGone =
     errorCode === ErrorCode.SNAPSHOT_NOT_FOUND || data.snapshotId.endOffset < 0n || data.snapshotId.epoch < 0;
   if (errorCode !== ErrorCode.NONE && !isGone) return 'backOff';
+
   if (isGone || !isExpected(role.fetchingSnapshot, data)) {
     // The leader has a newer snapshot. Abandon this snapshot, and the response to the next fetch will name the newer one.
     role.fetchingSnapshot = null;
@@ -100,6 +110,7 @@ export function handleFetchSnapshotResponse(quorum: Quorum, response: FetchSnaps
   } else {
     appendChunk(quorum, role, role.fetchingSnapshot, data);
   }
+
   role.onFetched(quorum.nowMs);
   return 'retry';
 }

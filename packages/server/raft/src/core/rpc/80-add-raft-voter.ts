@@ -45,6 +45,7 @@ export function handleAddRaftVoterRequest(
     const message = `The given id "${request.clusterId}" doesn't match the cluster id "${clusterId}"`;
     return reject(ErrorCode.INCONSISTENT_CLUSTER_ID, message);
   }
+
   const error = quorum.leaderRequestError(quorum.epoch);
   const { role, history, connections, nowMs } = quorum;
   if (error !== ErrorCode.NONE || role.kind !== 'leader') {
@@ -52,10 +53,12 @@ export function handleAddRaftVoterRequest(
     const message = newAddRaftVoterResponse({ errorCode: error, errorMessage: null });
     return { apiKey: ApiKey.ADD_RAFT_VOTER, message };
   }
+
   const voterKey = replicaKey(request.voterId, request.voterDirectoryId);
   if (voterKey.id < 0 || voterKey.directoryId === null) {
     return reject(ErrorCode.INVALID_REQUEST, "Add voter request didn't include a valid voter");
   }
+
   const endpoints = request.listeners.map(({ name, host, port }) => ({ name, host, port }));
   const address = addressOf(voterKey.id, endpoints, listener);
   if (address === null) {
@@ -64,18 +67,22 @@ export function handleAddRaftVoterRequest(
       `for the default listener ListenerName(${listener})`;
     return reject(ErrorCode.INVALID_REQUEST, message);
   }
+
   const rejection = voterChangeRejection(quorum, role, 'adding');
   if (rejection !== null) return reject(rejection.errorCode, rejection.message);
+
   const { voters } = history;
   if (voters.get(voterKey.id) !== undefined) {
     const known = [...voters].map(({ key }) => describeReplica(key)).join(', ');
     const message = `The voter id for ${describeReplica(voterKey)} is already part of the set of voters [${known}].`;
     return reject(ErrorCode.DUPLICATE_VOTER, message);
   }
+
   if (connections.readyAtMs(address, nowMs) > nowMs) {
     const message = `New voter ${describeReplica(voterKey)} is not ready to receive requests`;
     return reject(ErrorCode.REQUEST_TIMED_OUT, message);
   }
+
   quorum.send(address, { apiKey: ApiKey.API_VERSIONS, message: newApiVersionsRequest(CLIENT) });
   role.pendingChange = {
     kind: 'add',
@@ -117,6 +124,7 @@ function addVoter(
   const { voterKey: key, endpoints } = change;
   const feature = supportedFeatures.find(({ name }) => name === KRAFT_VERSION);
   const range = { min: feature?.minVersion ?? 0, max: feature?.maxVersion ?? 0 };
+
   const { kraftVersion } = history;
   if (feature === undefined || range.min > kraftVersion || range.max < kraftVersion) {
     const text = `(min: ${range.min}, max: ${range.max}${feature === undefined ? ')' : ''}`;
@@ -126,11 +134,13 @@ function addVoter(
     completeVoterChange(quorum, role, ErrorCode.INVALID_REQUEST, message);
     return;
   }
+
   if (!role.isCaughtUp(key, nowMs)) {
     const message = `Aborted add voter operation for ${describeReplica(key)} since it is lagging behind`;
     completeVoterChange(quorum, role, ErrorCode.REQUEST_TIMED_OUT, message);
     return;
   }
+
   writeVoters(quorum, change, history.voters.with({ key, endpoints, kraftVersions: range }));
   if (!change.ackWhenCommitted) respondToVoterChange(quorum, change, ErrorCode.NONE, null);
 }

@@ -30,6 +30,7 @@ export function handleRemoveRaftVoterRequest(
     const message = `The given id "${request.clusterId}" doesn't match the cluster id "${clusterId}"`;
     return reject(ErrorCode.INCONSISTENT_CLUSTER_ID, message);
   }
+
   const error = quorum.leaderRequestError(quorum.epoch);
   const { role, history, nowMs } = quorum;
   if (error !== ErrorCode.NONE || role.kind !== 'leader') {
@@ -37,12 +38,15 @@ export function handleRemoveRaftVoterRequest(
     const message = newRemoveRaftVoterResponse({ errorCode: error, errorMessage: null });
     return { apiKey: ApiKey.REMOVE_RAFT_VOTER, message };
   }
+
   const voterKey = replicaKey(request.voterId, request.voterDirectoryId);
   if (voterKey.id < 0 || voterKey.directoryId === null) {
     return reject(ErrorCode.INVALID_REQUEST, "Remove voter request didn't include a valid voter");
   }
+
   const rejection = voterChangeRejection(quorum, role, 'removing');
   if (rejection !== null) return reject(rejection.errorCode, rejection.message);
+
   const { voters } = history;
   const known = voters.get(voterKey.id);
   if (known === undefined || !isSameReplica(known.key, voterKey) || voters.size === 1) {
@@ -50,6 +54,7 @@ export function handleRemoveRaftVoterRequest(
     const message = `Cannot remove voter ${describeReplica(voterKey)} from the set of voters [${keys}]`;
     return reject(ErrorCode.VOTER_NOT_FOUND, message);
   }
+
   role.pendingChange = {
     kind: 'remove',
     token,

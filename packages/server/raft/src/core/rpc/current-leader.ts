@@ -29,6 +29,7 @@ export function handleCommonResponse(quorum: Quorum, errorCode: ErrorCode, leade
   if (quorum.isStaleEpoch(leader.epoch) || errorCode === ErrorCode.UNKNOWN_LEADER_EPOCH) return 'backOff';
   const isStale = errorCode === ErrorCode.FENCED_LEADER_EPOCH || errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER;
   if (leader.epoch > epoch || isStale) return followIfNewer(quorum, leader) ? 'retry' : 'backOff';
+
   const { leaderId, leaderEndpoints } = quorum.role;
   const isUnknown = leaderId === null || (leaderEndpoints.length === 0 && leaderId !== quorum.local.key.id);
   if (leader.leaderId >= 0 && isUnknown) {
@@ -36,6 +37,7 @@ export function handleCommonResponse(quorum: Quorum, errorCode: ErrorCode, leade
     // An observer may discover the leader and receive records in the same response, so the API must still handle the rest of a successful response.
     return errorCode === ErrorCode.NONE ? null : 'retry';
   }
+
   switch (errorCode) {
     case ErrorCode.BROKER_NOT_AVAILABLE:
     case ErrorCode.INVALID_REQUEST:

@@ -72,10 +72,12 @@ class RaftSimulation {
     this.#network = new SimulatedNetwork(this.#time, random);
     this.#network.onDelivery = (text) => this.#trace(text);
     this.#isStatic = random.int(4) === 0;
+
     const voterCount = 1 + random.int(5);
     const observerCount = random.int(3);
     const voterIds = Array.from({ length: voterCount }, (_, index) => index + 1);
     const ids = Array.from({ length: voterCount + observerCount }, (_, index) => index + 1);
+
     this.#nodes = ids.map(
       (id) =>
         new SimulatedNode({
@@ -155,6 +157,7 @@ class RaftSimulation {
       const reached = this.#nodes.map(({ state }) => state?.stable.endOffset ?? 0);
       return Math.min(...reached) > before && this.#leaderOf() !== null;
     };
+
     while (!isSettled()) {
       if (this.#time.nowMs >= deadlineMs) {
         const states = this.#nodes.map(
@@ -310,10 +313,12 @@ class RaftSimulation {
     const leader = this.#leaderOf();
     const { id, options, directoryId } = this.#pick();
     if (leader === null) return;
+
     const raft = leader.raft!;
     // Removing a voter while another one has lost its disk could leave the quorum without a majority.
     if (!this.#haveDisks(raft.voters)) return;
     this.#trace(`change voter ${id} at ${leader.id}`);
+
     if (raft.voters.get(id) !== undefined) {
       if (raft.voters.size <= 1) return;
       const request = newRemoveRaftVoterRequest({ clusterId: null, voterId: id, voterDirectoryId: directoryId });

@@ -79,6 +79,7 @@ export class SimulatedNetwork {
       if (this.#random.int(2) === 0) reject(new TransportError('REFUSED', 'connection refused'));
       return;
     }
+
     this.onDelivery(`${from}>${to} ${request.apiKey}`);
     void receiver.receive(structuredClone(request)).then((response) => {
       this.#pass(to, from, () => {

@@ -103,6 +103,7 @@ export class SimulatedNode {
     this.#epoch = 0;
     const state = new SimulatedStateMachine(this.id, book);
     const process = { isAlive: true, isStopping: false };
+
     const raft = new RaftNode(
       {
         nodeId: this.id,
@@ -127,6 +128,7 @@ export class SimulatedNode {
       },
       state,
     );
+
     const receive = (request: RaftRequest): Promise<RaftResponse> => receiveBy(raft, request);
     this.#process = Object.assign(process, { clock, raft, state, receive });
     network.plugIn(this.id, this.#process);

@@ -110,6 +110,7 @@ export class DiskCache {
         if (clock.monotonicMs() < this.#pausedUntilMs || !(await work(key, index))) return false;
       return true;
     };
+
     try {
       return await withDeadline(clock, TIMEOUT_MS, all(), () => {
         throw new Error(`no response within ${TIMEOUT_MS} ms`);

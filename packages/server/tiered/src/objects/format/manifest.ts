@@ -63,6 +63,7 @@ export function encodeManifest(
   const { topic, topicId, partition, id, startOffset, size } = segment;
   const overhead = encryption === undefined ? 0 : IV_SIZE + TAG_SIZE;
   const original = { originalChunkSize: chunkSize, originalFileSize: size };
+
   const chunkIndex = isCompressed
     ? { type: 'variable', ...original, transformedChunks: encodeChunkSizes(blocks.map((block) => block.size)) }
     : {
@@ -73,6 +74,7 @@ export function encodeManifest(
       };
   const checksums = Buffer.alloc(4 * blocks.length);
   for (const [index, { checksum }] of blocks.entries()) checksums.writeUInt32BE(checksum, 4 * index);
+
   const manifest = {
     version: '1',
     chunkIndex,
@@ -88,6 +90,7 @@ export function encodeManifest(
       crc32c: { log: checksums.toString('base64'), ...byKind((kind) => indexes[kind]?.checksum ?? null) },
     },
   };
+
   return Buffer.from(JSON.stringify(manifest));
 }
 
@@ -100,6 +103,7 @@ export function decodeSummary(bytes: Buffer, startOffset: number): SegmentSummar
   integerIn(metadata, 'startOffset', startOffset, startOffset);
   const endOffset = integerIn(metadata, 'endOffset', startOffset, Number.MAX_SAFE_INTEGER);
   const starts = fieldsOf(metadata['segmentLeaderEpochs']);
+
   // JavaScript enumerates integer keys in ascending order, so the epochs are sorted.
   const epochs = Object.keys(starts).map((epoch) => ({
     epoch: Number(epoch),
@@ -109,6 +113,7 @@ export function decodeSummary(bytes: Buffer, startOffset: number): SegmentSummar
     epochs.length > 0 && epochs.every(({ epoch }) => Number.isInteger(epoch) && epoch >= 0),
     'it has no leader epochs',
   );
+
   return {
     nextOffset: endOffset + 1,
     size: integerIn(fieldsOf(chunkIndex), 'originalFileSize', 0, 2 ** 31),
@@ -128,6 +133,7 @@ export function decodeManifest(bytes: Buffer, segment: StoredSegment, unwrap: (k
   const chunkSize = integerIn(chunks, 'originalChunkSize', 1, 2 ** 30);
   const fileSize = integerIn(chunks, 'originalFileSize', segment.size, segment.size);
   const overhead = encryption == null ? 0 : IV_SIZE + TAG_SIZE;
+
   const positions = positionsOf(chunks, chunkSize, fileSize, compression === true, overhead);
   const blockSize = positions === undefined ? PAGE_SIZE : chunkSize;
   const { crc32c } = fieldsOf(remoteLogSegmentMetadata);
@@ -137,6 +143,7 @@ export function decodeManifest(bytes: Buffer, segment: StoredSegment, unwrap: (k
     checksums === undefined || checksums.length === 4 * Math.ceil(fileSize / blockSize),
     'its checksums do not fit its chunks',
   );
+
   let position = 0;
   const indexes = byKind((kind): IndexPlace | null => {
     const place = fieldsOf(segmentIndexes)[kind];
@@ -150,6 +157,7 @@ export function decodeManifest(bytes: Buffer, segment: StoredSegment, unwrap: (k
   });
   const { dataKey, aad } = fieldsOf(encryption);
   const key = encryption == null ? undefined : unwrap({ dataKey: String(dataKey), aad: String(aad) });
+
   return {
     fileSize,
     chunkSize,
@@ -175,10 +183,12 @@ function positionsOf(
   );
   if (!isCompressed) integerIn(chunks, 'transformedChunkSize', chunkSize + overhead, chunkSize + overhead);
   if (!isCompressed && overhead === 0) return undefined;
+
   const count = Math.ceil(fileSize / chunkSize);
   check(count <= MAX_CHUNK_COUNT, `it has more than ${MAX_CHUNK_COUNT} chunks`);
   const sizes = isCompressed ? decodeChunkSizes(String(chunks['transformedChunks']), count) : undefined;
   const positions = new Float64Array(count + 1);
+
   for (let index = 0; index < count; index++) {
     const originalSize = Math.min(chunkSize, fileSize - index * chunkSize);
     const size = sizes?.[index] ?? originalSize + overhead;
@@ -186,6 +196,7 @@ function positionsOf(
     check(size > overhead && size <= 1.01 * originalSize + 1024, 'a chunk has an impossible size');
     positions[index + 1] = positions[index]! + size;
   }
+
   return positions;
 }
 

@@ -63,6 +63,7 @@ export function buildCustomMetadata(
     writer.string(value, true);
     return writer.toBytes();
   };
+
   const all = [
     { name: 'REMOTE_SIZE', tag: SIZE_TAG, data: varlongOf(storedSize) },
     { name: 'OBJECT_PREFIX', tag: PREFIX_TAG, data: textOf(prefix) },
@@ -70,6 +71,7 @@ export function buildCustomMetadata(
   ];
   const chosen = all.filter(({ name }) => fields.includes(name));
   if (chosen.length === 0) return null;
+
   const writer = new Writer();
   writer.unknownTaggedFieldsOnly(chosen);
   return writer.toBytes().slice();

@@ -33,6 +33,7 @@ export function decompressInto(frame: readonly Uint8Array[], targets: readonly U
   let missing = targets.reduce((sum, target) => sum + target.length, 0);
   const write = pieceWriter(targets);
   const stream = zlib().createZstdDecompress({ chunkSize: Math.min(PAGE_SIZE, missing + 64) });
+
   return new Promise((resolve, reject) => {
     stream.on('data', (piece: Uint8Array) => {
       missing -= piece.length;

@@ -82,10 +82,12 @@ function read(given: Properties, namePrefix: string): StoreSettings {
   const kinds = Object.keys(BACKEND_CLASSES) as Provider['kind'][];
   const kind = kinds.find((candidate) => BACKEND_CLASSES[candidate] === layout.backendClass);
   if (kind === undefined) throw missing('url', 'to name the store, such as s3://BUCKET/PREFIX or file:///DIRECTORY');
+
   const proxy = [...properties.keys()].find((name) => name.startsWith('storage.proxy.'));
   if (proxy !== undefined) throw new ConfigError(proxy, '[hidden]', 'SOCKS proxies are not supported');
   const provider = { kind, ...readSettings(PROVIDER_TABLES[kind], properties) } as Provider;
   checkProvider(provider);
+
   const keyPairs = keyPairsOf(transforms, properties);
   const known = [layoutSettings, transformSettings, cacheSettings, PROVIDER_TABLES[kind]]
     .flatMap((table): Setting<unknown>[] => Object.values(table))
@@ -123,10 +125,12 @@ function checkProvider(provider: Provider): void {
   const need = ({ kafkaName }: Setting<unknown>, value: unknown, purpose = 'for this kind of store'): void => {
     if (value === undefined) throw missing(kafkaName, purpose);
   };
+
   const exclude = ({ kafkaName }: Setting<unknown>, value: unknown, others: unknown): void => {
     if (value !== undefined && others !== undefined)
       throw new ConfigError(kafkaName, '[hidden]', 'other credentials are set too; keep only one kind');
   };
+
   if (provider.kind === 'file') need(directorySettings.root, provider.root);
   else if (provider.kind === 'gs') {
     need(gcsSettings.bucket, provider.bucket);
@@ -171,12 +175,14 @@ function cacheLimitsOf(properties: Properties): CacheLimits {
   const { cacheClass, cachePath, cacheSize = -1 } = settings;
   if (cacheClass === DISK_CACHE_CLASS && cachePath === undefined)
     throw missing('fetch.chunk.cache.path', 'for a cache on disk');
+
   const sizeOf = (name: 'memorySize' | 'indexCacheSize' | 'manifestCacheLength'): number =>
     settings[name] < 0 ? cacheSettings[name].fallback : settings[name];
   const isMemorySet = properties.has('fetch.chunk.cache.memory.size');
   const memorySize = isMemorySet ? sizeOf('memorySize') : memoryShare(1 / 8, sizeOf('memorySize'));
   const timeOf = (ms: number): number => (ms < 0 ? Number.POSITIVE_INFINITY : ms);
   const hasDisk = cachePath !== undefined && (cacheClass ?? DISK_CACHE_CLASS) === DISK_CACHE_CLASS;
+
   return {
     memorySize: hasDisk || cacheSize < 0 ? memorySize : cacheSize,
     disk: hasDisk ? { directory: cachePath, size: cacheSize < 0 ? 2 ** 30 : cacheSize } : undefined,

@@ -41,6 +41,7 @@ function* impliedBy(text: string, invalid: (reason: string) => ConfigError): Gen
   if (url === null || url.hash !== '' || !isDecodable(url.pathname)) throw invalid(FORMS);
   if (url.username !== '' || url.password !== '')
     throw invalid('must not contain credentials, which have settings of their own');
+
   const name = url.protocol.slice(0, -1);
   if (name === 'file') {
     if (url.host !== '' || url.search !== '') throw invalid(FORMS);
@@ -49,9 +50,11 @@ function* impliedBy(text: string, invalid: (reason: string) => ConfigError): Gen
     return;
   }
   if (!Object.hasOwn(SCHEMES, name) || url.hostname === '' || url.port !== '') throw invalid(FORMS);
+
   const { host, query } = SCHEMES[name]!;
   yield ['storage.backend.class', BACKEND_CLASSES[name as keyof typeof BACKEND_CLASSES]];
   yield [host, url.hostname];
+
   const path = decodeURIComponent(url.pathname).replaceAll(/^\/+|\/+$/g, '');
   if (path !== '') yield ['key.prefix', `${path}/`];
   for (const [parameter, value] of url.searchParams) {

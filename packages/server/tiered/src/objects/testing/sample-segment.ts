@@ -28,6 +28,7 @@ export function sampleSegment(size: number, number = 0, partition = 0): Sample {
   const log = Buffer.alloc(size, random.bytes(1021));
   for (let position = 32; position + 4 <= size; position += 512) log.writeUInt32BE(position, position);
   log.fill(0, 0, Math.min(size, 32));
+
   const indexes = {
     offset: random.bytes(80),
     timestamp: random.bytes(120),
@@ -38,6 +39,7 @@ export function sampleSegment(size: number, number = 0, partition = 0): Sample {
   const id = `s${String(number).padStart(20, '0')}A` as Uuid;
   const topicId = 'lZ6vvmajTWKDBUTV6SQAtQ' as Uuid;
   const startOffset = 1000 * number;
+
   const summary = {
     nextOffset: startOffset + 10,
     maxTimestamp: 1,

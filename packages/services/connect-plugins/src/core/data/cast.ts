@@ -51,12 +51,14 @@ function toDouble({ schema, value }: Data): number {
 export function cast(data: Data, type: CastType): unknown {
   const { schema, value } = data;
   if (value === null) return null;
+
   const isPrimitive =
     typeof value !== 'object' || value instanceof WholeFloat || (value instanceof Decimal && schema !== undefined);
   if (!isPrimitive && !(value instanceof Uint8Array && type === 'string'))
     throw new DataError(
       `Cast transformation does not support casting from ${schema?.type ?? kindOf(value)} to ${type}`,
     );
+
   switch (type) {
     case 'string': {
       const timeMs = timeMsOf(schema, value);

@@ -77,11 +77,14 @@ export class EnvelopeReader {
       const value = this.#reader.read(last.schema, cursor);
       if (cursor.takes('}')) return { schema: last.schema, value };
     }
+
     const cursor = createCursor(bytes);
     if (cursor.peek() !== 'OBJECT') throw new DataError(NO_ENVELOPE);
+
     const parts = new Map(members(cursor, () => cursor.skip())) as Map<string, string>;
     const [text, payload] = [parts.get('schema'), parts.get('payload')];
     if (parts.size !== 2 || text === undefined || payload === undefined) throw new DataError(NO_ENVELOPE);
+
     const known = this.#byText.get(text) ?? this.#learn(text);
     this.#lastOfTopic.set(topic, known);
     return { schema: known.schema, value: this.#reader.read(known.schema, new JsonCursor(payload)) };

@@ -88,6 +88,7 @@ export class JsonReader {
 
   #present(schema: Schema, field: string | undefined): ReadPresent {
     if (schema.name === LogicalType.decimal) return decimal(schema);
+
     switch (schema.type) {
       case 'string':
         return (cursor, kind) => (kind === 'STRING' ? cursor.string() : undefined);
@@ -135,6 +136,7 @@ export class JsonReader {
     }));
     const size = decodedSizeOf(fields);
     const byName = new Map(fields.map((field) => [field.name, field]));
+
     return (cursor, kind) => {
       if (kind !== 'OBJECT') return undefined;
       addDecodedSize(size);

@@ -122,6 +122,7 @@ export class JsonWriter {
       const scale = scaleOf(schema);
       return (value: Decimal) => base64(decimalBytes(value, scale));
     }
+
     switch (schema.type) {
       case 'string':
         return quoted;

@@ -29,12 +29,14 @@ export function avroFormat(settings: AvroSettings, logger: Logger): ConnectForma
   };
   const compiler = new AvroWriterCompiler(mapping, defaultWarning(logger, KEEP_NULLS));
   const [input, output] = [new AvroInput(), new AvroOutput()];
+
   const withLength = (bytes: Uint8Array): Buffer => {
     output.start(NO_PREFIX);
     output.long(bytes.length);
     output.bytes(bytes);
     return output.finish();
   };
+
   return {
     type: 'AVRO',
     schemaText: (schema) => avroSchemaText(schema, mapping),

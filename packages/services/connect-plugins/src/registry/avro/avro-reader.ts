@@ -247,13 +247,16 @@ export class AvroTypeMapper {
         schema: withDetails(members[0]!.schema, { optional }),
         read: choice(mapped.map((member) => member?.read ?? (() => null))),
       };
+
     if (new Set(members.map(({ name }) => name)).size < members.length)
       throw new DataError(
         'Multiple union schemas map to the Connect union field name. Set enhanced.avro.schema.support=true.',
       );
+
     const fields = members.map(({ name, schema }) => ({ name, schema: { ...schema, optional: true } }));
     const size = decodedSizeOf(members);
     const nulls = Object.fromEntries(members.map(({ name }) => [name, null]));
+
     return {
       schema: withDetails(schemaOf.struct(fields, { name: UNION }), { optional }),
       read: choice(

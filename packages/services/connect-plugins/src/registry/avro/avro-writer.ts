@@ -102,10 +102,12 @@ export class AvroWriterCompiler {
       if (avroTypeName(type) === ANYTHING) return (output, value) => writeAnything(output, value, 0);
       throw new DataError(`A value without a schema does not fit the Avro type ${avroTypeName(type)}`);
     }
+
     const [fits, write] = [typeCheckOf(schema), this.#branch(schema, type, field)];
     const nullAt = type.type === 'union' ? type.branches.findIndex((branch) => branch.type === 'null') : -1;
     const keepsNull = this.#mapping.replacesNullWithDefault === false && schema.optional;
     const fallback = keepsNull ? null : (schema.defaultValue ?? null);
+
     return (output, given) => {
       const value = given ?? fallback;
       if (value === null) {
@@ -148,6 +150,7 @@ export class AvroWriterCompiler {
     if (type.type === 'union' || !TARGETS[schema.type].includes(type.type)) throw mismatch(schema, type, field);
     const [logical, wanted] = [LOGICAL_TYPES.get(schema.name), type.properties.get('logicalType')];
     if (logical !== undefined && wanted !== undefined && wanted !== logical) throw mismatch(schema, type, field);
+
     // Use the target's scale even if Avro considers it invalid, such as a negative one.
     if (schema.name === LogicalType.decimal)
       return decimalWriter(
@@ -155,18 +158,21 @@ export class AvroWriterCompiler {
         type,
         field,
       );
+
     if (schema.type === 'struct' && type.type === 'record') return this.#record(schema, type);
     if (schema.type === 'map') return this.#map(schema, type, field);
     if (schema.type === 'array' && type.type === 'array') {
       const write = this.compile(schema.items, type.items, field);
       return (output, items: unknown[]) => writeBlock(output, items.length, items, write);
     }
+
     if (type.type === 'enum')
       return (output, symbol: string) => {
         if (!type.symbols.includes(symbol))
           throw new DataError(`The value is not a symbol of the enum ${type.fullName}${inField(field)}`);
         output.long(type.symbols.indexOf(symbol));
       };
+
     return type.type === 'fixed' ? fixedWriter(type.size, field) : PRIMITIVES[type.type]!;
   }
 
@@ -188,6 +194,7 @@ export class AvroWriterCompiler {
     const unpaired = new Map(
       schema.fields.map((field) => [this.#mapping.scrubsNames ? scrubbed(field.name) : field.name, field]),
     );
+
     const writes = type.fields.map((target): Write<Fields> => {
       const source = unpaired.get(target.name);
       unpaired.delete(target.name);
@@ -203,10 +210,12 @@ export class AvroWriterCompiler {
       const bytes = encodedDefault(target.type, target.default);
       return (output) => output.bytes(bytes);
     });
+
     if (unpaired.size > 0)
       throw new DataError(
         `The Avro record ${type.fullName} lacks these fields of the value: ${[...unpaired.keys()].join(', ')}`,
       );
+
     return (output, struct) => {
       for (const write of writes) write(output, struct);
     };

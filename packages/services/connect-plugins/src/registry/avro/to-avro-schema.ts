@@ -95,6 +95,7 @@ class SchemaMapper {
     if (schema.type === 'array') return { type: 'array', items: this.typeOf(schema.items) };
     if (schema.type === 'map') return this.#map(schema);
     if (schema.type === 'struct') return this.#record(schema);
+
     if (schema.type === 'string' && this.#mapping.isEnhanced && parameters[ENUM] !== undefined) {
       const short = name?.split('.').at(-1);
       const symbols = symbolsOf(schema, ENUM).map(([symbol]) => symbol);
@@ -104,12 +105,14 @@ class SchemaMapper {
         default: parameters[ENUM_DEFAULT + short],
       }));
     }
+
     const digits =
       name === LogicalType.decimal
         ? { scale: scaleOf(schema), precision: Number(parameters[PRECISION] ?? DEFAULT_PRECISION) }
         : {};
     if (schema.type !== 'bytes' || name === undefined || parameters[FIXED_SIZE] === undefined)
       return { type: AVRO_TYPES[schema.type], ...digits };
+
     const fullName = name === LogicalType.decimal ? this.#generateName(name, parameters) : name;
     return this.#named('fixed', fullName, () => ({ size: Number(parameters[FIXED_SIZE]), ...digits }));
   }
@@ -199,6 +202,7 @@ class SchemaMapper {
     if (schema.type === 'float32') return WholeFloat.orNumber(shortestFloat(value as number));
     if (schema.type === 'float64') return WholeFloat.orNumber(value as number);
     if (schema.type === 'array') return (value as unknown[]).map((item) => this.#json(schema.items, item));
+
     if (schema.type === 'map') {
       const entries = Array.from(value as Map<unknown, unknown>, ([key, part]) => [
         this.#json(schema.keys, key),
@@ -209,6 +213,7 @@ class SchemaMapper {
         : entries.map(([key, part]) => ({ key, value: part }));
     }
     if (schema.type !== 'struct') return value;
+
     const entries = schema.fields.map(({ name, schema: part }) => [
       this.#name(name),
       this.#json(part, fieldOf(value as Fields, name) ?? part.defaultValue),

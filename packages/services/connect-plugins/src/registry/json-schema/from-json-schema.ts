@@ -54,6 +54,7 @@ export class JsonSchemaMapper {
 
   map(node: JsonNode | undefined): Schema {
     if (!isJsonObject(node)) throw new DataError('A subschema has no type');
+
     return this.#guard.within(node, () => {
       if (node.has('$ref')) return this.map(this.#references.targetOf(node)?.target);
       const shape = this.#shape(node);
@@ -82,6 +83,7 @@ export class JsonSchemaMapper {
       const rest = [...node].filter(([keyword]) => !ANNOTATIONS.includes(keyword));
       return this.#union(type.map((one) => new Map([...rest, ['type', one]])));
     }
+
     const symbols = node.has('const') ? [node.get('const')!] : listOf(node.get('enum'));
     if (symbols.length > 0 && symbols.every((symbol) => symbol === null || typeof symbol === 'string'))
       return enumOf(symbols);
@@ -91,6 +93,7 @@ export class JsonSchemaMapper {
       return {
         type: NUMBER_TYPES.find((known) => known === connectType) ?? (type === 'integer' ? 'int64' : 'float64'),
       };
+
     if (type === 'array') return this.#array(node);
     if (connectType === 'map' || (!node.has('properties') && isJsonObject(node.get('additionalProperties'))))
       return schemaOf.map(schemaOf.string(), this.map(node.get('additionalProperties')));

@@ -45,6 +45,7 @@ export const readerDialect: ReaderDialect = (schema, compile) => {
     const branches = schema.fields.map((field) => ({ ...field, read: compile(field.schema) }));
     const nulls = Object.fromEntries(branches.map(({ name }) => [name, null]));
     const size = decodedSizeOf(branches);
+
     return (cursor, kind) => {
       addDecodedSize(size);
       const text = cursor.skip();
@@ -62,6 +63,7 @@ export const readerDialect: ReaderDialect = (schema, compile) => {
       return undefined;
     };
   }
+
   const entries = schema.type === 'map' ? entriesSchema(schema) : undefined;
   const read = entries && compile(entries);
   return (

@@ -25,6 +25,7 @@ export function jsonSchemaFormat(settings: JsonSchemaSettings, logger: Logger): 
   const textOf = jsonSchemaMapper(settings, writer);
   const validatorOf = (schema: ParsedSchema) =>
     settings['json.fail.invalid.schema'] ? jsonValidator(schema as JsonSchema) : undefined;
+
   const toConnectSchema = (written: JsonSchema): Schema | undefined => {
     try {
       return new JsonSchemaMapper(written, settings, reader).map(written.root);
@@ -37,6 +38,7 @@ export function jsonSchemaFormat(settings: JsonSchemaSettings, logger: Logger): 
       return undefined;
     }
   };
+
   return {
     type: 'JSON',
     schemaText: (schema) => schema && textOf(schema),

@@ -20,6 +20,7 @@ function messageNameFor(schema: Schema, file: ProtobufSchema): string {
 
 export function protobufFormat(settings: ProtobufSettings, logger: Logger): ConnectFormat {
   const compiler = new ProtobufWriterCompiler(settings, logger);
+
   return {
     type: 'PROTOBUF',
     schemaText: (schema) => schema && protoFileText(schema, settings),

@@ -146,10 +146,12 @@ export class MessageMapper {
     const fieldReaders = this.#guard.within(message, () =>
       message.fields.map((field) => this.#guard.within(field, () => this.#fieldReader(field))),
     );
+
     const columnOf = (field: DescField): Column => {
       const index = message.fields.indexOf(field);
       return { name: field.name, schema: fieldReaders[index]!.schema, pick: (values) => values[index] };
     };
+
     const unions = message.oneofs.flatMap((oneof, index): Column[] => {
       const members = oneof.fields.map(columnOf);
       if (this.#settings['flatten.unions']) return members;
@@ -162,6 +164,7 @@ export class MessageMapper {
         members.some((member) => member.pick(values) !== null) ? structValue(members, values) : null;
       return [{ name, schema: { ...schema, optional: true }, pick }];
     });
+
     const columns = [...unions, ...message.fields.filter((field) => field.oneof === undefined).map(columnOf)];
     const [read, size] = [messageReader(fieldReaders), decodedSizeOf(message.fields)];
     return {
@@ -199,6 +202,7 @@ export class MessageMapper {
       const item = this.#value(field, paramsOf(field));
       return list(field.number, wireTypeOf(field), item, schemaOf.array({ ...item.schema, optional: true }));
     }
+
     const [keys, values] = parts.map((part) => this.#fieldReader(part)) as [FieldReader, FieldReader];
     const name =
       field.fieldKind === 'map'
@@ -208,6 +212,7 @@ export class MessageMapper {
             .replace(/(?<!^)[A-Z]/g, '_$&')
             .toLowerCase();
     const [schema, read] = [schemaOf.map(keys.schema, values.schema, { name }), messageReader([keys, values])];
+
     const entries = list(
       field.number,
       WireType.LengthDelimited,

@@ -129,6 +129,7 @@ export class ProtobufWriterCompiler {
       wireTypeOf(target),
     ];
     const rejectsNull = schema.items.optional === true && (schema.items.defaultValue ?? null) === null;
+
     return (writer, items) => {
       if (rejectsNull && items.includes(null))
         throw new DataError(

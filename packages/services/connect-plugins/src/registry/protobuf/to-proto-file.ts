@@ -105,6 +105,7 @@ class FileBuilder {
       if (!nested.has(name)) nested.set(name, text());
       return name;
     };
+
     const logical = LOGICAL_MESSAGES.get(schema.name);
     if (logical !== undefined) return this.#imported(...logical);
     if (schema.type === 'struct') {
@@ -112,6 +113,7 @@ class FileBuilder {
       const name = short === fieldName ? `${short}Message` : short;
       return define(name, () => this.#message(name, schema.fields));
     }
+
     if (schema.type === 'map') {
       const name = `${this.#shortName(schema.name).replace(/(?:^|_)([a-z])/g, (_, letter: string) => letter.toUpperCase())}Entry`;
       return define(name, () =>
@@ -121,6 +123,7 @@ class FileBuilder {
         ]),
       );
     }
+
     if (schema.parameters?.[ENUM] !== undefined) {
       const name = this.#shortName(schema.parameters[ENUM]);
       const symbols = symbolsOf(schema, ENUM).map(
@@ -128,6 +131,7 @@ class FileBuilder {
       );
       return define(name, () => `enum ${name} {\n${symbols.join('\n')}\n}`);
     }
+
     const isWrapped = this.#settings['wrapper.for.nullables'] && schema.optional && !isInOneof;
     return isWrapped
       ? this.#imported(wrapperNameOf(schema), 'google/protobuf/wrappers.proto')

@@ -29,6 +29,7 @@ function parseArray(text: string, delimiter: string, parse: (text: string) => un
 
 export function arrayType(element: ColumnType, allowsNulls: boolean, delimiter = ','): ColumnType {
   const { type, name } = element.schema;
+
   // The value for an unchanged TOAST array. As in Debezium, a numeric array gets one element for each byte of the placeholder.
   const placeholder = (bytes: Buffer): unknown[] => {
     if (type === 'int64') return Array.from(new Int8Array(bytes), BigInt);
@@ -36,6 +37,7 @@ export function arrayType(element: ColumnType, allowsNulls: boolean, delimiter =
     if (element.placeholder !== undefined) return [element.placeholder(bytes)];
     return [type === 'string' && name !== undefined ? String(bytes) : element.parse(element.zero)];
   };
+
   return {
     schema: schemaOf.array({ ...element.schema, optional: allowsNulls }),
     parse: (text) => {

@@ -28,6 +28,7 @@ export function parseDateTime(text: string): DateTimeFields {
     moment.day = twoDigits(text, dash + 4);
     at = dash + 7;
   }
+
   if (text[at + 2] !== ':') return moment;
   moment.hour = twoDigits(text, at);
   moment.minute = twoDigits(text, at + 3);
@@ -36,6 +37,7 @@ export function parseDateTime(text: string): DateTimeFields {
   if (text[at] === '.')
     for (let unit = 100_000; isDigit(text.charCodeAt(++at)); unit /= 10)
       moment.micros += (text.charCodeAt(at) - 0x30) * unit;
+
   const sign = text[at] === '-' ? -1 : 1;
   for (let unit = 3600; text[at] === '+' || text[at] === '-' || text[at] === ':'; unit /= 60, at += 3)
     moment.offsetSeconds += sign * unit * twoDigits(text, at + 1);

@@ -47,6 +47,7 @@ export const interval: TypeMapper = (modifier, settings) => {
     return settings['interval.handling.mode'] === 'string'
       ? { schema: schemaOf.string(debezium('time.Interval')), parse: toIsoString, zero }
       : { schema: schemaOf.int64(debezium('time.MicroDuration')), parse: toMicros, zero };
+
   const int32 = schemaOf.int32(OPTIONAL);
   const fields = {
     years: int32,
@@ -58,6 +59,7 @@ export const interval: TypeMapper = (modifier, settings) => {
     nanos: int32,
     precision: int32,
   };
+
   const parse = (text: string) => {
     const { seconds, micros, ...larger } = parseInterval(text);
     if (larger.hours !== (larger.hours | 0)) throw new DataError('The hours of an interval do not fit 32 bits');

@@ -24,14 +24,17 @@ export function jdbcSizeOf(declared: CatalogType, declaredModifier: number): Jdb
     const [length, scale] = precisionAndScale(modifier);
     return { length, scale };
   }
+
   if (name === 'varchar' || name === 'bpchar') return { length: orUnlimited(modifier - 4), scale: 0 };
   if (name === 'bit' || name === 'varbit') return { length: orUnlimited(modifier), scale: 0 };
   if (/^(vector|halfvec|sparsevec)$/.test(name)) return { length: modifier === -1 ? undefined : modifier, scale: 0 };
+
   const digits = precisionOf(modifier);
   if (name === 'interval') return { length: 49, scale: digits };
   // For a precision of 1, the JDBC driver counts two fractional digits.
   if (TIME_LENGTHS.has(name))
     return { length: TIME_LENGTHS.get(name)! + (digits && Math.max(digits, 2) + 1), scale: digits };
+
   const length = LENGTHS.get(name) ?? UNLIMITED;
   return { length, scale: name.startsWith('float') ? length : 0 };
 }

@@ -59,12 +59,14 @@ export class ChangeReader {
     if (kind === undefined || (kind === 'delete' && !deletes) || (kind === 'truncate' && !truncates)) return undefined;
     // A tombstone has no `source` field to build the table name from. Skipping it is safe, because it only repeats the preceding delete event.
     if (record.value === null && tableFormat.includes('${source.')) return undefined;
+
     const table = tableFormat.replace(/\$\{(?:topic|source\.(\w+))\}/g, (_, name?: string) => {
       if (name === undefined) return replacesDots ? record.topic.replaceAll('.', '_') : record.topic;
       const part = isFields(source) ? fieldOf(source, name) : null;
       if (part === null) throw new DataError(`The name of the table needs source.${name}, which the record lacks`);
       return String(part);
     });
+
     const id = `${kind} ${record.topic} ${table}`;
     let shape = this.#layouts.get(id);
     if (shape === undefined || shape.keySchema !== record.keySchema || shape.rowSchema !== rowSchema) {
@@ -72,6 +74,7 @@ export class ChangeReader {
       if (this.#layouts.size >= MAX_LAYOUTS) this.#layouts.clear();
       this.#layouts.set(id, shape);
     }
+
     return { record, kind, shape, values: this.#valuesOf(record, row, shape) };
   }
 
@@ -80,6 +83,7 @@ export class ChangeReader {
     const key = kind === 'truncate' ? [] : this.#keyOf(record, rowSchema);
     const isIn = (list: readonly string[], name: string): boolean =>
       list.includes(name) || list.includes(`${record.topic}:${name}`);
+
     const others = (kind === 'write' ? rowSchema!.fields : []).filter(
       ({ name }) =>
         !key.some((field) => field.name === name) &&
@@ -88,6 +92,7 @@ export class ChangeReader {
     );
     const fields = [...key, ...others];
     if (fields.length === 0 && kind !== 'truncate') throw new DataError('The record has no field to write');
+
     return {
       table: table
         .split('.')
@@ -106,6 +111,7 @@ export class ChangeReader {
     if (keyMode === 'none') return [];
     if (keyMode === 'kafka')
       return KAFKA_KEY.map((field, index) => ({ ...field, name: keyFields[index] ?? field.name }));
+
     let fields = rowSchema?.fields ?? [];
     if (keyMode === 'record_header') fields = headers.map(({ name, schema = schemaOf.string() }) => ({ name, schema }));
     if (keyMode === 'record_key') {
@@ -116,6 +122,7 @@ export class ChangeReader {
         );
       fields = keySchema.type === 'struct' ? keySchema.fields : [{ name: keyFields[0]!, schema: keySchema }];
     }
+
     if (keyFields.length === 0 && fields.length > 0) return fields;
     const found = keyFields.flatMap((name) => fields.findLast((field) => field.name === name) ?? []);
     if (found.length === keyFields.length && found.length > 0) return found;

@@ -13,11 +13,13 @@ export interface Database extends Pick<ConnectionOptions, 'host' | 'port' | 'dat
 export function parseJdbcUrl(text: string): Database | undefined {
   const url = URL.parse(text.replace(/^jdbc:/, ''));
   if (url === null || !/^postgres(ql)?:$/.test(url.protocol) || url.hostname.includes(',')) return undefined;
+
   const parameter = (name: string): string | null => url.searchParams.get(name);
   const implied = ['', 'true'].includes(parameter('ssl') ?? 'false') ? 'verify-full' : 'prefer';
   const mode = SSL_MODES.find((known) => known === (parameter('sslmode') ?? implied));
   const [database, user, password] = [url.pathname.slice(1), url.username, url.password].map(decoded);
   if (mode === undefined || database === undefined || user === undefined || password === undefined) return undefined;
+
   return {
     host: url.hostname.replace(/^\[|\]$/g, '') || 'localhost',
     port: Number(url.port || 5432),

@@ -36,6 +36,7 @@ function statementsFor(changes: readonly [id: number, note: string | null][]): s
 test('changes share a statement until a key comes again, and keep their order', () => {
   const upsert = (values: string): string =>
     `insert into "a_b" ("id","note") overriding system value values ${values} on conflict ("id") do update set "note"=excluded."note"`;
+
   assert.deepEqual(
     statementsFor([
       [1, "it's"],
@@ -71,6 +72,7 @@ test('a column is widened only to a type that holds its old values too', () => {
       [{ name: 'a', type, typeName: '' }],
       options,
     )[0]?.split(' type ')[1];
+
   const decimal = schemaOf.decimal(4, { parameters: { 'connect.decimal.precision': '6' } });
   assert.deepEqual(
     [
@@ -81,6 +83,7 @@ test('a column is widened only to a type that holds its old values too', () => {
     ],
     ['bigint', 'double precision', 'numeric(12,4)', 'numeric'],
   );
+
   for (const type of ['bigint', 'numeric', 'numeric(20,0)', 'text'])
     assert.equal(changeOf(type, schemaOf.int32()), undefined);
   assert.equal(changeOf('character varying(5)', schemaOf.string()), undefined);

@@ -36,6 +36,7 @@ export function tableChanges(
     quoted: quoteIdentifier(name),
     type: columnTypeOf(schema),
   }));
+
   if (columns === undefined) {
     if (!options.createsTables)
       throw new DataError(
@@ -48,6 +49,7 @@ export function tableChanges(
       `create table ${table} (${[...parts, ...(key.length > 0 ? [`primary key (${key.join(', ')})`] : [])].join(', ')})`,
     ];
   }
+
   return wanted.flatMap(({ name, quoted, type }) => {
     const present = columns.find((column) => column.name === name)?.type;
     if (present === undefined && !options.evolvesTables)

@@ -47,13 +47,16 @@ export class BatchTaker {
     this.#error = undefined;
     if (error !== undefined) throw error;
     if (signal?.aborted) return undefined;
+
     this.#isWanted = true;
     this.#taking ??= this.#takeNext();
     const end = Promise.withResolvers<undefined>();
+
     const stop = (): void => {
       this.#isWanted = false;
       end.resolve(undefined);
     };
+
     const timer = this.#clock.after(waitMs, stop);
     signal?.addEventListener('abort', stop, { once: true });
     try {

@@ -16,6 +16,7 @@ async function offsets(views: Promise<readonly RecordView[]>): Promise<number[]>
 function setUp(items: readonly (string | Error)[]) {
   let position = 0;
   const errors = new Set(items.filter((item) => item instanceof Error));
+
   const consumer = {
     assign: () => {},
     positions: () => [{ ...PARTITION, offset: position, lag: undefined }],
@@ -39,6 +40,7 @@ function setUp(items: readonly (string | Error)[]) {
       });
     },
   };
+
   const settings = { format: 'binary', minBytes: 4, timeoutMs: 1000 } as const;
   return new ConsumerInstance(
     () => consumer as unknown as Consumer,

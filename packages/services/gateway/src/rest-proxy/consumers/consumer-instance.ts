@@ -158,13 +158,16 @@ export class ConsumerInstance {
   async #collect({ timeoutMs, maxBytes, signal }: ReadLimits): Promise<RecordView[]> {
     if (this.#selection === undefined)
       throw new RestError(40901, 'Consumer is not subscribed to any topics or assigned any partitions');
+
     const deadlineMs = this.#clock.monotonicMs() + timeoutMs;
     const views: RecordView[] = [];
     let bytes = 0;
+
     while (bytes < maxBytes) {
       const isEnough = views.length > 0 && bytes >= this.settings.minBytes;
       const remainingMs = deadlineMs - this.#clock.monotonicMs();
       if (views.length > 0 && remainingMs <= 0) break;
+
       const waitMs = isEnough ? 0 : Math.max(0, remainingMs);
       let taken: TakenBatch | undefined;
       try {
@@ -175,6 +178,7 @@ export class ConsumerInstance {
         this.#taker.postpone(error);
       }
       if (taken === undefined) break;
+
       try {
         for (const record of taken.batch) {
           const size = sizeOf(record);
@@ -190,6 +194,7 @@ export class ConsumerInstance {
         await taken.release();
       }
     }
+
     return views;
   }
 

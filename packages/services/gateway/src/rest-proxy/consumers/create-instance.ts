@@ -54,6 +54,7 @@ export function createInstance(
     refuse('name cannot be part of a URL');
   const format = FORMATS.find((known) => known === (fields.format ?? 'binary').toLowerCase());
   if (format === undefined) throw new RestError(422, 'Invalid format type.');
+
   const autoCommit = fields['auto.commit.enable'] ?? fields['enable.auto.commit'];
   if (!/^(true|false)$/i.test(autoCommit ?? 'true')) refuse('auto.commit.enable must be true or false');
   const options: ConsumerOptions = {
@@ -64,6 +65,7 @@ export function createInstance(
     autoOffsetReset: fields['auto.offset.reset']?.toLowerCase() as ConsumerOptions['autoOffsetReset'],
     isolationLevel: fields['isolation.level']?.toLowerCase() as ConsumerOptions['isolationLevel'],
   };
+
   const settings = {
     format,
     minBytes: fields['fetch.min.bytes'] ?? defaults.minBytes,
@@ -73,6 +75,7 @@ export function createInstance(
       Math.max(0, fields['consumer.request.timeout.ms'] ?? defaults.requestTimeoutMs),
     ),
   };
+
   const create = (): ConsumerInstance => {
     try {
       const open: OpenConsumer = ({ hasPattern }) =>
@@ -83,6 +86,7 @@ export function createInstance(
       throw error;
     }
   };
+
   return { name, create };
 }
 

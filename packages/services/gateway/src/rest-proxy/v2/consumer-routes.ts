@@ -50,6 +50,7 @@ export function consumerRoutes(
       return respond({ instance, request });
     }),
   );
+
   return [
     groupRoute('POST', 'Creates a consumer instance', CREATE, async (request, { body }) => {
       const group = request.params['group']!;

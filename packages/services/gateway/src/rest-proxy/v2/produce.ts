@@ -81,10 +81,12 @@ export async function produce(
   const body = await readBody();
   const { records = [] } = body;
   if (records.length === 0) throw new RestError(422, 'records may not be empty');
+
   const permission = new WritePermission(() => client.admin(), topic);
   const encoderOf = (field: 'key' | 'value'): Promise<FieldEncoder> =>
     openEncoder(formats, permission, format, topic, field, body);
   const [key, value] = [await encoderOf('key'), await encoderOf('value')];
+
   const encoded = await mapSliced(clock, records, (record) => ({
     topic,
     key: record.key == null ? null : key.encode(record.key),
@@ -93,6 +95,7 @@ export async function produce(
   }));
   await new PartitionCheck(client.admin(), topic).check(encoded);
   const producer = client.producer();
+
   // The signal drops records that are still queued when their client disconnects. Otherwise they could fill the memory.
   const sent = await mapSliced(clock, encoded, (record) => {
     const result = producer.send(record, { signal: request.signal }).then(written, failed);
@@ -123,6 +126,7 @@ async function openEncoder(
     const code = field === 'key' ? 42201 : 42202;
     throw new RestError(code, `Request includes ${field}s but does not include ${field} schema`);
   }
+
   const definition = text === undefined ? undefined : { schema: text, schemaType: SCHEMA_TYPES[format] };
   const { schema } = await findSchema(
     formats.schemas,

@@ -32,6 +32,7 @@ export function topicRoutes({ clients, clock }: GatewayContext, formats: RecordF
   const route = v2Routes<ClientCall>(clock, '', (request, respond) =>
     respond({ client: clients.of(request.caller), request }),
   );
+
   return [
     // These routes exist because health checks call the root path.
     root('GET', 'Returns an empty object', { returns: EMPTY }, async () => ({})),

@@ -63,6 +63,7 @@ export function addAclRoutes(routes: V3Routes): void {
     const acls = aclResources(resources, await admin.describeAcls(filterOf(query)));
     return resources.list(ACL, ['acls'], acls, `?${new URLSearchParams(query)}`);
   });
+
   routes.add('POST /acls', 'Creates an ACL', { body: NEW_ACL, statuses: [201] }, async ({ admin }, { body }) => {
     await admin.createAcls(aclOf(await body()));
   });
@@ -71,6 +72,7 @@ export function addAclRoutes(routes: V3Routes): void {
     if (data === undefined) throw new RestError(42206, 'Payload error. Empty input provided. Data is required.');
     await admin.createAcls(data.map(aclOf));
   });
+
   routes.add(
     'DELETE /acls',
     'Deletes the ACLs that match',

@@ -31,6 +31,7 @@ export function addClusterRoutes(routes: V3Routes): void {
     const self = cluster.metadata.self.replace(/\/[^/]*$/, '');
     return { kind: 'KafkaClusterList', metadata: { self, next: null }, data: [cluster] };
   });
+
   routes.add('GET', 'Describes the cluster', CLUSTER.one, clusterResource);
   routes.add('GET /brokers', 'Lists brokers', BROKER.list, async ({ admin, resources }) => {
     const { nodes } = await admin.describeCluster();
@@ -40,6 +41,7 @@ export function addClusterRoutes(routes: V3Routes): void {
   routes.add('GET /brokers/:broker', 'Describes a broker', BROKER.one, async (call) =>
     brokerResource(call.resources, await findBroker(call)),
   );
+
   routes.add(
     'GET /brokers/:broker/partition-replicas',
     'Lists the replicas of a broker',

@@ -88,10 +88,12 @@ function addOwnerRoutes(owner: ConfigOwner, routes: V3Routes): void {
     await checkKnown(call, resource, names);
     await call.admin.alterConfigs({ ...resource, ...change }, { validateOnly });
   };
+
   routes.add(`GET ${route}`, 'Lists configurations', kind.list, async (call) => {
     const resource = await resourceOf(call);
     return listAll(call, owner, [resource], path(resource));
   });
+
   routes.add(`POST ${route}:alter`, 'Changes several configurations', ALTER, async (call, { body }) => {
     const { data, validate_only: validateOnly } = await body();
     const set: Record<string, string> = {};
@@ -101,12 +103,14 @@ function addOwnerRoutes(owner: ConfigOwner, routes: V3Routes): void {
       else set[name] = givenValue(name, value);
     await alter(call, { set, delete: deleted }, validateOnly);
   });
+
   routes.add(`GET ${route}/:name`, 'Describes a configuration', kind.one, async (call) => {
     const described = await call.admin.describeConfigs(await resourceOf(call), { includeSynonyms: true });
     const found = described.configs.find(({ name }) => name === call.param('name'));
     if (found === undefined) throw new RestError(404, `Config ${call.param('name')} cannot be found.`);
     return configResource(call.resources, owner, described, found);
   });
+
   routes.add(`PUT ${route}/:name`, 'Changes a configuration', SET, async (call, { body }) => {
     const { value } = await body();
     await alter(call, { set: { [call.param('name')]: givenValue(call.param('name'), value) } });

@@ -73,10 +73,12 @@ export function addConsumerGroupRoutes(routes: V3Routes): void {
       groups.map((group) => groupResource(resources, group, simple.has(group.groupId))),
     );
   });
+
   routes.add(`GET ${ONE}`, 'Describes a consumer group', GROUP.one, async (call) => {
     const group = await findGroup(call);
     return groupResource(call.resources, group, await isSimple(call.admin, group));
   });
+
   routes.add(`GET ${ONE}/consumers`, 'Lists the members of a group', MEMBER.list, async (call) => {
     const { groupId, members } = await findGroup(call);
     const path = ['consumer-groups', groupId, 'consumers'];
@@ -86,9 +88,11 @@ export function addConsumerGroupRoutes(routes: V3Routes): void {
       members.map((member) => memberResource(call.resources, groupId, member)),
     );
   });
+
   routes.add(`GET ${ONE}/consumers/:consumer`, 'Describes a member', MEMBER.one, async (call) =>
     memberResource(call.resources, call.param('group'), await findMember(call)),
   );
+
   routes.add(`GET ${ASSIGNMENTS}`, 'Lists the partitions of a member', ASSIGNMENT.list, async (call) => {
     const [{ resources }, group, member] = [call, call.param('group'), await findMember(call)];
     return resources.list(
@@ -97,11 +101,13 @@ export function addConsumerGroupRoutes(routes: V3Routes): void {
       member.assignment.map((partition) => assignmentResource(resources, group, member, partition)),
     );
   });
+
   routes.add(`GET ${ASSIGNMENTS}${PARTITION}`, 'Describes a partition of a member', ASSIGNMENT.one, async (call) => {
     const member = await findMember(call);
     const found = findPartition(call, member.assignment);
     return assignmentResource(call.resources, call.param('group'), member, found);
   });
+
   routes.add(`GET ${ONE}/lags`, 'Lists how far a group is behind in each partition', LAG.list, async (call) => {
     const group = call.param('group');
     const lags = await fetchLags(call);
@@ -111,6 +117,7 @@ export function addConsumerGroupRoutes(routes: V3Routes): void {
       lags.map((lag) => lagResource(call.resources, group, lag)),
     );
   });
+
   routes.add(`GET ${ONE}/lags${PARTITION}`, 'Returns the lag in a partition', LAG.one, async (call) =>
     lagResource(call.resources, call.param('group'), findPartition(call, await fetchLags(call))),
   );

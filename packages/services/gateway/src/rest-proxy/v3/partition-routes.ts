@@ -44,6 +44,7 @@ export function addPartitionRoutes(routes: V3Routes): void {
   routes.add('GET /topics/:topic/partitions/-/reassignment', 'Lists reassignments', REASSIGNMENT.list, (call) =>
     listReassignments(call, call.param('topic')),
   );
+
   routes.add('GET /topics/:topic/partitions', 'Lists partitions', PARTITION.list, async (call) => {
     const { name, partitions } = await call.admin.describeTopics(call.param('topic'));
     const all = partitions.map((partition) => partitionResource(call.resources, name, partition));
@@ -52,6 +53,7 @@ export function addPartitionRoutes(routes: V3Routes): void {
   routes.add(`GET ${ONE}`, 'Describes a partition', PARTITION.one, async (call) =>
     partitionResource(call.resources, call.param('topic'), await findPartition(call)),
   );
+
   routes.add(`GET ${ONE}/offset`, 'Returns the first and the next offset', OFFSETS.one, async (call) => {
     const [topic, { partition }] = [call.param('topic'), await findPartition(call, 40402)];
     const offsetAt = async (at: 'earliest' | 'latest'): Promise<number> =>
@@ -64,6 +66,7 @@ export function addPartitionRoutes(routes: V3Routes): void {
       latest_offset: latest,
     });
   });
+
   routes.add(`GET ${ONE}/replicas`, 'Lists the replicas of a partition', REPLICA.list, async (call) => {
     const [{ resources }, topic, found] = [call, call.param('topic'), await findPartition(call)];
     return resources.list(
@@ -72,12 +75,14 @@ export function addPartitionRoutes(routes: V3Routes): void {
       found.replicas.map((broker) => replicaResource(resources, topic, found, broker)),
     );
   });
+
   routes.add(`GET ${ONE}/replicas/:broker`, 'Describes a replica', REPLICA.one, async (call) => {
     const found = await findPartition(call);
     const broker = found.replicas.find((id) => String(id) === call.param('broker'));
     if (broker === undefined) throw new RestError(404, `Replica ${call.param('broker')} cannot be found.`);
     return replicaResource(call.resources, call.param('topic'), found, broker);
   });
+
   routes.add(`GET ${ONE}/reassignment`, 'Describes a reassignment', REASSIGNMENT.one, async (call) => {
     const topic = call.param('topic');
     const partition = call.param('partition');

@@ -53,11 +53,13 @@ export class RecordWriter {
   async start(given: NewRecord): Promise<{ readonly result: Promise<Report> }> {
     const { partition, headers, timestamp } = given;
     const { resources, param } = this.#call;
+
     try {
       if ((partition ?? 0) < 0) throw new RestError(40402, 'Partition not found.');
       const key = given.key && (await encodeField(this.#formats, given.key, this.#permission));
       const value = given.value && (await encodeField(this.#formats, given.value, this.#permission));
       await this.#partitions.check([given]);
+
       const record = {
         topic: param('topic'),
         partition,
@@ -66,6 +68,7 @@ export class RecordWriter {
         key: key?.bytes ?? null,
         value: value?.bytes ?? null,
       };
+
       const result = this.#call.client
         .producer()
         .send(record, { signal: this.#signal })
@@ -82,6 +85,7 @@ export class RecordWriter {
           }),
           failureReport,
         );
+
       return { result };
     } catch (error) {
       return { result: Promise.resolve(failureReport(error)) };

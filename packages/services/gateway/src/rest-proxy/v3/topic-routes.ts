@@ -51,6 +51,7 @@ export function addTopicRoutes(routes: V3Routes): void {
       topics.map((topic) => topicResource(resources, topic)),
     );
   });
+
   routes.add('POST /topics', 'Creates a topic', CREATE, async (call, { body }) => {
     const fields = await body();
     const topic = newTopic(fields);
@@ -61,9 +62,11 @@ export function addTopicRoutes(routes: V3Routes): void {
     const resource = topicResourceOf(call.resources, topic.name, partitions, replicationFactor, false);
     return validateOnly ? asIs(json(200, resource)) : resource;
   });
+
   routes.add('GET /topics/:topic', 'Describes a topic', DESCRIBE, (call, { query }) =>
     findTopic(call, query.include_authorized_operations),
   );
+
   routes.add('PATCH /topics/:topic', 'Adds partitions to a topic', GROW, async (call, { query, body }) => {
     const total = (await body()).partitions_count;
     await call.admin.createPartitions({ topic: call.param('topic'), total });

@@ -27,6 +27,7 @@ export const benchmark: RunCommand = async (context) => {
     print,
   } = context;
   if (cluster === undefined) throw new Error('name the cluster that the benchmark creates');
+
   const settings = parseSettings(rest);
   const name = `${cluster}-report`;
   for (const [kind, taken] of [
@@ -35,12 +36,14 @@ export const benchmark: RunCommand = async (context) => {
   ] as const)
     if (await api.get<KubeObject>(kind, namespace, taken))
       throw new Error(`the ${kind.kind} ${taken} exists; delete it, or choose another name`);
+
   const run = new Run(cluster, settings, context);
   try {
     await run.measure();
   } finally {
     await run.cleanUp();
   }
+
   const lines = [
     settingsText(settings),
     '',
@@ -48,6 +51,7 @@ export const benchmark: RunCommand = async (context) => {
     '| --- | ---: |',
     ...Object.entries(run.results).map((row) => `| ${row.join(' | ')} |`),
   ];
+
   const data = {
     'report.md': `${lines.join('\n')}\n`,
     'report.json': JSON.stringify({ settings, results: run.results }),
@@ -81,6 +85,7 @@ class Run {
       await this.#create(KAFKA, kafka);
       await this.#until('the Kafka is Ready', () => this.#isKafkaReady());
     });
+
     const bootstrapServers = `${this.#cluster}-kafka-bootstrap.${namespace}.svc:9092`;
     for (const size of BATCH_BYTES) await this.#load(bootstrapServers, size);
     const writes = await produceDuring(new Kafka({ bootstrapServers }), clock, () =>
@@ -89,6 +94,7 @@ class Run {
     this.#note('Longest write during the rolling update, ms', writes.longestMs);
     for (const name of ['acknowledged', 'failed', 'missing'] as const)
       this.#note(`Writes during the rolling update that are ${name}`, writes[name]);
+
     const length = Number(this.#settings.topics);
     await this.#time(`Seconds until ${length} KafkaTopics are Ready`, async () => {
       const limit = new ConcurrencyLimit(8);

@@ -60,6 +60,7 @@ export function buildResources(
   });
   const listeners = [{ name: 'plain', port: 9092, type: 'internal', tls: false }];
   const config = { 'default.replication.factor': 3, 'min.insync.replicas': 2, 'auto.create.topics.enable': false };
+
   return {
     kafka: resource(KAFKA, cluster, { kafka: { listeners, config }, entityOperator: { topicOperator: {} } }),
     pool: resource(POOL, `${cluster}-nodes`, {

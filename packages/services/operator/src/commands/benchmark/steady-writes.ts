@@ -21,6 +21,7 @@ export async function produceDuring(kafka: Kafka, clock: Clock, work: () => Prom
   const partitions = Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition }));
   await Promise.all(partitions.map((one) => producer.send({ ...one, value: 'first' })));
   let [acknowledged, failed, longestMs, isOver] = [PARTITIONS, 0, 0, false];
+
   const writers = partitions.map(async (one) => {
     for (; !isOver; await sleep(clock, INTERVAL_MS)) {
       const startMs = clock.monotonicMs();
@@ -31,12 +32,14 @@ export async function produceDuring(kafka: Kafka, clock: Clock, work: () => Prom
       longestMs = Math.max(longestMs, clock.monotonicMs() - startMs);
     }
   });
+
   try {
     await work();
   } finally {
     isOver = true;
     await Promise.all(writers);
   }
+
   const ends = await admin.listOffsets(partitions.map((one) => ({ ...one, at: 'latest' as const })));
   const stored = ends.reduce((sum, { offset }) => sum + offset, 0);
   return { acknowledged, failed, missing: Math.max(0, acknowledged - stored), longestMs: Math.round(longestMs) };

@@ -58,6 +58,7 @@ async function reconcile(resource: KafkaResource, context: ReconcileContext): Pr
   let live: (LiveState & { readonly atMs: number }) | undefined;
   let view: ClusterView | undefined;
   let spec: ClusterSpec | undefined;
+
   const decision = await takeSteps(resource, context, async (attempts, isLiveStale) => {
     const latest = objects.get(KAFKA, namespace, name);
     // The resource has changed since this reconciliation began. Stop, so that the next one validates the new version first.
@@ -74,10 +75,12 @@ async function reconcile(resource: KafkaResource, context: ReconcileContext): Pr
     view = clusterState && { spec, clusterState, observed };
     return decide(spec, clusterState, observed, attempts);
   });
+
   const conditions = buildConditions(decision, { spec: spec! });
   const [first] = decision.waits;
   const requeueAfterMs = first === undefined ? READY_MS : first.reason === 'StepFailed' ? FAILED_MS : WAITING_MS;
   if (view === undefined) return { conditions, requeueAfterMs };
+
   for (const pool of view.spec.pools.values())
     await writeStatus(POOL, pool.resource, { conditions: [], status: poolStatus(view, pool) }, context);
   return {
@@ -108,9 +111,11 @@ async function takeSteps(
 ): Promise<Decision> {
   const attempts = new Map<string, string>();
   const counts = new Map<string, number>();
+
   for (let hasChangedKafka = false; ; ) {
     const decision = await next(attempts, hasChangedKafka);
     if (decision.step === undefined) return decision;
+
     const { text, actions, reason } = decision.step;
     hasChangedKafka = false;
     try {
@@ -120,6 +125,7 @@ async function takeSteps(
       attempts.set(text, (error as Error).message);
       continue;
     }
+
     counts.set(text, (counts.get(text) ?? 0) + 1);
     // Don't repeat a change to Kafka in this reconciliation: brokers see it a moment after the controller, so it may not be visible yet.
     if (hasChangedKafka || counts.get(text)! >= MAX_REPEATS) attempts.set(text, '');

@@ -44,10 +44,12 @@ export async function observePods(resource: KafkaResource, context: ReconcileCon
     const kubernetesNode = name === undefined ? undefined : await objects.fetch(kinds.KUBERNETES_NODE, undefined, name);
     if (kubernetesNode !== undefined) kubernetesNodes.set(kubernetesNode.metadata.name, kubernetesNode);
   }
+
   const own = belongingTo(
     resource,
     OWNED_KINDS.flatMap((kind) => objects.list<KubeObject>(kind, namespace)),
   );
+
   return {
     ...NOTHING_OBSERVED,
     nowMs: clock.nowMs(),

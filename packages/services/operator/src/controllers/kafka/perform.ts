@@ -22,6 +22,7 @@ import type { ReconcileContext } from '../../host/controller.ts';
 export async function perform(action: Action, resource: KafkaResource, context: ReconcileContext): Promise<boolean> {
   const { objects, namespace } = context;
   context.signal.throwIfAborted();
+
   switch (action.type) {
     case 'apply':
       await objects.apply(action.kind, action.object, resource);
@@ -71,6 +72,7 @@ async function buildSecret(
       values: { 'ca.crt': action.bundle, 'ca.p12': pki.trustStore(action.bundle, password), 'ca.password': password },
     };
   }
+
   const commonName = new Names(namespace, resource.metadata.name).component;
   const { validityMs } = buildCaPolicy(resource.spec?.clusterCa);
   const { key, chain, serial, notAfterMs } = await pki.issue(action.signer, {
@@ -80,6 +82,7 @@ async function buildSecret(
     validityMs,
   });
   const annotations = { ...metadata.annotations, [SERIAL]: serial, [NOT_AFTER]: formatTimestamp(notAfterMs) };
+
   const values = {
     ...action.files,
     [NODE_KEY_FILE]: `${key}${chain}`,
@@ -103,6 +106,7 @@ async function generateCaChange(
       certificateGeneration: 0,
       keyGeneration: 0,
     };
+
   const { current, keyGeneration, certificateGeneration } = ca;
   if (make === 'renewed')
     return { ...ca, current: pki.renew(current, validityMs), certificateGeneration: certificateGeneration + 1 };
@@ -111,5 +115,6 @@ async function generateCaChange(
       ...ca,
       next: await pki.newSigner(subject(keyGeneration + 1), validityMs, which === 'cluster' ? current : undefined),
     };
+
   return ca;
 }

@@ -29,6 +29,7 @@ export function planChanges(
   const changed =
     known.nodes.length === 0 ? [] : Object.keys({ ...was, ...now }).filter((name) => was[name] !== now[name]);
   const isRaised = before !== undefined && spec.metadataLevel > before.metadataLevel;
+
   return [
     ...(stored === undefined && known.isTakingOver
       ? [`Take the cluster ${known.clusterId} over from Strimzi, with its volumes and CAs.`]
@@ -47,6 +48,7 @@ function nodePlan(view: ClusterView, node: NodeState): string[] {
   const pool = spec.pools.get(node.pool);
   if (node.isLeaving || pool === undefined) return [`Remove ${name}, once it has no replicas and no vote.`];
   if (podOf(view, node) === undefined) return [`Create ${name}, as ${pool.roles.join(' and ')}.`];
+
   const unwanted = removedVolumes(spec, node);
   const final = {
     ...node,
@@ -58,6 +60,7 @@ function nodePlan(view: ClusterView, node: NodeState): string[] {
     configMap === undefined
       ? ['it gets a new address']
       : reasonsToRestart(view, final, parsePodTemplate(configMap)?.digests);
+
   const grown = pool.volumes.filter(({ name: volume, storage }) => {
     return (
       parseQuantity(storage.size) >

@@ -42,10 +42,12 @@ export function buildMirrorMaker(
   const twice = clusters.find(({ alias }, index) => clusters.findIndex((other) => other.alias === alias) < index);
   if (twice !== undefined)
     throw new InvalidResourceError(`Two clusters have the alias ${twice.alias}. Give each its own.`);
+
   const warnings: Notice[] = [];
   const files = Object.fromEntries(
     clusters.map((cluster) => [fileOf(cluster.alias), buildSecurityConfig(cluster, secrets)]),
   );
+
   // Connector configurations are stored in a Kafka topic, so they get config provider placeholders instead of keys and passwords.
   const clientOf = (cluster: (typeof clusters)[number], found: Notice[]): StringMap => {
     const file = fileOf(cluster.alias);
@@ -60,6 +62,7 @@ export function buildMirrorMaker(
       'bootstrap.servers': cluster.bootstrapServers,
     };
   };
+
   const connectors = mirrors.flatMap((mirror) => {
     const clients = {
       ...prefixed('target.cluster.', clientOf(target, [])),
@@ -78,6 +81,7 @@ export function buildMirrorMaker(
       ];
     });
   });
+
   const all = {
     ...files,
     [MAIN_FILE]: workerProperties(
@@ -88,6 +92,7 @@ export function buildMirrorMaker(
       [MOUNTS, ...Object.keys(files).map((file) => `${CONFIG_PATH}/${file}`)].join(),
     ),
   };
+
   const workload = {
     ...CONNECT_WORKERS,
     suffix: 'mirrormaker2',

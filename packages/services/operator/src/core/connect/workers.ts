@@ -61,11 +61,13 @@ export function workerProperties(
       reason: 'KafkaVersion',
       message: `The workers run Kafka ${KAFKA_VERSION}, and not ${spec.version}.`,
     });
+
   const [config, security] = [allowedConfig(group, warnings), buildSecurityConfig(group, secrets)];
   const providers = Object.entries(PROVIDERS).map(([name, type]) => [
     `config.providers.${name}.class`,
     `org.apache.kafka.common.config.provider.${type}ConfigProvider`,
   ]);
+
   return Object.assign(
     // `connector.allowed.paths` also limits the config providers, so that no connector can read the worker's own credentials.
     {

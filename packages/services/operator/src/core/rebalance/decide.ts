@@ -35,12 +35,14 @@ export function decideRebalance(resource: RebalanceResource, execution: Executio
     if (isStale || command === 'stop') return { type: 'stop' };
     return { type: command === undefined ? 'follow' : 'consume' };
   }
+
   if (state === undefined || state === 'PendingProposal') {
     if (command === 'stop') return enter('Stopped');
     if (state === undefined) return execution === undefined || isStale ? enter('PendingProposal') : endOf(execution);
     // An `approve` annotation that is set before the proposal exists is kept, and applies once the proposal is ready.
     return { type: command === undefined || command === 'approve' ? 'propose' : 'consume' };
   }
+
   if (isStale) return enter('PendingProposal');
   if (state === 'Rebalancing' && execution !== undefined) return endOf(execution);
   if ((state === 'Rebalancing' || state === 'ProposalReady') && command === 'stop') return enter('Stopped');

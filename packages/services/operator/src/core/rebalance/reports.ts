@@ -22,6 +22,7 @@ export function proposalReport({ brokers, warnings }: Proposal): StringMap {
       },
     ];
   });
+
   return {
     'brokerLoad.json': JSON.stringify(Object.fromEntries(loads)),
     warnings: warnings.join('\n'),

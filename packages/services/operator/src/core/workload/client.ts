@@ -113,6 +113,7 @@ function oauthClientConfig(jaas: string): StringMap {
     throw new InvalidResourceError(
       `OAuth client authentication needs oauth.token.endpoint.uri, oauth.client.id and oauth.client.secret. It cannot use: ${unknown.join(', ')}.`,
     );
+
   options.delete('oauth.token.endpoint.uri');
   const renamed = [...options].map(
     ([key, value]) =>

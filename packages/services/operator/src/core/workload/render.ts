@@ -91,6 +91,7 @@ export function renderWorkload(workload: Workload, filesRevision: string, instal
   const { apiService, headlessService, serviceAccount, podDisruptionBudget, podSet, pod } = spec.template ?? {};
   const [name, labels, selector] = [nameOf(workload.resource, workload), labelsOf(workload), selectorOf(workload)];
   const podSelector = { matchLabels: selector };
+
   const service = (serviceName: string, template: typeof apiService, more: object) =>
     rendered(SERVICE, buildMetadata(serviceName, labels, template), {
       spec: {
@@ -101,11 +102,13 @@ export function renderWorkload(workload: Workload, filesRevision: string, instal
         ...more,
       },
     });
+
   const operator = {
     namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': installation.namespace } },
     podSelector: { matchLabels: installation.podLabels },
   };
   const ingress = [{ ports: [{ port, protocol: 'TCP' }], from: peers && [{ podSelector }, operator, ...peers] }];
+
   const { labels: podLabels, annotations } = buildMetadata(
     name,
     { ...labels, 'app.kubernetes.io/instance': workload.resource.metadata.name },
@@ -115,6 +118,7 @@ export function renderWorkload(workload: Workload, filesRevision: string, instal
     metadata: { labels: podLabels, annotations: { ...annotations, [FILES_REVISION]: filesRevision } },
     spec: podSpec(workload, installation),
   };
+
   return [
     rendered(SERVICE_ACCOUNT, buildMetadata(name, labels, serviceAccount), {}),
     service(`${name}-api`, apiService, {}),
@@ -146,6 +150,7 @@ export function renderWorkload(workload: Workload, filesRevision: string, instal
 function podSpec(workload: Workload, installation: Installation): object {
   const name = nameOf(workload.resource, workload);
   const template = workload.spec.template?.pod;
+
   return {
     serviceAccountName: name,
     // Only the config providers that read Secrets and ConfigMaps call the Kubernetes API. The user must grant them the RBAC permissions.
@@ -181,17 +186,20 @@ function renderContainer(workload: Workload, installation: Installation): object
   const needsCertificate = propertiesOf(workload).some(
     ([key, value]) => key.startsWith('ssl.client.auth') && /^(required|true)$/i.test(value),
   );
+
   const probe = (path: string, periodSeconds: number, failureThreshold: number) => ({
     ...(needsCertificate ? { tcpSocket: { port } } : { httpGet: { path, port, scheme: https ? 'HTTPS' : 'HTTP' } }),
     timeoutSeconds: 5,
     periodSeconds,
     failureThreshold,
   });
+
   const level = LOG_LEVELS[spec.logging?.loggers?.['rootLogger.level']?.toUpperCase() ?? ''] ?? 'info';
   const host = `$(POD_NAME).${name}.${resource.metadata.namespace}.svc`;
   const tokenUrls = new Set(
     propertiesOf(workload).flatMap(([key, url]) => (key.endsWith(TOKEN_URL) || key === JWKS_URL ? [url] : [])),
   );
+
   return {
     name,
     image: spec.image === undefined || isStrimziImage(spec.image) ? installation.image : spec.image,

@@ -17,6 +17,7 @@ export async function performAction(
   controllers: Admin,
 ): Promise<void> {
   const { admin } = connection;
+
   switch (action.type) {
     case 'configure':
       return admin.alterConfigs(

@@ -42,6 +42,7 @@ export async function readKafka(
 ): Promise<KafkaState> {
   const { admin } = connection;
   const { nodes } = await admin.describeCluster({ ...LIMITS, includeFencedBrokers: true });
+
   const readBroker = async ({ nodeId: id, isFenced }: (typeof nodes)[number]): Promise<BrokerState> => {
     if (isFenced || !running.has(id)) return { id, isFenced };
     const losesVolume = clusterState.nodes.some((node) => node.id === id && removedVolumes(spec, node).length > 0);
@@ -55,6 +56,7 @@ export async function readKafka(
       replicaCounts: counts && Object.fromEntries(counts),
     };
   };
+
   const [brokers, defaults, { features }, quotas] = await Promise.all([
     Promise.all(nodes.map(readBroker)),
     admin.describeConfigs({ type: 'BROKER', name: '' }, LIMITS),
@@ -67,6 +69,7 @@ export async function readKafka(
       node.isLeaving || node.needsReplicas || node.roles.length > (spec.pools.get(node.pool)?.roles.length ?? 0),
   );
   const hasRebalanced = partitions.some(({ topic }) => topic === REBALANCER_TOPIC);
+
   return {
     brokers,
     partitions,

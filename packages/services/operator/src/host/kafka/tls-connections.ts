@@ -93,6 +93,7 @@ class TlsConnection implements ClusterConnection, NodeClient {
       (host, port) => this.#addressOf(host, port),
     );
     const host = names.serviceHost(names.brokers);
+
     // Use short connection timeouts, so that an unreachable node does not delay a reconciliation for long.
     const timeouts = { connectionSetupTimeoutMs: 2000, connectionSetupTimeoutMaxMs: 4000 };
     this.kafka = new Kafka({
@@ -149,6 +150,7 @@ class TlsConnection implements ClusterConnection, NodeClient {
   async observe(spec: ClusterSpec, clusterState: ClusterState): Promise<LiveState> {
     const pods = this.#pods();
     let problem: string | undefined;
+
     const ask = <State>(role: Role, read: () => Promise<State>): Promise<State | undefined> | undefined => {
       if (pods.some((pod) => rolesOf(pod).includes(role)))
         return read().catch((error: Error) => {
@@ -160,6 +162,7 @@ class TlsConnection implements ClusterConnection, NodeClient {
     };
     if (pods.length === 0 || !(await this.ensureCertificate().catch(() => false)))
       return { problem: 'no node runs', serials: new Map() };
+
     const ids = new Set(pods.map(idOf));
     const [quorum, kafka, serials] = await Promise.all([
       ask('controller', () => readQuorum(this.#controllers)),

@@ -22,14 +22,17 @@ test('finds each kind of anomaly with its remedy, and none in a healthy cluster'
     ...base,
     brokers: base.brokers.map((one) => ({ ...one, latencyMs: 5, ...(one.id === 0 && change) })),
   });
+
   assert.deepEqual(found(healthy), []);
   assert.deepEqual(found(withDead), ['dead-broker/2 remove-brokers', 'under-replication/in-sync-replicas undefined']);
   assert.deepEqual(found(healthy, { targetFactor: 3 }), [
     'under-replication/replication-factor change-replication-factor',
   ]);
   assert.deepEqual(found(withBroker({ latencyMs: 200 })), ['slow-broker/0 demote-brokers']);
+
   const [disk] = healthy.brokers[0]!.disks;
   assert.equal(found(withBroker({ disks: [{ ...disk, usedBytes: 900 }] }))[0], 'full-disk/0:/0 rebalance');
+
   const offline = smallCluster(times(3, {}), [{ replicas: [1, 0], isr: [1], offline: [0] }]);
   assert.equal(
     found(withBroker({ disks: [{ ...disk, isOnline: false }] }, offline))[0],

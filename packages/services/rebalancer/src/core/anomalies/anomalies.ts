@@ -51,6 +51,7 @@ export class AnomalyTracker {
       anomaly.finding = finding;
       this.#current.set(keyOf(finding), anomaly);
     }
+
     const found = [...this.#current.values()].filter(
       ({ isReported, sinceMs }) => !isReported && nowMs - sinceMs >= this.#settings.alertMs,
     );
@@ -60,6 +61,7 @@ export class AnomalyTracker {
       this.history.set(finding.kind, { count: count + 1, firstMs, lastMs: sinceMs });
       anomaly.isReported = true;
     }
+
     const ended = [...before].flatMap(([key, anomaly]) =>
       anomaly.isReported && !this.#current.has(key) ? [anomaly] : [],
     );

@@ -33,6 +33,7 @@ export function* findAnomalies(given: ProposalInputs, settings: AnomalySettings)
   const stats = yield* collectReplicaStats(snapshot, settings.targetFactor ?? 0, inputs.settings.stateTopic);
   const dead = snapshot.brokers.filter(({ id, isAlive }) => !isAlive && stats.holders.has(id));
   const isOutage = dead.length > snapshot.brokers.length * settings.maxDeadShare;
+
   const findings = dead.map(({ id }): DetectedAnomaly => {
     const fix: RebalanceRequest = { ...request, operation: { kind: 'remove-brokers', brokers: [id] } };
     return {
@@ -42,6 +43,7 @@ export function* findAnomalies(given: ProposalInputs, settings: AnomalySettings)
       fix: isOutage ? undefined : fix,
     };
   });
+
   const others = [
     ...snapshot.brokers.flatMap((broker) => diskFindings(broker, stats, inputs)),
     ...replicationFindings(stats, request, settings.targetFactor ?? 0),
@@ -75,6 +77,7 @@ function* collectReplicaStats(
     tooFewReplicas: new Set(),
     isMoving: false,
   };
+
   for (const { name, partitions } of topics) {
     for (const state of partitions) {
       const { partition, replicas, isr, offline, reassignment } = state;
@@ -87,6 +90,7 @@ function* collectReplicaStats(
     }
     yield;
   }
+
   return stats;
 }
 
@@ -119,6 +123,7 @@ function replicationFindings(
     const text = `Replicas are out of sync in ${formatCount(outOfSync.length, 'partition')}: ${listed(outOfSync, ', ')}.`;
     findings.push({ kind, subject: 'in-sync-replicas', text });
   }
+
   if (tooFewReplicas.size > 0) {
     const names = [...tooFewReplicas];
     const changes = [{ topics: names.map((name) => name.replaceAll('.', '\\.')).join('|'), factor }];
@@ -126,6 +131,7 @@ function replicationFindings(
     const text = `These topics have fewer than ${factor} replicas: ${listed(names, ', ')}.`;
     findings.push({ kind, subject: 'replication-factor', text, fix });
   }
+
   return findings;
 }
 

@@ -135,25 +135,30 @@ export class Execution {
       cancellations: [],
       elections: [],
     };
+
     const phases: [Move, MovePhase][] = [];
     for (const move of moves) {
       phases.push([move, this.#observe(move, view, nowMs)]);
       if (phases.length % MOVES_PER_STEP === 0) yield;
     }
+
     const isStalled = nowMs - this.#progressMs >= this.#limits.stallMs;
     const context: StepContext = { view, admission: new MoveAdmission(view, this.#limits), step, nowMs, isStalled };
     this.#watchesAll = false;
     this.#inFlight = 0;
     this.#inFlightBytes = 0;
+
     // Count the moves in flight first, so that they hold their share of the limits before any other move starts.
     for (const [index, [move, phase]] of phases.entries()) {
       if (!isWaiting(phase)) this.#follow(move, phase, context);
       if (index % MOVES_PER_STEP === 0) yield;
     }
+
     for (const [index, [move, phase]] of phases.entries()) {
       if (isWaiting(phase)) this.#consider(move, phase === 'disks-pending', context);
       if (index % MOVES_PER_STEP === 0) yield;
     }
+
     if (isStalled) this.#progressMs = nowMs;
     return step;
   }
@@ -220,6 +225,7 @@ export class Execution {
     const failure = this.#lastingOutage(move, context) ?? (isStalled ? 'it has made no progress' : undefined);
     if (failure === undefined && !this.#isStopping) return;
     if (failure !== undefined) this.#open.get(move)!.failure = failure;
+
     if (isBetweenDisks) {
       // A broker deletes its future replica when it is told to keep the replica in its current log directory.
       for (const { brokerId } of view.misplaced(move)) {

@@ -15,6 +15,7 @@ function diskGoal(model: ClusterModel, boundsOf: DiskGoal['boundsOf'], advice: s
     const { id } = model.brokers[disk.broker]!.state;
     return `the disk ${disk.state.path} of broker ${id} stores ${formatBytes(disk.load)}, ${limit}`;
   };
+
   return {
     level: 'disks',
     checkCount: model.brokers.length,

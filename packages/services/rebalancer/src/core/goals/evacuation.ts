@@ -20,8 +20,10 @@ export function* evacuationGoal(model: ClusterModel): Steps<BrokerGoal> {
         byMagnitude[63 - Math.floor(Math.log2(model.sizeOf(replica) + 1))]!.push(replica);
     yield;
   }
+
   const leaving = byMagnitude.flat();
   const receivers = model.brokers.filter(({ canReceive }) => canReceive).length;
+
   return {
     level: 'brokers',
     movementTypes: ['replica'],

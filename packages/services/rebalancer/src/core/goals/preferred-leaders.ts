@@ -4,6 +4,7 @@ import { type BrokerGoal, NO_PROBLEMS } from './goal.ts';
 
 export function preferredLeaderGoal(model: ClusterModel): BrokerGoal {
   const { leaderOf, preferredOf, brokerOf, brokers } = model;
+
   return {
     level: 'brokers',
     movementTypes: ['leader'],

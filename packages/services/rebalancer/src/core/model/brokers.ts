@@ -47,6 +47,7 @@ const UNASSIGNED_BROKER: BrokerState = { id: -1, host: '', rack: null, isAlive: 
 export function buildBrokers(states: readonly BrokerState[], roles: BrokerRoles): Broker[] {
   const racks = new Map<string, number>();
   let diskCount = 0;
+
   return [...states, UNASSIGNED_BROKER].map((state, index) => {
     const { id, rack } = state;
     if (rack !== null && !racks.has(rack)) racks.set(rack, index);
@@ -58,6 +59,7 @@ export function buildBrokers(states: readonly BrokerState[], roles: BrokerRoles)
     const isLeaving = state === UNASSIGNED_BROKER || roles.leaving.has(id);
     const isFrozen = !isLeaving && (!state.isAlive || disks.length === 0 || roles.excluded.has(id));
     const isMember = !isLeaving && !isFrozen;
+
     return {
       index,
       state,

@@ -64,10 +64,12 @@ export function* buildModel(
     for (const state of partitions) replicaCount += replicasOf(state, options).length;
     yield;
   }
+
   const model = new ClusterModel(buildBrokers(snapshot.brokers, options), topics, partitionCount, replicaCount);
   const cpuCapacity = yield* estimateCpuCapacity(snapshot, settings.cpuCapacity);
   const byId = new Map(model.brokers.map((broker) => [broker.state.id, broker]));
   for (const disk of model.disks) disk.limit = freeBytesOn(disk.state, settings.diskCapacityThreshold);
+
   for (const [index, topic] of topics.entries()) {
     for (const state of topic.partitions) {
       const partition = model.partitions.push(state) - 1;
@@ -81,11 +83,13 @@ export function* buildModel(
     }
     model.firstPartition[index + 1] = model.partitions.length;
   }
+
   for (const disk of model.disks) {
     const { totalBytes } = disk.state;
     if (totalBytes > 0)
       disk.limit = Math.max(0, Math.min(disk.limit, Math.floor(totalBytes * settings.diskCapacityThreshold)));
   }
+
   return model;
 }
 
@@ -109,6 +113,7 @@ function addReplicas(
   model.preferredOf[partition] = first;
   model.leaderOf[partition] = first + (leader === NO_BROKER ? 0 : Math.max(0, replicas.indexOf(leader)));
   const isExcluded = options.excludedTopics.has(topic.name) || options.pinned.has(state) || state.leader === NO_BROKER;
+
   for (const [position, id] of replicas.entries()) {
     const replica = first + position;
     const broker = byId.get(id)!;

@@ -62,11 +62,13 @@ export function writeWeights(
   const { rates = NO_TRAFFIC } = state;
   const bytesIn = Math.round(rates.bytesIn);
   const bytesOut = Math.round(rates.bytesOut) + bytesIn * (replicaCount - 1);
+
   const set = (resource: Resource, follower: number, leader: number): void => {
     weights[at + Row.FOLLOWER * RESOURCES + resource] = follower;
     weights[at + Row.LEADER * RESOURCES + resource] = leader;
     weights[at + Row.LEADERSHIP * RESOURCES + resource] = leader - follower;
   };
+
   const cpu = (isLeader: boolean) =>
     Math.round((estimateCpuCost(rates, isLeader, replicaCount - 1) / cpuCapacity) * WHOLE_CPU);
   const size = sizeOf(state);

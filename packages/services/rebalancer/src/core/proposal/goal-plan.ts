@@ -66,7 +66,9 @@ export function* buildGoalPlan(
     goals.push({ name, isHard, goal: GOALS[name]!(model, settings, matching) });
     yield;
   }
+
   const isOptimized = (): boolean => true;
+
   switch (operation.kind) {
     case 'rebalance':
     case 'rebalance-disks':

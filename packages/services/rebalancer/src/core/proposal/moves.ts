@@ -33,10 +33,12 @@ function computeMove(
 ): Move | undefined {
   const state = model.partitions[partition]!;
   if (state.reassignment !== undefined) return undefined;
+
   const idOf = (replica: number): number => model.brokers[model.brokerOf[replica]!]!.state.id;
   const replicas = [model.preferredOf[partition]!];
   for (let replica = model.firstReplica[partition]!; replica < model.firstReplica[partition + 1]!; replica++)
     if (replica !== replicas[0]) replicas.push(replica);
+
   const to = replicas.map(idOf);
   const wanted = idOf(model.leaderOf[partition]!);
   // Move demoted brokers to the end of the replica list, unless one of them has to remain the leader.
@@ -44,6 +46,7 @@ function computeMove(
   const leader = state.leader === NO_BROKER ? NO_BROKER : wanted;
   const copied = replicas.filter((replica) => isCopied(model, replica));
   if (copied.length === 0 && leader === state.leader && isSameList(to, state.replicas)) return undefined;
+
   const copies = copied.map((replica) => ({
     brokerId: idOf(replica),
     path: model.disks[model.diskOf[replica]!]!.state.path,
@@ -55,6 +58,7 @@ function computeMove(
   const found = [...replicas.map((replica) => model.replicaReasons.get(replica)), model.leaderReasons.get(partition)];
   const reasons = [...new Set(found.filter((reason) => reason !== undefined))];
   const { name: topic, id: topicId } = model.topics[model.topicOf[partition]!]!;
+
   return {
     topic,
     topicId,

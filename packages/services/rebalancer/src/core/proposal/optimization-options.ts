@@ -23,23 +23,27 @@ export function* buildOptimizationOptions(
   const named = 'brokers' in operation ? operation.brokers : [];
   const disks = operation.kind === 'remove-disks' ? operation.disks : [];
   if ('brokers' in operation && named.length === 0) throw invalidRequest('The request names no broker');
+
   checkBrokers(snapshot, [
     ...named,
     ...excludedBrokers,
     ...(destinations ?? []),
     ...disks.map((disk) => disk.brokerId),
   ]);
+
   const both = named.find((id) => excludedBrokers.includes(id));
   if (both !== undefined) throw invalidRequest(`Broker ${both} is excluded, so the operation cannot change it`);
   if (operation.kind === 'add-brokers') checkAlive(snapshot, named);
   checkDisks(snapshot, disks);
   const leaving = new Set(leavingBrokers(snapshot, operation));
+
   // When disks are removed, exclude all other brokers. Otherwise, a full disk on another broker could prevent emptying a failing disk.
   const others = snapshot.brokers.flatMap(({ id }) =>
     disks.length > 0 && !disks.some(({ brokerId }) => brokerId === id) ? [id] : [],
   );
   const excluded = new Set([...excludedBrokers, ...removedBrokers, ...others].filter((id) => !named.includes(id)));
   const demoted = demotedBrokers.filter((id) => !named.includes(id));
+
   return {
     leaving,
     excluded,
@@ -95,6 +99,7 @@ function* buildPlacements(
       }
     }
   }
+
   // Lower the state topic's replication factor if necessary, so that it does not keep the cluster from shrinking.
   const remaining = snapshot.brokers.filter(({ id, isAlive }) => isAlive && !leaving.has(id)).length;
   const own = snapshot.topics.find(({ name }) => name === stateTopic)?.partitions[0];

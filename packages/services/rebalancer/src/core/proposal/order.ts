@@ -30,12 +30,15 @@ export function* orderMoves(
   for (const { id: brokerId, disks } of snapshot.brokers)
     for (const disk of disks) freeBytes.set(diskKey({ brokerId, path: disk.path }), freeBytesOn(disk, threshold));
   const tooFull = ({ copies, size }: Move) => copies.find((copy) => size > 0 && freeBytes.get(diskKey(copy))! < size);
+
   const add = (disks: readonly ReplicaDisk[], bytes: number): void => {
     for (const key of disks.map(diskKey)) freeBytes.set(key, freeBytes.get(key)! + bytes);
   };
+
   let waiting = yield* interleaveByBroker(moves);
   for (const priority of priorities.toReversed()) waiting = yield* sortedBy(waiting, rankFunction(priority, snapshot));
   const ordered: Move[] = [];
+
   for (let before = -1; ordered.length > before; ) {
     before = ordered.length;
     const still: Move[] = [];
@@ -48,8 +51,10 @@ export function* orderMoves(
         ordered.push(move);
       }
     }
+
     waiting = still;
   }
+
   return { ordered, stuck: waiting.map((move) => [move, tooFull(move)!]) };
 }
 

@@ -28,20 +28,24 @@ export function* factorPlacements(
 ): Steps<Placements> {
   const placements: Placements = new Map();
   if (factors.size === 0) return placements;
+
   const byId = new Map(brokers.map((broker) => [broker.id, broker]));
   const counts = new Map(brokers.map(({ id }) => [id, 0]));
   for (const { partitions } of topics) {
     for (const { replicas } of partitions) for (const id of replicas) counts.set(id, counts.get(id)! + 1);
     yield;
   }
+
   for (const topic of topics) {
     const factor = factors.get(topic.name);
     if (factor === undefined) continue;
+
     for (const state of topic.partitions) {
       if (state.replicas.length === factor && state.reassignment === undefined) continue;
       checkFactor(topic, state, factor, brokers);
       const replicas = [...state.replicas];
       while (replicas.length < factor) replicas.push(NO_BROKER);
+
       while (replicas.length > factor) {
         const needs = replicas.map((id) =>
           leaving.has(id) ? -Infinity : replicaValue(id, replicas, state, byId, counts),
@@ -49,10 +53,12 @@ export function* factorPlacements(
         const [dropped] = replicas.splice(needs.lastIndexOf(Math.min(...needs)), 1);
         counts.set(dropped!, counts.get(dropped!)! - 1);
       }
+
       placements.set(state, { replicas, leader: state.leader });
       yield;
     }
   }
+
   return placements;
 }
 
@@ -101,16 +107,19 @@ export function* undoPlacements({ brokers, topics }: ClusterSnapshot, moves: rea
     brokers.filter(({ disks }) => disks.some((disk) => disk.isOnline && !disk.isCordoned)).map(({ id }) => id),
   );
   const placements: Placements = new Map();
+
   for (const move of moves) {
     yield;
     const topic = byId.get(move.topicId);
     const state = topic?.partitions[move.partition];
     if (state === undefined || state.reassignment !== undefined || !isSameList(state.replicas, move.to)) continue;
+
     const closed = move.from.find((id) => !move.to.includes(id) && !open.has(id));
     if (closed !== undefined) {
       const problem = `${nameOf(move)} was on broker ${closed}, which is dead or takes no replicas`;
       throw impossible({ goal: EVACUATION, brokerId: closed }, problem, 'Start the broker, or rebalance instead.');
     }
+
     checkFactor(topic!, state, move.from.length, brokers);
     // Only the preferred leader can be elected. So if the old leader was not the preferred one, it cannot be restored, and the current leader stays.
     const keepsLeader = move.oldLeader !== move.from[0] && move.from.includes(state.leader);
@@ -120,5 +129,6 @@ export function* undoPlacements({ brokers, topics }: ClusterSnapshot, moves: rea
       disks: new Map(move.drops.map(({ brokerId, path }) => [brokerId, path])),
     });
   }
+
   return placements;
 }

@@ -38,6 +38,7 @@ export function proposalLines(proposal: Proposal, maxMoves: number): string[] {
   const moveRows = moves
     .slice(0, maxMoves)
     .map((move) => [nameOf(move), changeText(move), formatBytes(move.size * move.copies.length), reasonsText(move)]);
+
   const sections = [
     [...brokerLines(brokers), ...LOAD_NOTES[load]],
     table([['Goal', 'Before', 'After', 'Largest problem'], ...goalRows]),

@@ -52,6 +52,7 @@ test('two nearly full brokers swap partitions only if one half fits first', () =
       { diskMinGap: 0, diskBalance: 1.01 },
     );
   assert.deepEqual(propose([600, 190, 540, 130]).moves, []);
+
   const { moves } = propose([670, 120, 610, 60]);
   assert.deepEqual(
     moves.map(({ size, to }) => [size, to]),
@@ -124,6 +125,7 @@ test('leaves excluded topics and brokers and running reassignments alone, but em
     ...times(6, { replicas: [0] }),
     moving,
   ]);
+
   const { moves, warnings } = proposeNow(cluster, {
     operation: REBALANCE,
     excludedTopics: 'fix.*',
@@ -131,6 +133,7 @@ test('leaves excluded topics and brokers and running reassignments alone, but em
   });
   assert.deepEqual(new Set(moves.map(({ topic, to }) => `${topic} ${to}`)), new Set(['t 1']));
   assert.match(warnings.join(), /already being reassigned.*moving-0/);
+
   const removal = proposeNow(cluster, {
     operation: { kind: 'remove-brokers', brokers: [0] },
     excludedTopics: '.*',

@@ -52,6 +52,7 @@ export function* propose(given: ProposalInputs): Steps<Proposal> {
   let before: Assessment | undefined;
   if (options.placements.size > 0)
     before = yield* assess(yield* buildModel(snapshot, { ...options, placements: new Map() }, settings), inputs);
+
   for (let attempt = 1; ; attempt++) {
     const model = yield* buildModel(snapshot, options, settings);
     before ??= yield* assess(model, inputs);
@@ -59,6 +60,7 @@ export function* propose(given: ProposalInputs): Steps<Proposal> {
     const moves = yield* computeMoves(model, options, reasonOf(operation));
     if (moves.length === 0) yield* checkEmpty(snapshot, options.leaving);
     const { ordered, stuck } = yield* orderMoves(moves, snapshot, settings.diskCapacityThreshold, priorities);
+
     if (stuck.length === 0) {
       const { loads } = before;
       return {
@@ -73,10 +75,12 @@ export function* propose(given: ProposalInputs): Steps<Proposal> {
         warnings: yield* collectWarnings(model),
       };
     }
+
     const topics = new Map(snapshot.topics.map((topic) => [topic.id, topic]));
     const pinnedBefore = pinned.size;
     for (const [{ topicId, partition }] of stuck) pinned.add(topics.get(topicId)!.partitions[partition]!);
     if (attempt < MAX_ATTEMPTS && pinned.size > pinnedBefore) continue;
+
     const [move, { brokerId, path }] = stuck[0]!;
     const problem = `the disk ${path} of broker ${brokerId} has no room for the ${formatBytes(move.size)} of ${nameOf(move)}`;
     throw impossible({ goal: 'DiskCapacityGoal', brokerId }, problem, 'Add disks, or raise disk.capacity.threshold.');
@@ -143,6 +147,7 @@ function* optimize(
   const plan = yield* buildGoalPlan(model, request, settings, matching);
   yield* evacuateDisks(model);
   yield* search(model, plan);
+
   const reports: GoalReport[] = [];
   for (const ranked of plan.goals) {
     const { name, isHard, goal } = ranked;
@@ -153,6 +158,7 @@ function* optimize(
     }
     reports.push({ name, isHard, before: before.goals.get(name)!, after });
   }
+
   return reports;
 }
 

@@ -71,9 +71,11 @@ export function* computeTotals(moves: readonly Move[], settings: ExecutionSettin
     busyMs.set(who, total);
     totals.estimatedMs = Math.max(totals.estimatedMs, Math.ceil(total));
   };
+
   for (const [index, { from, to, copies, size, oldLeader }] of moves.entries()) {
     if (copies.length === 0 && from.length === to.length) totals.leaderMoves++;
     if (copies.length === 0) spend('controller', 0, settings.leaderMoves);
+
     for (const { brokerId } of copies) {
       if (from.includes(brokerId)) {
         totals.diskMoves++;
@@ -86,8 +88,10 @@ export function* computeTotals(moves: readonly Move[], settings: ExecutionSettin
         spend(`out ${oldLeader}`, size, settings.movesPerBroker);
       }
     }
+
     if (index % 512 === 0) yield;
   }
+
   return totals;
 }
 
@@ -104,6 +108,7 @@ export function* collectWarnings(model: ClusterModel): Steps<string[]> {
         `Broker ${id} has ${formatCount(unknownReplicas, 'replica')} of topics that are new, deleted, or hidden by ACLs. They are left out.`,
       );
   }
+
   const offline: string[] = [];
   const reassigning: string[] = [];
   for (const [partition, { leader, reassignment }] of model.partitions.entries()) {
@@ -111,6 +116,7 @@ export function* collectWarnings(model: ClusterModel): Steps<string[]> {
     if (reassignment !== undefined) reassigning.push(model.nameOf(partition));
     if (partition % 4096 === 0) yield;
   }
+
   if (offline.length > 0)
     warnings.push(`These partitions have no leader, and cannot move until they have one: ${listed(offline, ', ')}.`);
   if (reassigning.length > 0)

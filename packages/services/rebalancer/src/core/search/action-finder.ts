@@ -72,6 +72,7 @@ export class ActionFinder {
       yield* this.#scanLeaders();
       if (this.#found === 0 && isSwapUseful && bounds.resource !== Resource.LEADERS) yield* this.#swapLeaders();
     }
+
     if (this.#found === 0 && movementTypes.includes('replica')) {
       const partners = this.#partners;
       partners.rank(task.goal, task.problem, task.scope);
@@ -82,6 +83,7 @@ export class ActionFinder {
       if (this.#found === 0 && isSwapUseful)
         yield* this.#swapReplicas(partners.best(task.isThorough ? MANY_PARTNERS : SWAP_PARTNERS), bounds.resource);
     }
+
     return this.#found === 0 ? undefined : this.#best;
   }
 

@@ -63,6 +63,7 @@ export function* improveDisks(
       hasMoved = true;
     }
   }
+
   return hasMoved;
 }
 
@@ -76,11 +77,13 @@ function bestMove(
   const [change, ...protectedChanges] = [goal, ...protectedGoals].map((one) => changeFunction(broker, one));
   let best: DiskMove | undefined;
   let bestScore = Number.NEGATIVE_INFINITY;
+
   for (const replica of model.replicasOn[broker.index]!) {
     if (model.diskOf[replica] === NONE || model.has(replica, ReplicaFlag.PINNED)) continue;
     const source = model.disks[model.diskOf[replica]!]!;
     const size = model.sizeOf(replica);
     const cost = model.has(replica, ReplicaFlag.MOVED) ? 0 : size / 2;
+
     for (const target of broker.disks) {
       if (target === source || !target.canReceive || target.load + size > target.limit) continue;
       const gain = -change!(source, target, size);
@@ -90,6 +93,7 @@ function bestMove(
       bestScore = gain - cost;
     }
   }
+
   return best;
 }
 
@@ -105,6 +109,7 @@ function* bestSwap(
   const candidates = new Map(open.map((disk) => [disk, swapCandidates(model, disk)]));
   let best: DiskMove | undefined;
   let bestGain = 0;
+
   for (const source of open) {
     const amount = distanceFromBounds(source.load, ...goal.boundsOf(source));
     for (const target of amount === 0 ? [] : open.filter((disk) => disk !== source)) {
@@ -119,9 +124,11 @@ function* bestSwap(
           [best, bestGain] = [{ replica, target, back }, gain];
         }
       }
+
       yield;
     }
   }
+
   return best;
 }
 

@@ -60,11 +60,13 @@ function* improve(
   const { name, goal, isHard } = ranked;
   const rank = all.indexOf(ranked);
   const earlier = all.slice(0, rank).map((other) => other.goal);
+
   // First try not to harm the later hard goals either. If that is impossible, they get their own turn to repair the harm.
   const laterHard = all.slice(rank + 1).flatMap((other) => (other.isHard ? [other.goal] : []));
   const attempts = laterHard.length === 0 ? [earlier] : [[...earlier, ...laterHard], earlier];
   const scope = isHard ? EVERYTHING : softScope;
   const minUsefulGain = isHard ? 0 : computeMinUsefulGain(model, goal);
+
   function* findAction(problem: BrokerProblem) {
     const minGain = Math.max(1, Math.min(problem.amount(), minUsefulGain));
     for (const protectedGoals of attempts) {
@@ -81,6 +83,7 @@ function* improve(
       isThorough: false,
     });
   }
+
   let hasChanged = false;
   for (let place = 0; place < goal.checkCount; place++) {
     for (const problem of goal.problemsAt(place)) {
@@ -95,6 +98,7 @@ function* improve(
     }
     if (place % CHECKS_PER_STEP === 0) yield;
   }
+
   return hasChanged;
 }
 

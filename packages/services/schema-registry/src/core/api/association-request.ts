@@ -60,9 +60,11 @@ export function parseResource(call: AssociationCall): Resource {
 export function parseAssociations(call: AssociationCall): RequestedAssociation[] {
   const list = call.body.associations ?? [];
   if (list.length === 0) throw invalidAssociation('associations', 'cannot be null or empty');
+
   const types = new Set<string>();
   const scope = call.query.context;
   const context = scope ? contextOf(scope) : call.context;
+
   return list.map(({ subject, schema, lifecycle, frozen, normalize = false, ...fields }) => {
     if (subject !== undefined && /^$|\p{Cc}/u.test(subject)) throw invalidAssociation('subject', 'must not be empty');
     const associationType = fields.associationType || 'value';

@@ -102,6 +102,7 @@ function* changeFor(
       40903,
       `An association of type '${associationType}' already exists for resource '${resourceName}'`,
     );
+
   if (isNew) {
     const versions = state.versionsOf(subject).filter(({ isDeleted }) => !isDeleted);
     if (schema === undefined && versions.length === 0)
@@ -113,6 +114,7 @@ function* changeFor(
       );
     checkOwnership(state, association, old);
   }
+
   return { association, isNew, schema, normalize };
 }
 

@@ -8,6 +8,7 @@ test('responses have the type that the client prefers', () => {
     'application/vnd.schemaregistry+json',
     'application/json',
   ];
+
   const types: Record<string, string | undefined> = {
     '*/*': versioned,
     '*': versioned,

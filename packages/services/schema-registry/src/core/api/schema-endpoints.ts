@@ -36,6 +36,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
       const aliased = [...aliasesOf.keys()].filter((subject) => call.access('Read', subject));
       const subjects = new Set([...selectedSubjects(state, call, prefix), ...aliased]);
       const isByAssociation = call.query.resourceType || call.query.associationType[0] || call.query.lifecycle;
+
       const associationsOf = (subject: string) =>
         isByAssociation ? selectedAssociations(call, state.associations.with('subject', subject)) : undefined;
       const versions = [...subjects]
@@ -45,6 +46,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
       const ruleType = call.query.ruleType || undefined;
       const found = versions.filter(({ stored }) => ruleType === undefined || hasRule(stored, ruleType));
       const views: object[] = [];
+
       for (const version of call.page(found)) {
         yield* parsedForView(dependencies, version, call);
         const names = aliasesOf.get(version.subject)?.map(({ alias }) => alias);
@@ -56,6 +58,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
         // The `format` parameter may require parsing each schema, so yield to the event loop between schemas.
         if (call.query.format) yield;
       }
+
       return views;
     },
   },

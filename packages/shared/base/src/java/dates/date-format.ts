@@ -99,6 +99,7 @@ export function dateFormat(pattern: string, { timeZone }: DateFormatOptions = {}
       return typeof value === 'string' ? value : String(value).padStart(part.width, '0');
     };
   });
+
   return (timeMs) => {
     const offsetMs = offsetAt(timeMs);
     const days = Math.floor((timeMs + offsetMs) / DAY_MS);

@@ -98,9 +98,11 @@ export function dateParser(
     const digits = `-?\\d{1,${isNumber(all[index + 1]) ? part.width : 15}}`;
     return { ...part, syntax: new RegExp(`[ \\t]*(${wordsOf(part) ?? digits})`, 'iy') };
   });
+
   return (text) => {
     const fields = new Map<string, number>();
     let position = 0;
+
     for (const part of parts) {
       if (typeof part === 'string') {
         if (!text.startsWith(part, position)) return undefined;
@@ -113,11 +115,13 @@ export function dateParser(
       fields.set(...fieldValue(part, match[1]!, firstYear));
       position = part.syntax.lastIndex;
     }
+
     const at = (letter: string): number => fields.get(letter) ?? 0;
     const hours = fields.get('H') ?? at('K') + 12 * at('a');
     const localMs = daysOf(fields) * DAY_MS + hours * HOUR_MS + at('m') * MINUTE_MS + at('s') * 1000 + at('S');
     if (Number.isNaN(new Date(Math.abs(localMs) + 2 * DAY_MS).getTime())) return undefined;
     if (fields.has('Z')) return localMs - at('Z');
+
     // At a daylight saving change, a local time that occurs twice gets the later offset, and one that is skipped gets the earlier offset.
     const later = offsetAt(localMs + DAY_MS);
     return localMs - (offsetAt(localMs - later) === later ? later : offsetAt(localMs - DAY_MS));

@@ -149,10 +149,12 @@ export class Matcher {
       if (!isMatch && count >= min) deadEnds?.add(position);
       return isMatch;
     };
+
     const choose = (count: number, position: number): boolean => {
       if (count < min) return iterate(count, position);
       return isGreedy ? iterate(count, position) || next(position) : next(position) || iterate(count, position);
     };
+
     // An empty iteration ends the loop.
     const body = this.#translate(
       node,
@@ -173,6 +175,7 @@ export class Matcher {
       },
       false,
     );
+
     const matchesBehind = (position: number, maxLength: number): boolean => {
       end = position;
       for (

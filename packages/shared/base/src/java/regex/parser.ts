@@ -208,6 +208,7 @@ class Parser {
         if ((node.min === 0 && node.max === 1) || (node.body.kind === 'character' && Number.isFinite(node.max)))
           return node.max * this.#maxLength(node.body);
     }
+
     return this.#reader.fail('Look-behind group does not have an obvious maximum length');
   }
 }

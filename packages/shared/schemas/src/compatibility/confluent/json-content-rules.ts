@@ -35,6 +35,7 @@ export class JsonContentRules {
     const [required, wasRequired] = [reader, writer].map(({ keywords }) => new Set(namesIn(keywords.get('required'))));
     const { isLenient, accepts, search } = this.#judge;
     search(properties.size + written.size);
+
     const acceptsDeclared = ([name, schema]: [string, JsonNode]): boolean => {
       const own = this.#inner(reader, schema);
       const old = written.get(name);
@@ -44,6 +45,7 @@ export class JsonContentRules {
       if (rest === true) return own.kind === 'anything' || (isLenient && !needsValue);
       return !needsValue && (rest === false || accepts(own, rest));
     };
+
     const acceptsRemoved = ([name, schema]: [string, JsonNode]): boolean => {
       if (properties.has(name)) return true;
       const rest = this.#restOfObject(reader, name);
@@ -51,6 +53,7 @@ export class JsonContentRules {
         ? rest || isLenient || schema === false
         : accepts(rest, this.#inner(writer, schema));
     };
+
     return (
       properties.entries().every(acceptsDeclared) &&
       written.entries().every(acceptsRemoved) &&
@@ -66,18 +69,21 @@ export class JsonContentRules {
     if (reader.keywords.get('uniqueItems') === true && writer.keywords.get('uniqueItems') !== true) return false;
     const { accepts } = this.#judge;
     if (own.all !== undefined && (old.all === undefined || !accepts(own.all, old.all))) return false;
+
     const [unevaluated, oldUnevaluated] = [
       this.#rest(reader, 'unevaluatedItems'),
       this.#rest(writer, 'unevaluatedItems'),
     ];
     const beyond = own.rest === true ? unevaluated : own.rest;
     const oldBeyond = old.rest === true ? oldUnevaluated : old.rest;
+
     const acceptsAt = (index: number): boolean => {
       const [element, written] = [own.tuple[index] ?? beyond, old.tuple[index] ?? oldBeyond];
       if (element === true || written === false) return true;
       if (element === false) return written !== true && written.kind === 'nothing';
       return written === true ? element.kind === 'anything' : accepts(element, written);
     };
+
     const longer = own.tuple.length > old.tuple.length ? own.tuple : old.tuple;
     return (
       longer.keys().every(acceptsAt) &&

@@ -88,6 +88,7 @@ export class ConfluentJsonRules {
 
   #acceptsSameKind(reader: JsonShape, writer: JsonShape): boolean {
     const both = (keyword: string) => [reader.keywords.get(keyword), writer.keywords.get(keyword)] as const;
+
     switch (kindOf(reader)) {
       case 'combination':
         return this.#acceptsCombination(reader, writer);

@@ -71,12 +71,14 @@ export class JsonShapes {
   #make(keywords: JsonObject, isModern: boolean): JsonShape {
     const plain = (kind: string): JsonShape => ({ kind, keywords, isModern });
     if (keywords.has('$ref') && !isModern) return plain('$ref');
+
     const parts = ['$ref', 'enum', 'const', 'not'].filter((keyword) => keywords.has(keyword)).map(plain);
     for (const kind of COMBINATIONS) {
       const list = keywords.get(kind);
       if (isJsonArray(list))
         parts.push({ ...plain(kind), members: this.#identity.distinct(list).map((one) => this.of(one, isModern)) });
     }
+
     const type = keywords.get('type') ?? [];
     const types = [type].flat().map(String);
     if (typeof type === 'string') parts.push(plain(type));
@@ -86,6 +88,7 @@ export class JsonShapes {
       const all = [...hints, ...((isModern ? MODERN_HINTS : OLDER_HINTS)[kind] ?? [])];
       if (!covered.includes(kind) && all.some((keyword) => keywords.has(keyword))) parts.push(plain(kind));
     }
+
     return parts.length > 1 ? { ...plain('allOf'), members: parts } : (parts[0] ?? plain('anything'));
   }
 }

@@ -64,6 +64,7 @@ export function apRequest(
     5: encodeTime(nowMs),
     7: encodeInteger(0),
   });
+
   return encodeMessage(Application.AP_REQUEST, {
     0: encodeInteger(PROTOCOL_VERSION),
     1: encodeInteger(Application.AP_REQUEST),

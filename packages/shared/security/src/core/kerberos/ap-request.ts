@@ -52,6 +52,7 @@ export function acceptRequest(message: Uint8Array, options: AcceptorOptions): Ke
   const ticket = readFields(encoded(requiredField(request, 3)), Application.TICKET);
   const service = `${readName(requiredField(ticket, 2))}@${textOf(requiredField(ticket, 1))}`;
   const ticketPart = readFields(openTicket(requiredField(ticket, 3), service, options), Application.TICKET_PART);
+
   const sessionKey = readKey(requiredField(ticketPart, 1));
   const encrypted = readEncrypted(requiredField(request, 4));
   const authenticator = readFields(
@@ -61,10 +62,12 @@ export function acceptRequest(message: Uint8Array, options: AcceptorOptions): Ke
   const principal = `${readName(requiredField(ticketPart, 3))}@${textOf(requiredField(ticketPart, 2))}`;
   const claimed = `${readName(requiredField(authenticator, 2))}@${textOf(requiredField(authenticator, 1))}`;
   if (principal !== claimed) throw new CorruptDataError(`the ticket of ${principal} is not for ${claimed}`);
+
   checkTimes(ticketPart, authenticator, options.nowMs);
   const [subkey, sequence] = [authenticator.get(6), authenticator.get(7)];
   const isMutual = ((requiredField(request, 2).content[1] ?? 0) & MUTUAL_REQUIRED) !== 0;
   const firstSequence = sequence === undefined ? 0 : unsigned(readInteger(sequence));
+
   return {
     principal,
     authenticator: encrypted.bytes,

@@ -106,6 +106,7 @@ export function nFold(input: Uint8Array, size: number): Uint8Array {
   const total = copies * input.length;
   const bitAt = (index: number): number => (input[index >> 3]! >> (7 - (index & 7))) & 1;
   const sum = new Array<number>(size).fill(0);
+
   for (let i = 0; i < total; i++) {
     const rotation = 13 * Math.floor(i / input.length);
     let byte = 0;
@@ -115,6 +116,7 @@ export function nFold(input: Uint8Array, size: number): Uint8Array {
     }
     sum[i % size]! += byte;
   }
+
   // One's complement addition: the carry out of the first byte is added to the last byte.
   let carry = 0;
   do {
@@ -124,6 +126,7 @@ export function nFold(input: Uint8Array, size: number): Uint8Array {
       carry = value >> 8;
     }
   } while (carry > 0);
+
   return Uint8Array.from(sum);
 }
 

@@ -69,15 +69,18 @@ export function unwrap({ key, sentBy }: WrapSettings, token: Uint8Array): Uint8A
   const isFromAcceptor = (flags & Flag.SENT_BY_ACCEPTOR) !== 0;
   const isWrap = header.length === HEADER_BYTES && header.readUInt16BE() === WRAP && (flags & Flag.SEALED) === 0;
   if (!isWrap || isFromAcceptor !== (sentBy === 'acceptor')) throw new CorruptDataError('unexpected wrapped message');
+
   const body = token.subarray(HEADER_BYTES);
   const sumBytes = header.readUInt16BE(4);
   if (sumBytes > body.length) throw new CorruptDataError('wrapped message is too short');
+
   // The sender may have rotated the body to the right.
   const rotation = body.length === 0 ? 0 : header.readUInt16BE(6) % body.length;
   const ordered = Buffer.concat([body.subarray(rotation), body.subarray(0, rotation)]);
   const message = ordered.subarray(0, ordered.length - sumBytes);
   const sum = ordered.subarray(message.length);
   header.set(NO_CHECKSUM, 4);
+
   const expected = signature(key, sentBy, message, header);
   if (sum.length !== expected.length || !crypto().timingSafeEqual(sum, expected))
     throw new CorruptDataError('wrong checksum of a wrapped message');

@@ -43,6 +43,7 @@ function ticketOf(
     5: encodeTime(NOW_MS - 1000),
     7: encodeTime(endMs),
   });
+
   const ticket = encodeMessage(Application.TICKET, {
     0: encodeInteger(5),
     1: encodeText('R'),

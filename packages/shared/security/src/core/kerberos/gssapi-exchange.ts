@@ -61,6 +61,7 @@ export function gssapiExchange(options: GssapiOptions): SaslExchange {
     isOffered = true;
     return { state: 'challenge', token: wrap({ key, sentBy: 'acceptor' }, sequence, OFFER) };
   };
+
   const evaluate = (token: Uint8Array): SaslResult => {
     if (peer === undefined) {
       peer = accept(token, options);

@@ -51,6 +51,7 @@ function parseEntry(entry: Buffer): KeytabEntry {
     position = start + entry.readUInt16BE(position);
     return entry.subarray(start, position);
   };
+
   const componentCount = entry.readUInt16BE(0);
   const realm = counted().toString();
   const components = Array.from({ length: componentCount }, () => counted().toString());
@@ -58,6 +59,7 @@ function parseEntry(entry: Buffer): KeytabEntry {
   const shortVersion = entry.readUInt8(position);
   const type = entry.readUInt16BE(position + 1);
   position += 3;
+
   const value = counted();
   const longVersion = entry.length >= position + 4 ? entry.readUInt32BE(position) : 0;
   return {

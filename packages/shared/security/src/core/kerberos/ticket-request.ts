@@ -109,6 +109,7 @@ export function readTicketResponse(bytes: Uint8Array, { credential, nonce }: Tic
     const code = readInteger(requiredField(error, 6));
     throw new StateError(`Kerberos error ${code}${text === undefined ? '' : `: ${textOf(text)}`}`);
   }
+
   const { client, realm, key } = credential;
   const [application, usage] =
     'ticket' in credential
@@ -116,11 +117,13 @@ export function readTicketResponse(bytes: Uint8Array, { credential, nonce }: Tic
       : [Application.AS_RESPONSE, KeyUsage.AS_RESPONSE];
   const response = readFields(bytes, application);
   const plain = decrypt(key, usage, readEncrypted(requiredField(response, 6)).bytes);
+
   // MIT Kerberos may give the encrypted part of an AS-REP the tag that belongs to a TGS-REP, so accept either tag.
   const [outer] = readUntrustedDer(plain);
   const part = readFields(outer!.content);
   if (readInteger(requiredField(part, 2)) !== nonce)
     throw new StateError('the response of Kerberos is for another request');
+
   return {
     client,
     realm,

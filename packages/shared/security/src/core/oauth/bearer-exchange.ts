@@ -40,17 +40,20 @@ const authorization = /^bearer +([-_~+/.a-zA-Z0-9]+=*)$/i;
 /** `nowMs` returns wall-clock time. */
 export function bearerExchange(check: BearerCheck, nowMs: () => number): SaslExchange {
   let rejection: string | undefined;
+
   return {
     evaluate(message, onEvaluated) {
       if (rejection !== undefined) {
         onEvaluated({ state: 'failed', message: rejection });
         return;
       }
+
       const response = parseInitialResponse(Buffer.from(message).toString());
       if (response === undefined) {
         onEvaluated({ state: 'failed' });
         return;
       }
+
       check(response.token, (result) => {
         if ('user' in result) {
           onEvaluated(accepted(result, response.authorizationId, nowMs()));

@@ -62,8 +62,10 @@ export function scramExchange({ mechanism, find, newNonce }: ScramServerOptions)
       onEvaluated(FAILED);
       return;
     }
+
     const { user, authorizationId, extensions, bare } = first;
     const isToken = extensions.get('tokenauth')?.toLowerCase() === 'true';
+
     find(user, isToken, (account) => {
       if (account === undefined) onEvaluated(FAILED);
       else if (authorizationId !== '' && authorizationId !== user) onEvaluated(OTHER_ID);
@@ -105,10 +107,12 @@ function verify(
 ): SaslResult {
   const final = parseClientFinal(message);
   if (final === undefined || final.nonce !== nonce || final.proof.length !== mechanism.keyBytes) return FAILED;
+
   const { storedKey, serverKey } = account.credential;
   const signed = `${messages},${final.withoutProof}`;
   const clientKey = xor(final.proof, hmac(mechanism, storedKey, signed));
   if (!crypto().timingSafeEqual(storedKeyOf(mechanism, clientKey), storedKey)) return FAILED;
+
   const { principal, lifetimeMs, isRevoked } = account;
   return {
     state: 'complete',

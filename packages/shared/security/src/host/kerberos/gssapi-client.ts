@@ -62,6 +62,7 @@ function newExchange(
   let context: InitiatedContext | undefined;
   let isDone = false;
   let sentAtMs = 0;
+
   return {
     async respond(challenge) {
       if (ticket === undefined) {
@@ -87,9 +88,11 @@ async function requestTicket(host: string, options: GssapiClientOptions): Promis
   const { serviceName, conf, clock, random } = options;
   let credential = options.credential();
   let { realm } = credential;
+
   // Service principals contain host names, so an IP address needs a reverse lookup.
   const name = (isIP(host) === 0 ? host : (await lookupService(host, 0)).hostname).toLowerCase();
   const target = conf.realmOf(name) ?? realm;
+
   for (let i = 0; i < MAX_REALMS; i++) {
     const request = {
       credential,
@@ -100,10 +103,12 @@ async function requestTicket(host: string, options: GssapiClientOptions): Promis
       confounder: random.bytes(CONFOUNDER_BYTES),
       nonce: random.int(2 ** 31),
     };
+
     const ticket = readTicketResponse(await sendToKdc(await conf.kdcsOf(realm), ticketRequest(request)), request);
     if (realm === target) return ticket;
     credential = ticket;
     realm = realmGrantedBy(ticket);
   }
+
   throw new StateError(`Kerberos finds no way from the realm ${credential.realm} to ${target}`);
 }

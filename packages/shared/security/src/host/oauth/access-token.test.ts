@@ -9,6 +9,7 @@ test('replaces the token after a part of its lifetime, and uses it up to its end
   let nowMs = 0;
   let count = 0;
   let isDown = false;
+
   const token = new AccessToken({
     retrieve: () => {
       const claims = { exp: nowMs / 1000 + 1000, count: ++count };
@@ -20,13 +21,16 @@ test('replaces the token after a part of its lifetime, and uses it up to its end
     random: seededRandom(1),
     logger: silentLogger,
   });
+
   const [first, same] = await Promise.all([token.current(), token.current()]);
   assert.equal(first, same);
   nowMs = 699 * SECOND_MS;
   assert.equal(await token.current(), first);
+
   nowMs = 700 * SECOND_MS; // The buffer of 300 s is longer than a fifth of the lifetime.
   const second = await token.current();
   assert.notEqual(second, first);
+
   isDown = true;
   nowMs += 900 * SECOND_MS;
   assert.equal(await token.current(), second);

@@ -13,6 +13,7 @@ export function bearerClient(
   extensions: ReadonlyMap<string, string> = new Map(),
 ): SaslClient {
   const pairs = [...extensions].map(([name, value]) => `${name}=${value}${SEPARATOR}`).join('');
+
   return {
     mechanism: 'OAUTHBEARER',
     begin() {

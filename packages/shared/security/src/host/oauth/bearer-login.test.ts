@@ -20,6 +20,7 @@ async function setUp(t: TestContext, properties: Record<string, string>, isSilen
   t.after(() => rmSync(directory, { recursive: true }));
   const file = join(directory, 'assertion');
   writeFileSync(file, 'signed elsewhere\n');
+
   const forms: Record<string, string>[] = [];
   const server = createServer((request, response) => {
     void text(request).then((form) => {
@@ -30,6 +31,7 @@ async function setUp(t: TestContext, properties: Record<string, string>, isSilen
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   t.after(() => server.closeAllConnections());
   t.after(() => server.close());
+
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/token`;
   const node = {
     'process.roles': 'broker,controller',
@@ -40,10 +42,12 @@ async function setUp(t: TestContext, properties: Record<string, string>, isSilen
     'sasl.login.callback.handler.class': `${PACKAGE}.OAuthBearerLoginCallbackHandler`,
     'sasl.oauthbearer.token.endpoint.url': url,
   };
+
   const given = Object.entries({ ...node, ...properties }).map(([name, value]): [string, string] => [
     name,
     value.replace('FILE', file),
   ]);
+
   const allowed = new Map([
     ['org.apache.kafka.sasl.oauthbearer.allowed.urls', url],
     ['org.apache.kafka.sasl.oauthbearer.allowed.files', file],
@@ -53,6 +57,7 @@ async function setUp(t: TestContext, properties: Record<string, string>, isSilen
     systemProperties: allowed,
     needsAllowlists: true,
   });
+
   const login = () =>
     bearerLogin(configs, { clock: systemClock, random: seededRandom(1), logger: silentLogger })
       .begin('localhost')

@@ -90,11 +90,13 @@ function assertionOf(configs: OAuthConfigs, clock: Clock): () => Promise<string>
   if (file !== null) return async () => readNamedFile(file).toString().trim();
   const keyFile = configs.file('sasl.oauthbearer.assertion.private.key.file');
   if (keyFile === null) throw required('sasl.oauthbearer.assertion.private.key.file');
+
   const claims = {
     aud: configs.get('sasl.oauthbearer.assertion.claim.aud'),
     iss: configs.get('sasl.oauthbearer.assertion.claim.iss'),
     sub: configs.get('sasl.oauthbearer.assertion.claim.sub'),
   };
+
   const options = {
     algorithm: configs.get('sasl.oauthbearer.assertion.algorithm'),
     keyFile,

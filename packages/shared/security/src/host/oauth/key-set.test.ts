@@ -71,6 +71,7 @@ test('checks the audience, the issuer and the claims of a signed token', async (
   const strict = checkOf(provider, 60_000, { audiences: ['a', 'b'], issuer: 'i', userClaim: 'name' });
   const claims = { aud: ['b', 'c'], iss: 'i', name: 'bob' };
   assert.equal(((await strict(await provider.token(claims))) as BearerToken).user, 'bob');
+
   for (const change of [
     { aud: 'c' },
     { iss: 'j' },
@@ -80,10 +81,12 @@ test('checks the audience, the issuer and the claims of a signed token', async (
     { scope: ['x', 'x'] },
   ])
     assert.deepEqual(await strict(await provider.token({ ...claims, ...change })), { status: 'invalid_token' });
+
   // The operator has waived both checks, which in Kafka 4.4 allows any value.
   const lenient = checkOf(provider, 60_000);
   assert.equal('user' in (await lenient(await provider.token({ iss: 'any' }))), true);
   assert.equal('user' in (await lenient(await provider.token({ aud: 'any' }))), true);
+
   const byEmail = checkOf(provider, 60_000, { userClaim: 'email' });
   for (const email_verified of [true, false])
     assert.equal('user' in (await byEmail(await provider.token({ email: 'a@b', email_verified }))), email_verified);

@@ -41,6 +41,7 @@ export function signedTokens(
     clock,
     logger,
   });
+
   return signedTokenCheck({
     findKey: keys.find,
     isPublished: (key) => keys.isPublished(key),

@@ -59,6 +59,7 @@ test('proves its identity with a signed assertion instead of a secret', async (t
   const { privateKey, publicKey } = await generateKeyPair('ES256', { extractable: true });
   writeFileSync(keyFile, await exportPKCS8(privateKey));
   writeFileSync(templateFile, JSON.stringify({ header: { kid: 'k' }, payload: { tenant: 't' } }));
+
   const assertion = (): Promise<string> =>
     clientAssertion({
       algorithm: 'es256',
@@ -71,6 +72,7 @@ test('proves its identity with a signed assertion instead of a secret', async (t
       hasId: true,
       nowMs: Date.now,
     });
+
   const { ask, requests } = await endpoint(t);
   await ask({ kind: 'assertion', clientId: 'node', assertion });
   await ask({ kind: 'jwt-bearer', assertion });
@@ -78,6 +80,7 @@ test('proves its identity with a signed assertion instead of a secret', async (t
   assert.equal(first.authorization, undefined);
   assert.equal(first.form.get('client_assertion_type'), 'urn:ietf:params:oauth:client-assertion-type:jwt-bearer');
   assert.equal(second.form.get('grant_type'), 'urn:ietf:params:oauth:grant-type:jwt-bearer');
+
   for (const sent of [first.form.get('client_assertion'), second.form.get('assertion')]) {
     const { payload, protectedHeader } = await jwtVerify(sent!, publicKey, { audience: 'provider', issuer: 'node' });
     assert.equal(payload['tenant'], 't');

@@ -89,6 +89,7 @@ async function post({ url, fetch, timeoutMs }: TokenEndpointOptions, request: To
         isRetriable,
       };
     }
+
     const { access_token: access, id_token: id } = (await response.json()) as Record<string, unknown>;
     const token = access ?? id;
     return typeof token === 'string' && token.trim() !== ''

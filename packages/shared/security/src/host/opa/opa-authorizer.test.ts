@@ -58,6 +58,7 @@ test('sends the document of the JVM plugin', async () => {
   await authorizer.authorize(action);
   const { resourceName: _, ...anyTopic } = action;
   await authorizer.authorizeByResourceType(anyTopic);
+
   // Recorded from opa-authorizer 1.5.1 with Kafka 4.3.1.
   const requestContext = {
     clientAddress: '/10.0.0.1',
@@ -71,6 +72,7 @@ test('sends the document of the JVM plugin', async () => {
     principal: { principalType: 'User', name: 'alice' },
     securityProtocol: 'PLAINTEXT',
   };
+
   const pattern = { resourceType: 'TOPIC', name: 'orders', patternType: 'LITERAL', unknown: false };
   const asked = { resourcePattern: pattern, operation: 'WRITE', logIfAllowed: true, logIfDenied: true };
   assert.deepEqual(queries, [

@@ -81,6 +81,7 @@ export class OpaAuthorizer implements Authorizer {
       this.#onFailure(new Error('too many queries at the same time'));
       return allowsOnError;
     }
+
     metrics.onQuery();
     const decision = this.#ask(question).then(
       (isAllowed) => {
@@ -92,6 +93,7 @@ export class OpaAuthorizer implements Authorizer {
         return allowsOnError;
       },
     );
+
     const settled = decision.then((isAllowed) => {
       this.#pending.delete(key);
       metrics.onDecided(isAllowed);

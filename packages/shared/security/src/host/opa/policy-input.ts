@@ -12,6 +12,7 @@ export type PolicyQuery = Omit<Action, 'resourceName'> & { readonly resourceName
 
 export function policyInput({ principal, host, operation, resourceType, resourceName, request, audit }: PolicyQuery) {
   const { apiKey, apiVersion, correlationId, clientId, clientSoftware } = request;
+
   return {
     requestContext: {
       clientAddress: clientHostOf(host),

@@ -61,11 +61,13 @@ test('moves as few partitions as a balanced assignment allows, and never gives a
     ['b', 6],
   ]);
   const owned = new Map<string, TopicPartition[]>([['m0', []]]);
+
   for (let i = 1; i < 60; i++) {
     const isJoining = owned.size < 2 || (owned.size < 9 && random.int(2) === 0);
     const sizes = [...owned.values()].map(({ length }) => length);
     if (isJoining) owned.set(`m${i}`, []);
     else owned.delete([...owned.keys()][random.int(owned.size)]!);
+
     const moved = settle(counts, owned);
     const after = [...owned.values()].map(({ length }) => length);
     assert.equal(
@@ -73,6 +75,7 @@ test('moves as few partitions as a balanced assignment allows, and never gives a
       23,
     );
     assert.ok(Math.max(...after) - Math.min(...after) <= 1, `uneven: ${after}`);
+
     const share = Math.floor(23 / owned.size);
     if (isJoining && sizes[0] !== 0) assert.ok(moved <= share + 1, `${moved} partitions moved to a new member`);
     if (!isJoining) assert.equal(moved, 0);

@@ -28,6 +28,7 @@ export const assignCooperatively: PartitionAssignor = (counts, members) => {
     topics: new Set(member.topics),
     partitions: new Set<TopicPartition>(),
   }));
+
   const byMember = new Map(shares.map((share) => [share.member.memberId, share]));
   const free: TopicPartition[] = [];
   for (const partition of partitions) {
@@ -35,6 +36,7 @@ export const assignCooperatively: PartitionAssignor = (counts, members) => {
     if (owner === undefined) free.push(partition);
     else byMember.get(owner)!.partitions.add(partition);
   }
+
   for (const partition of free) leastLoaded(shares, partition.topic)?.partitions.add(partition);
   balance(shares);
   const assignment = emptyAssignment(members);
@@ -44,6 +46,7 @@ export const assignCooperatively: PartitionAssignor = (counts, members) => {
       if (owner === undefined || owner === member.memberId) assignment.get(member.memberId)!.push(partition);
     }
   }
+
   return assignment;
 };
 

@@ -30,16 +30,19 @@ function losesVolume(view: ClusterView, node: NodeState): boolean {
 export function reasonNotToStop(view: ClusterView, node: NodeState): string | undefined {
   const { quorum, kafka, problem } = view.observed;
   if (quorum === undefined || kafka === undefined) return `Kafka does not respond (${problem})`;
+
   const needed = kafka.partitions.find(({ replicas, isr, minIsr }) => {
     // The last test exempts a partition whose ISR is complete. Otherwise, a partition with no more replicas than min.insync.replicas would block restarts forever.
     return isr.includes(node.id) && isr.length <= minIsr && isr.length < replicas.length;
   });
   if (needed !== undefined)
     return `the partition ${partitionName(needed)} has only ${needed.isr.length} replicas in sync, and needs ${needed.minIsr}`;
+
   const voters = quorum.members.filter(({ isVoter }) => isVoter);
   if (!voters.some(({ id }) => id === node.id)) return undefined;
   const others = voters.filter(({ id, isCaughtUp }) => id !== node.id && isCaughtUp).length;
   if (others >= majorityOf(voters.length)) return undefined;
+
   const controllers = view.clusterState.nodes.filter((one) =>
     isController({ roles: rolesOf(podOf(view, one)) }),
   ).length;

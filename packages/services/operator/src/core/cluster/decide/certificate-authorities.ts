@@ -70,6 +70,7 @@ export function* maintainCas(view: ClusterView): Phase {
         `The ${which} CA needs ca.key in the Secret ${key}, and the certificate of that key as ca.crt in the Secret ${certificate}.`,
       );
     yield* relabel(view, secretMetadata(view, which, view.spec.names.ca(which).state));
+
     if (state === undefined) {
       const generation = (name: string, part: string) =>
         Number(annotationOf(find(view.observed, SECRET, name), `strimzi.io/ca-${part}-generation`) ?? 0);
@@ -99,6 +100,7 @@ function* publish(view: ClusterView, which: CaName, state: CertificateAuthority)
   const { key, certificate } = names.ca(which);
   const bundle = trustBundleOf(state);
   const annotations = { 'strimzi.io/ca-cert-generation': String(state.certificateGeneration) };
+
   const metadata = secretMetadata(
     view,
     which,
@@ -107,6 +109,7 @@ function* publish(view: ClusterView, which: CaName, state: CertificateAuthority)
     which === 'cluster' ? kafka.template?.clusterCaCert : undefined,
   );
   const existing = find(view.observed, SECRET, certificate);
+
   // The PKCS #12 truststore differs on every write because of its random salt, so only the PEM is compared.
   const wanted = withOwnership(rendered(SECRET, metadata, { data: existing?.data }).object, resource);
   if (existing === undefined || secretText(existing, 'ca.crt') !== bundle || !isUpToDate(existing, wanted))
@@ -122,12 +125,14 @@ function* renew(view: ClusterView, which: CaName, state: CertificateAuthority): 
     isReplaced
       ? changeCaStep(view, which, 'Trust a new key of the CA', ca, 'next')
       : changeCaStep(view, which, 'Renew the certificate of the CA', ca, 'renewed');
+
   for (const [name, annotation] of [
     [key, FORCE_REPLACE],
     [certificate, FORCE_RENEW],
   ] as const) {
     const secret = find(view.observed, SECRET, name);
     if (secret === undefined || !isAnnotated(secret, annotation)) continue;
+
     if (state.forcedBy === annotation)
       yield step(`Remove ${annotation} from ${name}`, {
         type: 'annotate',
@@ -137,13 +142,16 @@ function* renew(view: ClusterView, which: CaName, state: CertificateAuthority): 
       });
     else if (state.next === undefined && state.forcedBy === undefined)
       yield begin(annotation === FORCE_REPLACE, { ...state, forcedBy: annotation });
+
     if (state.forcedBy === annotation) return;
   }
+
   if (state.forcedBy !== undefined)
     yield {
       ...changeCaStep(view, which, 'Finish the forced change of the CA', { ...state, forcedBy: undefined }),
       reason: undefined,
     };
+
   if (state.next === undefined && isRenewalDue(view, state.current.notAfterMs, renewalMs))
     yield begin(replacesKey, state);
 }
@@ -154,15 +162,18 @@ export function* advanceCaReplacement(view: ClusterView): Phase {
   const late = clusterState.nodes.filter((node) => node.roles.length > 0 && !usesNewestCertificate(view, node));
   // Pods that are not ready are left out here, because `roll` already reports them.
   const ready = late.filter((node) => isReady(podOf(view, node)));
+
   // A pod can be Ready and still not respond: Kubernetes needs most of a minute to notice that its host is gone.
   const silent = ready.filter(({ id }) => observed.serials.get(id) === '');
   for (const node of silent) yield wait('Pods', `The pod ${spec.names.pod(node)} does not respond.`);
   const named = ready.filter((node) => !silent.includes(node)).map((node) => spec.names.pod(node));
   if (named.length > 0) yield wait('Certificates', `Waiting for ${named.join(', ')} to use the newest certificates.`);
   if (late.length > 0) return;
+
   for (const which of CA_NAMES) {
     const { state } = observed.certificateAuthorities[which];
     if (state === undefined) continue;
+
     const { current, next, old, keyGeneration, certificateGeneration } = state;
     if (next !== undefined) {
       const replaced = { pem: current.pem, notAfterMs: current.notAfterMs, replacedMs: observed.nowMs };
@@ -176,6 +187,7 @@ export function* advanceCaReplacement(view: ClusterView): Phase {
       });
       continue;
     }
+
     // The operator cannot see when all clients have loaded their new certificates, so the old clients CA stays trusted for the whole renewal period.
     const hasGrace = which === 'clients' && !isAnnotated(spec.resource, DROP_OLD);
     const kept = old.filter(

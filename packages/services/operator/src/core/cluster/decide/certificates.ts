@@ -75,6 +75,7 @@ export function* reconcileNodeSecret(view: ClusterView, node: NodeState): Phase 
   const { names, certificateAuthorities } = view.spec;
   const inputs = collectSecretInputs(view, node);
   if (inputs === undefined) return;
+
   const [name, secret, pod] = [names.pod(node), secretOf(view, node), podOf(view, node)];
   const metadata = (annotations: StringMap) => ({ name, labels: names.labels(node), annotations });
   const isExpiring = isRenewalDue(
@@ -82,6 +83,7 @@ export function* reconcileNodeSecret(view: ClusterView, node: NodeState): Phase 
     Date.parse(annotationOf(secret, NOT_AFTER) ?? ''),
     certificateAuthorities.cluster.renewalMs,
   );
+
   if (isExpiring || !hasCurrentSecret(view, node)) {
     // Until it restarts, a node still advertises its old host names and reads the keys of its old listeners. So the old names and keys stay in the Secret. A later renewal drops them, when no restart is pending.
     const isPruned = (isExpiring || annotationOf(secret, INPUTS) !== inputs.digest) && isSettled(view);
@@ -89,6 +91,7 @@ export function* reconcileNodeSecret(view: ClusterView, node: NodeState): Phase 
     const earlier = Object.keys(secret?.data ?? {}).filter((file) => file.startsWith('listener-') && !isPruned);
     const files = { ...Object.fromEntries(earlier.map((file) => [file, secretText(secret, file)!])), ...inputs.files };
     const annotations = { [INPUTS]: inputs.digest, [HOSTS]: hosts.join() };
+
     return yield step(`Issue a certificate for ${name}`, {
       type: 'certify',
       metadata: metadata(annotations),
@@ -97,6 +100,7 @@ export function* reconcileNodeSecret(view: ClusterView, node: NodeState): Phase 
       files,
     });
   }
+
   const kept = Object.fromEntries(
     [INPUTS, HOSTS, SERIAL, NOT_AFTER].map((key) => [key, annotationOf(secret, key) ?? '']),
   );

@@ -44,8 +44,10 @@ export function initialClusterState(spec: ClusterSpec, observed: ObservedState):
   ];
   const [copy] = pvcs.flatMap((pvc) => clusterStateOnPvc(pvc) ?? []).sort((a, b) => b.revision - a.revision);
   if (copy !== undefined) return copy;
+
   const living = objects.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   if (living.length === 0) return { revision: 0, clusterId: observed.newId(), isNew: true, configKeys: [], nodes: [] };
+
   const clusterId = annotationOf(spec.resource, 'skarab.io/cluster-id') ?? spec.resource.status?.clusterId;
   if (clusterId === undefined || !isUuid(clusterId)) {
     const { kind, metadata } = living[0]!;
@@ -54,6 +56,7 @@ export function initialClusterState(spec: ClusterSpec, observed: ObservedState):
       'UnknownVolume',
     );
   }
+
   const nodes = [...spec.pools.values()].flatMap((pool) => {
     const inPool = living.filter((object) => labelOf(object, 'strimzi.io/pool-name') === pool.name);
     const found = [...new Set(inPool.map(({ metadata }) => Number(metadata.name.split('-').at(-1))))].sort(
@@ -64,6 +67,7 @@ export function initialClusterState(spec: ClusterSpec, observed: ObservedState):
   });
   const clusterState = { revision: 0, clusterId, configKeys: [], nodes: nodes.sort((a, b) => a.id - b.id) };
   if (!living.some((object) => isFromStrimzi(object, spec.resource))) return clusterState;
+
   const address = (node: NodeState) =>
     `${node.id}@${spec.names.nodeHost(node)}.${spec.installation.dnsDomain}:${CONTROLLER_PORT}`;
   return { ...clusterState, voters: nodes.filter(isController).map(address).join(), isTakingOver: true };

@@ -30,6 +30,7 @@ export function desiredClusterState(view: ClusterView): ClusterState {
   const { spec, clusterState } = view;
   const nodes = new Map(clusterState.nodes.map((node): [number, NodeState] => [node.id, { ...node, isLeaving: true }]));
   const fills = !clusterState.isNew && spec.rebalances.includes('add-brokers');
+
   for (const pool of spec.pools.values()) {
     const kept = keptNodes(clusterState, pool);
     for (const node of kept) nodes.set(node.id, expandNode(node, pool));
@@ -39,6 +40,7 @@ export function desiredClusterState(view: ClusterView): ClusterState {
       nodes.set(id, { ...newNode(id, pool), needsReplicas: (fills && isBroker(pool)) || undefined });
     }
   }
+
   const next = { ...clusterState, nodes: [...nodes.values()].sort((a, b) => a.id - b.id) };
   for (const node of next.nodes) checkPvcs(view, node);
   checkStaticQuorum({ ...view, clusterState: next });
@@ -71,6 +73,7 @@ function expandNode(node: NodeState, pool: Pool): NodeState {
     throw dangerousChange(
       `The metadata log of the pool ${pool.name} must stay on the volume ${node.metadataVolume}. Keep that volume, with kraftMetadata: shared, or move to a new pool.`,
     );
+
   const changed = wanted.volumes.find((volume) =>
     node.volumes.some((old) => old.name === volume.name && !isSame(old, volume)),
   );
@@ -78,6 +81,7 @@ function expandNode(node: NodeState, pool: Pool): NodeState {
     throw dangerousChange(
       `The volume ${changed.name} of the pool ${pool.name} cannot change its type. Move to a new pool.`,
     );
+
   const volumes = new Map([...node.volumes, ...wanted.volumes].map((volume) => [volume.name, volume]));
   return {
     ...node,
@@ -94,16 +98,19 @@ function checkPvcs({ spec, clusterState, observed }: ClusterView, node: NodeStat
     const name = spec.names.pvc(node, volume);
     const pvc = find(observed, PVC, name);
     if (pvc === undefined || storage.type === 'ephemeral') continue;
+
     const clusterId = clusterStateOnPvc(pvc)?.clusterId ?? clusterState.clusterId;
     if (clusterId !== clusterState.clusterId)
       throw dangerousChange(
         `The PVC ${name} belongs to the cluster ${clusterId}, and not to ${clusterState.clusterId}. Delete it, or give the node another ID with strimzi.io/next-node-ids.`,
       );
+
     const size = pvc.spec?.resources?.requests?.['storage'];
     if (parseQuantity(storage.size) < parseQuantity(size))
       throw dangerousChange(
         `The PVC ${name} cannot shrink from ${size} to ${storage.size}. Restore the size, or move to a new pool.`,
       );
+
     const className = pvc.spec?.storageClassName;
     if (storage.class !== undefined && storage.class !== className && pvc.status?.phase === 'Bound')
       throw dangerousChange(

@@ -32,14 +32,17 @@ export function* writeObjects(view: ClusterView): Phase {
     {},
   );
   yield* applySteps(view, [renderClusterState(view, view.clusterState), account, ...renderNetwork(view)]);
+
   for (const node of view.clusterState.nodes) {
     if (node.roles.length === 0) continue;
     const pool = pools.get(node.pool);
     if (pool === undefined) continue;
+
     const configMap = renderConfigMap(view, node, pool);
     if (configMap === undefined)
       yield wait('Addresses', `Waiting for Kubernetes to give the listeners of ${names.pod(node)} their addresses.`);
     const pvcs = renderPvcs(view, node, pool);
+
     // Skip PVCs that are being deleted. They linger while a pod uses them, but can no longer be resized.
     const living = pvcs.filter(
       ({ object }) => find(view.observed, PVC, object.metadata.name)?.metadata.deletionTimestamp === undefined,
@@ -47,6 +50,7 @@ export function* writeObjects(view: ClusterView): Phase {
     yield* applySteps(view, [...living, ...(configMap ? [configMap] : [])]);
     yield* relabel(view, node);
   }
+
   // Certificates come last. Issuing them depends on which nodes need a restart, and that depends on the ConfigMaps above.
   for (const node of view.clusterState.nodes) if (node.roles.length > 0) yield* reconcileNodeSecret(view, node);
 }
@@ -63,6 +67,7 @@ function* relabel(view: ClusterView, node: NodeState): Phase {
 export function* takeOver(view: ClusterView): Phase {
   const { spec, clusterState, observed } = view;
   if (!clusterState.isTakingOver) return;
+
   const pods = findAll(observed, POD).filter((pod) => labelOf(pod, 'strimzi.io/name') === spec.names.component);
   const stray = pods.find((pod) => !isOwnedBy(pod, spec.resource));
   if (stray !== undefined)
@@ -70,6 +75,7 @@ export function* takeOver(view: ClusterView): Phase {
       'TakeOver',
       `The pod ${stray.metadata.name} still belongs to Strimzi. It must be a node of one of the pools.`,
     );
+
   for (const object of observed.strimziObjects) {
     const kind = { apiVersion: object.apiVersion, kind: object.kind, plural: `${object.kind.toLowerCase()}s` };
     yield stepWithEvent(
@@ -78,6 +84,7 @@ export function* takeOver(view: ClusterView): Phase {
       deleteAction(kind, object),
     );
   }
+
   if (observed.strimziObjects.length === 0)
     yield step('End the take-over', saveAction(view, { ...clusterState, isTakingOver: undefined }));
 }
@@ -90,6 +97,7 @@ export function* deleteUnused(view: ClusterView): Phase {
     for (const pvc of deletablePvcs(view, node).filter(({ metadata }) => !used.includes(metadata.name)))
       yield stepWithEvent('Scale', `Delete the PVC ${pvc.metadata.name}`, deleteAction(PVC, pvc));
   }
+
   const wanted = new Set(renderNetwork(view).map(({ object }) => `${object.kind}/${object.metadata.name}`));
   for (const kind of [INGRESS, ROUTE, TLS_ROUTE, SERVICE]) {
     for (const object of findAll<KubeObject>(view.observed, kind)) {

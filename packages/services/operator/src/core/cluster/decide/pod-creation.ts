@@ -41,6 +41,7 @@ function* create(view: PodView, node: NodeState, podTemplate: NodePodTemplate): 
     .filter(({ isPersistent }) => isPersistent)
     .map((volume) => find(view.observed, PVC, names.pvc(node, volume.name)));
   const needed = [find(view.observed, SECRET, name), find(view.observed, SERVICE_ACCOUNT, names.component), ...pvcs];
+
   // Create the pod only if its Secret, service account and PVCs exist and belong to this cluster. An object of the same name may belong to someone else.
   if (
     needed.some(
@@ -49,6 +50,7 @@ function* create(view: PodView, node: NodeState, podTemplate: NodePodTemplate): 
     )
   )
     return;
+
   const { metadata, ...pod } = withOwnership(podTemplate.pod, resource);
   const annotations = {
     ...metadata.annotations,
@@ -57,6 +59,7 @@ function* create(view: PodView, node: NodeState, podTemplate: NodePodTemplate): 
       ? { [LEADERSHIP_RESTORED]: 'true' }
       : !needsKubernetesNode(podTemplate) && { [PLACEMENT]: placementText({}) }),
   };
+
   yield step(`Create the pod ${name}`, {
     type: 'create',
     kind: POD,

@@ -29,14 +29,17 @@ export function reasonsToRestart(
     node.roles.length === 0
   )
     return [];
+
   const started: StringMap | null = JSON.parse(annotationOf(pod, STARTED_WITH) ?? 'null');
   if (started === null) return ['Strimzi has started it'];
+
   const changed = Object.keys(digests).filter((part) => digests[part] !== started[part]);
   const reasons = changed
     .filter((part) => part !== 'pod' || !changed.includes('image'))
     .map((part) => `its ${part} has changed`);
   for (const annotation of [MANUAL_ROLL, DELETE_POD_AND_PVC])
     if (isAnnotated(pod, annotation)) reasons.push(`it has the annotation ${annotation}`);
+
   for (const { metadata, status } of pvcsOf(view, node)) {
     if (metadata.deletionTimestamp !== undefined) reasons.push(`its PVC ${metadata.name} is being deleted`);
     const sinceMs = Date.parse(
@@ -45,6 +48,7 @@ export function reasonsToRestart(
     if (sinceMs > Date.parse(pod.metadata.creationTimestamp ?? '') && view.observed.nowMs > sinceMs + RESIZE_MS)
       reasons.push(`its PVC ${metadata.name} has grown`);
   }
+
   return reasons;
 }
 

@@ -90,6 +90,7 @@ export function* roll(view: ClusterView, isConfigured: boolean): Phase {
   const nodes = activeNodes(view);
   const stale = nodes.filter((node) => reasonsToRestart(view, node).length > 0 && hasCurrentSecret(view, node));
   const unready = nodes.filter((node) => !isReady(podOf(view, node)));
+
   for (const node of unready) {
     const pod = podOf(view, node);
     const isRecovering = isRecoveringLogs(view, node);
@@ -99,11 +100,13 @@ export function* roll(view: ClusterView, isConfigured: boolean): Phase {
       `The pod ${view.spec.names.pod(node)} ${isRecovering ? 'loads its logs' : describeUnreadyPod(pod)}.`,
     );
   }
+
   if (unready.length > 0) return;
   const returned = [...restorePreferredLeaders(view, nodes)];
   yield* returned;
   if (returned.length > 0 || stale.length === 0) return;
   if (!isConfigured && stale.some((node) => annotationOf(podOf(view, node), STARTED_WITH) === undefined)) return;
+
   const batch = nextRestartBatch(view, stale);
   if (batch.length > 0) return yield restartStep(view, batch);
   const next = stale.find(({ id }) => id !== view.observed.quorum?.leaderId) ?? stale[0]!;
@@ -139,9 +142,11 @@ function mayReplaceUnready(view: ClusterView, node: NodeState): boolean {
 /** Runs a preferred leader election for each restarted broker, once its pod is ready and clients can therefore reach it. */
 function* restorePreferredLeaders(view: ClusterView, nodes: readonly NodeState[]): Phase {
   const { kafka } = view.observed;
+
   for (const node of nodes.filter(isBroker)) {
     const pod = podOf(view, node)!;
     if (kafka === undefined || isAnnotated(pod, LEADERSHIP_RESTORED)) continue;
+
     const preferred = kafka.partitions.filter(({ replicas, leader }) => replicas[0] === node.id && leader !== node.id);
     const lost = preferred.filter(({ isr }) => isr.includes(node.id));
     const mayStillCatchUp = view.observed.nowMs < readySinceMs(pod) + CATCH_UP_MS;
@@ -149,6 +154,7 @@ function* restorePreferredLeaders(view: ClusterView, nodes: readonly NodeState[]
       yield wait('Leaders', `Waiting for ${pod.metadata.name} to catch up, so that it can lead its partitions again.`);
       continue;
     }
+
     const partitions = lost.map(({ topic, partition }) => ({ topic, partition }));
     if (partitions.length > 0)
       yield step(`Make ${pod.metadata.name} the leader of its partitions`, { type: 'elect', partitions });

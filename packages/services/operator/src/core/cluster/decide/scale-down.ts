@@ -47,6 +47,7 @@ export function* scaleDown(view: ClusterView): Phase {
   const { spec, clusterState } = view;
   const { kafka, quorum } = view.observed;
   if (kafka === undefined || quorum === undefined) return;
+
   for (const node of clusterState.nodes) {
     const cordons = [...cordon(view, kafka, node)];
     yield* cordons;
@@ -56,10 +57,12 @@ export function* scaleDown(view: ClusterView): Phase {
     yield* dropVolumes(view, kafka, node);
     if (!isBroker(node)) yield* finishRemoval(view, kafka, node);
   }
+
   const leaving = clusterState.nodes.filter((node) => losesBroker(view, node));
   const full = leaving.filter(({ id }) => findHostedPartition(view, kafka, id) !== undefined);
   const isSettled = clusterState.nodes.every((node) => leaving.includes(node) || isReady(podOf(view, node)));
   if (full.length === 0 || kafka.isMoving || !isSettled || !spec.rebalances.includes('remove-brokers')) return;
+
   const brokers = leaving.map(({ id }) => id);
   yield stepWithEvent('Rebalance', `Move the replicas off the brokers ${brokers.join(', ')}`, {
     type: 'move',
@@ -91,6 +94,7 @@ function* dropRoles(view: ClusterView, kafka: KafkaState, node: NodeState, isVot
   const roles = desiredRoles(view, node);
   const name = view.spec.names.pod(node);
   if (node.roles.every((role) => roles.includes(role))) return;
+
   if (losesBroker(view, node)) {
     const held = findHostedPartition(view, kafka, node.id);
     if (kafka.isMoving)
@@ -104,6 +108,7 @@ function* dropRoles(view: ClusterView, kafka: KafkaState, node: NodeState, isVot
       );
     }
   }
+
   if (isVoter && !isController({ roles }))
     return yield wait('Quorum', `${name} stays until it has handed over its vote.`);
   const text = roles.length === 0 ? `Remove ${name}` : `Leave ${name} only the role ${roles}`;
@@ -140,6 +145,7 @@ function* finishRemoval(view: ClusterView, kafka: KafkaState, node: NodeState): 
       saveAction(view, withNode(clusterState, node.id, { roles })),
     );
   }
+
   const isRemoved = node.roles.length === 0;
   if (isRemoved && pod !== undefined && pod.metadata.deletionTimestamp === undefined)
     yield step(`Delete the pod ${name}`, deleteAction(POD, pod));
@@ -165,11 +171,13 @@ export function* rebalanceToNewBrokers(view: ClusterView): Phase {
     !clusterState.nodes.every((node) => isReady(podOf(view, node)))
   )
     return;
+
   if (observed.kafka.isMoving)
     return yield wait(
       'Rebalance',
       `Waiting for other moves to end before the brokers ${brokers.join(', ')} get replicas.`,
     );
+
   const done = saveAction(view, {
     ...clusterState,
     nodes: clusterState.nodes.map((node) => ({ ...node, needsReplicas: undefined })),

@@ -18,14 +18,17 @@ export function* configure(view: ClusterView): Phase {
   const { spec, clusterState } = view;
   const { kafka } = view.observed;
   if (kafka === undefined) return;
+
   const { dynamic } = spec.configuration;
   const keys = [...new Set([...clusterState.configKeys, ...Object.keys(dynamic)])].sort();
   if (keys.length > clusterState.configKeys.length)
     return yield step('Record the new dynamic configurations', saveAction(view, { ...clusterState, configKeys: keys }));
+
   // These keys were removed from the resource, or now contain a `${…}` variable. A value with a variable goes into the configuration files, and takes effect after a restart.
   const gone = keys.filter((name) => !(name in dynamic));
   const restored = gone.flatMap((name) => (name in UNDELETABLE ? [[name, UNDELETABLE[name]!] as const] : []));
   const set = [...Object.entries(dynamic), ...restored].filter(([name, value]) => !isEqual(kafka.config[name], value));
+
   const remove = gone.filter((name) => name in kafka.config && !(name in UNDELETABLE));
   if (set.length + remove.length > 0) {
     const names = [...set.map(([name]) => name), ...remove].join(', ');
@@ -35,6 +38,7 @@ export function* configure(view: ClusterView): Phase {
       remove,
     });
   }
+
   for (const { id, config = {} } of kafka.brokers) {
     const overrides = keys.filter((name) => name in config);
     if (overrides.length > 0)
@@ -45,11 +49,13 @@ export function* configure(view: ClusterView): Phase {
         remove: overrides,
       });
   }
+
   if (gone.length > 0)
     yield step(
       'Forget the removed configurations',
       saveAction(view, { ...clusterState, configKeys: Object.keys(dynamic).sort() }),
     );
+
   yield* setQuotas(view, kafka);
   if (clusterState.isNew && clusterState.initialVoters === undefined)
     yield step('Open the cluster to clients', saveAction(view, { ...clusterState, isNew: undefined }));
@@ -66,12 +72,14 @@ function* setQuotas(view: ClusterView, { defaultQuotas }: KafkaState): Phase {
       );
     return;
   }
+
   const all = {
     producer_byte_rate: quotas?.producerByteRate,
     consumer_byte_rate: quotas?.consumerByteRate,
     request_percentage: quotas?.requestPercentage,
     controller_mutation_rate: quotas?.controllerMutationRate,
   };
+
   const set = Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as Record<
     string,
     number

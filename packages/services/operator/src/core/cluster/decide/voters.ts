@@ -23,10 +23,12 @@ export function* changeVoters(view: ClusterView): Phase {
       'Record that the quorum has formed',
       saveAction(view, { ...clusterState, initialVoters: undefined }),
     );
+
   const voters = quorum.members.filter(({ isVoter }) => isVoter);
   const removal = ({ id, directoryId }: QuorumMember) => ({ type: 'removeVoter', id, directoryId }) as const;
   const wanted = clusterState.nodes.filter((node) => isController({ roles: desiredRoles(view, node) }));
   let isComplete = true;
+
   for (const node of wanted) {
     const name = spec.names.pod(node);
     const voter = voters.find(({ id }) => id === node.id);
@@ -34,6 +36,7 @@ export function* changeVoters(view: ClusterView): Phase {
     if (voter !== undefined && (voter.isFetching || observer === undefined)) continue;
     isComplete = false;
     const pod = podOf(view, node);
+
     if (voter !== undefined)
       yield stepWithEvent('Quorum', `Remove the vote that ${name} had with its lost volume`, removal(voter));
     else if (observer === undefined || !isReady(pod) || !rolesOf(pod).includes('controller'))
@@ -46,12 +49,14 @@ export function* changeVoters(view: ClusterView): Phase {
         host: spec.names.nodeHost(node),
       });
   }
+
   const unwanted = voters.filter(({ id }) =>
     clusterState.nodes.some((node) => node.id === id && !wanted.includes(node)),
   );
   const rank = ({ id, isCaughtUp }: QuorumMember): number => Number(isCaughtUp) + Number(id === quorum.leaderId);
   const [first] = unwanted.sort((a, b) => rank(a) - rank(b));
   if (first === undefined || !isComplete) return;
+
   const left = voters.filter((voter) => voter !== first && voter.isCaughtUp).length;
   if (left < majorityOf(voters.length - 1))
     yield wait('Quorum', `Node ${first.id} keeps its vote until a majority of the other controllers has caught up.`);

@@ -29,15 +29,18 @@ function assignedAddress(view: ClusterView, listener: Listener, node: NodeName |
     const route = find(view.observed, ROUTE, names.listenerRoute(listener, node));
     return { host: host ?? route?.status?.ingress?.[0]?.host, port: HTTPS_PORT };
   }
+
   if (type === 'nodeport')
     return {
       host: node && placementOf(podOf(view, node)).get(addressKey(listener)),
       port: service?.spec?.ports?.[0]?.nodePort,
     };
+
   if (type === 'loadbalancer') {
     const [ingress] = service?.status?.loadBalancer?.ingress ?? [];
     return { host: ingress?.hostname ?? ingress?.ip, port };
   }
+
   const internal = node === undefined ? names.serviceHost(names.bootstrap) : names.nodeHost(node);
   const host = type === 'internal' ? internal : names.serviceHost(name);
   return { host: configuration.useServiceDnsDomain ? `${host}.${installation.dnsDomain}` : host, port };

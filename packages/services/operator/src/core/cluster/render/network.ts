@@ -22,6 +22,7 @@ export function renderNetwork(view: ClusterView): Rendered[] {
     ...internal.map((one) => servicePort(portName(one), one.port)),
   ];
   const exposed = kafka.listeners.filter(({ type }) => type !== 'internal');
+
   return [
     rendered(SERVICE, buildMetadata(names.brokers, names.labels(), brokersService), {
       spec: {
@@ -57,10 +58,12 @@ function expose(view: ClusterView, listener: Listener, node: NodeState | undefin
   const { names, kafka, pools } = view.spec;
   const { type, configuration: config = {} } = listener;
   if (node === undefined && config.createBootstrapService === false) return [];
+
   const exposure: Exposure = node === undefined ? (config.bootstrap ?? {}) : brokerExposure(listener, names, node);
   const template = node ? pools.get(node.pool)?.template.perPodService : kafka.template?.externalBootstrapService;
   const own = isRouted(listener) ? undefined : { metadata: exposure };
   const metadata = buildMetadata(names.listenerService(listener, node), names.labels(node), template, own);
+
   const spec = {
     type: type === 'nodeport' ? 'NodePort' : type === 'loadbalancer' ? 'LoadBalancer' : 'ClusterIP',
     selector: node
@@ -77,6 +80,7 @@ function expose(view: ClusterView, listener: Listener, node: NodeState | undefin
     externalTrafficPolicy: config.externalTrafficPolicy,
     ...familiesOf(config),
   };
+
   const service = rendered(SERVICE, { ...metadata, finalizers: config.finalizers ?? [] }, { spec });
   return isRouted(listener) ? [service, routeTo(view.spec, listener, node, exposure)] : [service];
 }
@@ -96,6 +100,7 @@ function routeTo(
     type === 'ingress'
       ? [PASSTHROUGH, node ? perPodIngress : externalBootstrapIngress]
       : [node ? perPodRoute : externalBootstrapRoute];
+
   const metadata = buildMetadata(names.listenerRoute(listener, node), names.labels(node), ...templates, {
     metadata: exposure,
   });
@@ -104,6 +109,7 @@ function routeTo(
     const spec = { ingressClassName: config.class, tls: [{ hosts: [host] }], rules: [{ host, http: { paths } }] };
     return rendered(INGRESS, metadata, { spec });
   }
+
   const route = {
     host,
     to: { kind: 'Service', name },

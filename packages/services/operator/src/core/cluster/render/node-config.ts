@@ -37,6 +37,7 @@ export function nodeConfig(view: ClusterView, node: NodeState): StringMap | unde
   const { names, kafka, configuration } = view.spec;
   const listeners = isBroker(node) ? kafka.listeners : [];
   const host = names.nodeHost(node);
+
   const endpoints = [
     ...(isController(node)
       ? [{ name: CONTROLLER_LISTENER, port: CONTROLLER_PORT, address: { host, port: CONTROLLER_PORT } }]
@@ -51,17 +52,20 @@ export function nodeConfig(view: ClusterView, node: NodeState): StringMap | unde
     })),
   ];
   if (endpoints.some(({ address }) => address.host === undefined || address.port === undefined)) return undefined;
+
   const internal = isBroker(node) ? [CONTROLLER_LISTENER, REPLICATION_LISTENER] : [CONTROLLER_LISTENER];
   const protocols = [
     ...internal.map((name) => `${name}:SSL`),
     ...listeners.map((one) => `${listenerName(one)}:${protocolOf(one)}`),
   ];
+
   const secured = listeners
     .filter(({ tls }) => tls)
     .map((one) => {
       const keyFile = one.configuration?.brokerCertChainAndKey ? listenerKeyFile(one.name) : NODE_KEY_FILE;
       return tlsConfig(listenerName(one), keyFile, one.authentication?.type === 'tls' ? 'clients-ca.crt' : undefined);
     });
+
   const own = {
     'node.id': String(node.id),
     'process.roles': node.roles.join(),
@@ -77,6 +81,7 @@ export function nodeConfig(view: ClusterView, node: NodeState): StringMap | unde
     'log.dirs': node.volumes.map(({ name }) => logDirOf(name, node.id)).join(),
     'metadata.log.dir': logDirOf(node.metadataVolume, node.id),
   };
+
   const shared = Object.entries(configuration.fixed).filter(
     ([name]) => isBroker(node) || !name.startsWith('listener.'),
   );

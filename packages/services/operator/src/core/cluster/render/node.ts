@@ -38,6 +38,7 @@ export function renderConfigMap(view: ClusterView, node: NodeState, pool: Pool):
   const { spec, clusterState } = view;
   const config = nodeConfig(view, node);
   if (config === undefined) return undefined;
+
   const pod = renderPod(view, node, pool);
   const nodePorts = spec.kafka.listeners.filter(({ type }) => isBroker(node) && type === 'nodeport');
   const placement = {
@@ -46,12 +47,14 @@ export function renderConfigMap(view: ClusterView, node: NodeState, pool: Pool):
       nodePorts.map((one) => [addressKey(one), one.configuration?.preferredNodePortAddressType ?? '']),
     ),
   };
+
   const digests = {
     image: digestOf(spec.image),
     configuration: digestOf([config, placement]),
     pod: digestOf(pod['spec']),
   };
   const podTemplate: NodePodTemplate = { pod, digests, ...placement };
+
   const data = {
     'server.config': formatProperties(new Map(Object.entries({ ...config, ...quorumConfig(view) }).sort())),
     'initial.controllers':
@@ -68,6 +71,7 @@ export function renderConfigMap(view: ClusterView, node: NodeState, pool: Pool):
 
 export function renderPvcs({ spec, clusterState }: ClusterView, node: NodeState, pool: Pool): Rendered[] {
   const copy = { metadata: { annotations: { [CLUSTER_STATE_ANNOTATION]: canonicalJson(clusterState) } } };
+
   return pool.volumes
     .filter(({ isPersistent }) => isPersistent)
     .map(({ name, storage }) => {

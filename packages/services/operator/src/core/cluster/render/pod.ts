@@ -28,6 +28,7 @@ export function renderPod(view: ClusterView, node: NodeState, pool: Pool): Manif
     'strimzi.io/pod-name': name,
     'statefulset.kubernetes.io/pod-name': name,
   };
+
   const data = node.volumes.map((volume) => {
     const sizeLimit = pool.volumes.find((one) => one.name === volume.name)?.storage.sizeLimit;
     const source = volume.isPersistent
@@ -36,6 +37,7 @@ export function renderPod(view: ClusterView, node: NodeState, pool: Pool): Manif
     return { name: volume.name, ...source };
   });
   const placement = { path: 'placement', fieldRef: { fieldPath: `metadata.annotations['${PLACEMENT}']` } };
+
   const spec = {
     hostname: name,
     subdomain: names.brokers,
@@ -61,6 +63,7 @@ export function renderPod(view: ClusterView, node: NodeState, pool: Pool): Manif
       ...JSON.parse(fillTemplate(JSON.stringify(template?.templatedVolumes ?? []), names, node)),
     ],
   };
+
   return rendered(POD, buildMetadata(name, labels, template, VERSION), { spec }).object;
 }
 
@@ -82,18 +85,21 @@ function renderContainer(view: ClusterView, node: NodeState, pool: Pool): object
     ['tcp-prometheus', METRICS_PORT],
     ...listeners,
   ];
+
   const probe = (path: string, periodSeconds: number, failureThreshold: number) => ({
     httpGet: { path, port: METRICS_PORT },
     timeoutSeconds: 5,
     periodSeconds,
     failureThreshold,
   });
+
   const mounts = {
     config: CONFIG_PATH,
     certificates: CERTIFICATES_PATH,
     placement: '/opt/kafka/init',
     'strimzi-tmp': '/tmp',
   };
+
   return {
     name: 'kafka',
     image,
@@ -129,12 +135,14 @@ function renderEnvironment({ spec, clusterState }: ClusterView, node: NodeState,
     .filter(([name]) => name.endsWith(JWKS_URL))
     .map(([, url]) => url);
   const allowed = urls.length === 0 ? [] : [`-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=${urls.join()}`];
+
   // Turn automatic config providers off. A KafkaUser can grant itself ALTER_CONFIGS, and could otherwise configure a provider that reads the node's private keys.
   const options = [
     '-Dorg.apache.kafka.automatic.config.providers=none',
     ...allowed,
     ...given.flatMap(({ name, value }) => (name === 'KAFKA_OPTS' ? (value ?? []) : [])),
   ];
+
   const values = {
     CLUSTER_ID: clusterState.clusterId,
     SKARAB_METRICS_ADDR: `:${METRICS_PORT}`,
@@ -143,11 +151,13 @@ function renderEnvironment({ spec, clusterState }: ClusterView, node: NodeState,
     KAFKA_OPTS: options.join(' '),
     ...logLevels(spec.kafka.logging?.loggers),
   };
+
   // These values only matter when a new volume is formatted. They come from the ConfigMap, so that changing them does not change the pod and restart it.
   const fromConfigMap = {
     SKARAB_INITIAL_CONTROLLERS: 'initial.controllers',
     SKARAB_RELEASE_VERSION: 'metadata.version',
   };
+
   return [
     ...Object.entries(values).map(([name, value]) => ({ name, value })),
     ...Object.entries(fromConfigMap).map(([name, key]) => ({

@@ -38,9 +38,11 @@ export function authenticationConfig({ name, authentication }: Listener, warning
     const jaas = 'org.apache.kafka.common.security.scram.ScramLoginModule required;';
     return { 'sasl.enabled.mechanisms': 'SCRAM-SHA-512', 'scram-sha-512.sasl.jaas.config': jaas };
   }
+
   const given = toConfigStrings(authentication.listenerConfig);
   const config =
     given[HANDLER] === STRIMZI_VALIDATOR ? { ...given, ...oauthConfig(name, given[JAAS] ?? '', warnings) } : given;
+
   for (const [key, value] of Object.entries(config)) {
     if (key.startsWith('ssl.keystore.'))
       throw new InvalidResourceError(`The listener ${name} cannot set ${key}. Use brokerCertChainAndKey.`);
@@ -49,6 +51,7 @@ export function authenticationConfig({ name, authentication }: Listener, warning
         `The listener ${name} needs the Java class ${value}, which cannot be loaded. Use tls, scram-sha-512 or OAUTHBEARER.`,
       );
   }
+
   // A node does not start if it has a JWKS URL but no expected issuer or audience, so reject that here.
   const has = (suffix: string): boolean => Object.keys(config).some((key) => key.endsWith(suffix));
   const unchecked = ['issuer', 'audience'].find(
@@ -66,6 +69,7 @@ function oauthConfig(listener: string, jaas: string, warnings: Notice[]): String
       quoted ?? bare!,
     ]),
   );
+
   const invalid = (problem: string) =>
     new InvalidResourceError(`The OAuth configuration of the listener ${listener} ${problem}.`);
   const unknown = [...options.keys()].filter((key) => !(key in OAUTH_OPTIONS) && !OTHER_ACCEPTED_OPTIONS.test(key));
@@ -73,9 +77,11 @@ function oauthConfig(listener: string, jaas: string, warnings: Notice[]): String
     throw invalid(
       `cannot use ${unknown.join(', ')}. It only checks signed tokens against the keys of the issuer; remove these options if that suffices`,
     );
+
   if (!options.has('oauth.jwks.endpoint.uri')) throw invalid('needs oauth.jwks.endpoint.uri');
   if (!options.has('oauth.valid.issuer.uri') && options.get('oauth.check.issuer') !== 'false')
     throw invalid('needs oauth.valid.issuer.uri');
+
   const audience = options.get('oauth.check.audience') === 'true' ? (options.get('oauth.client.id') ?? '') : undefined;
   if (audience === '') throw invalid('needs oauth.client.id to check the audience');
   if (options.get('oauth.check.access.token.type') === 'true')
@@ -83,6 +89,7 @@ function oauthConfig(listener: string, jaas: string, warnings: Notice[]): String
   // Strimzi checks no audience by default. Here, as in Kafka 4.4, that needs an explicit choice.
   if (audience === undefined && options.get('oauth.check.audience') !== 'false')
     throw invalid('needs oauth.check.audience=true and oauth.client.id, or else oauth.check.audience=false');
+
   const unverified = [
     ...(audience === undefined ? ['audience'] : []),
     ...(options.has('oauth.valid.issuer.uri') ? [] : ['issuer']),
@@ -92,6 +99,7 @@ function oauthConfig(listener: string, jaas: string, warnings: Notice[]): String
   const trust = [...options]
     .filter(([key]) => key.startsWith('oauth.ssl.'))
     .map(([key, value]) => ` ${key.slice('oauth.'.length)}="${value}"`);
+
   return Object.assign(
     {
       [HANDLER]: KAFKA_VALIDATOR,

@@ -51,6 +51,7 @@ export function buildClusterSpec(
   const names = new Names(resource.metadata.namespace!, resource.metadata.name);
   const warnings: Notice[] = [];
   checkListeners(kafka.listeners);
+
   parseRebalancerSettings(resource, warnings);
   if (kafka.quotas?.type === 'strimzi')
     throw new InvalidResourceError("Strimzi's quotas plugin is not available. Use the type kafka.");
@@ -59,12 +60,14 @@ export function buildClusterSpec(
     !(kafka.rack.type === 'environment-variable' ? kafka.rack.envVarName : kafka.rack.topologyKey)
   )
     throw new InvalidResourceError('The rack needs topologyKey, or envVarName if its type is environment-variable.');
+
   const isStrimziImage = /(^|\/)(strimzi\/kafka|amq-streams\/kafka[^:@]*)([:@]|$)/.test(kafka.image ?? '');
   if (isStrimziImage)
     warnings.push({
       reason: 'Image',
       message: `${kafka.image} is not a Skarab image, so the nodes run ${installation.image}.`,
     });
+
   const pools = poolResources
     .toSorted((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1))
     .map((pool) => {
@@ -76,6 +79,7 @@ export function buildClusterSpec(
       return buildPool(pool, kafka);
     });
   checkPools(pools, names);
+
   return {
     resource,
     kafka,

@@ -45,6 +45,7 @@ export function buildBrokerConfig(kafka: KafkaSection, names: Names, warnings: N
       warnings.push({ reason: 'IgnoredConfiguration', message: `The configuration ${name} has no effect: ${reason}.` });
     return reason === undefined && value !== OAUTH_PRINCIPALS;
   });
+
   const { fixed = [], dynamic = [] } = Object.groupBy(given, ([name, value]) =>
     isDynamic(name, value) ? 'dynamic' : 'fixed',
   );
@@ -73,6 +74,7 @@ function check(config: StringMap): void {
     'controller.listener.names': 'CONTROLLER',
     'controller.quorum.voters': '0@localhost:9093',
   };
+
   try {
     BrokerConfig.fromProperties(
       new Map(Object.entries({ ...config, ...node }).filter(([, value]) => !hasVariable(value))),

@@ -75,6 +75,7 @@ export function brokerExposure(listener: Listener, names: Names, node: NodeName)
     throw new InvalidResourceError(
       `The listener ${listener.name} needs a host for broker ${node.id}. Set configuration.hostTemplate.`,
     );
+
   const formula = fill(config.advertisedPortTemplate);
   return {
     ...own,

@@ -32,8 +32,10 @@ export function buildPool(resource: PoolResource, kafka: KafkaSection): Pool {
   const invalid = (problem: string) => new InvalidResourceError(`The pool ${name} ${problem}.`);
   if (resource.spec === undefined || resource.spec.roles.length === 0)
     throw invalid('needs a spec with at least one role');
+
   const { replicas, roles, storage } = resource.spec;
   if (replicas > MAX_NODES) throw invalid(`can have at most ${MAX_NODES} nodes`);
+
   const parts = storage.type === 'jbod' ? (storage.volumes ?? []).toSorted((a, b) => a.id! - b.id!) : [storage];
   const volumes = parts.map((part) => ({
     name: storage.type === 'jbod' ? `data-${part.id}` : 'data',
@@ -45,8 +47,10 @@ export function buildPool(resource: PoolResource, kafka: KafkaSection): Pool {
     throw invalid('needs an id of its own for each volume');
   if (volumes.some((volume) => volume.isPersistent && !(parseQuantity(volume.storage.size) > 0)))
     throw invalid('needs a size for each PVC, such as 100Gi');
+
   const marked = volumes.filter((volume) => volume.storage.kraftMetadata !== undefined);
   if (marked.length > 1) throw invalid('can have kraftMetadata on one volume only');
+
   const template = { ...kafka.template, ...resource.spec.template };
   checkMounts(template.kafkaContainer);
   const variable = template.kafkaContainer?.env?.find((one) => /^(KAFKA_(?!.*OPTS$)|CLUSTER_ID$)/.test(one.name));
@@ -54,6 +58,7 @@ export function buildPool(resource: PoolResource, kafka: KafkaSection): Pool {
     throw invalid(
       `cannot have the variable ${variable.name}, which would override the configuration. Use spec.kafka.config`,
     );
+
   return {
     name,
     resource,
