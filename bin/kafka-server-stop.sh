@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Stands in for Kafka's kafka-server-stop.sh: [--process-role=broker|controller] [--node-id=N]
-# Sends SIGTERM, or $SIGNAL, to the nodes on this machine that kafka-server-start.sh has started: all of them, or those with this role, or with this ID.
+# Stands in for Kafka's kafka-server-stop.sh: [--process-role=broker|controller] [--node-id=N] Sends SIGTERM, or
+# $SIGNAL, to the nodes on this machine that kafka-server-start.sh has started: all of them, or those with this role, or
+# with this ID.
 set -euo pipefail
 role= id=
 for argument in "$@"; do
@@ -23,7 +24,8 @@ property() {
   { cat "$file"; printf '\n'; printf '%s\n' "${@#--override=}"; } | sed -n "s/^[[:blank:]]*${name//./\\.}[[:blank:]]*[=:][[:blank:]]*//p" | tail -n 1 | tr -d '[:blank:]\r'
 }
 
-# A node is Node.js with the bundle or the sources, the single executable, or a link to that. BusyBox's ps prints the name of its thread first, in braces.
+# A node is Node.js with the bundle or the sources, the single executable, or a link to that. BusyBox's ps prints the
+# name of its thread first, in braces.
 directory='([^ ]*/|/([^ ]| [^/-])*/)?'
 nodes="/(skarab\.mjs|main\.ts) kafka-server-start |^ *[0-9]+ (${directory}skarab kafka-server-start|([^ ]*/)?kafka-server-start\.sh) "
 # The node of a container has no file in which to look up its role and ID.

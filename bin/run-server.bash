@@ -2,8 +2,9 @@
 #
 #   run_server COMMAND LOG OUT [-daemon] ARGUMENT…
 #
-# With -daemon, the command of skarab runs in the background and logs to $LOG_DIR/LOG (LOG_DIR: logs beside bin, unless set). Anything else that it prints,
-# such as the reason of a crash, is in OUT, and that of the three runs before in OUT.1 to OUT.3.
+# With -daemon, the command of skarab runs in the background and logs to $LOG_DIR/LOG (LOG_DIR: logs beside bin, unless
+# set). Anything else that it prints, such as the reason of a crash, is in OUT, and that of the three runs before in
+# OUT.1 to OUT.3.
 run_server() {
   local here command=$1 log=$2 out=$3
   here=$(dirname "${BASH_SOURCE[0]}")

@@ -1,5 +1,5 @@
-# Untested on GitHub: actionlint checks this file. On Debian 12, an ordinary user with sudo has run the stages of the job
-# `linux`, but only a part of the system tier. `npm test` has never run on macOS or Windows.
+# Untested on GitHub: actionlint checks this file. On Debian 12, an ordinary user with sudo has run the stages of the
+# job `linux`, but only a part of the system tier. `npm test` has never run on macOS or Windows.
 name: CI
 on:
   push:

@@ -1,5 +1,5 @@
-# Untested on GitHub: actionlint checks this file, and `test:explore` has run on Debian 12 as an ordinary user with sudo.
-# The job `full` has not run in this form: not with kind, and not with the images on Ubuntu.
+# Untested on GitHub: actionlint checks this file, and `test:explore` has run on Debian 12 as an ordinary user with
+# sudo. The job `full` has not run in this form: not with kind, and not with the images on Ubuntu.
 name: Nightly
 on:
   schedule:

@@ -1,4 +1,7 @@
-/** Simulates a network link with latency, in front of a listener that is bound to 127.0.0.1 and advertises 127.0.0.2 with the same port. */
+/**
+ * Simulates a network link with latency, in front of a listener that is bound to 127.0.0.1 and advertises 127.0.0.2
+ * with the same port.
+ */
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 

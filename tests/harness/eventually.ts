@@ -7,7 +7,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 export interface WaitOptions {
   /** What the test waits for; it is a part of the error. A function can describe the state at the end. */
   readonly what?: string | (() => string);
-  /** Only ends a wait that would never end, so keep it far above what an overloaded machine needs. Default: 2 minutes. */
+  /**
+   * Only ends a wait that would never end, so keep it far above what an overloaded machine needs. Default: 2 minutes.
+   */
   readonly timeoutMs?: number;
 }
 

@@ -53,7 +53,11 @@ export function readSteps(path: string): Step[] {
   return steps;
 }
 
-/** Replacement commands that isolate the simulated machines. `ps` lists only the processes of its machine, or `kafka-server-stop.sh` would stop the nodes of other tests. `scp FILE… HOST:PATH` copies into the home directory of that machine. */
+/**
+ * Replacement commands that isolate the simulated machines. `ps` lists only the processes of its machine, or
+ * `kafka-server-stop.sh` would stop the nodes of other tests. `scp FILE… HOST:PATH` copies into the home directory of
+ * that machine.
+ */
 const STAND_INS = {
   ps: 'exec /bin/ps ww -s "$(cat "$HOME/.sessions")" -o pid=,args=',
   scp: `for target; do :; done; exec cp "\${@:1:$#-1}" "$HOME/../\${target/://}"`,

@@ -1,6 +1,6 @@
 /**
- * Keeps the output of the programs that a test starts. A seed does not replay real processes, so their logs are the only
- * evidence of a failure. The runner names the directory, and deletes it if the test file passes.
+ * Keeps the output of the programs that a test starts. A seed does not replay real processes, so their logs are the
+ * only evidence of a failure. The runner names the directory, and deletes it if the test file passes.
  */
 import type { ChildProcess } from 'node:child_process';
 import { appendFileSync, copyFileSync } from 'node:fs';

@@ -1,7 +1,9 @@
 /**
- * Recorded results of JVM Kafka, so that comparisons with it need no JVM. They lie in tests/recordings, one file for each test.
+ * Recorded results of JVM Kafka, so that comparisons with it need no JVM. They lie in tests/recordings, one file for
+ * each test.
  *
- * `npm test -- --record PATH` asks JVM Kafka and writes them. `npm run test:full` asks it too, and fails if a recording differs.
+ * `npm test -- --record PATH` asks JVM Kafka and writes them. `npm run test:full` asks it too, and fails if a recording
+ * differs.
  */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
@@ -24,9 +26,11 @@ function howToRenew(t: TestContext): string {
 }
 
 /**
- * Returns the result of `ask` from its last run with JVM Kafka, after a round trip through JSON. A test has one recording.
+ * Returns the result of `ask` from its last run with JVM Kafka, after a round trip through JSON. A test has one
+ * recording.
  *
- * `inputs` is everything that the result depends on: values, functions (by their source text) and file URLs (by their content).
+ * `inputs` is everything that the result depends on: values, functions (by their source text) and file URLs (by their
+ * content).
  *
  * @throws Error if the recording is missing or was made with other inputs.
  */

@@ -1,4 +1,6 @@
-/** Builds release artifacts for tests. Each is built once for a state of the sources, and shared between test processes. */
+/**
+ * Builds release artifacts for tests. Each is built once for a state of the sources, and shared between test processes.
+ */
 import { createHash } from 'node:crypto';
 import { existsSync, globSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -47,7 +49,8 @@ function tryLock(lock: string): boolean {
 
 /**
  * Returns a directory that `build` has filled, in this process or in another. Do not change its files.
- * It is built again when one of `sources` changes; these are patterns from the root, by default all that a release is made from.
+ * It is built again when one of `sources` changes; these are patterns from the root, by default all that a release is
+ * made from.
  */
 export async function builtOnce(
   name: string,

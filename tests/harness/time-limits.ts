@@ -7,7 +7,9 @@ export const isFullRun = process.env['SKARAB_TEST_FULL'] === '1';
 /** True with `--timed`, which assumes an otherwise idle machine. Only then are limits on wall time enforced. */
 export const isTimedRun = process.env['SKARAB_TEST_TIMED'] === '1';
 
-/** The `timeout` of a test whose work is bounded, but long. With Infinity, it would inherit the runner's ten minutes. */
+/**
+ * The `timeout` of a test whose work is bounded, but long. With Infinity, it would inherit the runner's ten minutes.
+ */
 export const LONG_TIMEOUT_MS = 24 * 3_600_000;
 
 /** In a timed run, asserts that something took less than `limitMs` of wall time. The test must also fail without it. */

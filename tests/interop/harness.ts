@@ -1,8 +1,8 @@
 /**
  * Provides brokers, temporary directories and third-party software for tests.
  *
- * The broker under test is Skarab, started with the scripts in bin/. SKARAB_INTEROP_BROKER=jvm selects JVM Kafka instead, which validates a new test.
- * Brokers run on free ports and stop when the test ends.
+ * The broker under test is Skarab, started with the scripts in bin/. SKARAB_INTEROP_BROKER=jvm selects JVM Kafka
+ * instead, which validates a new test. Brokers run on free ports and stop when the test ends.
  */
 
 import { execFile } from 'node:child_process';
@@ -43,7 +43,10 @@ export async function startBrokerUnderTest(
 /** Starts a broker for a test. Returns undefined if the test is skipped. */
 export type StartBroker = (properties?: Readonly<Record<string, string>>) => Promise<BrokerProcess | undefined>;
 
-/** Defines a test that runs on Skarab. In a full run, it also runs on JVM Kafka, which shows that its expectations are right. */
+/**
+ * Defines a test that runs on Skarab. In a full run, it also runs on JVM Kafka, which shows that its expectations are
+ * right.
+ */
 export function testOnBoth(name: string, body: (t: TestContext, start: StartBroker) => Promise<void>): void {
   const isJvmOnly = process.env['SKARAB_INTEROP_BROKER'] === 'jvm';
   if (!isJvmOnly) test(name, (t) => body(t, (properties) => startBroker(t, skarab, properties)));
@@ -104,7 +107,10 @@ export interface ThirdPartySoftware {
   /** The program of SeaweedFS. */
   readonly weed: string;
   readonly duckdb: string;
-  /** The directory with the programs of Kubernetes and Helm in its `bin`. With KUBECONFIG, kubectl and helm may be on the PATH instead. */
+  /**
+   * The directory with the programs of Kubernetes and Helm in its `bin`. With KUBECONFIG, kubectl and helm may be on
+   * the PATH instead.
+   */
   readonly kubernetes: string;
   /** The class path of Aiven's plugin for tiered storage, with its store in a directory. */
   readonly aiven: string;

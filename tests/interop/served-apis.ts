@@ -46,7 +46,10 @@ function requestFrame(): Buffer {
   return frame;
 }
 
-/** Sends a frame and resolves with the response: correlation ID, error code, and an array of API key, minimum and maximum version. */
+/**
+ * Sends a frame and resolves with the response: correlation ID, error code, and an array of API key, minimum and
+ * maximum version.
+ */
 function exchange(port: number, frame: Buffer): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const socket = connect(port, '127.0.0.1', () => socket.write(frame));

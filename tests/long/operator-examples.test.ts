@@ -1,6 +1,6 @@
 /**
- * Applies Strimzi's published examples unchanged. They are not in this repository: name `packaging/examples` of a clone of strimzi-kafka-operator in
- * STRIMZI_EXAMPLES. docs/operator/examples.md has the results.
+ * Applies Strimzi's published examples unchanged. They are not in this repository: name `packaging/examples` of a clone
+ * of strimzi-kafka-operator in STRIMZI_EXAMPLES. docs/operator/examples.md has the results.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';

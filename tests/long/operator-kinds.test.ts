@@ -1,4 +1,7 @@
-/** An end-to-end scenario for the resource kinds other than Kafka, on a real Kubernetes and with the RBAC rules of the chart. */
+/**
+ * An end-to-end scenario for the resource kinds other than Kafka, on a real Kubernetes and with the RBAC rules of the
+ * chart.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';

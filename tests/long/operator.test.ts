@@ -1,4 +1,7 @@
-/** Long end-to-end scenarios of a cluster under the operator, on three machines, with the RBAC rules of the chart, and under load. */
+/**
+ * Long end-to-end scenarios of a cluster under the operator, on three machines, with the RBAC rules of the chart, and
+ * under load.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulateDelay } from '../harness/delays.ts';
@@ -31,7 +34,10 @@ const SPEC = {
   },
 };
 
-/** Each scenario runs under load. `isGraceful` is false if a node ends without warning, because writes then pause until its session has expired. */
+/**
+ * Each scenario runs under load. `isGraceful` is false if a node ends without warning, because writes then pause until
+ * its session has expired.
+ */
 type Scenario = readonly [name: string, run: (cluster: OperatedCluster) => Promise<void>, isGraceful?: boolean];
 
 const uidsOf = (cluster: OperatedCluster) => cluster.pods('.metadata.uid');

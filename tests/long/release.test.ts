@@ -25,8 +25,8 @@ interface Cost {
 }
 
 /**
- * A file that has just been written is cached in large folios, and a process maps each folio that it touches as a whole.
- * That adds 40 MiB to the resident set of any copy of Node, without using more memory.
+ * A file that has just been written is cached in large folios, and a process maps each folio that it touches as a
+ * whole. That adds 40 MiB to the resident set of any copy of Node, without using more memory.
  */
 function evictFromPageCache(path: string): void {
   execFileSync('sync', [path]);

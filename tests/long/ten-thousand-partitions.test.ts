@@ -1,6 +1,6 @@
 /**
- * Ten thousand partitions with three replicas on three nodes. The test creates them, kills one node and then all, shuts the nodes down and restarts
- * them. None of this may block a node's event loop for long.
+ * Ten thousand partitions with three replicas on three nodes. The test creates them, kills one node and then all, shuts
+ * the nodes down and restarts them. None of this may block a node's event loop for long.
  */
 import { readdirSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';

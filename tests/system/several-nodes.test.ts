@@ -1,4 +1,7 @@
-/** Three hosts with two nodes each, as real processes: hosts, nodes and launchers are killed while a producer sends with acks=all. */
+/**
+ * Three hosts with two nodes each, as real processes: hosts, nodes and launchers are killed while a producer sends with
+ * acks=all.
+ */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

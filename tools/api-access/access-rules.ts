@@ -1,7 +1,9 @@
 /**
  * The ACLs that each API needs, and a request that demonstrates it.
  *
- * The tests send these requests to Skarab and to JVM Kafka, and `npm run docs` renders the rules, so that the documentation cannot be wrong. Allowed requests must not disturb the requests after them: they are rejected, only validated, or name resources that do not exist.
+ * The tests send these requests to Skarab and to JVM Kafka, and `npm run docs` renders the rules, so that the
+ * documentation cannot be wrong. Allowed requests must not disturb the requests after them: they are rejected, only
+ * validated, or name resources that do not exist.
  */
 import { ApiKey } from '@skarab/protocol';
 import { type BatchOptions, buildBatch } from '@skarab/records';
@@ -29,7 +31,10 @@ export interface AccessRule {
   readonly on?: ListenerKind;
   /** The latest stable version by default. */
   readonly version?: number;
-  /** Fields of the request that differ from the default. Null if no request is sent, because the response says nothing about authorization. */
+  /**
+   * Fields of the request that differ from the default. Null if no request is sent, because the response says nothing
+   * about authorization.
+   */
   readonly fields: object | null | ((place: RequestPlace) => object);
 }
 

@@ -55,14 +55,16 @@ async function build(name: string, entry: string, directory: string): Promise<Bu
     format: 'esm',
     entryFileNames: '[name].mjs',
     chunkFileNames: ({ name }) => `${name.startsWith('shared~') ? 'shared' : '[name]'}-[hash].mjs`,
-    // Emit ASCII, because V8 keeps each file's source in memory, with two bytes per character if any character needs them.
+    // Emit ASCII, because V8 keeps each file's source in memory, with two bytes per character if any character needs
+    // them.
     charset: 'ascii',
     minify: { compress: true, mangle: false },
     comments: false,
     // Merge small chunks. Resolving hundreds of them takes time, and makes V8 optimize the resolver, which costs 5 MiB.
     codeSplitting: {
       groups: [
-        // Keep these modules out of the chunk that every command loads: few commands need JSON or Java's dates, patterns, hashes and numbers.
+        // Keep these modules out of the chunk that every command loads: few commands need JSON or Java's dates,
+        // patterns, hashes and numbers.
         {
           name: 'base',
           test: /packages[\\/]shared[\\/]base[\\/](?!src[\\/](json|java[\\/](?!text)))/,

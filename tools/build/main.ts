@@ -1,9 +1,9 @@
 /**
- * `npm run build [-- DIRECTORY]`: bundles the server and its command line into `skarab.mjs`. The entry points of threads and the
- * launcher of the published package get files of their own.
+ * `npm run build [-- DIRECTORY]`: bundles the server and its command line into `skarab.mjs`. The entry points of
+ * threads and the launcher of the published package get files of their own.
  *
- * The bundle starts several times faster than the sources. `bin/skarab` uses it if it is newer than every source file. The default directory is
- * `dist`.
+ * The bundle starts several times faster than the sources. `bin/skarab` uses it if it is newer than every source file.
+ * The default directory is `dist`.
  */
 import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -1,5 +1,6 @@
 /**
- * Builds the console's web page into one module, which its server imports on the first request. So the page becomes a chunk of every bundle.
+ * Builds the console's web page into one module, which its server imports on the first request. So the page becomes a
+ * chunk of every bundle.
  *
  * Usage: node tools/build/page.ts
  */
@@ -23,7 +24,10 @@ function styles(): string {
   return [createRequire(join(SOURCES, 'main.tsx')).resolve('uplot/dist/uPlot.min.css'), ...own].map(read).join('\n');
 }
 
-/** Writes the files of the page by their paths, each compressed with gzip and in Base64. Resolves with the output of the bundler. */
+/**
+ * Writes the files of the page by their paths, each compressed with gzip and in Base64. Resolves with the output of the
+ * bundler.
+ */
 export async function buildPage(): Promise<RolldownOutput> {
   await using bundle = await rolldown({
     input: join(SOURCES, 'main.tsx'),

@@ -1,4 +1,7 @@
-/** Finds files that import each other in a cycle. Imports of types and imports on demand count, because a reader must follow them too. */
+/**
+ * Finds files that import each other in a cycle. Imports of types and imports on demand count, because a reader must
+ * follow them too.
+ */
 import { dirname, join } from 'node:path/posix';
 import { importsOf } from './source-text.ts';
 import { type Finding, typeScriptFiles, type Workspace } from './workspace.ts';

@@ -1,4 +1,6 @@
-/** Rejects words and names for which Kafka, Kubernetes or Debezium have a standard term. See "Words" in CONTRIBUTING.md. */
+/**
+ * Rejects words and names for which Kafka, Kubernetes or Debezium have a standard term. See "Words" in CONTRIBUTING.md.
+ */
 import { lineOf } from './source-text.ts';
 import type { Finding, Workspace } from './workspace.ts';
 

@@ -1,14 +1,19 @@
 /**
  * Every package's layer and package group. `layers.ts` checks the imports of the repository against this table.
  *
- * A package imports only from lower layers. The server and the clients never import each other: they communicate only through the Kafka protocol. Services depend on the clients, so that they work with any Kafka. Programs may use everything.
+ * A package imports only from lower layers. The server and the clients never import each other: they communicate only
+ * through the Kafka protocol. Services depend on the clients, so that they work with any Kafka. Programs may use
+ * everything.
  */
 
 export interface Layer {
   readonly layer: number;
   /** The whole package obeys the rules of src/core: no waiting, no clock, no I/O. */
   readonly pure?: true;
-  /** Node modules that pure code may use besides node:buffer: codecs, and loading a native checksum or a large library on demand. */
+  /**
+   * Node modules that pure code may use besides node:buffer: codecs, and loading a native checksum or a large library
+   * on demand.
+   */
   readonly nodeModules?: readonly string[];
 }
 

@@ -4,7 +4,10 @@ import { test } from 'node:test';
 import { findingsOf } from './layers.ts';
 import { type Manifest, packageDirectoryOf, type Workspace } from './workspace.ts';
 
-/** Returns a valid workspace with these files. `manifests` overrides fields of the manifests, by the last part of the package's directory. */
+/**
+ * Returns a valid workspace with these files. `manifests` overrides fields of the manifests, by the last part of the
+ * package's directory.
+ */
 function tree(files: Record<string, string>, manifests: Record<string, Manifest> = {}): Workspace {
   const directories = [...new Set(Object.keys({ ...files }).flatMap((path) => packageDirectoryOf(path) ?? []))];
   const validManifest = (directory: string): Manifest => ({

@@ -1,5 +1,6 @@
 /**
- * `npm run check:layers`: checks the structure of the working tree and prints one line per finding. Exits with code 1 if one is an error.
+ * `npm run check:layers`: checks the structure of the working tree and prints one line per finding. Exits with code 1
+ * if one is an error.
  *
  * Usage: node tools/check/layers.ts [ROOT]
  */

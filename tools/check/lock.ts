@@ -1,8 +1,9 @@
 /**
  * Checks that package-lock.json lists the optional packages of every platform, and adds missing ones.
  *
- * npm omits packages that its registry did not have, such as a mirror without the binaries of all platforms, and `npm ci` then rejects the lock
- * file. An entry without an integrity hash is sufficient: on its platform, npm installs the package by version.
+ * npm omits packages that its registry did not have, such as a mirror without the binaries of all platforms, and
+ * `npm ci` then rejects the lock file. An entry without an integrity hash is sufficient: on its platform, npm installs
+ * the package by version.
  *
  * Usage: node tools/check/lock.ts --complete   (adds missing entries)
  */

@@ -1,5 +1,6 @@
 /**
- * Rejects texts that depend on one machine: hosts of package registries, which each machine configures itself, and local paths.
+ * Rejects texts that depend on one machine: hosts of package registries, which each machine configures itself, and
+ * local paths.
  */
 import { lineOf } from './source-text.ts';
 import type { Finding, Workspace } from './workspace.ts';

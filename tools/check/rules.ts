@@ -109,7 +109,9 @@ function isExported(manifest: Manifest, subpath: string): boolean {
   return `.${subpath}` in exports;
 }
 
-/** A package that only tests import must be a development dependency. knip finds the dependencies that nothing imports. */
+/**
+ * A package that only tests import must be a development dependency. knip finds the dependencies that nothing imports.
+ */
 export const checkTestDependencies: Rule = (workspace) =>
   workspace.packages.flatMap(({ directory, manifest }) => {
     const files = typeScriptFiles(workspace, true).filter((file) => packageDirectoryOf(file.path) === directory);
@@ -191,7 +193,10 @@ const AMBIENT: readonly RegExp[] = [
   /(?<![.\w])set(?:Timeout|Interval|Immediate)\b/g,
 ];
 
-/** Services and their HTTP server take time and randomness from their options, so that tests and the simulator can replace them. */
+/**
+ * Services and their HTTP server take time and randomness from their options, so that tests and the simulator can
+ * replace them.
+ */
 export const checkAmbientTime: Rule = (workspace) =>
   typeScriptFiles(workspace, true)
     .filter(({ path }) => /^packages\/(services\/[^/]+|shared\/http)\/src\//.test(path) && !isTest(path))

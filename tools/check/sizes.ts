@@ -1,8 +1,8 @@
 /**
  * Warns about long files and functions. Comments and blank lines do not count.
  *
- * A function starts at a header line that ends in `{` and ends at the next closing brace with the same indentation. Functions of tests and tools
- * may have any length.
+ * A function starts at a header line that ends in `{` and ends at the next closing brace with the same indentation.
+ * Functions of tests and tools may have any length.
  */
 import { blankLiterals } from './source-text.ts';
 import { type Finding, isTest, typeScriptFiles, type Workspace } from './workspace.ts';

@@ -1,8 +1,8 @@
 /**
  * Scans TypeScript source as text: blanks comments and the contents of literals, and lists imports.
  *
- * Blanked characters become spaces, so that positions and lines don't change and rules can search the code with regular expressions. This is not
- * a parser; it expects formatted code.
+ * Blanked characters become spaces, so that positions and lines don't change and rules can search the code with regular
+ * expressions. This is not a parser; it expects formatted code.
  */
 
 export interface Import {
@@ -12,7 +12,9 @@ export interface Import {
 
 const REGEX_MAY_FOLLOW = /(?:^|[(,=:[!&|?{};+\-*%<>~^]|\b(?:return|typeof|case|in|of|throw|await|yield|default))\s*$/;
 
-/** Blanks comments and, unless `keepStrings` is set, the contents of string, template and regular expression literals. */
+/**
+ * Blanks comments and, unless `keepStrings` is set, the contents of string, template and regular expression literals.
+ */
 export function blankLiterals(source: string, keepStrings = false): string {
   const out: string[] = [];
   const blank = (text: string): string => text.replace(/[^\n]/g, ' ');

@@ -42,7 +42,10 @@ const PATTERNS: readonly Pattern[] = [
   },
 ];
 
-/** Tools are not tests. Examples and tests of the published packages cannot import the harness, and benchmarks neither pass nor fail. */
+/**
+ * Tools are not tests. Examples and tests of the published packages cannot import the harness, and benchmarks neither
+ * pass nor fail.
+ */
 const EXEMPT =
   /^(?:tools|examples)\/|\/speed\/|^tests\/(?:harness\/eventually|system\/published\/(?:kafkajs|libraries))\.ts$/;
 

@@ -1,8 +1,10 @@
 /**
- * Renders the code paths of docs/internals/code-paths.md: the functions that a request passes through, from `Code path:` marks in their docstrings.
+ * Renders the code paths of docs/internals/code-paths.md: the functions that a request passes through, from
+ * `Code path:` marks in their docstrings.
  *
- * A mark reads `Code path: produce, step 4 — what happens here` and belongs to the declaration that follows the docstring. The steps of a code path are numbered
- * 1, 2, 3 … without gaps, and every code path with a mark has a place in the document.
+ * A mark reads `Code path: produce, step 4 — what happens here` and belongs to the declaration that follows the
+ * docstring. The steps of a code path are numbered 1, 2, 3 … without gaps, and every code path with a mark has a place
+ * in the document.
  */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

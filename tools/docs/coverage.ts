@@ -1,6 +1,6 @@
 /**
- * Renders docs/coverage.md: every API of Kafka 4.3.1, the versions that Skarab serves, the header comment of its handler,
- * and the ACLs that it needs.
+ * Renders docs/coverage.md: every API of Kafka 4.3.1, the versions that Skarab serves, the header comment of its
+ * handler, and the ACLs that it needs.
  *
  * A header begins with `Name (key), versions a-b: `, which the table leaves out, because it has columns for that.
  */

@@ -1,7 +1,8 @@
 /**
  * Renders docs/monitoring/dashboard.json, the dashboard for Grafana, from a short description of its panels.
  *
- * `NODES` in an expression stands for the selected cluster and nodes. A legend names the labels that distinguish the series.
+ * `NODES` in an expression stands for the selected cluster and nodes. A legend names the labels that distinguish the
+ * series.
  */
 type Unit = 'short' | 'bytes' | 'Bps' | 'ops' | 's' | 'ms' | 'percentunit';
 

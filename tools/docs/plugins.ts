@@ -1,4 +1,7 @@
-/** Renders the reference pages of Connect's built-in plugins from their settings: a page for each package, and a chapter for each plugin. */
+/**
+ * Renders the reference pages of Connect's built-in plugins from their settings: a page for each package, and a chapter
+ * for each plugin.
+ */
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

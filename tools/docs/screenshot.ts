@@ -1,5 +1,6 @@
 /**
- * `npm run docs:screenshot`: takes the picture of the console in docs/console from `skarab dev --all --demo`. It needs Chromium, and has the machine's fonts.
+ * `npm run docs:screenshot`: takes the picture of the console in docs/console from `skarab dev --all --demo`. It needs
+ * Chromium, and has the machine's fonts.
  */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';

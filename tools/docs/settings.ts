@@ -1,4 +1,7 @@
-/** Renders the reference pages of settings from the tables in the files `*-settings.ts`, and from the docstrings of these tables and their entries. */
+/**
+ * Renders the reference pages of settings from the tables in the files `*-settings.ts`, and from the docstrings of
+ * these tables and their entries.
+ */
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -28,7 +31,10 @@ const STORE_FILES = ['store', 'provider'].map(
 );
 const PROPERTY_COLUMNS = ['Name', 'Default', 'Values', 'Meaning'];
 
-/** Resolves with the text of each page by its path: one for the client, one for streams, one for the stores of tiered storage, and one for each service that has a definition. */
+/**
+ * Resolves with the text of each page by its path: one for the client, one for streams, one for the stores of tiered
+ * storage, and one for each service that has a definition.
+ */
 export async function settingsPages(root: string): Promise<Record<string, string>> {
   const pages: Record<string, string> = {
     'docs/client/settings.md': await clientPage(root),

@@ -1,4 +1,6 @@
-/** The part of `npm run format` that wraps comments and Markdown. `npm run check:layers` reports what it would change. */
+/**
+ * The part of `npm run format` that wraps comments and Markdown. `npm run check:layers` reports what it would change.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readWorkspace } from '../check/workspace.ts';

@@ -3,10 +3,15 @@ import { blankLiterals } from '../check/source-text.ts';
 import { MAX_COLUMNS, wrapProse } from './prose.ts';
 
 const LONG_LINE = new RegExp(`^.{${MAX_COLUMNS + 1},}$`, 'm');
-/** Generated files, fixtures and third-party files. A recording is valid only for the exact text of its Java program. */
+/**
+ * Generated files, fixtures and third-party files. A recording is valid only for the exact text of its Java program.
+ */
 const EXEMPT = /(^|\/)(generated|testdata|recordings|crds|compose|licences)\/|\.java$/;
 const DOCSTRING = /^( *)\/\*\*((?:(?!\*\/)[\s\S])*)\*\/$/gm;
-/** Matches consecutive comment lines with the same indentation, except tool directives and shebangs, which must stay as they are. */
+/**
+ * Matches consecutive comment lines with the same indentation, except tool directives and shebangs, which must stay as
+ * they are.
+ */
 const lineComments = (marker: string): RegExp =>
   new RegExp(`^([ \\t]*)${marker} (?!biome-|@ts-|#).*(?:\\n\\1${marker} (?!biome-|@ts-|#).*)*`, 'gm');
 

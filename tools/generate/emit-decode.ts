@@ -1,5 +1,6 @@
 /**
- * Emits one decoder per struct. It reads the fields in wire order into an object literal, followed by the tagged fields.
+ * Emits one decoder per struct. It reads the fields in wire order into an object literal, followed by the tagged
+ * fields.
  */
 import { elementReader, type Flex, flexArgument, flexOf, isPrimitiveArray, needsFlexVariable } from './emit-flex.ts';
 import type { Field, Message, Struct } from './schema.ts';
@@ -117,7 +118,8 @@ function readValue(field: Field, known: Versions, structFlex: Flex, inTag = fals
   const { type } = field;
   if (type.kind === 'struct') {
     const read = `decode${type.struct.typeName}(reader, version)`;
-    // A nullable struct starts with an int8 that is negative for null; in a tagged field, it starts with a varint that is 0 for null.
+    // A nullable struct starts with an int8 that is negative for null; in a tagged field, it starts with a varint that
+    // is 0 for null.
     const present = inTag ? 'reader.unsignedVarint() > 0' : 'reader.int8() >= 0';
     return wrap(`${present} ? ${read} : null`, read);
   }

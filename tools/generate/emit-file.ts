@@ -30,7 +30,10 @@ const RUNTIME: Record<string, readonly string[]> = {
   'errors.ts': ['notNull', 'taggedFieldsUnsupported', 'unknownTag', 'unsupportedVersion', 'unwritableField'],
 };
 
-/** Returns the text of a file with these messages and `descriptors`. `depth` is the number of directories between `src/generated` and the file. */
+/**
+ * Returns the text of a file with these messages and `descriptors`. `depth` is the number of directories between
+ * `src/generated` and the file.
+ */
 export function emitFile(messages: readonly Message[], depth: number, descriptors: readonly string[] = []): string {
   const code = [...messages.map(emitMessage), ...descriptors].join('\n\n');
   return [MARKER, ...emitImports(code, depth), '', code, ''].join('\n');

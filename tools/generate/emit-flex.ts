@@ -1,5 +1,6 @@
 /**
- * Shared by the emitters of decoders, encoders and size functions: the flexibility of structs, and the names of array methods.
+ * Shared by the emitters of decoders, encoders and size functions: the flexibility of structs, and the names of array
+ * methods.
  */
 import type { FieldType, Message } from './schema.ts';
 import { type Condition, condition, type Versions } from './versions.ts';

@@ -1,5 +1,6 @@
 /**
- * Emits the wire layout of a message as a comment. It has one line per field in wire order, indented by struct, with the field's versions.
+ * Emits the wire layout of a message as a comment. It has one line per field in wire order, indented by struct, with
+ * the field's versions.
  */
 import type { Field, FieldType, Message, Struct } from './schema.ts';
 import { formatVersions } from './versions.ts';

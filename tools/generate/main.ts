@@ -1,8 +1,8 @@
 /**
  * `node tools/generate/main.ts [--check]`: writes all generated files, or checks that they are up to date.
  *
- * Exits with code 1 if files are out of date. If Kafka's jars cannot be installed, `--check` skips the messages of packages/shared/protocol, or fails if
- * CI=true.
+ * Exits with code 1 if files are out of date. If Kafka's jars cannot be installed, `--check` skips the messages of
+ * packages/shared/protocol, or fails if CI=true.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
@@ -31,7 +31,9 @@ function messageFiles(): string[] {
     .map((entry) => relative(root, join(entry.parentPath, entry.name)).split(sep).join('/'));
 }
 
-/** Returns the files of messages by path. If Kafka's jars are not available, prints the reason and returns undefined. */
+/**
+ * Returns the files of messages by path. If Kafka's jars are not available, prints the reason and returns undefined.
+ */
 async function generateMessages(): Promise<Map<string, string> | undefined> {
   let reason = '';
   const jvm: KafkaJvm | undefined = await requireKafkaJvm({

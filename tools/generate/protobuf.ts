@@ -1,5 +1,6 @@
 /**
- * Generates the types and descriptors of packages/services/gateway/proto with protoc-gen-es. Our own parser takes the place of protoc.
+ * Generates the types and descriptors of packages/services/gateway/proto with protoc-gen-es. Our own parser takes the
+ * place of protoc.
  */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

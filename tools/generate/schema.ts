@@ -194,7 +194,8 @@ function parseType(raw: RawField, type: string, versions: Versions, context: Con
 }
 
 /**
- * Gives every struct a unique name: Kafka's own name if it is unique and has at least two words, else with the message's name as prefix.
+ * Gives every struct a unique name: Kafka's own name if it is unique and has at least two words, else with the
+ * message's name as prefix.
  */
 export function assignTypeNames(messages: readonly Message[]): void {
   const uses = new Map<string, number>();

@@ -1,5 +1,6 @@
 /**
- * Maps fields to TypeScript: their types, their default values and the tests for these; also computes minimum sizes on the wire.
+ * Maps fields to TypeScript: their types, their default values and the tests for these; also computes minimum sizes on
+ * the wire.
  */
 import type { Field, FieldType, Message, Primitive, Struct } from './schema.ts';
 import { contains } from './versions.ts';
@@ -119,7 +120,10 @@ export function structsComparedToDefault(message: Message): Set<Struct> {
   return wanted;
 }
 
-/** Returns the minimum encoded size of a type over all versions, in bytes. It is at least 1, so that it limits the length of arrays. */
+/**
+ * Returns the minimum encoded size of a type over all versions, in bytes. It is at least 1, so that it limits the
+ * length of arrays.
+ */
 export function minimumSize(type: FieldType, message: Message): number {
   if (type.kind === 'array') return 1;
   if (type.kind === 'primitive') return FIXED_SIZE[type.name] ?? (message.flexibleVersions === null ? 2 : 1);

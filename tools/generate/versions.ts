@@ -1,5 +1,6 @@
 /**
- * Version ranges of schemas, such as '3-7', '2+', '4' and 'none'. Both ends are inclusive, `OPEN` is an open end, and null is the empty range.
+ * Version ranges of schemas, such as '3-7', '2+', '4' and 'none'. Both ends are inclusive, `OPEN` is an open end, and
+ * null is the empty range.
  */
 
 /** The end of a range without an upper limit: the largest int16, because versions are int16 on the wire. */
@@ -42,7 +43,9 @@ export function formatVersions(range: Versions, within: Versions): string {
   return high === within.high ? `${range.low}+` : `${range.low}-${high}`;
 }
 
-/** A condition on the version: either known at generation time or a TypeScript expression with the variable `version`. */
+/**
+ * A condition on the version: either known at generation time or a TypeScript expression with the variable `version`.
+ */
 export type Condition = { kind: 'always' } | { kind: 'never' } | { kind: 'test'; expression: string };
 
 /** Returns the condition "`version` is in `range`", given that it is in `known`. */

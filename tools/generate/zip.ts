@@ -1,5 +1,6 @@
 /**
- * Reads the entries of a zip archive, such as a jar. Supports stored and deflated entries, but neither zip64 nor encryption.
+ * Reads the entries of a zip archive, such as a jar. Supports stored and deflated entries, but neither zip64 nor
+ * encryption.
  *
  * Source: PKWARE APPNOTE.
  */

@@ -1,4 +1,7 @@
-/** Loaded before a test and in its worker threads: replaces the source of one module by the one in `SKARAB_BROKEN_MODULE`. */
+/**
+ * Loaded before a test and in its worker threads: replaces the source of one module by the one in
+ * `SKARAB_BROKEN_MODULE`.
+ */
 import { registerHooks } from 'node:module';
 
 interface BrokenModule {

@@ -1,10 +1,12 @@
 /**
- * Breaks each rule in `rules.txt` and checks that its test fails. Files stay unchanged: the test loads the broken source from memory.
+ * Breaks each rule in `rules.txt` and checks that its test fails. Files stay unchanged: the test loads the broken
+ * source from memory.
  *
  * Usage: node tools/mutate/main.ts [WORD…]
  *   WORD…    only rules whose description, file or test contains one of these
  *
- * Exits with code 1 if a test passes although its rule is broken, or if the code of a rule has changed so that it can't be broken.
+ * Exits with code 1 if a test passes although its rule is broken, or if the code of a rule has changed so that it can't
+ * be broken.
  */
 import { findDetectingTest, readRules } from './detection.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Parses `rules.txt`. Two lines name a source file and its test; below them are the rules that the file implements, each with a change that
- * breaks it.
+ * Parses `rules.txt`. Two lines name a source file and its test; below them are the rules that the file implements,
+ * each with a change that breaks it.
  *
  *     packages/…/retention.ts
  *     packages/…/truncation.test.ts

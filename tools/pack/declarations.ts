@@ -30,14 +30,16 @@ export async function libraryDeclarations(): Promise<Map<string, string>> {
   return declarations;
 }
 
-/** In object types, the plugin prints a docstring at the end of the line before its member, where TypeScript ignores it. */
+/**
+ * In object types, the plugin prints a docstring at the end of the line before its member, where TypeScript ignores it.
+ */
 function withDocstringsOnOwnLines(code: string): string {
   return code.replaceAll(/([;{,]) *(?=\/\*\*)/g, '$1\n  ').replaceAll(/(\*\/)(?=\w)/g, '$1\n  ');
 }
 
 /**
- * Writes a declaration file for each source file, at the same path below `to`, and returns the output of tsc. tsc skips a file whose inferred types it
- * cannot print, which matters only if a library exports them.
+ * Writes a declaration file for each source file, at the same path below `to`, and returns the output of tsc. tsc skips
+ * a file whose inferred types it cannot print, which matters only if a library exports them.
  */
 function compile(to: string): string {
   const project = {

@@ -1,5 +1,6 @@
 /**
- * Gives `@skarab/kafkajs` the files of kafkajs that applications and tracing libraries load directly, so that it can be installed under that name.
+ * Gives `@skarab/kafkajs` the files of kafkajs that applications and tracing libraries load directly, so that it can be
+ * installed under that name.
  */
 import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -10,7 +11,10 @@ const ERRORS = `{
   isRebalancing: ({ type }) => ['REBALANCE_IN_PROGRESS', 'NOT_COORDINATOR_FOR_GROUP', 'ILLEGAL_GENERATION'].includes(type),
 }`;
 
-/** Datadog's tracer wraps the exports of this file and of the two that it loads. New Relic's looks for a class with this name and with a constructor in its source. */
+/**
+ * Datadog's tracer wraps the exports of this file and of the two that it loads. New Relic's looks for a class with this
+ * name and with a constructor in its source.
+ */
 const CLIENT = `class Client extends library.Kafka {
   constructor(config) {
     super(config);

@@ -1,8 +1,10 @@
 /**
- * Bundles a library into one CommonJS file with one file of declarations, and adds an entry point for ECMAScript modules.
+ * Bundles a library into one CommonJS file with one file of declarations, and adds an entry point for ECMAScript
+ * modules.
  *
- * `index.mjs` loads `index.js`, so that a process that uses both has one copy of the classes, and compiles it once. Bundlers cannot follow that. For
- * them, there are the modules in `module/`, from which they drop what an application does not use.
+ * `index.mjs` loads `index.js`, so that a process that uses both has one copy of the classes, and compiles it once.
+ * Bundlers cannot follow that. For them, there are the modules in `module/`, from which they drop what an application
+ * does not use.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
@@ -14,12 +16,21 @@ import { nodeGuard } from './node-guard.ts';
 import { dependenciesOf, externalImportsOf, PUBLISHED } from './published.ts';
 import { directoryOf, manifestOf, root } from './workspaces.ts';
 
-/** An old syntax level, so that unsupported versions of Node.js can parse the bundle and reach its guard (see node-guard.ts). */
+/**
+ * An old syntax level, so that unsupported versions of Node.js can parse the bundle and reach its guard (see
+ * node-guard.ts).
+ */
 const SYNTAX = 'es2022';
-/** `load-bundle.cjs` checks for this mark, because a bundler may have moved the loader next to an application's own `bundle.js`. */
+/**
+ * `load-bundle.cjs` checks for this mark, because a bundler may have moved the loader next to an application's own
+ * `bundle.js`.
+ */
 const BUNDLE_MARK = '"use strict";"skarab";';
 
-/** Writes `index.js`, which loads `bundle.js`, and `index.mjs`, `module/` and the declarations to the directory `target`. Returns the manifest. */
+/**
+ * Writes `index.js`, which loads `bundle.js`, and `index.mjs`, `module/` and the declarations to the directory
+ * `target`. Returns the manifest.
+ */
 export async function writeLibrary(name: string, declarations: string, target: string): Promise<object> {
   const { hasModules = false, replacesKafkajs, aliases } = PUBLISHED[name]!;
   const names = await writeCode(name, target);
@@ -44,7 +55,8 @@ async function writeCode(name: string, target: string): Promise<readonly string[
 
   // Names of functions and classes are kept, so that stacks stay readable.
   const keepNames = { function: true, class: true };
-  // Keep the white space: for an uncaught error, Node.js prints the source line, which would otherwise be hundreds of kilobytes long.
+  // Keep the white space: for an uncaught error, Node.js prints the source line, which would otherwise be hundreds of
+  // kilobytes long.
   const codegen = { removeWhitespace: false };
 
   const { output } = await bundle.generate({
@@ -75,7 +87,10 @@ async function writeCode(name: string, target: string): Promise<readonly string[
   return exports;
 }
 
-/** Keeps imports outside the bundle, and loads each when its importer first runs. Otherwise the bundle would load all of them at startup, even those of features that are loaded on demand. */
+/**
+ * Keeps imports outside the bundle, and loads each when its importer first runs. Otherwise the bundle would load all of
+ * them at startup, even those of features that are loaded on demand.
+ */
 function lateRequires(isExternal: (specifier: string) => boolean): Plugin {
   const prefix = '\0require:';
   return {
@@ -94,14 +109,20 @@ function lateRequires(isExternal: (specifier: string) => boolean): Plugin {
   };
 }
 
-/** Returns the code with `process.getBuiltinModule` in place of `require` for the modules of Node, so that bundlers can turn it into an ECMAScript module. */
+/**
+ * Returns the code with `process.getBuiltinModule` in place of `require` for the modules of Node, so that bundlers can
+ * turn it into an ECMAScript module.
+ */
 function withoutRequire(code: string): string {
   return code.replaceAll(/\brequire\((["`])([\w:/]+)\1\)/g, (call, _quote, name: string) =>
     isBuiltin(name) ? `process.getBuiltinModule("${name}")` : call,
   );
 }
 
-/** Escapes all non-ASCII characters, because V8 needs twice the memory for a source file that contains one beyond Latin-1. */
+/**
+ * Escapes all non-ASCII characters, because V8 needs twice the memory for a source file that contains one beyond
+ * Latin-1.
+ */
 function inAscii(code: string): string {
   return code.replaceAll(/[^\n -~\t]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }

@@ -1,10 +1,13 @@
 /**
- * The entry point of a bundled library: loads `bundle.js`, and keeps its compiled code for later processes, since each test file has its own.
+ * The entry point of a bundled library: loads `bundle.js`, and keeps its compiled code for later processes, since each
+ * test file has its own.
  *
- * This halves the CPU time of the import and of the first broker. Node's own compile cache would also contain the modules of the application,
- * which makes measurements of test coverage less precise. Compiled code is only kept beside the bundle, where nobody else can replace it.
+ * This halves the CPU time of the import and of the first broker. Node's own compile cache would also contain the
+ * modules of the application, which makes measurements of test coverage less precise. Compiled code is only kept beside
+ * the bundle, where nobody else can replace it.
  */
-// Not `require`, which is missing once a bundler has turned this file into an ECMAScript module. The same holds for `__dirname`.
+// Not `require`, which is missing once a bundler has turned this file into an ECMAScript module. The same holds for
+// `__dirname`.
 const { readFileSync, renameSync, writeFileSync } = process.getBuiltinModule('node:fs');
 const { join } = process.getBuiltinModule('node:path');
 const { cachedDataVersionTag } = process.getBuiltinModule('node:v8');
@@ -25,7 +28,8 @@ function readCache() {
 
 /** Called at the end of the process, when all functions that it needed are compiled. */
 function writeCache(script) {
-  // Threads and containers may share a process ID, and V8 trusts the content of the file. Loading node:crypto would take as long as all other modules.
+  // Threads and containers may share a process ID, and V8 trusts the content of the file. Loading node:crypto would
+  // take as long as all other modules.
   const unfinished = `${cache}.${process.hrtime.bigint()}${Math.random()}`;
   try {
     writeFileSync(unfinished, script.createCachedData(), { flag: 'wx' });

@@ -1,5 +1,6 @@
 /**
- * `npm run pack`: builds the tarballs that are published to npm, and prints their paths. published.ts lists the packages.
+ * `npm run pack`: builds the tarballs that are published to npm, and prints their paths. published.ts lists the
+ * packages.
  *
  * Usage: node tools/pack/main.ts [DIRECTORY [BUNDLE]]
  *   DIRECTORY   output directory; default: dist/npm

@@ -9,8 +9,8 @@ export function programManifest(manifest: Manifest, dependencies: Dependencies):
 }
 
 /**
- * Returns the manifest of a bundled library, which both kinds of modules and the oldest settings of TypeScript can use. Bundlers take the condition
- * `module`, and Node does not.
+ * Returns the manifest of a bundled library, which both kinds of modules and the oldest settings of TypeScript can use.
+ * Bundlers take the condition `module`, and Node does not.
  */
 export function libraryManifest(
   manifest: Manifest,

@@ -1,6 +1,6 @@
 /**
- * Copies the README of a package with the manuals and examples that it leads to, so that its links work in `node_modules`. A link to anything else,
- * such as a source file, becomes plain text.
+ * Copies the README of a package with the manuals and examples that it leads to, so that its links work in
+ * `node_modules`. A link to anything else, such as a source file, becomes plain text.
  */
 import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path/posix';
@@ -9,7 +9,9 @@ import { relinked } from './links.ts';
 /** The files that are copied. The index of docs/ is excluded, because it links to the manuals of all packages. */
 const SHIPPED = /^(?:docs\/(?!README\.md$)|examples\/)/;
 
-/** `readme` is a path from `root`. It is copied without its part for contributors, which begins with the list of files. */
+/**
+ * `readme` is a path from `root`. It is copied without its part for contributors, which begins with the list of files.
+ */
 export function copyManual(root: string, readme: string, target: string): void {
   const placeOf = (path: string): string => (path === readme ? 'README.md' : path);
   // The loop also visits the paths that are added while it runs.

@@ -1,5 +1,6 @@
 /**
- * The first statement of a published bundle. On an old version of Node, it reports the required version; otherwise later code would fail. Pure.
+ * The first statement of a published bundle. On an old version of Node, it reports the required version; otherwise
+ * later code would fail. Pure.
  */
 
 /** Returns the statement, in syntax that every Node can parse. `engines` has the form `>=22.15`. */

@@ -1,7 +1,9 @@
 /**
- * The packages that users install, and what each contains. All other workspaces are private, and are bundled into these.
+ * The packages that users install, and what each contains. All other workspaces are private, and are bundled into
+ * these.
  *
- * A library depends on the other published libraries instead of containing them. So a process has one `Kafka` class, whose type fits the options of all.
+ * A library depends on the other published libraries instead of containing them. So a process has one `Kafka` class,
+ * whose type fits the options of all.
  */
 import { type Manifest, manifestOf } from './workspaces.ts';
 
@@ -13,7 +15,10 @@ interface PackageOverrides {
   readonly containsAll?: true;
   /** The package also has ECMAScript modules, so that an application's bundler can drop unused code. */
   readonly hasModules?: true;
-  /** The bundle's variable names are minified. That halves the time to parse it, but the short names appear in the messages of TypeErrors. */
+  /**
+   * The bundle's variable names are minified. That halves the time to parse it, but the short names appear in the
+   * messages of TypeErrors.
+   */
   readonly hasShortNames?: true;
   /** Further entry points. They lead to the same bundle, whose main entry must export all that they do. */
   readonly aliases?: readonly string[];
@@ -38,10 +43,17 @@ export const PUBLISHED: Readonly<Record<string, PackageOverrides>> = {
 
 export const LIBRARIES = Object.keys(PUBLISHED).filter((name) => name !== PROGRAM);
 
-/** jose exists only as an ECMAScript module. Jest cannot `require` it, and Node prints a warning if the bundle uses `import()`. */
+/**
+ * jose exists only as an ECMAScript module. Jest cannot `require` it, and Node prints a warning if the bundle uses
+ * `import()`.
+ */
 export const BUNDLED_DEPENDENCIES = ['jose'];
 
-/** The object store SDKs take about 100 MB as packages, so none of our packages depends on them. The program bundles the few megabytes that it needs. A library loads them from the user's project, and says which to install if they are missing. */
+/**
+ * The object store SDKs take about 100 MB as packages, so none of our packages depends on them. The program bundles the
+ * few megabytes that it needs. A library loads them from the user's project, and says which to install if they are
+ * missing.
+ */
 const STORE_SDKS = ['@aws-sdk/client-s3', '@azure/identity', '@azure/storage-blob', '@googleapis/storage'];
 
 /** Returns the packages that npm must install with a published package, and their versions. These include its peers. */
@@ -59,7 +71,10 @@ function importedBy(name: string): Record<string, string> {
   return Object.fromEntries(collect(manifestOf(name)).sort());
 }
 
-/** Returns a test for imports that stay outside the bundle. Published libraries export only their main entry, so their other entries are bundled. */
+/**
+ * Returns a test for imports that stay outside the bundle. Published libraries export only their main entry, so their
+ * other entries are bundled.
+ */
 export function externalImportsOf(name: string): (specifier: string) => boolean {
   const dependencies = Object.keys(importedBy(name));
   return (specifier) =>

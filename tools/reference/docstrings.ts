@@ -56,8 +56,9 @@ export function docstringOf(api: readonly Declaration[], { bases }: Declaration,
 }
 
 /**
- * The adapter's data types and errors repeat those of kafkajs, whose manual its users know. The docstring of such a type covers its fields and its
- * constructor. Methods and options need their own, because behaviour and defaults may differ from kafkajs.
+ * The adapter's data types and errors repeat those of kafkajs, whose manual its users know. The docstring of such a
+ * type covers its fields and its constructor. Methods and options need their own, because behaviour and defaults may
+ * differ from kafkajs.
  */
 function mirrorsKafkajs(library: string, { name }: Declaration, { kind }: Member): boolean {
   const isOptions = /^(?:Kafka|Producer|Consumer|ConsumerRun|Admin)Config$|Options$/.test(name);

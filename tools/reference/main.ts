@@ -1,6 +1,6 @@
 /**
- * Writes the API reference in docs/api from the packed declarations, and reports exports without a docstring. With `--check`, it only checks that
- * the reference is up to date. `npm run docs` and `npm run check:api` run it.
+ * Writes the API reference in docs/api from the packed declarations, and reports exports without a docstring. With
+ * `--check`, it only checks that the reference is up to date. `npm run docs` and `npm run check:api` run it.
  */
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';

@@ -25,7 +25,10 @@ export interface Declaration {
 type Node = ESTree.Node;
 type MemberNode = ESTree.ClassElement | ESTree.TSSignature;
 
-/** Returns the exports and the declarations that they take members from. Each overload of a function is a declaration of its own. */
+/**
+ * Returns the exports and the declarations that they take members from. Each overload of a function is a declaration of
+ * its own.
+ */
 export function publicApiOf(text: string): Declaration[] {
   const { program, comments, module, errors } = parseSync('index.d.ts', text);
   if (errors.length > 0) throw new SyntaxError(`cannot parse the declarations: ${errors[0]!.message}`);
@@ -63,7 +66,8 @@ export function publicApiOf(text: string): Declaration[] {
     const signature = inOneLine(source({ start: node.start, end: body?.start ?? node.end })).replace(/^declare /, '');
     const members = body === undefined ? [] : 'members' in body ? body.members : body.body;
 
-    // Skip the parameter and return types of functions, which are not members, and `keyof`, which takes only the names of members.
+    // Skip the parameter and return types of functions, which are not members, and `keyof`, which takes only the names
+    // of members.
     const parts =
       node.type === 'TSDeclareFunction'
         ? []

@@ -29,7 +29,10 @@ export function under(directory: string, entries: readonly Entry[]): Entry[] {
   return entries.map((entry) => ({ ...entry, path: `${directory}/${entry.path}` }));
 }
 
-/** Returns the entries sorted by path, with the directories that they lack. Of two entries with one path, the later one stays. */
+/**
+ * Returns the entries sorted by path, with the directories that they lack. Of two entries with one path, the later one
+ * stays.
+ */
 export function completed(entries: readonly Entry[]): Entry[] {
   const byPath = new Map(entries.map((entry) => [entry.path, entry]));
   for (const entry of entries) {

@@ -1,4 +1,7 @@
-/** The package for Debian and Ubuntu, written without dpkg. Its own files are in deploy/deb. Source: deb(5), deb-control(5). */
+/**
+ * The package for Debian and Ubuntu, written without dpkg. Its own files are in deploy/deb. Source: deb(5),
+ * deb-control(5).
+ */
 import { hash } from 'node:crypto';
 import { appendFileSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Kafka's layout around an executable: bin/, config/ and the licences. The tarball, the deb package and the images share it. */
+/**
+ * Kafka's layout around an executable: bin/, config/ and the licences. The tarball, the deb package and the images
+ * share it.
+ */
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../pack/workspaces.ts';
@@ -8,8 +11,8 @@ import { executableName, type Target } from './targets.ts';
 
 export interface LayoutOptions {
   /**
-   * With `false`, every script is a link to the executable, which needs no shell. `-daemon` and kafka-server-stop.sh are then missing.
-   * Default: the scripts of bin/, which need bash.
+   * With `false`, every script is a link to the executable, which needs no shell. `-daemon` and kafka-server-stop.sh
+   * are then missing. Default: the scripts of bin/, which need bash.
    */
   readonly hasShell?: boolean;
 }
@@ -28,7 +31,10 @@ function scripts(hasShell: boolean): Entry[] {
   ];
 }
 
-/** Returns the entries, with paths such as `bin/skarab`. `executable` is the path of the file that was built for `target`. */
+/**
+ * Returns the entries, with paths such as `bin/skarab`. `executable` is the path of the file that was built for
+ * `target`.
+ */
 export async function kafkaLayout(target: Target, executable: string, options: LayoutOptions = {}): Promise<Entry[]> {
   const { hasShell = true } = options;
   return [

@@ -24,7 +24,10 @@ export function lockedAt(path: string): LockedPackage {
   return locked;
 }
 
-/** Returns the directory of a package. One that is not installed is downloaded into .cache, and checked against the lock file. */
+/**
+ * Returns the directory of a package. One that is not installed is downloaded into .cache, and checked against the lock
+ * file.
+ */
 export function packageDirectory(name: string): string {
   const { version, integrity } = lockedAt(`node_modules/${name}`);
   const installed = join(root, 'node_modules', name);

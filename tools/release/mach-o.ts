@@ -1,7 +1,8 @@
 /**
  * Gives a macOS executable an ad-hoc signature: the checksums of its pages, without a certificate. Pure.
  *
- * Embedding files removes Node's signature, and Apple silicon runs no unsigned code. Apple's `codesign` exists only on macOS.
+ * Embedding files removes Node's signature, and Apple silicon runs no unsigned code. Apple's `codesign` exists only on
+ * macOS.
  * Source: the structures in osfmk/kern/cs_blobs.h and mach-o/loader.h of Apple's XNU.
  */
 import { hash } from 'node:crypto';

@@ -1,5 +1,6 @@
 /**
- * `npm run release`: builds the files of a release. It neither raises versions (version.ts) nor publishes. README.md lists the files.
+ * `npm run release`: builds the files of a release. It neither raises versions (version.ts) nor publishes. README.md
+ * lists the files.
  *
  * Options:
  *   --directory DIR   the output, whose files of an earlier release are deleted; default: dist/release

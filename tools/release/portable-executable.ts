@@ -5,8 +5,9 @@ const PE32_PLUS = 0x20b;
 const CERTIFICATE_ENTRY = 112 + 4 * 8;
 
 /**
- * Marks a 64-bit executable as unsigned, and returns it. After files are embedded, its header still refers to Node's signature at a position that
- * has other bytes now. Windows would call that signature damaged, and `signtool` would refuse to add one.
+ * Marks a 64-bit executable as unsigned, and returns it. After files are embedded, its header still refers to Node's
+ * signature at a position that has other bytes now. Windows would call that signature damaged, and `signtool` would
+ * refuse to add one.
  */
 export function withoutSignature(file: Buffer): Buffer {
   const optionalHeader = file.readUInt32LE(0x3c) + 24;

@@ -1,4 +1,7 @@
-/** The software bill of materials of an executable, in CycloneDX 1.6. It has neither a time nor a serial number, so that builds are reproducible. */
+/**
+ * The software bill of materials of an executable, in CycloneDX 1.6. It has neither a time nor a serial number, so that
+ * builds are reproducible.
+ */
 import { execFileSync } from 'node:child_process';
 import { PROGRAM } from '../pack/published.ts';
 import { manifestOf } from '../pack/workspaces.ts';

@@ -12,7 +12,10 @@ export type Trial = 'run natively' | 'run under QEMU' | 'not run';
 const GNU_NAMES = { x64: 'x86_64', arm64: 'aarch64' } as const;
 const TIMEOUT_MS = 600_000;
 
-/** Returns the command prefix that runs a target's programs on this machine, or undefined if there is none. On Debian, it uses qemu-user and the cross-compilation libraries. */
+/**
+ * Returns the command prefix that runs a target's programs on this machine, or undefined if there is none. On Debian,
+ * it uses qemu-user and the cross-compilation libraries.
+ */
 function launcherOf(target: Target): string[] | undefined {
   if (target === targetNamed()) return [];
   const [qemu, libraries] = [`qemu-${GNU_NAMES[target.arch]}`, `/usr/${GNU_NAMES[target.arch]}-linux-gnu`];

@@ -1,6 +1,6 @@
 /**
- * `npm run release:version`: raises the versions as the changesets say, and moves their summaries into CHANGELOG.md. It neither commits nor publishes.
- * With `--notes VERSION`, it only prints the section of that version.
+ * `npm run release:version`: raises the versions as the changesets say, and moves their summaries into CHANGELOG.md. It
+ * neither commits nor publishes. With `--notes VERSION`, it only prints the section of that version.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';

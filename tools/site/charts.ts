@@ -28,7 +28,10 @@ function rowOf(names: readonly string[], cells: readonly string[], firstColumn: 
   return `<div class="chart-row"><b>${escaped(cells.slice(0, firstColumn).join(': '))}</b>${bars.join('')}</div>`;
 }
 
-/** Puts a chart before each table that has Skarab's results beside those of others, and folds the table. Each row has its own scale. */
+/**
+ * Puts a chart before each table that has Skarab's results beside those of others, and folds the table. Each row has
+ * its own scale.
+ */
 export function withCharts(markdown: string): string {
   return markdown.replaceAll(TABLE, (table) => {
     const [names, , ...rows] = table.trim().split('\n').map(cellsOf);

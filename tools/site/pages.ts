@@ -4,7 +4,10 @@ import { basename, dirname, extname, join } from 'node:path/posix';
 import { relinked } from '../pack/links.ts';
 import { withCharts } from './charts.ts';
 
-/** Files that readers copy, such as alert rules, become pages too. Sources are not on the site, so a link to one becomes plain text. */
+/**
+ * Files that readers copy, such as alert rules, become pages too. Sources are not on the site, so a link to one becomes
+ * plain text.
+ */
 const SHOWN = /\.md$|^(?:docs|deploy|config|examples)\/.*\.\w+$/;
 
 function placeOf(path: string): string {
@@ -43,7 +46,9 @@ export function readPages(root: string): Map<string, string> {
 const asCode = (path: string, source: string): string =>
   `# ${path}\n\n~~~~${extname(path).slice(1)}\n${source.trimEnd()}\n~~~~\n`;
 
-/** Returns a group for each section of the index of docs/, with the pages that it names and a group for each subsection. */
+/**
+ * Returns a group for each section of the index of docs/, with the pages that it names and a group for each subsection.
+ */
 export function sidebarOf(pages: ReadonlyMap<string, string>): object[] {
   const linksIn = (text: string): object[] =>
     [...text.matchAll(/\]\(\/([^)#]+\.md)/g)].map(([, path]) => ({

@@ -1,4 +1,7 @@
-/** `npm start`: runs skarab from this checkout without a shell. Like `bin/skarab`, it uses the bundle unless that is stale. */
+/**
+ * `npm start`: runs skarab from this checkout without a shell. Like `bin/skarab`, it uses the bundle unless that is
+ * stale.
+ */
 import { globSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

@@ -3,7 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** The directory of a package, such as `packages/server/log`, with the directories of the packages that it depends on. */
+/**
+ * The directory of a package, such as `packages/server/log`, with the directories of the packages that it depends on.
+ */
 export type Dependencies = ReadonlyMap<string, readonly string[]>;
 
 /** Returns the files that differ from a commit, including new ones. */
@@ -28,8 +30,9 @@ export function readDependencies(root: string): Dependencies {
 }
 
 /**
- * Returns the tests that the changed files can affect: those of a changed package and of all packages that depend on it, and those outside of
- * packages. A change of code outside of packages affects all tests, because any of them may use it.
+ * Returns the tests that the changed files can affect: those of a changed package and of all packages that depend on
+ * it, and those outside of packages. A change of code outside of packages affects all tests, because any of them may
+ * use it.
  */
 export function affectedTests(
   tests: readonly string[],

@@ -21,7 +21,9 @@ const SUITES: Record<string, { seconds: number; software?: Software[]; isSeeded?
   'tests/system/kills.test.ts': { seconds: 10_000 },
 };
 
-/** Returns the names of the files that are selected besides the smoke tests, after commits that each change one file. */
+/**
+ * Returns the names of the files that are selected besides the smoke tests, after commits that each change one file.
+ */
 function selectedAfter(...newestFirst: string[]): string {
   const files = gateFiles(Object.keys(SUITES), {
     commits: newestFirst.map((file) => ({ hash: file, files: [file] })),

@@ -1,4 +1,6 @@
-/** What a test file needs, found in the test code that it imports: third-party software, seeds, a platform, a process. */
+/**
+ * What a test file needs, found in the test code that it imports: third-party software, seeds, a platform, a process.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { dirname, join as joinPosix } from 'node:path/posix';

@@ -6,7 +6,10 @@ export type Tier = (typeof TIERS)[number];
 
 const PATTERNS = ['packages/*/*/{src,test}/**/*.test.ts', '{tools,tests,examples}/**/*.test.ts'];
 
-/** Returns the tier of a test file. The end of its name decides, and otherwise its directory. `path` is relative to the root. */
+/**
+ * Returns the tier of a test file. The end of its name decides, and otherwise its directory. `path` is relative to the
+ * root.
+ */
 export function tierOf(path: string): Tier {
   if (path.endsWith('.long.test.ts')) return 'long';
   if (path.endsWith('.jvm.test.ts')) return 'interop';

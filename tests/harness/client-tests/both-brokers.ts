@@ -1,6 +1,7 @@
 /**
- * Defines tests that need one broker. Each gets a new Skarab in its process. tests/interop/clients/client-tests.test.ts runs them again on one JVM Kafka,
- * which they share with those of @skarab/kafkajs: give topics, groups and transactions names that no other test has.
+ * Defines tests that need one broker. Each gets a new Skarab in its process. tests/interop/clients/client-tests.test.ts
+ * runs them again on one JVM Kafka, which they share with those of @skarab/kafkajs: give topics, groups and
+ * transactions names that no other test has.
  */
 import { type TestContext, test } from 'node:test';
 import { startBroker } from '@skarab/testing';
@@ -16,7 +17,10 @@ export const JVM_SUFFIXES = { together: ', on the JVM’s broker', alone: ', alo
 const variable = process.env[JVM_VARIABLE];
 const shared = variable === undefined ? undefined : (JSON.parse(variable) as JvmAccess);
 
-/** Scales a time limit of a test. The limit is longer on machines that may be busy, which excludes timed runs. JVM Kafka gets the longest, because it is another process and starts cold. */
+/**
+ * Scales a time limit of a test. The limit is longer on machines that may be busy, which excludes timed runs. JVM Kafka
+ * gets the longest, because it is another process and starts cold.
+ */
 export const limitMs = (ms: number): number => ms * (shared !== undefined ? 10 : isTimedRun ? 1 : 3);
 
 /** `ca` is the certificate that clients of the listener SECURE trust. */
@@ -33,7 +37,10 @@ export function testWithFaults(name: string, body: Body<FaultyBroker>): void {
   else testBehindProxy(name + JVM_SUFFIXES.together, body, shared);
 }
 
-/** Like `testWithFaults`, for a test that changes the whole cluster. Such tests run last, one at a time, and see the changes of earlier ones. */
+/**
+ * Like `testWithFaults`, for a test that changes the whole cluster. Such tests run last, one at a time, and see the
+ * changes of earlier ones.
+ */
 export function testAlone(name: string, body: Body<FaultyBroker>): void {
   if (shared === undefined) testOnSkarab(name, body);
   else testBehindProxy(name + JVM_SUFFIXES.alone, body, shared);

@@ -1,6 +1,7 @@
 /**
- * Defines tests that need three brokers. Each gets a new cluster of Skarab in its process. tests/interop/clients/client-tests.test.ts runs them again,
- * one at a time, on one cluster of JVM Kafka: give topics and groups names that no other test has. Their files must have no other tests.
+ * Defines tests that need three brokers. Each gets a new cluster of Skarab in its process.
+ * tests/interop/clients/client-tests.test.ts runs them again, one at a time, on one cluster of JVM Kafka: give topics
+ * and groups names that no other test has. Their files must have no other tests.
  */
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';

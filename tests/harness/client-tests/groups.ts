@@ -1,4 +1,7 @@
-/** Configures groups. JVM Kafka reports a new configuration just before it applies it, so create the group's topic afterwards. */
+/**
+ * Configures groups. JVM Kafka reports a new configuration just before it applies it, so create the group's topic
+ * afterwards.
+ */
 import assert from 'node:assert/strict';
 import { Kafka } from '@skarab/client';
 import { eventually } from '../eventually.ts';

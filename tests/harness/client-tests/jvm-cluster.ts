@@ -46,7 +46,9 @@ export async function startJvmCluster(
   return processes;
 }
 
-/** Waits until the broker has a block of producer IDs. Until then it rejects producers, for longer than kafkajs retries. */
+/**
+ * Waits until the broker has a block of producer IDs. Until then it rejects producers, for longer than kafkajs retries.
+ */
 async function untilProducerIds({ port }: NodeProcess): Promise<void> {
   using client = await RawClient.connect(port!);
   const request = newInitProducerIdRequest({ transactionalId: null });

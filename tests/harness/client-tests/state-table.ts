@@ -5,7 +5,10 @@ const REFUSALS = ['StateError', 'KafkaJSError', 'KafkaJSNonRetriableError'];
 /** The calls that may wait for a handler. */
 const WAITING = ['close', 'connect', 'disconnect', 'run', 'stop'];
 
-/** For each call, the function that makes it and its outcome in each state: `ok`, or `no` if it is rejected with an explanatory error. */
+/**
+ * For each call, the function that makes it and its outcome in each state: `ok`, or `no` if it is rejected with an
+ * explanatory error.
+ */
 export type Calls<Handle> = Record<string, readonly [call: (handle: Handle) => unknown, outcomes: string]>;
 
 interface Prepared<Handle> {

@@ -1,7 +1,8 @@
 /**
  * Tracks the partitions' leaders and in-sync replicas, and the active controller.
  *
- * As in Kafka's clients, metadata with an older leader epoch is ignored. A request is sent to each broker in turn until one responds within a second.
+ * As in Kafka's clients, metadata with an older leader epoch is ignored. A request is sent to each broker in turn until
+ * one responds within a second.
  */
 import {
   ApiKey,

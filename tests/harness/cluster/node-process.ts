@@ -102,7 +102,10 @@ export class NodeProcess {
     throw new Error(`node ${this.id} did not start:\n${log.slice(-4000)}`);
   }
 
-  /** Starts the process without waiting. `started` resolves to false if the node exits or times out before it accepts requests. */
+  /**
+   * Starts the process without waiting. `started` resolves to false if the node exits or times out before it accepts
+   * requests.
+   */
   launch(): { readonly started: Promise<boolean> } {
     if (this.#child !== undefined) throw new Error(`node ${this.id} is already running`);
     const { secondPort } = this.#identity;
@@ -208,7 +211,9 @@ export class NodeProcess {
     this.#signalAll('SIGCONT');
   }
 
-  /** Signals the process and its children, because a host has a process for each node. Only Linux can list the children. */
+  /**
+   * Signals the process and its children, because a host has a process for each node. Only Linux can list the children.
+   */
   #signalAll(signal: NodeJS.Signals): void {
     const { pid } = this;
     this.#child?.kill(signal);

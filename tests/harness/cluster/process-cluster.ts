@@ -1,8 +1,9 @@
 /**
  * A cluster of real processes on loopback. The nodes can have any role and run one or several distributions.
  *
- * A static quorum lists its voters in the configuration (`controller.quorum.voters`). A dynamic one starts with the first controller as its only
- * voter (kafka-storage format --standalone); the other controllers are observers until the test adds them as voters.
+ * A static quorum lists its voters in the configuration (`controller.quorum.voters`). A dynamic one starts with the
+ * first controller as its only voter (kafka-storage format --standalone); the other controllers are observers until the
+ * test adds them as voters.
  */
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -25,7 +26,10 @@ export interface NodePlan {
 
 export interface ClusterPlan {
   readonly nodes: readonly NodePlan[];
-  /** Runs the nodes with worker threads, and their brokers with TLS. `RawClient` then uses TLS automatically. Default: false. */
+  /**
+   * Runs the nodes with worker threads, and their brokers with TLS. `RawClient` then uses TLS automatically. Default:
+   * false.
+   */
   readonly hasThreads?: boolean | undefined;
   readonly quorum?: 'static' | 'dynamic';
   /** Options of `kafka-storage format` for all nodes, such as --release-version. */

@@ -1,5 +1,6 @@
 /**
- * Compares the replicas of partitions byte by byte. Brokers may roll their segments at different offsets, so the segments are concatenated.
+ * Compares the replicas of partitions byte by byte. Brokers may roll their segments at different offsets, so the
+ * segments are concatenated.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Makes nodes use worker threads on any machine: they pretend to have eight cores, and their brokers use TLS with clients and with each other. */
+/**
+ * Makes nodes use worker threads on any machine: they pretend to have eight cores, and their brokers use TLS with
+ * clients and with each other.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { CertificateAuthority } from '@skarab/network/testing';
 import type { NodeProcess } from './node-process.ts';
@@ -21,7 +24,10 @@ export function tlsProperties(): Record<string, string> {
   };
 }
 
-/** Returns the kinds of thread that run in these nodes, in alphabetical order. A thread starts only when it gets a connection or a batch. Linux only. */
+/**
+ * Returns the kinds of thread that run in these nodes, in alphabetical order. A thread starts only when it gets a
+ * connection or a batch. Linux only.
+ */
 export function kindsOfThreads(nodes: readonly NodeProcess[]): string[] {
   const names = nodes.flatMap(({ pid }) =>
     pid === undefined ? [] : readdirSync(`/proc/${pid}/task`).map((task) => nameOf(`/proc/${pid}/task/${task}/comm`)),

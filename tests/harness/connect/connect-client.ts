@@ -9,7 +9,10 @@ export interface RestResponse {
   readonly body: any;
 }
 
-/** Matches the errors with which a JVM worker responds 500 without applying the request: its leader has just left, or a rebalance is about to start. */
+/**
+ * Matches the errors with which a JVM worker responds 500 without applying the request: its leader has just left, or a
+ * rebalance is about to start.
+ */
 const NOT_CARRIED_OUT = /forward REST request: .*Connection refused|a rebalance is expected/;
 
 export class ConnectClient {

@@ -1,4 +1,7 @@
-/** Runs MirrorMaker 2 as a child process, with the script of JVM Kafka or of Skarab. The exit of the parent process kills it. */
+/**
+ * Runs MirrorMaker 2 as a child process, with the script of JVM Kafka or of Skarab. The exit of the parent process
+ * kills it.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Distribution } from '../kafka-jvm/jvm.ts';

@@ -1,4 +1,7 @@
-/** Runs a distributed worker of Kafka Connect as a child process, with the script of JVM Kafka or of Skarab. The exit of the parent process kills it. */
+/**
+ * Runs a distributed worker of Kafka Connect as a child process, with the script of JVM Kafka or of Skarab. The exit of
+ * the parent process kills it.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';

@@ -1,4 +1,6 @@
-/** A podman of the test's own, with Docker's API. Its images, networks and containers end with it; see podman-service. */
+/**
+ * A podman of the test's own, with Docker's API. Its images, networks and containers end with it; see podman-service.
+ */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,8 +1,9 @@
 /**
- * Runs a single Kafka node, both broker and controller, as a child process that is started with its distribution's own scripts.
+ * Runs a single Kafka node, both broker and controller, as a child process that is started with its distribution's own
+ * scripts.
  *
- * The node uses free ports. Another process may take one of them before the node binds it; the start is then retried with other ports. The
- * exit of the parent process kills the node.
+ * The node uses free ports. Another process may take one of them before the node binds it; the start is then retried
+ * with other ports. The exit of the parent process kills the node.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createWriteStream } from 'node:fs';

@@ -43,7 +43,9 @@ export class KafkaJvm {
     this.javac = javaHome === undefined ? 'javac' : join(javaHome, 'bin', 'javac');
   }
 
-  /** Returns the path of a script; `bin('topics')`, `bin('kafka-topics')` and `bin('kafka-topics.sh')` are equivalent. */
+  /**
+   * Returns the path of a script; `bin('topics')`, `bin('kafka-topics')` and `bin('kafka-topics.sh')` are equivalent.
+   */
   bin(name: string): string {
     const plain = name.replace(/\.sh$/, '');
     for (const candidate of [plain, `kafka-${plain}`]) {
@@ -72,7 +74,9 @@ export class KafkaJvm {
     return runProgram(this.bin('kafka-run-class'), [name, ...args], env === undefined ? options : { ...options, env });
   }
 
-  /** Compiles a Java file against Kafka and returns the directory of its classes, which is cached by the file's content. */
+  /**
+   * Compiles a Java file against Kafka and returns the directory of its classes, which is cached by the file's content.
+   */
   async compile(javaFile: string): Promise<string> {
     const source = await readFile(javaFile);
     const hash = createHash('sha256').update(source).digest('hex').slice(0, 16);

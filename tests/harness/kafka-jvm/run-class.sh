@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs a class of Kafka: kafka-run-class.sh CLASS ARGS… The scripts of the tools pass --kind first, which selects JVM options.
-# KAFKA_HEAP_OPTS, KAFKA_JVM_PERFORMANCE_OPTS, KAFKA_LOG4J_OPTS and KAFKA_OPTS work as in Kafka's own scripts.
+# Runs a class of Kafka: kafka-run-class.sh CLASS ARGS… The scripts of the tools pass --kind first, which selects JVM
+# options. KAFKA_HEAP_OPTS, KAFKA_JVM_PERFORMANCE_OPTS, KAFKA_LOG4J_OPTS and KAFKA_OPTS work as in Kafka's own scripts.
 set -euo pipefail
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 kind=tool

@@ -1,8 +1,9 @@
 /**
  * Runs Kafka's command-line tools one after the other in a single JVM, so that a call takes tens of milliseconds.
  *
- * java/ToolServer.java is the program in the JVM. A call that times out kills the JVM, and the next call starts another one. Tools that run until
- * they receive a signal do not work here, nor do the verifiable clients, which finish in JVM shutdown hooks.
+ * java/ToolServer.java is the program in the JVM. A call that times out kills the JVM, and the next call starts another
+ * one. Tools that run until they receive a signal do not work here, nor do the verifiable clients, which finish in JVM
+ * shutdown hooks.
  */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';

@@ -1,8 +1,8 @@
 /**
  * A real Kubernetes for tests, with the image of the current sources on its nodes.
  *
- * It is the cluster that KUBECONFIG names; without that variable, `local-cluster` starts one for the test. kind and k3d get the image from an archive.
- * For any other cluster, push the image yourself and name it in SKARAB_TEST_IMAGE.
+ * It is the cluster that KUBECONFIG names; without that variable, `local-cluster` starts one for the test. kind and k3d
+ * get the image from an archive. For any other cluster, push the image yourself and name it in SKARAB_TEST_IMAGE.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -39,7 +39,10 @@ export class Kubernetes {
     this.local = local;
   }
 
-  /** Returns undefined if the test is skipped. A cluster that is started here has `nodeCount` nodes. All is removed when the test ends. */
+  /**
+   * Returns undefined if the test is skipped. A cluster that is started here has `nodeCount` nodes. All is removed when
+   * the test ends.
+   */
   static async start(t: TestContext, nodeCount = 1): Promise<Kubernetes | undefined> {
     const software = (await requireThirdParty(t, 'debian')) && (await requireThirdParty(t, 'kubernetes'));
     if (software === undefined) return undefined;
@@ -136,7 +139,10 @@ function runner(prefix: readonly string[], env: Readonly<Record<string, string>>
   };
 }
 
-/** Returns a function that runs commands with kubectl and helm on their PATH. `tools` is the field `kubernetes` of the installed third-party software. */
+/**
+ * Returns a function that runs commands with kubectl and helm on their PATH. `tools` is the field `kubernetes` of the
+ * installed third-party software.
+ */
 export const withKubernetesTools = (tools: string): Run =>
   runner([], { PATH: `${process.env['PATH']}${delimiter}${join(tools, 'bin')}` });
 

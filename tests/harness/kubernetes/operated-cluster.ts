@@ -1,4 +1,7 @@
-/** A cluster that the operator runs on a real Kubernetes, with the RBAC rules of its chart, and an mTLS client that writes to it. */
+/**
+ * A cluster that the operator runs on a real Kubernetes, with the RBAC rules of its chart, and an mTLS client that
+ * writes to it.
+ */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { systemClock, systemRandom } from '@skarab/base';

@@ -1,4 +1,7 @@
-/** Runs a real PostgreSQL on a free port, with `wal_level=logical`. The user `postgres` needs no password. The exit of the parent process ends it. */
+/**
+ * Runs a real PostgreSQL on a free port, with `wal_level=logical`. The user `postgres` needs no password. The exit of
+ * the parent process ends it.
+ */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
@@ -28,7 +31,10 @@ export interface PostgresOptions {
 
 const NOBODY = 65534;
 const isRoot = process.getuid?.() === 0;
-/** PostgreSQL refuses to run as root. This runs it as `nobody` but keeps root's file access, because its programs may be in root's home directory. */
+/**
+ * PostgreSQL refuses to run as root. This runs it as `nobody` but keeps root's file access, because its programs may be
+ * in root's home directory.
+ */
 const AS_NOBODY = [
   'setpriv',
   `--reuid=${NOBODY}`,
@@ -87,7 +93,8 @@ export class Postgres implements AsyncDisposable {
   }
 
   /**
-   * Starts the server again, on the same port and with any `changed` parameters, and resolves once it accepts connections.
+   * Starts the server again, on the same port and with any `changed` parameters, and resolves once it accepts
+   * connections.
    *
    * @throws Error with its log if it exits.
    */
@@ -143,7 +150,10 @@ export class Postgres implements AsyncDisposable {
     return client;
   }
 
-  /** Runs statements in a new session, and returns the rows of the last. Several statements in one string form one transaction. */
+  /**
+   * Runs statements in a new session, and returns the rows of the last. Several statements in one string form one
+   * transaction.
+   */
   // biome-ignore lint/suspicious/noExplicitAny: tests read rows of every shape.
   async query(sql: string | readonly string[], database = 'postgres'): Promise<any[]> {
     const client = await this.connect(database);

@@ -34,7 +34,10 @@ export interface CleaningTest {
 
 const endings = new WeakMap<CleaningTest, (() => unknown)[]>();
 
-/** Calls `action` when the test ends. Actions run in reverse order, even if one fails, so that a broker stops before its directory is removed. */
+/**
+ * Calls `action` when the test ends. Actions run in reverse order, even if one fails, so that a broker stops before its
+ * directory is removed.
+ */
 function atEnd(t: CleaningTest, action: () => unknown): void {
   const known = endings.get(t);
   if (known !== undefined) {

@@ -67,7 +67,8 @@ export class QuotaClient {
   /** Sets a quota; null removes it. */
   async setQuota(entity: Readonly<Record<string, string | null>>, key: string, value: number | null): Promise<void> {
     await this.#alterQuota(entity, key, value);
-    // A broker may report a change just before it enforces it. It applies changes in order, so wait until it reports a second, marker change.
+    // A broker may report a change just before it enforces it. It applies changes in order, so wait until it reports a
+    // second, marker change.
     await this.#alterQuota({ 'client-id': 'marker' }, 'producer_byte_rate', ++this.#markers);
   }
 

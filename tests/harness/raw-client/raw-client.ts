@@ -1,8 +1,8 @@
 /**
  * A low-level protocol client for tests: one connection that sends any API at any version, or any bytes.
  *
- * It has no retries, metadata or version negotiation. Requests can be pipelined, because responses are matched by their correlation IDs.
- * Unexpected responses and responses with extra bytes are errors.
+ * It has no retries, metadata or version negotiation. Requests can be pipelined, because responses are matched by their
+ * correlation IDs. Unexpected responses and responses with extra bytes are errors.
  *
  * Independent of `@skarab/connections` on purpose: it judges the broker, so it must not share a mistake with it.
  */
@@ -35,7 +35,10 @@ interface Waiting {
 const LENGTH_BYTES = 4;
 const DEFAULT_TIMEOUT_MS = 15_000;
 
-/** The ports at which `RawClient` uses TLS, without checking the certificate. Code that starts such a listener must add its port. */
+/**
+ * The ports at which `RawClient` uses TLS, without checking the certificate. Code that starts such a listener must add
+ * its port.
+ */
 export const securePorts = new Set<number>();
 let sharedContext: SecureContext | undefined;
 

@@ -1,4 +1,7 @@
-/** Runs SeaweedFS as an S3 server on loopback. It checks signatures and conditional writes. The exit of the parent process kills it. */
+/**
+ * Runs SeaweedFS as an S3 server on loopback. It checks signatures and conditional writes. The exit of the parent
+ * process kills it.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';

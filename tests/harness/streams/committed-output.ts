@@ -1,7 +1,10 @@
 import { type Deserializer, type Kafka, text } from '@skarab/client';
 import { until } from '../eventually.ts';
 
-/** Returns the committed records of a topic, in their order within each partition. It waits for transactions that are open. */
+/**
+ * Returns the committed records of a topic, in their order within each partition. It waits for transactions that are
+ * open.
+ */
 export async function committedOutput<Value>(
   kafka: Kafka,
   topic: string,

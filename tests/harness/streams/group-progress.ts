@@ -13,7 +13,10 @@ async function partitionsOf(admin: Admin, applicationId: string, inputs: readonl
   return topics.flatMap(({ name: topic, partitions }) => partitions.map(({ partition }) => ({ topic, partition })));
 }
 
-/** Resolves once the group has committed all its input. The ends are read after the offsets, so they include what those commits have written. */
+/**
+ * Resolves once the group has committed all its input. The ends are read after the offsets, so they include what those
+ * commits have written.
+ */
 export async function untilDrained(
   admin: Admin,
   applicationId: string,

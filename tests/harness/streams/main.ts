@@ -1,6 +1,6 @@
 /**
- * A process that runs the topologies of topologies.ts, controlled as a `LineProcess`. `start topology=… input=… output=… OPTION=…` responds once all tasks
- * run, and `stop` once the application is closed.
+ * A process that runs the topologies of topologies.ts, controlled as a `LineProcess`.
+ * `start topology=… input=… output=… OPTION=…` responds once all tasks run, and `stop` once the application is closed.
  */
 import { createInterface } from 'node:readline';
 import { Kafka } from '@skarab/client';

@@ -17,7 +17,10 @@ export const QUICK_GROUPS = {
 
 const SOURCE = join(import.meta.dirname, 'main.ts');
 
-/** Bundles our member as an application would be, so that its memory is not that of a TypeScript loader. Returns the path of the program. */
+/**
+ * Bundles our member as an application would be, so that its memory is not that of a TypeScript loader. Returns the
+ * path of the program.
+ */
 export async function bundleMember(): Promise<string> {
   const file = join(import.meta.dirname, '../../../dist/streams/member.mjs');
   const output = { file, format: 'esm', codeSplitting: false } as const;

@@ -1,4 +1,6 @@
-/** The topologies that tests and the benchmark run in processes. StreamsMember.java has the same ones, except `lookup`. */
+/**
+ * The topologies that tests and the benchmark run in processes. StreamsMember.java has the same ones, except `lookup`.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { json, text } from '@skarab/client';
 import { long, Topology, topic } from '@skarab/streams';

@@ -3,7 +3,8 @@
 /**
  * Returns the properties of a broker that tiers to a directory, which must exist.
  *
- * `classPath` is the field `aiven` of `requireThirdParty(t, 'aiven')`, and `store` has more settings of the plugin, without `rsm.config.`.
+ * `classPath` is the field `aiven` of `requireThirdParty(t, 'aiven')`, and `store` has more settings of the plugin,
+ * without `rsm.config.`.
  *
  * @example
  * const properties = aivenBrokerProperties(software.aiven, directory, { 'compression.enabled': 'true' });

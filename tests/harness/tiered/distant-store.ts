@@ -1,5 +1,6 @@
 /**
- * An in-memory S3 bucket that is as slow as a remote one: each request has a latency and a bandwidth limit. It can also fail on purpose.
+ * An in-memory S3 bucket that is as slow as a remote one: each request has a latency and a bandwidth limit. It can also
+ * fail on purpose.
  *
  * It costs little CPU time, because it checks neither signatures nor checksums.
  */

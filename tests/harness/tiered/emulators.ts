@@ -1,4 +1,7 @@
-/** Runs the emulators of Azure Blob Storage and Google Cloud Storage on loopback, each with an empty container or bucket `data`. */
+/**
+ * Runs the emulators of Azure Blob Storage and Google Cloud Storage on loopback, each with an empty container or bucket
+ * `data`.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,9 @@
 /**
- * Executes the orders of a bank with @skarab/client until its input ends: bank-processor.ts BOOTSTRAP BANK SLOT LIFE NAME=VALUE…
+ * Executes the orders of a bank with @skarab/client until its input ends: bank-processor.ts BOOTSTRAP BANK SLOT LIFE
+ * NAME=VALUE…
  *
- * It writes the same entries and prints the same steps as ../jvm-tools/java/BankProcessor.java, with the loop that docs/client/transactions.md recommends.
+ * It writes the same entries and prints the same steps as ../jvm-tools/java/BankProcessor.java, with the loop that
+ * docs/client/transactions.md recommends.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@skarab/base';

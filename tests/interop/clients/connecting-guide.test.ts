@@ -15,7 +15,9 @@ const FILES = { java: 'Payments.java', python: 'payments.py', go: 'main.go' };
 const steps = readSteps(GUIDE);
 const securedSteps = steps.filter(({ section }) => section === 'Connect to a secured cluster');
 
-/** Saves the programs, and provides what the guide's installation commands would download. False if the test is skipped. */
+/**
+ * Saves the programs, and provides what the guide's installation commands would download. False if the test is skipped.
+ */
 async function savePrograms(t: TestContext, machine: Machine): Promise<boolean> {
   const jvm = await requireKafkaJvm(t);
   const software = jvm && (await requireThirdParty(t, 'go')) && (await requireThirdParty(t, 'python'));

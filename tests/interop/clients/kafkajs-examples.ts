@@ -51,7 +51,9 @@ export async function testExamples(bootstrapServers: string): Promise<void> {
   }
 }
 
-/** Creates a topic for each example and library. kafkajs would store messages twice while the topics get their leaders. */
+/**
+ * Creates a topic for each example and library. kafkajs would store messages twice while the topics get their leaders.
+ */
 async function prepareTopics(kafka: adapter.Kafka, libraries: readonly string[]): Promise<void> {
   const topics = libraries.flatMap((library) => EXAMPLES.map(([example]) => `${library}-${example.name}`));
   const admin = kafka.admin();

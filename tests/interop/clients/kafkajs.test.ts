@@ -1,4 +1,7 @@
-/** Tests kafkajs: its codecs, groups with a rebalance, idempotence, transactions and administration, and the examples, also with our adapter. */
+/**
+ * Tests kafkajs: its codecs, groups with a rebalance, idempotence, transactions and administration, and the examples,
+ * also with our adapter.
+ */
 import assert from 'node:assert/strict';
 import * as adapter from '@skarab/kafkajs';
 import { CompressionTypes, type Consumer, Kafka, logLevel } from 'kafkajs';

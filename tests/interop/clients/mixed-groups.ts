@@ -25,7 +25,10 @@ const GROUPS = {
   converted: { ours: {} },
 } satisfies Record<string, Group>;
 
-/** The other client: a program that reads the commands of GroupMembers.java, and the settings of its member in each group. */
+/**
+ * The other client: a program that reads the commands of GroupMembers.java, and the settings of its member in each
+ * group.
+ */
 export interface OtherClient {
   readonly name: string;
   readonly program: ProgramProcess;

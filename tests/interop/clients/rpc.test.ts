@@ -76,7 +76,10 @@ test('the lines of the documentation work with grpcurl and curl', async (t) => {
   assert.match(missing, /Code: NotFound.*"code": "UNKNOWN_TOPIC_OR_PARTITION"/s);
 });
 
-/** Speaks gRPC-Web, reads with an event stream and a WebSocket, and sends what it has received to the server of the page. */
+/**
+ * Speaks gRPC-Web, reads with an event stream and a WebSocket, and sends what it has received to the server of the
+ * page.
+ */
 const script = (gateway: string): string => `
 async function* call(method, message) {
   const body = new TextEncoder().encode(JSON.stringify(message));

@@ -1,7 +1,8 @@
 /**
  * Schemas with values, which our serializers and those of confluent-kafka for Python must write as the same bytes.
  *
- * Values that JSON does not have are objects with one member, such as `{ $bytes: '00ff' }`. Values of Protobuf messages are in its JSON format.
+ * Values that JSON does not have are objects with one member, such as `{ $bytes: '00ff' }`. Values of Protobuf messages
+ * are in its JSON format.
  */
 import type { SchemaReference } from '@skarab/schemas';
 

@@ -1,6 +1,6 @@
 /**
- * Measures serializers by turns: `node tests/interop/clients/serde-speed.ts`. Prints the CPU time for writing and for reading a record, in microseconds:
- * the median of all turns.
+ * Measures serializers by turns: `node tests/interop/clients/serde-speed.ts`. Prints the CPU time for writing and for
+ * reading a record, in microseconds: the median of all turns.
  */
 import { createRequire } from 'node:module';
 import { homedir } from 'node:os';

@@ -1,4 +1,7 @@
-/** Compares our serializers with those of confluent-kafka for Python, which write and read the same values with the same registry. */
+/**
+ * Compares our serializers with those of confluent-kafka for Python, which write and read the same values with the same
+ * registry.
+ */
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';

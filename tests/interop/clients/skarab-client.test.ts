@@ -1,4 +1,6 @@
-/** @skarab/client: what its clients do on any broker; codecs, acks and transactions, read by Kafka's console consumer. */
+/**
+ * @skarab/client: what its clients do on any broker; codecs, acks and transactions, read by Kafka's console consumer.
+ */
 import assert from 'node:assert/strict';
 import { type ConsumerOptions, Kafka, text } from '@skarab/client';
 import {

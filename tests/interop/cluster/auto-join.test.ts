@@ -1,4 +1,7 @@
-/** Controllers that join the quorum automatically (KIP-853, KIP-1186): one of Skarab's and one of JVM Kafka's, with either as the first leader. */
+/**
+ * Controllers that join the quorum automatically (KIP-853, KIP-1186): one of Skarab's and one of JVM Kafka's, with
+ * either as the first leader.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { leaderOf, pollUntil, requireTools, startCluster, votersOf } from './harness.ts';

@@ -46,7 +46,10 @@ export class ClusterSession {
     return { stdout, entries: session.entries.splice(0) };
   }
 
-  /** Repeats a call until three consecutive outputs meet the condition, because any node may respond. Nothing is recorded. */
+  /**
+   * Repeats a call until three consecutive outputs meet the condition, because any node may respond. Nothing is
+   * recorded.
+   */
   async untilVia(id: number, name: string, command: string, condition: (output: string) => boolean): Promise<void> {
     let inARow = 0;
     const poll = async () => (await this.#sessions[id - 1]!.tool(name, command, { unrecorded: true })).stdout;
@@ -57,7 +60,10 @@ export class ClusterSession {
     await pollUntil(poll, isSettled, `${name} ${command}`, 60_000);
   }
 
-  /** Repeats a call until its output meets the condition, and records only this call. Another one might reach a node that lags behind. */
+  /**
+   * Repeats a call until its output meets the condition, and records only this call. Another one might reach a node
+   * that lags behind.
+   */
   async viaOnce(
     id: number,
     name: string,

@@ -1,6 +1,6 @@
 /**
- * Upgrades three nodes from an older release to the latest one, step by step and in one step, and downgrades them where that is safe. In between, the
- * cluster is used and restarted. The output must be the same as with JVM Kafka.
+ * Upgrades three nodes from an older release to the latest one, step by step and in one step, and downgrades them where
+ * that is safe. In between, the cluster is used and restarted. The output must be the same as with JVM Kafka.
  */
 import { test } from 'node:test';
 import { type ClusterSession, compareClusters, type Mask } from './cluster-session.ts';

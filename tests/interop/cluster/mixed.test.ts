@@ -1,4 +1,7 @@
-/** Runs nodes of Skarab and JVM Kafka in one cluster. They must replicate each other's records, with identical log files. */
+/**
+ * Runs nodes of Skarab and JVM Kafka in one cluster. They must replicate each other's records, with identical log
+ * files.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { differingReplicas, replicaDigest } from '../../harness/cluster/replicas.ts';

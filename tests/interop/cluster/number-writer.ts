@@ -1,4 +1,7 @@
-/** Writes numbers with `tests/interop/go/survive` while a test changes the cluster, and then looks for lost, duplicate and reordered ones. */
+/**
+ * Writes numbers with `tests/interop/go/survive` while a test changes the cluster, and then looks for lost, duplicate
+ * and reordered ones.
+ */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,6 +1,6 @@
 /**
- * Replication throttles (KIP-73) in a cluster of Skarab and JVM Kafka: new replicas of each must catch up from the other no faster than the quota
- * allows, whether the leader or the follower is throttled, and must catch up in the end.
+ * Replication throttles (KIP-73) in a cluster of Skarab and JVM Kafka: new replicas of each must catch up from the
+ * other no faster than the quota allows, whether the leader or the follower is throttled, and must catch up in the end.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

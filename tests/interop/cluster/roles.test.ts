@@ -28,7 +28,8 @@ test('brokers and controllers work as separate processes', async (t) => {
   assert.match(endpoints, /^1 /m);
   assert.doesNotMatch(endpoints, /^100 /m);
 
-  // kafka-configs cannot describe topics through a controller, because it lists topics first, which controllers don't support.
+  // kafka-configs cannot describe topics through a controller, because it lists topics first, which controllers don't
+  // support.
   await t.test('a controller describes and alters configurations', async () => {
     const controller = `--bootstrap-controller 127.0.0.1:${cluster.node(100).controllerPort}`;
     const topic = '--entity-type topics --entity-name t';

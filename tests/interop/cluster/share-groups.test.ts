@@ -1,5 +1,6 @@
 /**
- * Share groups on three nodes, one of which is killed. Partitions, their share state and their groups have different leaders.
+ * Share groups on three nodes, one of which is killed. Partitions, their share state and their groups have different
+ * leaders.
  */
 import { test } from 'node:test';
 import { compareClusters, type Mask } from './cluster-session.ts';

@@ -1,8 +1,8 @@
 /**
  * Does with @skarab/client what ../go/survive does with Go's clients: survive.ts BOOTSTRAP TOPIC.
  *
- * It writes numbers until its standard input ends, and prints "acked N" after every hundred acknowledgements. In the end, it reads the topic and prints
- * its findings as a line of JSON.
+ * It writes numbers until its standard input ends, and prints "acked N" after every hundred acknowledgements. In the
+ * end, it reads the topic and prints its findings as a line of JSON.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, text } from '@skarab/client';

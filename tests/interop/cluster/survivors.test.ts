@@ -1,6 +1,6 @@
 /**
- * Clients write to three nodes that are killed, paused and restarted. No acknowledged record may be lost; with an idempotent producer, none may be
- * duplicated or reordered.
+ * Clients write to three nodes that are killed, paused and restarted. No acknowledged record may be lost; with an
+ * idempotent producer, none may be duplicated or reordered.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';

@@ -1,7 +1,8 @@
 /**
  * Calls Kafka's tools on three combined nodes and compares their output with JVM Kafka's.
  *
- * Each call goes to a chosen node, which often has to forward it. Replicas are assigned explicitly, because Kafka places them randomly.
+ * Each call goes to a chosen node, which often has to forward it. Replicas are assigned explicitly, because Kafka
+ * places them randomly.
  */
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
@@ -96,7 +97,8 @@ test('partitions with missing replicas, elections and reassignments behave like 
     await s.via(2, 'reassign-partitions', `--execute --reassignment-json-file ${plan}`);
     await s.untilVia(2, 'reassign-partitions', '--list', (text) => text.includes('No partition reassignments'));
 
-    // The tool asks the controller for reassignments, but any node for the replicas, which may not have the latest metadata.
+    // The tool asks the controller for reassignments, but any node for the replicas, which may not have the latest
+    // metadata.
     for (const id of [1, 2, 3]) {
       await s.untilVia(id, 'topics', '--describe --topic one', (text) => /Leader: 1.*Isr: [12],[12]/.test(text));
     }

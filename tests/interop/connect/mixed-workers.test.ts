@@ -25,7 +25,10 @@ async function temporaryDirectory(t: TestContext): Promise<string> {
 const linesOf = (file: string): string[] =>
   existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
 
-/** Two files that are copied through Kafka. Each has a source and a sink, so that both workers get tasks of both kinds sooner or later. */
+/**
+ * Two files that are copied through Kafka. Each has a source and a sink, so that both workers get tasks of both kinds
+ * sooner or later.
+ */
 class Copies {
   readonly names = ['a', 'b'];
   readonly lines: string[] = [];

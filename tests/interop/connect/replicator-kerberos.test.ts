@@ -1,4 +1,6 @@
-/** The replicator logs in to both clusters with Kerberos, with the files that `KAFKA_OPTS` names, as MirrorMaker 2 does. */
+/**
+ * The replicator logs in to both clusters with Kerberos, with the files that `KAFKA_OPTS` names, as MirrorMaker 2 does.
+ */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';

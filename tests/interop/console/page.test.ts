@@ -1,4 +1,7 @@
-/** Clicks through every view of the console in Chromium, and makes each kind of change. Each step builds on the ones before. */
+/**
+ * Clicks through every view of the console in Chromium, and makes each kind of change. Each step builds on the ones
+ * before.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

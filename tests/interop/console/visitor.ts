@@ -1,4 +1,7 @@
-/** A user of the console in Chromium. With SKARAB_SCREENSHOTS=DIRECTORY, each view that it inspects is also saved as pictures. */
+/**
+ * A user of the console in Chromium. With SKARAB_SCREENSHOTS=DIRECTORY, each view that it inspects is also saved as
+ * pictures.
+ */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import axe from 'axe-core';

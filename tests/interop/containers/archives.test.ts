@@ -1,4 +1,6 @@
-/** The archives of a release. Small files stand in for the executables, whose own tests show that they are reproducible. */
+/**
+ * The archives of a release. Small files stand in for the executables, whose own tests show that they are reproducible.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

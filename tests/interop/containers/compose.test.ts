@@ -1,4 +1,7 @@
-/** Our Compose file, public ones, and Testcontainers: the ways in which people start the image without naming its options. */
+/**
+ * Our Compose file, public ones, and Testcontainers: the ways in which people start the image without naming its
+ * options.
+ */
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** The Compose files in compose/, which are written for apache/kafka, and what must be true of each once it runs with our image under that name. */
+/**
+ * The Compose files in compose/, which are written for apache/kafka, and what must be true of each once it runs with
+ * our image under that name.
+ */
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,6 @@
 /**
- * What Strimzi's operator gives a node: the files of its ConfigMap, and its Secrets. Written after the operator of Strimzi 1.2.
+ * What Strimzi's operator gives a node: the files of its ConfigMap, and its Secrets. Written after the operator of
+ * Strimzi 1.2.
  *
  * The cluster `c` in the namespace `kafka` has the controller 0 and the broker 1.
  */
@@ -72,7 +73,10 @@ log.dirs=/var/lib/kafka/data-0/kafka-log0,/var/lib/kafka/data-1/kafka-log0
 `;
 }
 
-/** It has a rack from the init container, JBOD, Strimzi's metrics reporter, and a listener with a PKCS #12 store of the user's. */
+/**
+ * It has a rack from the init container, JBOD, Strimzi's metrics reporter, and a listener with a PKCS #12 store of the
+ * user's.
+ */
 export function brokerConfig(): string {
   const host = hostOf(BROKER);
 

@@ -1,4 +1,7 @@
-/** Runs the start and probe scripts in containers like the pods of Strimzi's operator. BusyBox's httpd stands in for the API server. */
+/**
+ * Runs the start and probe scripts in containers like the pods of Strimzi's operator. BusyBox's httpd stands in for the
+ * API server.
+ */
 import assert from 'node:assert/strict';
 import { chmodSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

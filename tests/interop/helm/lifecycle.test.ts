@@ -1,4 +1,7 @@
-/** Installs, upgrades and uninstalls all charts on a real Kubernetes, while clients write to the cluster and to the services. */
+/**
+ * Installs, upgrades and uninstalls all charts on a real Kubernetes, while clients write to the cluster and to the
+ * services.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Helm } from '../../harness/kubernetes/helm.ts';

@@ -1,4 +1,7 @@
-/** ACLs with StandardAuthorizer: the output of kafka-acls and the errors for denied requests must be the same as with JVM Kafka. */
+/**
+ * ACLs with StandardAuthorizer: the output of kafka-acls and the errors for denied requests must be the same as with
+ * JVM Kafka.
+ */
 import { test } from 'node:test';
 import { compareWithJvm } from './transcript.ts';
 

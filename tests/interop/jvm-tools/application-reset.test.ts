@@ -1,5 +1,6 @@
 /**
- * kafka-streams-application-reset resets the offsets and deletes the internal topics of a Kafka Streams application, as with JVM Kafka.
+ * kafka-streams-application-reset resets the offsets and deletes the internal topics of a Kafka Streams application, as
+ * with JVM Kafka.
  */
 import { test } from 'node:test';
 import { compareWithJvm, type Session } from './transcript.ts';

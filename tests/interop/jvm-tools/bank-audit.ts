@@ -1,10 +1,11 @@
 /**
- * Checks the history of a bank: the steps that its processors report, and the entries and offsets that a consumer of committed data reads.
+ * Checks the history of a bank: the steps that its processors report, and the entries and offsets that a consumer of
+ * committed data reads.
  *
- * The markers of a transaction are written partition by partition, so that a consumer may see some entries of an attempt before the others. An
- * attempt is incomplete only if entries are missing after the consumer has reached the end offsets at that time (`reached` in BankEvent).
- * Committed offsets that were read in between must lie after every order whose entry was seen before, and all orders before them must have their
- * entries.
+ * The markers of a transaction are written partition by partition, so that a consumer may see some entries of an
+ * attempt before the others. An attempt is incomplete only if entries are missing after the consumer has reached the
+ * end offsets at that time (`reached` in BankEvent). Committed offsets that were read in between must lie after every
+ * order whose entry was seen before, and all orders before them must have their entries.
  */
 import type { BankEvent, Entry, Offsets, Step } from './bank-events.ts';
 

@@ -1,4 +1,7 @@
-/** Runs successive processors of a bank (java/BankProcessor.java) with the same transactional ID, and pauses or kills them. */
+/**
+ * Runs successive processors of a bank (java/BankProcessor.java) with the same transactional ID, and pauses or kills
+ * them.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProgramProcess } from '../program-process.ts';
 import type { Step } from './bank-events.ts';

@@ -1,11 +1,11 @@
 /**
- * Exactly-once processing with the Java client, and then with ours. Processors execute orders of transfers in transactions. There are two banks,
- * one with a classic group and one with a consumer group. Processors are paused and killed, and so are the nodes that coordinate their
- * transactions and groups or lead their partitions.
+ * Exactly-once processing with the Java client, and then with ours. Processors execute orders of transfers in
+ * transactions. There are two banks, one with a classic group and one with a consumer group. Processors are paused and
+ * killed, and so are the nodes that coordinate their transactions and groups or lead their partitions.
  *
- * BankAudit checks that a consumer of committed data always sees a constant sum of all accounts, complete transfers, and each order executed
- * once, and that committed offsets match the entries. By default, each kind of node is killed once. For a longer run, set
- * SKARAB_BANK_SECONDS=180; SEED repeats the random choices of a run.
+ * BankAudit checks that a consumer of committed data always sees a constant sum of all accounts, complete transfers,
+ * and each order executed once, and that committed offsets match the entries. By default, each kind of node is killed
+ * once. For a longer run, set SKARAB_BANK_SECONDS=180; SEED repeats the random choices of a run.
  */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';

@@ -1,6 +1,6 @@
 /**
- * Kills three nodes one after the other while Java clients consume, transform and produce records in transactions. Each record must be processed
- * exactly once, in groups of both protocols, and committed offsets must never decrease.
+ * Kills three nodes one after the other while Java clients consume, transform and produce records in transactions. Each
+ * record must be processed exactly once, in groups of both protocols, and committed offsets must never decrease.
  *
  * Every node is both broker and controller, and leads and coordinates some partitions.
  */

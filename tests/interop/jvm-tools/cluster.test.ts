@@ -1,4 +1,7 @@
-/** Tools that describe and manage the cluster: log directories, features, the metadata quorum, API versions, and less common ones. */
+/**
+ * Tools that describe and manage the cluster: log directories, features, the metadata quorum, API versions, and less
+ * common ones.
+ */
 import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -6,7 +9,10 @@ import { test } from 'node:test';
 import { scratchDirectory } from '../harness.ts';
 import { compareWithJvm, type Session } from './transcript.ts';
 
-/** Waits until a new partition has a log directory, which the broker creates shortly after the partition appears in the metadata. */
+/**
+ * Waits until a new partition has a log directory, which the broker creates shortly after the partition appears in the
+ * metadata.
+ */
 async function untilLogDirExists(s: Session, partition: string): Promise<void> {
   for (let i = 0; i < 50; i++) {
     const { stdout } = await s.tool('log-dirs', '--describe', { unrecorded: true });

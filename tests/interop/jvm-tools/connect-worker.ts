@@ -1,7 +1,8 @@
 /**
  * Runs a Kafka Connect worker in distributed mode and calls its REST API.
  *
- * Workers store their connectors and offsets in three topics of the broker under test, so that a restarted one continues.
+ * Workers store their connectors and offsets in three topics of the broker under test, so that a restarted one
+ * continues.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
- * Kafka Connect in distributed mode copies lines from one file through a topic to another file, while its worker is restarted and killed. Each
- * line must be in the topic exactly once, and the tools must print the same as with JVM Kafka.
+ * Kafka Connect in distributed mode copies lines from one file through a topic to another file, while its worker is
+ * restarted and killed. Each line must be in the topic exactly once, and the tools must print the same as with JVM
+ * Kafka.
  */
 import assert from 'node:assert/strict';
 import { appendFile, readFile } from 'node:fs/promises';
@@ -65,7 +66,8 @@ test('copies every line exactly once while the worker is restarted and killed', 
     await append(from, third.slice(LINES / 2));
     worker = await ConnectWorker.start(t, place);
     await arrive(worker, all.length);
-    // The source writes exactly once. The sink repeats uncommitted lines after the kill, possibly after an incomplete one.
+    // The source writes exactly once. The sink repeats uncommitted lines after the kill, possibly after an incomplete
+    // one.
     assert.deepEqual(await firsts(), all);
     await append(from, ['end']);
     await arrive(worker, all.length + 1);

@@ -1,4 +1,6 @@
-/** Delegation tokens over a plaintext connection: kafka-delegation-tokens must print the same errors as with JVM Kafka. */
+/**
+ * Delegation tokens over a plaintext connection: kafka-delegation-tokens must print the same errors as with JVM Kafka.
+ */
 import { test } from 'node:test';
 import { compareWithJvm, type Session } from './transcript.ts';
 

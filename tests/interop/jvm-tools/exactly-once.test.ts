@@ -1,9 +1,10 @@
 /**
- * Kafka Streams with `processing.guarantee=exactly_once_v2`: kills a word count repeatedly. A consumer of committed data must read each count
- * exactly once, with both group protocols, as with JVM Kafka.
+ * Kafka Streams with `processing.guarantee=exactly_once_v2`: kills a word count repeatedly. A consumer of committed
+ * data must read each count exactly once, with both group protocols, as with JVM Kafka.
  *
- * The next instance with the same state directory fences the open transaction of the killed one. The last instance has a new directory, and thus
- * another transactional ID, so that it must wait until the coordinator aborts the transaction.
+ * The next instance with the same state directory fences the open transaction of the killed one. The last instance has
+ * a new directory, and thus another transactional ID, so that it must wait until the coordinator aborts the
+ * transaction.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

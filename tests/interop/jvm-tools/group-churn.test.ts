@@ -1,10 +1,12 @@
 /**
- * Consumers of Java, and then ours, join and leave groups, stop polling and are killed while records are produced. There are groups of both protocols, with dynamic
- * and static members, and one that switches between the protocols (KIP-848). Every record must be delivered, a partition must have one owner at
- * a time, committed offsets must never decrease, and rebalances must end.
+ * Consumers of Java, and then ours, join and leave groups, stop polling and are killed while records are produced.
+ * There are groups of both protocols, with dynamic and static members, and one that switches between the protocols
+ * (KIP-848). Every record must be delivered, a partition must have one owner at a time, committed offsets must never
+ * decrease, and rebalances must end.
  *
- * After each round of changes, the groups must become stable. By default, there is one round. For a longer run, set SKARAB_CHURN_SECONDS=120, and for
- * other groups SKARAB_CHURN_GROUPS=cooperative,consumer and SKARAB_CHURN_MEMBERS=50; SEED repeats the random choices of a run.
+ * After each round of changes, the groups must become stable. By default, there is one round. For a longer run, set
+ * SKARAB_CHURN_SECONDS=120, and for other groups SKARAB_CHURN_GROUPS=cooperative,consumer and SKARAB_CHURN_MEMBERS=50;
+ * SEED repeats the random choices of a run.
  */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
@@ -26,8 +28,8 @@ const SESSION_TIMEOUT_MS = 6000;
 const MAX_POLL_INTERVAL_MS = 6000;
 const STALL_MS = MAX_POLL_INTERVAL_MS + 2000;
 /**
- * Time limit for a group to become stable: a rebalance may have to wait for a stalled member and for the session of a killed one; doubled for
- * safety.
+ * Time limit for a group to become stable: a rebalance may have to wait for a stalled member and for the session of a
+ * killed one; doubled for safety.
  */
 const SETTLE_MS = 2 * (STALL_MS + SESSION_TIMEOUT_MS + MAX_POLL_INTERVAL_MS);
 /** A stable group must not rebalance during this time. */
@@ -61,7 +63,10 @@ const allGroups: Groups = {
 const chosen = process.env['SKARAB_CHURN_GROUPS']?.split(',') ?? Object.keys(allGroups);
 const groups: Groups = Object.fromEntries(Object.entries(allGroups).filter(([name]) => chosen.includes(name)));
 
-/** Maximum number of rebalances per change. The cooperative protocol needs a second one to assign the revoked partitions. */
+/**
+ * Maximum number of rebalances per change. The cooperative protocol needs a second one to assign the revoked
+ * partitions.
+ */
 const rebalancesPerChange: Readonly<Record<string, number>> = {
   range: 1,
   cooperative: 2,
@@ -158,8 +163,8 @@ type Condition = (history: GroupHistory, members: readonly string[]) => boolean;
 const isStable: Condition = (history, members) => history.isStable(members, PARTITIONS);
 
 /**
- * A static member that was stalled during a rebalance returns with a new ID. The group still waits for the SyncGroup request of the old one, and
- * rebalances once more after the rebalance timeout. Kafka does this, too.
+ * A static member that was stalled during a rebalance returns with a new ID. The group still waits for the SyncGroup
+ * request of the old one, and rebalances once more after the rebalance timeout. Kafka does this, too.
  */
 const isSettled: Condition = (history, members) =>
   isStable(history, members) && Date.now() > history.changedMs + MAX_POLL_INTERVAL_MS + 2000;

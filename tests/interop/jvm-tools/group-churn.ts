@@ -1,12 +1,14 @@
 /**
- * Changes the members of several groups at random while records are produced: members join, leave, stop polling and are killed.
+ * Changes the members of several groups at random while records are produced: members join, leave, stop polling and are
+ * killed.
  *
- * The members run in a few processes (java/GroupMembers.java or ../clients/group-members.ts), each with members of every group, so that killing a process kills all of
- * these. All groups go through the same changes at the same time. GroupHistory checks the recorded events.
+ * The members run in a few processes (java/GroupMembers.java or ../clients/group-members.ts), each with members of
+ * every group, so that killing a process kills all of these. All groups go through the same changes at the same time.
+ * GroupHistory checks the recorded events.
  *
- * In the group with both protocols, members of the consumer protocol never stall, and the first one joins only a stable group. Otherwise, the
- * group could convert to the classic protocol and back before its classic members have rejoined, and then reassign partitions that they still
- * own. Kafka does this, too.
+ * In the group with both protocols, members of the consumer protocol never stall, and the first one joins only a stable
+ * group. Otherwise, the group could convert to the classic protocol and back before its classic members have rejoined,
+ * and then reassign partitions that they still own. Kafka does this, too.
  */
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
@@ -97,7 +99,9 @@ export class GroupChurn {
     return this.#roster.of(group).map(({ name }) => name);
   }
 
-  /** Number of times that members joined or left the group. A member that stalled or lost its partitions has done both. */
+  /**
+   * Number of times that members joined or left the group. A member that stalled or lost its partitions has done both.
+   */
   changesOf(group: string): number {
     return this.#changes.get(group)! + 2 * Math.max(this.stalls, this.history(group).lost);
   }

@@ -1,9 +1,9 @@
 /**
  * Reconstructs from events which member owned which partition, and checks the rules of a group.
  *
- * A member owns a partition from its assignment until it has revoked the partition or was killed. If it reports the partition as lost, its
- * ownership ended with its last use, because it could not know earlier that it had been removed from the group. Four cases are exempt from the
- * checks:
+ * A member owns a partition from its assignment until it has revoked the partition or was killed. If it reports the
+ * partition as lost, its ownership ended with its last use, because it could not know earlier that it had been removed
+ * from the group. Four cases are exempt from the checks:
  * - After a stall, a consumer may finish the records that it had before it learns that it was removed.
  * - Only the Java consumer may then take up an assignment from before the stall, and deliver its records while it
  *   reports the new generation. Such an assignment counts from its first commit.
@@ -286,7 +286,10 @@ function isLastBeforeLeaving(events: readonly GroupEvent[], index: number): bool
   return events.find(({ member }, i) => i > index && member === events[index]!.member)?.what === 'left';
 }
 
-/** Sorts by time. Events of the same millisecond keep their order, except that checks of committed offsets come before commits. */
+/**
+ * Sorts by time. Events of the same millisecond keep their order, except that checks of committed offsets come before
+ * commits.
+ */
 function inOrder(a: GroupEvent, b: GroupEvent): number {
   return timeOf(a) - timeOf(b);
 }

@@ -9,7 +9,9 @@ import type { GroupEvent } from './group-events.ts';
 export type Settings = Readonly<Record<string, string>>;
 
 export interface GroupShape {
-  /** New members alternate between these configurations. If they have different protocols, the classic one comes first. */
+  /**
+   * New members alternate between these configurations. If they have different protocols, the classic one comes first.
+   */
   readonly kinds: readonly Settings[];
   /** A new member is static if one of these instance IDs is free. */
   readonly instanceIds?: readonly string[];
@@ -76,7 +78,10 @@ export class GroupRoster {
     return free[random.int(Math.max(1, free.length))];
   }
 
-  /** In the classic protocol, a new member immediately replaces a dead one. In the consumer protocol, it is rejected until the session expires. */
+  /**
+   * In the classic protocol, a new member immediately replaces a dead one. In the consumer protocol, it is rejected
+   * until the session expires.
+   */
   #hasFreed({ name, settings }: Member): boolean {
     const end = this.#ends.get(name);
     if (end === undefined) return false;

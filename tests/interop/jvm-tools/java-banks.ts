@@ -1,6 +1,7 @@
 /**
- * Runs the processes of the bank test: one writes orders, processors execute them in transactions, and an auditor reads the committed
- * entries. They are Java's, except for processors with @skarab/client. Each bank has a BankAudit, which checks their events.
+ * Runs the processes of the bank test: one writes orders, processors execute them in transactions, and an auditor reads
+ * the committed entries. They are Java's, except for processors with @skarab/client. Each bank has a BankAudit, which
+ * checks their events.
  */
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';

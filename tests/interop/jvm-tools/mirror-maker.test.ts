@@ -1,6 +1,7 @@
 /**
- * MirrorMaker 2 copies a topic with its records and configurations, and the committed offsets of a group, to another cluster. Each record must
- * arrive once although the mirror is killed, and the tools must print the same as with JVM Kafka.
+ * MirrorMaker 2 copies a topic with its records and configurations, and the committed offsets of a group, to another
+ * cluster. Each record must arrive once although the mirror is killed, and the tools must print the same as with JVM
+ * Kafka.
  */
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -54,7 +55,10 @@ function batch(part: string): string {
   return Array.from({ length: RECORDS }, (_, i) => `k${i}\t${part} ${i}\n`).join('');
 }
 
-/** True if the group's committed offset in the other cluster is `records`, followed at most by the marker of the transaction. */
+/**
+ * True if the group's committed offset in the other cluster is `records`, followed at most by the marker of the
+ * transaction.
+ */
 async function hasCaughtUp(s: Session, records: number): Promise<boolean> {
   const { stdout } = await s.tool('consumer-groups', '--describe --group readers', { unrecorded: true });
   const rows = [...stdout.matchAll(/^readers +a\.orders +\d+ +(\d+) +\d+ +(\d+) /gm)];

@@ -1,6 +1,6 @@
 /**
- * The performance tools and the verifiable clients must process every record and exit successfully. Each runs in its own JVM, because they finish in
- * shutdown hooks.
+ * The performance tools and the verifiable clients must process every record and exit successfully. Each runs in its
+ * own JVM, because they finish in shutdown hooks.
  */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';

@@ -1,5 +1,6 @@
 /**
- * Kafka's tools and Java producer with three brokers in this process: a broker dies during a load, and partitions are reassigned with a throttle.
+ * Kafka's tools and Java producer with three brokers in this process: a broker dies during a load, and partitions are
+ * reassigned with a throttle.
  */
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';

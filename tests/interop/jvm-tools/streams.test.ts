@@ -1,6 +1,6 @@
 /**
- * Kafka Streams with `group.protocol=streams`: a word count with one and two instances, one of which is killed. Also compares
- * kafka-streams-groups.sh with JVM Kafka.
+ * Kafka Streams with `group.protocol=streams`: a word count with one and two instances, one of which is killed. Also
+ * compares kafka-streams-groups.sh with JVM Kafka.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

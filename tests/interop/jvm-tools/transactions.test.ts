@@ -1,6 +1,6 @@
 /**
- * Transactions with Kafka's Java clients at every transaction version, and with kafka-transactions.sh, the console consumer and the dump tool,
- * whose output must be the same as with JVM Kafka.
+ * Transactions with Kafka's Java clients at every transaction version, and with kafka-transactions.sh, the console
+ * consumer and the dump tool, whose output must be the same as with JVM Kafka.
  */
 import assert from 'node:assert/strict';
 import { readdir, stat } from 'node:fs/promises';

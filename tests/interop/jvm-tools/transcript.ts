@@ -1,9 +1,10 @@
 /**
  * Runs the same tool calls against Skarab and JVM Kafka and compares the transcripts.
  *
- * A transcript has one entry per call with the command line, the exit code and the output. Values that differ between any two brokers, such as
- * ports, IDs, times and directories, are masked. Lists are sorted if Kafka's order is that of a hash map. With SKARAB_INTEROP_BROKER=jvm, both
- * brokers are JVM Kafka, which shows whether a script is deterministic.
+ * A transcript has one entry per call with the command line, the exit code and the output. Values that differ between
+ * any two brokers, such as ports, IDs, times and directories, are masked. Lists are sorted if Kafka's order is that of
+ * a hash map. With SKARAB_INTEROP_BROKER=jvm, both brokers are JVM Kafka, which shows whether a script is
+ * deterministic.
  */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
@@ -84,7 +85,8 @@ export class Session {
       [/\tat [\w.$/<>]+\(.*\)$/gm, '\tat …'],
       [/^(\tat …\n?)+/gm, '\tat …\n'],
       [/^\t\.\.\. \d+ more$/gm, '\t… more'],
-      // kafka-acls prints sets in an order that differs from one JVM to the next, and indents their first line differently.
+      // kafka-acls prints sets in an order that differs from one JVM to the next, and indents their first line
+      // differently.
       [/^ \t(?=\(principal=)/gm, '\t'],
     ];
     const masked = usual.reduce((rest, [pattern, word]) => rest.replace(pattern, word), text);
@@ -144,8 +146,9 @@ export async function compareWithJvm(
 }
 
 /**
- * Asserts that a transcript equals the recorded one, or else the one that `ask` gets from JVM Kafka now. Tools print some sets in an order that differs
- * from one JVM to the next, so only a run of the same tool process can prove a difference.
+ * Asserts that a transcript equals the recorded one, or else the one that `ask` gets from JVM Kafka now. Tools print
+ * some sets in an order that differs from one JVM to the next, so only a run of the same tool process can prove a
+ * difference.
  */
 export async function assertLikeJvm(
   t: TestContext,

@@ -1,4 +1,6 @@
-/** Checks our alert rules with promtool: each fires in its situation, and only then, and has a paragraph in the runbook. */
+/**
+ * Checks our alert rules with promtool: each fires in its situation, and only then, and has a paragraph in the runbook.
+ */
 import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

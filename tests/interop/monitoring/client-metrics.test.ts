@@ -1,4 +1,7 @@
-/** Clients push their metrics to Skarab, which sends them to a collector with the attributes that tell clients apart (KIP-714). */
+/**
+ * Clients push their metrics to Skarab, which sends them to a collector with the attributes that tell clients apart
+ * (KIP-714).
+ */
 import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -56,7 +59,9 @@ class Scene {
     succeeded(await this.#jvm.run(name, ['--bootstrap-server', this.server, ...args], { input }));
   }
 
-  /** Waits for the metric, and has Java decode all that has arrived. Returns a string for each resource of the client. */
+  /**
+   * Waits for the metric, and has Java decode all that has arrived. Returns a string for each resource of the client.
+   */
   async received({ clientId, software, metric }: Expected): Promise<string[]> {
     const hasArrived = (): boolean => this.#bodies.some((body) => body.includes(clientId) && body.includes(metric));
     await pollUntil(

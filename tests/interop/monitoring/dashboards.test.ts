@@ -1,5 +1,6 @@
 /**
- * Dashboards and alert rules have data, both our own and those made for JVM Kafka: a real Prometheus scrapes a node and evaluates their expressions.
+ * Dashboards and alert rules have data, both our own and those made for JVM Kafka: a real Prometheus scrapes a node and
+ * evaluates their expressions.
  */
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';

@@ -1,4 +1,7 @@
-/** A collector receives the parts of clients' traces that a broker and a gateway add, which OpenTelemetry's own classes decode. */
+/**
+ * A collector receives the parts of clients' traces that a broker and a gateway add, which OpenTelemetry's own classes
+ * decode.
+ */
 import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -14,7 +17,10 @@ const decoder = new URL('../../../packages/shared/telemetry/test/java/OtlpText.j
 const traceId = '4bf92f3577b34da6a3ce929d0e0e4736';
 const traceparent = (spanId: string, flags: string): string => `00-${traceId}-${spanId}-${flags}`;
 
-/** Returns the environment that sends traces to a new collector, and a function that waits for these spans and returns all as texts. */
+/**
+ * Returns the environment that sends traces to a new collector, and a function that waits for these spans and returns
+ * all as texts.
+ */
 async function startCollector(t: TestContext, jvm: KafkaJvm) {
   const bodies: Buffer[] = [];
   const collector = createServer(async (request, response) => {

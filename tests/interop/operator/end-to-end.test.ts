@@ -1,4 +1,7 @@
-/** A short end-to-end scenario of a cluster under the operator, on three Kubernetes nodes and under load. The long ones are in tests/long. */
+/**
+ * A short end-to-end scenario of a cluster under the operator, on three Kubernetes nodes and under load. The long ones
+ * are in tests/long.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { OperatedCluster } from '../../harness/kubernetes/operated-cluster.ts';

@@ -1,4 +1,7 @@
-/** Runs `skarab rebalance` against real processes of Skarab and of JVM Kafka, while a producer writes. The latencies are printed as diagnostics. */
+/**
+ * Runs `skarab rebalance` against real processes of Skarab and of JVM Kafka, while a producer writes. The latencies are
+ * printed as diagnostics.
+ */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';

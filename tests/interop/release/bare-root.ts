@@ -1,6 +1,7 @@
 /**
- * A machine without Node: a root directory with the executable, the libraries that it and its addon are linked with, /proc and /tmp.
- * Only root can enter it. For other users, the executable runs from that directory, with an empty environment.
+ * A machine without Node: a root directory with the executable, the libraries that it and its addon are linked with,
+ * /proc and /tmp. Only root can enter it. For other users, the executable runs from that directory, with an empty
+ * environment.
  */
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, globSync, mkdirSync, writeFileSync } from 'node:fs';

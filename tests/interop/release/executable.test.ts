@@ -1,4 +1,7 @@
-/** The single executable as a file, on a machine without Node. Each test uses a part that the executable must load in its own way. */
+/**
+ * The single executable as a file, on a machine without Node. Each test uses a part that the executable must load in
+ * its own way.
+ */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';

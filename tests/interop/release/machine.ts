@@ -1,4 +1,7 @@
-/** A throwaway copy of this machine with a real systemd, in which a test may install packages and use fixed ports. See boot-machine. */
+/**
+ * A throwaway copy of this machine with a real systemd, in which a test may install packages and use fixed ports. See
+ * boot-machine.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, globSync, mkdtempSync, readFileSync, rmdirSync } from 'node:fs';

@@ -22,7 +22,9 @@ interface Worker {
   readonly rest: ConnectClient;
 }
 
-/** A transform that appends its name to a string. It imports the contract, a module of Node, and a package in CommonJS. */
+/**
+ * A transform that appends its name to a string. It imports the contract, a module of Node, and a package in CommonJS.
+ */
 function writePlugin(root: BareRoot, name: string, file: string, type: string): void {
   root.write(`plugins/${name}/package.json`, JSON.stringify({ name, version: '1.0.0', type: 'module', main: file }));
   root.write(`plugins/${name}/node_modules/space/index.js`, "module.exports = require('util').format('%s', ' ');");

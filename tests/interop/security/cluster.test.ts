@@ -1,4 +1,7 @@
-/** Runs Skarab and JVM Kafka in one cluster whose nodes authenticate each other over TLS on both listeners, with certificates or with passwords. */
+/**
+ * Runs Skarab and JVM Kafka in one cluster whose nodes authenticate each other over TLS on both listeners, with
+ * certificates or with passwords.
+ */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';

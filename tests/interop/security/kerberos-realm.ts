@@ -1,8 +1,8 @@
 /**
  * A realm of MIT Kerberos with a KDC of its own, for tests.
  *
- * The service is `kafka/localhost`, which brokers use and authenticate to each other with. `alice` belongs to its realm, and `bob@OTHER.LOCAL` to another one,
- * whose users it trusts.
+ * The service is `kafka/localhost`, which brokers use and authenticate to each other with. `alice` belongs to its
+ * realm, and `bob@OTHER.LOCAL` to another one, whose users it trusts.
  */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';

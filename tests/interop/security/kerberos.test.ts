@@ -1,4 +1,7 @@
-/** Tests authentication with GSSAPI and a KDC of MIT Kerberos: Kafka's Java client, ours, and librdkafka with MIT's library. */
+/**
+ * Tests authentication with GSSAPI and a KDC of MIT Kerberos: Kafka's Java client, ours, and librdkafka with MIT's
+ * library.
+ */
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

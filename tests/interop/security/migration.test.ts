@@ -1,6 +1,7 @@
 /**
- * Replaces the active controller and another node by JVM Kafka, and then by Skarab, as in docs/migration.md: with TLS, SASL and ACLs, while a client
- * writes. The files and the configuration of each node stay the same. With SKARAB_MIGRATE_ALL=1, the third node is replaced too, which takes longer.
+ * Replaces the active controller and another node by JVM Kafka, and then by Skarab, as in docs/migration.md: with TLS,
+ * SASL and ACLs, while a client writes. The files and the configuration of each node stay the same. With
+ * SKARAB_MIGRATE_ALL=1, the third node is replaced too, which takes longer.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Tests authentication with OAUTHBEARER: Kafka's Java client and ours with client credentials, and kafkajs with tokens of every kind. The provider has its own CA. */
+/**
+ * Tests authentication with OAUTHBEARER: Kafka's Java client and ours with client credentials, and kafkajs with tokens
+ * of every kind. The provider has its own CA.
+ */
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

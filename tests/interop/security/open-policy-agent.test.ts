@@ -1,6 +1,7 @@
 /**
- * Tests the authorization by Open Policy Agent over TLS. With SKARAB_INTEROP_BROKER=jvm, the broker is JVM Kafka with the plugin
- * `org.openpolicyagent.kafka:opa-authorizer`: the same server.properties and policy must have the same effect.
+ * Tests the authorization by Open Policy Agent over TLS. With SKARAB_INTEROP_BROKER=jvm, the broker is JVM Kafka with
+ * the plugin `org.openpolicyagent.kafka:opa-authorizer`: the same server.properties and policy must have the same
+ * effect.
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';

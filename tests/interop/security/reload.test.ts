@@ -1,4 +1,7 @@
-/** Tests that certificates and listeners can be replaced while the broker runs, by an alteration and by a changed file, and what is rejected. */
+/**
+ * Tests that certificates and listeners can be replaced while the broker runs, by an alteration and by a changed file,
+ * and what is rejected.
+ */
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
@@ -20,8 +23,8 @@ async function open(port: number): Promise<TLSSocket> {
 }
 
 /**
- * Resolves with false also if the connection stays silent. While JVM Kafka removes a listener, it can accept a connection for a network thread that has
- * already ended; it then neither serves nor closes it.
+ * Resolves with false also if the connection stays silent. While JVM Kafka removes a listener, it can accept a
+ * connection for a network thread that has already ended; it then neither serves nor closes it.
  */
 function refuses(port: number): Promise<boolean> {
   const socket = connect({ port, host: 'localhost', rejectUnauthorized: false, timeout: PROBE_TIMEOUT_MS });

@@ -1,6 +1,7 @@
 /**
- * Runs Skarab and JVM Kafka in one cluster whose nodes authenticate to each other on every listener: with PLAIN to controllers, and with OAuth or Kerberos to
- * brokers. Only their user is authorized for the requests of nodes, and sessions last a few seconds. `migration.test.ts` uses SCRAM over TLS.
+ * Runs Skarab and JVM Kafka in one cluster whose nodes authenticate to each other on every listener: with PLAIN to
+ * controllers, and with OAuth or Kerberos to brokers. Only their user is authorized for the requests of nodes, and
+ * sessions last a few seconds. `migration.test.ts` uses SCRAM over TLS.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Tests authentication with PLAIN and SCRAM: Kafka's Java tools, kafkajs, franz-go and librdkafka, with right and wrong passwords. */
+/**
+ * Tests authentication with PLAIN and SCRAM: Kafka's Java tools, kafkajs, franz-go and librdkafka, with right and wrong
+ * passwords.
+ */
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

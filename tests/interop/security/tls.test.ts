@@ -1,6 +1,6 @@
 /**
- * Tests TLS listeners with third-party clients, beside listeners of the other three security protocols. Each TLS listener has a store in another format
- * and another kind of client authentication.
+ * Tests TLS listeners with third-party clients, beside listeners of the other three security protocols. Each TLS
+ * listener has a store in another format and another kind of client authentication.
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';

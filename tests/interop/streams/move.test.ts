@@ -1,4 +1,7 @@
-/** An application with windows, a foreign-key join and suppress moves between Java's library and ours, by its topics and offsets alone. */
+/**
+ * An application with windows, a foreign-key join and suppress moves between Java's library and ours, by its topics and
+ * offsets alone.
+ */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { seededRandom } from '@skarab/base';
@@ -36,7 +39,9 @@ class Shop {
     return new Map(orders.map(([id, order]) => [id, `${order}:${this.#customers.get(order!.split(':')[0]!) ?? null}`]));
   }
 
-  /** Changes only some of the orders and customers, so that most results depend on what the other library has stored. */
+  /**
+   * Changes only some of the orders and customers, so that most results depend on what the other library has stored.
+   */
   async round(): Promise<void> {
     const random = this.#random;
     const startMs = START_MS + this.#rounds++ * ROUND_MS;

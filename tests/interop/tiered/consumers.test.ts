@@ -1,4 +1,7 @@
-/** Kafka's Java consumer, librdkafka and ours read a tiered topic. After OFFSET_OUT_OF_RANGE, each would skip to the end. */
+/**
+ * Kafka's Java consumer, librdkafka and ours read a tiered topic. After OFFSET_OUT_OF_RANGE, each would skip to the
+ * end.
+ */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Kafka } from '@skarab/client';

@@ -1,4 +1,7 @@
-/** A node changes between Skarab and JVM Kafka with Aiven's plugin. Its properties file, its log directory and its objects stay the same. */
+/**
+ * A node changes between Skarab and JVM Kafka with Aiven's plugin. Its properties file, its log directory and its
+ * objects stay the same.
+ */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Skarab and JVM Kafka with Aiven's plugin in one cluster, with SASL and an authorizer. Each leads a part of the metadata topic. */
+/**
+ * Skarab and JVM Kafka with Aiven's plugin in one cluster, with SASL and an authorizer. Each leads a part of the
+ * metadata topic.
+ */
 import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** The stores of the clouds against SeaweedFS, Azurite and an emulator of GCS, opened by their settings where that is possible. */
+/**
+ * The stores of the clouds against SeaweedFS, Azurite and an emulator of GCS, opened by their settings where that is
+ * possible.
+ */
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { writeFile } from 'node:fs/promises';

@@ -1,5 +1,6 @@
 /**
- * Creates topics, changes a configuration and commits offsets, and verifies that all acknowledged changes survive a restart.
+ * Creates topics, changes a configuration and commits offsets, and verifies that all acknowledged changes survive a
+ * restart.
  */
 
 import {

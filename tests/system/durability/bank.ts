@@ -1,6 +1,6 @@
 /**
- * A test of transactions: clerks transfer money between accounts. Consumers of committed data must only see complete transfers, so that the sum over
- * all accounts is always 0.
+ * A test of transactions: clerks transfer money between accounts. Consumers of committed data must only see complete
+ * transfers, so that the sum over all accounts is always 0.
  */
 import assert from 'node:assert/strict';
 import {
@@ -40,7 +40,10 @@ export class Bank {
     await Promise.all(this.clerks.map((clerk) => clerk.begin(client)));
   }
 
-  /** Compares the accounts with the outcomes that the clerks recorded; no transaction may be open. Returns the number of committed transfers. */
+  /**
+   * Compares the accounts with the outcomes that the clerks recorded; no transaction may be open. Returns the number of
+   * committed transfers.
+   */
   async audit(client: RawClient): Promise<number> {
     const transfers = new Map<string, number[]>();
     let sum = 0;

@@ -1,4 +1,7 @@
-/** The distribution that the durability tests run: Skarab or, to validate the tests themselves, JVM Kafka with SKARAB_DURABILITY_BROKER=jvm. */
+/**
+ * The distribution that the durability tests run: Skarab or, to validate the tests themselves, JVM Kafka with
+ * SKARAB_DURABILITY_BROKER=jvm.
+ */
 import { type Distribution, requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { skarab } from '../../harness/raw-client/brokers.ts';
 

@@ -1,8 +1,8 @@
 /**
  * A transactional producer that transfers money between accounts, which are partitions.
  *
- * Each transfer is one transaction with two records and a committed offset. A clerk uses transaction version 0 or 2, and records the expected outcome
- * of each transfer.
+ * Each transfer is one transaction with two records and a committed offset. A clerk uses transaction version 0 or 2,
+ * and records the expected outcome of each transfer.
  */
 
 import { type Random, seededRandom } from '@skarab/base';

@@ -1,6 +1,6 @@
 /**
- * Everything that a client can see of a single broker, as one value to compare: topics with their configurations and batches, and groups with their
- * members and committed offsets.
+ * Everything that a client can see of a single broker, as one value to compare: topics with their configurations and
+ * batches, and groups with their members and committed offsets.
  *
  * Excludes what a restart changes, such as ports and the current leader epochs.
  */
@@ -60,7 +60,10 @@ async function configsOf(client: RawClient, topic: string): Promise<Record<strin
 
 const specialTimestamps = { earliest: -2n, latest: -1n, largest: -3n };
 
-/** Returns the offsets of special timestamps. Retries NOT_LEADER_OR_FOLLOWER, which a broker may return right after its start. */
+/**
+ * Returns the offsets of special timestamps. Retries NOT_LEADER_OR_FOLLOWER, which a broker may return right after its
+ * start.
+ */
 async function offsetsOf(client: RawClient, topic: string, partitionIndex: number): Promise<Record<string, unknown>> {
   const found: Record<string, unknown> = {};
   for (const [what, timestamp] of Object.entries(specialTimestamps)) {

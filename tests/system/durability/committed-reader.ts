@@ -1,5 +1,6 @@
 /**
- * Reads partitions like a consumer with `read_committed`: up to the last stable offset, without aborted records and markers.
+ * Reads partitions like a consumer with `read_committed`: up to the last stable offset, without aborted records and
+ * markers.
  */
 
 import {

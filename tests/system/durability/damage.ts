@@ -1,5 +1,6 @@
 /**
- * Ways to damage the files of a partition: truncation, flipped bits, garbage, leftover files. Each function takes the partition's directory.
+ * Ways to damage the files of a partition: truncation, flipped bits, garbage, leftover files. Each function takes the
+ * partition's directory.
  */
 import { appendFileSync, copyFileSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import type { Random } from '@skarab/base';

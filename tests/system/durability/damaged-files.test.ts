@@ -1,9 +1,9 @@
 /**
  * Damages the files of partitions while the broker is down, after a kill -9 and after a clean shutdown.
  *
- * If the records themselves are intact, all of them must be readable after the restart; otherwise, all records before the damage. Recovery does not
- * read every segment, so that damage in older ones may reach a client, but only as an error or as a batch with a wrong checksum, never as different
- * records. The partition must accept further batches.
+ * If the records themselves are intact, all of them must be readable after the restart; otherwise, all records before
+ * the damage. Recovery does not read every segment, so that damage in older ones may reach a client, but only as an
+ * error or as a batch with a wrong checksum, never as different records. The partition must accept further batches.
  */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, rmSync } from 'node:fs';
@@ -20,8 +20,8 @@ import { createTopics } from './topics.ts';
 const TOPIC = 'damaged';
 
 /**
- * `all`: all records are readable. `prefix`: at least those before the last segment. `detectable`: the damage causes an error or a wrong checksum,
- * but no wrong records.
+ * `all`: all records are readable. `prefix`: at least those before the last segment. `detectable`: the damage causes an
+ * error or a wrong checksum, but no wrong records.
  */
 type Expectation = 'all' | 'prefix' | 'detectable';
 

@@ -1,5 +1,6 @@
 /**
- * Kills the broker shortly after topics were deleted. They must stay deleted, and a new topic with the same name must be empty.
+ * Kills the broker shortly after topics were deleted. They must stay deleted, and a new topic with the same name must
+ * be empty.
  */
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';

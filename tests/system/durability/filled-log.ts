@@ -1,5 +1,6 @@
 /**
- * Fills partitions with known records in several small segments, and finds out which of them are readable after the files were damaged.
+ * Fills partitions with known records in several small segments, and finds out which of them are readable after the
+ * files were damaged.
  *
  * The timestamps of batches are far apart, so that `segment.ms` rolls segments after a few records.
  */

@@ -1,8 +1,9 @@
 /**
  * Full disks, files that reach their maximum size, and directories without write permission.
  *
- * As in Kafka, a log directory that fails goes offline. Its partitions return KAFKA_STORAGE_ERROR and lose their leader, while other partitions keep
- * working. The broker exits only if it was the last directory or contains the metadata. Acknowledged records are readable after a restart.
+ * As in Kafka, a log directory that fails goes offline. Its partitions return KAFKA_STORAGE_ERROR and lose their
+ * leader, while other partitions keep working. The broker exits only if it was the last directory or contains the
+ * metadata. Acknowledged records are readable after a restart.
  */
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, readFileSync } from 'node:fs';

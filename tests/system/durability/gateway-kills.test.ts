@@ -1,6 +1,6 @@
 /**
- * Kills two gateways again and again while clients send requests with idempotency keys, and repeat each one until it succeeds. Each record must be in the
- * topic once, where the response says.
+ * Kills two gateways again and again while clients send requests with idempotency keys, and repeat each one until it
+ * succeeds. Each record must be in the topic once, where the response says.
  *
  * The environment variables KILLS (default 4) and SEED are optional.
  */

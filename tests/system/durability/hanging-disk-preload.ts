@@ -1,5 +1,6 @@
 /**
- * Loaded into every thread of a node. Writes and syncs below HANGING_DIRECTORY wait for as long as the named pipe HANGING_PIPE exists.
+ * Loaded into every thread of a node. Writes and syncs below HANGING_DIRECTORY wait for as long as the named pipe
+ * HANGING_PIPE exists.
  *
  * They wait by opening the pipe, so that a call in the thread pool occupies its thread as it would with a real disk.
  */

@@ -1,4 +1,6 @@
-/** One log directory of a node hangs until the test releases it. Meanwhile the other one and the metadata must go on. */
+/**
+ * One log directory of a node hangs until the test releases it. Meanwhile the other one and the metadata must go on.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { closeSync, existsSync, openSync, renameSync } from 'node:fs';

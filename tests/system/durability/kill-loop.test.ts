@@ -40,7 +40,8 @@ async function killDuringStart(
   const limited = wrapped(distribution, scripts, '', `exec timeout --signal=KILL ${delayMs / 1000}`);
   const broker = await startBrokerProcess(limited, { dataDir, format: false }).catch(() => undefined);
   if (broker === undefined) return;
-  // The start took less time. Killing the wrapper script would leave the broker running, so waits for the script's timeout.
+  // The start took less time. Killing the wrapper script would leave the broker running, so waits for the script's
+  // timeout.
   await simulateDelay(delayMs);
   await broker.kill();
 }

@@ -1,5 +1,6 @@
 /**
- * Ten thousand groups on one node, and groups with a thousand members in both protocols. None of this may block the node's event loop for long.
+ * Ten thousand groups on one node, and groups with a thousand members in both protocols. None of this may block the
+ * node's event loop for long.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

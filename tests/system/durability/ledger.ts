@@ -1,8 +1,9 @@
 /**
  * Records which batches a load has sent to a partition and which were acknowledged, and checks the log against this.
  *
- * A single idempotent producer writes to each partition, so that a record's sequence number is its offset. The log must contain the records 0, 1, 2 …
- * once and in order. The last one must lie between the last acknowledged and the last sent record.
+ * A single idempotent producer writes to each partition, so that a record's sequence number is its offset. The log must
+ * contain the records 0, 1, 2 … once and in order. The last one must lie between the last acknowledged and the last
+ * sent record.
  */
 import { randomBytes, randomInt } from 'node:crypto';
 import { type BatchOptions, buildBatch, type CompressionType, type RecordBatch } from '@skarab/records';
@@ -83,7 +84,8 @@ export class PartitionLedger {
   /**
    * Handles OUT_OF_ORDER_SEQUENCE_NUMBER for a retried batch, and returns true if the batch is in the log.
    *
-   * A producer snapshot contains one batch per producer. A broker that has loaded one may no longer recognize older duplicates, but must reject them.
+   * A producer snapshot contains one batch per producer. A broker that has loaded one may no longer recognize older
+   * duplicates, but must reject them.
    */
   isForgotten(batch: SentBatch): boolean {
     if (batch.baseSequence + batch.count > this.readBack) return false;

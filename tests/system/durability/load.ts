@@ -1,8 +1,9 @@
 /**
  * An idempotent producer with acks=all that continues after its broker was killed.
  *
- * Each `run` first retries the unacknowledged batches with their old sequence numbers, as Kafka's producer does. A request contains batches for
- * several partitions, and a few requests are in flight. Every error fails the run, except for those that a starting broker may return.
+ * Each `run` first retries the unacknowledged batches with their old sequence numbers, as Kafka's producer does. A
+ * request contains batches for several partitions, and a few requests are in flight. Every error fails the run, except
+ * for those that a starting broker may return.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Random, seededRandom } from '@skarab/base';

@@ -1,6 +1,6 @@
 /**
- * Starts Skarab and JVM Kafka alternately on the same log directory, after clean shutdowns and after kill -9. Each must find everything that the
- * other one left. Kafka's dump tool must be able to read all of Skarab's files.
+ * Starts Skarab and JVM Kafka alternately on the same log directory, after clean shutdowns and after kill -9. Each must
+ * find everything that the other one left. Kafka's dump tool must be able to read all of Skarab's files.
  */
 import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
@@ -41,7 +41,10 @@ const properties = {
   'log.cleaner.enable': 'false',
 };
 
-/** Neither broker checkpoints the log start offset immediately, so that a kill may bring back records that DeleteRecords has removed. */
+/**
+ * Neither broker checkpoints the log start offset immediately, so that a kill may bring back records that DeleteRecords
+ * has removed.
+ */
 function ignoreTrimmed(...views: ClusterView[]): void {
   for (const view of views) view.topics = view.topics.filter(({ name }) => name !== 'trimmed');
 }

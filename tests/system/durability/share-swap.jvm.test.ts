@@ -1,8 +1,8 @@
 /**
  * A share group on a log directory that Skarab and JVM Kafka use alternately, after clean shutdowns and after kill -9.
  *
- * The next broker must deliver all records that were neither accepted nor rejected, with the right delivery count. The results are compared with
- * those of JVM Kafka alone.
+ * The next broker must deliver all records that were neither accepted nor rejected, with the right delivery count. The
+ * results are compared with those of JVM Kafka alone.
  */
 import assert from 'node:assert/strict';
 import { globSync, statSync } from 'node:fs';
@@ -104,7 +104,10 @@ async function offsets(client: RawClient): Promise<{ startOffset: number; lag: n
   });
 }
 
-/** Runs the servers in turn. With each, a consumer acquires all records, accepts two, releases one, rejects one and keeps the others. */
+/**
+ * Runs the servers in turn. With each, a consumer acquires all records, accepts two, releases one, rejects one and
+ * keeps the others.
+ */
 async function handOver(t: TestContext, { jvm, end }: Setting, servers: readonly Server[]): Promise<HandOver> {
   const dataDir = await scratchDirectory(t);
   const turns: Turn[] = [];

@@ -1,6 +1,6 @@
 /**
- * Transactions on a log directory that Skarab and JVM Kafka use alternately. Each must complete the transactions that the other one has decided, keep
- * open ones open, and abort them when their producer restarts.
+ * Transactions on a log directory that Skarab and JVM Kafka use alternately. Each must complete the transactions that
+ * the other one has decided, keep open ones open, and abort them when their producer restarts.
  */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';

@@ -1,5 +1,6 @@
 /**
- * Kills a broker repeatedly during transactions. After each restart, every transaction must be either complete or invisible.
+ * Kills a broker repeatedly during transactions. After each restart, every transaction must be either complete or
+ * invisible.
  *
  * The environment variables KILLS (default 12) and SEED are optional.
  */

@@ -62,8 +62,8 @@ export async function fetchPartition(
 }
 
 /**
- * Reads a partition from `from` to its high watermark, and returns the end offset. `check` receives each batch with the expected offset, and
- * returns the offset after the batch.
+ * Reads a partition from `from` to its high watermark, and returns the end offset. `check` receives each batch with the
+ * expected offset, and returns the offset after the batch.
  *
  * @throws Error with the errors of `check`, or if the log start offset is not `start`.
  */

@@ -1,5 +1,6 @@
 /**
- * Generates record batches: valid ones, and ones with invalid header fields but a correct checksum, damaged bytes, or enormous decompressed sizes.
+ * Generates record batches: valid ones, and ones with invalid header fields but a correct checksum, damaged bytes, or
+ * enormous decompressed sizes.
  */
 import { Buffer } from 'node:buffer';
 import type { Random } from '@skarab/base';
@@ -51,7 +52,10 @@ function makeBatch(random: Random, isHostile: boolean): Buffer {
   return batch;
 }
 
-/** Returns a compressed batch that is large enough for an inspector thread. Most are damaged, in the header or in the compressed bytes. */
+/**
+ * Returns a compressed batch that is large enough for an inspector thread. Most are damaged, in the header or in the
+ * compressed bytes.
+ */
 export function makeLargeBatch(random: Random): Buffer {
   const recordOf = (value: Buffer) => ({ key: random.int(9) === 0 ? null : Buffer.from('k'), value, timestamp: 0 });
   const noise = Buffer.from(Uint8Array.from({ length: NOISE_BYTES }, () => random.int(256)));

@@ -1,5 +1,6 @@
 /**
- * Encodes the body of a request from its layout. Unlike Skarab's encoders, it accepts invalid values, such as null in a non-nullable field.
+ * Encodes the body of a request from its layout. Unlike Skarab's encoders, it accepts invalid values, such as null in a
+ * non-nullable field.
  *
  * Fields that the message lacks are omitted if they are tagged, and zero or empty otherwise.
  */

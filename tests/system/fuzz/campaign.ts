@@ -1,5 +1,6 @@
 /**
- * One run against a fresh cluster: sends rounds of requests while an application runs, and checks after each round that everything still works.
+ * One run against a fresh cluster: sends rounds of requests while an application runs, and checks after each round that
+ * everything still works.
  *
  * A finding that affects the application or the cluster ends the run; other findings are only recorded.
  */
@@ -72,7 +73,10 @@ export function* generateRounds(
   }
 }
 
-/** Sends rounds of requests until there are no more, until `endMs` on the monotonic clock, or until a finding ends the run. */
+/**
+ * Sends rounds of requests until there are no more, until `endMs` on the monotonic clock, or until a finding ends the
+ * run.
+ */
 export async function runCampaign(
   options: CampaignOptions,
   rounds: Iterable<readonly FuzzRequest[]>,

@@ -1,5 +1,6 @@
 /**
- * A short run of `npm run fuzz -- --cluster` for the gate: against one node with threads and TLS, and against three without.
+ * A short run of `npm run fuzz -- --cluster` for the gate: against one node with threads and TLS, and against three
+ * without.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -10,7 +11,9 @@ import { isTimedRun } from '../../harness/time-limits.ts';
 import { generateRounds, runCampaign } from './campaign.ts';
 import { generateLargest, singly } from './largest-requests.ts';
 
-/** On a shared machine, this only ends a step that hangs. The nodes themselves report work that blocks their event loop. */
+/**
+ * On a shared machine, this only ends a step that hangs. The nodes themselves report work that blocks their event loop.
+ */
 const maxWaitMs = isTimedRun ? 10_000 : 120_000;
 /** APIs whose largest requests have blocked the event loop for a second or more. `--largest` tests all. */
 const ONCE_BLOCKING = [

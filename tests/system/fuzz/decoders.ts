@@ -1,5 +1,6 @@
 /**
- * Fuzzes the decoders of requests and record batches in this process. They must accept or reject each input quickly, and throw only protocol errors.
+ * Fuzzes the decoders of requests and record batches in this process. They must accept or reject each input quickly,
+ * and throw only protocol errors.
  */
 import { seededRandom } from '@skarab/base';
 import { ApiError, apiCodecs, decodeRequestFrame, ProtocolError } from '@skarab/protocol';
@@ -26,7 +27,10 @@ const TOPIC: AppendOptions = {
   topicPartition: 't0-0',
 };
 
-/** Decodes generated inputs for `durationMs`. Returns 1 after the first failure, which is printed with its input; else 0. */
+/**
+ * Decodes generated inputs for `durationMs`. Returns 1 after the first failure, which is printed with its input;
+ * else 0.
+ */
 export function fuzzDecoders(seed: number, durationMs: number): number {
   const random = seededRandom(seed);
   const maker = new RequestMaker(random);

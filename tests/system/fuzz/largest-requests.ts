@@ -1,5 +1,6 @@
 /**
- * Generates the largest requests that a node decodes: for each array of each API, a request in which this array has nearly all allowed elements.
+ * Generates the largest requests that a node decodes: for each array of each API, a request in which this array has
+ * nearly all allowed elements.
  */
 import { Buffer } from 'node:buffer';
 import { type Random, seededRandom, uuidFromBytes } from '@skarab/base';
@@ -15,7 +16,10 @@ type Fields = Record<string, unknown>;
 /** Slightly less than the limit of elements in a request, see `decodeRequestFrame`. */
 const ELEMENTS = 240_000;
 
-/** Yields the largest requests of each API, in its latest version; of those in `apiKeys`, if given. Each takes some hundred megabytes of memory. */
+/**
+ * Yields the largest requests of each API, in its latest version; of those in `apiKeys`, if given. Each takes some
+ * hundred megabytes of memory.
+ */
 export function* generateLargest(
   seed: number,
   apiKeys?: readonly number[],
@@ -29,7 +33,8 @@ export function* generateLargest(
 }
 
 /**
- * The lengths of names, other than ordinary ones: the longest whose number is not limited, and the longest possible. See `Reader.limitLongStrings`.
+ * The lengths of names, other than ordinary ones: the longest whose number is not limited, and the longest possible.
+ * See `Reader.limitLongStrings`.
  */
 const NAME_LENGTHS: readonly (number | undefined)[] = [undefined, 512, 0x7fff];
 /** Limits for requests with names of the maximum length: elements, and names. */
@@ -42,7 +47,10 @@ export function* singly(requests: Iterable<FuzzRequest>): Generator<readonly Fuz
   for (const request of requests) yield [request];
 }
 
-/** Yields requests for each array and listener: with equal and with distinct elements, and with names of several lengths. */
+/**
+ * Yields requests for each array and listener: with equal and with distinct elements, and with names of several
+ * lengths.
+ */
 function* largestOf(
   { key: apiKey, validVersions, listeners }: ApiInfo,
   nameLengths: typeof NAME_LENGTHS,

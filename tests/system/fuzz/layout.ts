@@ -1,7 +1,8 @@
 /**
  * Reads the fields of every request, by version, from the layout comments in the generated messages.
  *
- * tools/generate/emit-layout.ts writes these comments, so that the layouts match the code and Kafka's jars are not needed here.
+ * tools/generate/emit-layout.ts writes these comments, so that the layouts match the code and Kafka's jars are not
+ * needed here.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,8 +1,9 @@
 /**
- * Prints the stack of a node's main thread when one turn of its event loop takes more than a second. Loaded with `node --import`.
+ * Prints the stack of a node's main thread when one turn of its event loop takes more than a second. Loaded with
+ * `node --import`.
  *
- * A second thread watches a counter of turns and interrupts the main thread through the debugger. It measures the CPU time of the main
- * thread, so that neither a busy machine nor the garbage collector's threads cause false alarms.
+ * A second thread watches a counter of turns and interrupts the main thread through the debugger. It measures the CPU
+ * time of the main thread, so that neither a busy machine nor the garbage collector's threads cause false alarms.
  */
 import { readFileSync, writeSync } from 'node:fs';
 import { type Debugger, Session } from 'node:inspector';

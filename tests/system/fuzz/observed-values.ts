@@ -1,8 +1,8 @@
 /**
  * Values that a node assigns, such as topic IDs, epochs and member IDs.
  *
- * A generated request refers to such a value indirectly, for example as "the last topicId but one", so that it can be replayed on another cluster.
- * The reference is resolved when the request is sent.
+ * A generated request refers to such a value indirectly, for example as "the last topicId but one", so that it can be
+ * replayed on another cluster. The reference is resolved when the request is sent.
  */
 import { ZERO_UUID } from '@skarab/base';
 

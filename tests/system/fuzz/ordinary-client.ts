@@ -1,8 +1,8 @@
 /**
  * A client that does what applications do: creates topics, appends and fetches records, commits offsets, joins groups.
  *
- * It retries errors as real clients do, and fails when a step takes longer than `maxWaitMs`. It uses the raw client instead of
- * `@skarab/connections`, so that it judges the broker independently.
+ * It retries errors as real clients do, and fails when a step takes longer than `maxWaitMs`. It uses the raw client
+ * instead of `@skarab/connections`, so that it judges the broker independently.
  */
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
@@ -65,7 +65,10 @@ export class OrdinaryClient {
     this.#clients.clear();
   }
 
-  /** Sets configurations that keep all records, because fuzzed requests may change the broker's defaults. Resolves to the topic ID. */
+  /**
+   * Sets configurations that keep all records, because fuzzed requests may change the broker's defaults. Resolves to
+   * the topic ID.
+   */
   async createTopic(name: string, replicationFactor: number): Promise<string> {
     const configs = Object.entries({ 'retention.ms': '-1', 'cleanup.policy': 'delete', 'min.insync.replicas': '1' });
     const topic = newCreatableTopic({

@@ -1,5 +1,6 @@
 /**
- * Generates requests of all APIs and versions from a seed. Some are valid except for one field, others consist mostly of invalid values.
+ * Generates requests of all APIs and versions from a seed. Some are valid except for one field, others consist mostly
+ * of invalid values.
  */
 import { Buffer } from 'node:buffer';
 import { type Random, uuidFromBytes } from '@skarab/base';

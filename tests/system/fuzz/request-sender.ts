@@ -1,8 +1,8 @@
 /**
  * Sends requests over several connections and collects IDs from the responses.
  *
- * If a response does not come in time (for a delayed fetch or a joining member, say), the next request uses a new connection. The old one stays
- * open for a while.
+ * If a response does not come in time (for a delayed fetch or a joining member, say), the next request uses a new
+ * connection. The old one stays open for a while.
  * Uses no client of the product: it must send what those cannot, and judge the broker independently.
  */
 import { ApiKey, apiCodecs, decodeEnvelopeResponse, decodeResponseFrame } from '@skarab/protocol';

@@ -1,5 +1,6 @@
 /**
- * Converts requests to readable JSON for `--replay`, and back. A value that JSON cannot represent is an object with one key that starts with `$`.
+ * Converts requests to readable JSON for `--replay`, and back. A value that JSON cannot represent is an object with one
+ * key that starts with `$`.
  */
 import { Buffer } from 'node:buffer';
 import type { FuzzRequest } from './fuzz-request.ts';

@@ -1,4 +1,6 @@
-/** The machines of the guides to a cluster: three nodes, each with a loopback address of its own, and the admin machine. */
+/**
+ * The machines of the guides to a cluster: three nodes, each with a loopback address of its own, and the admin machine.
+ */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { type Machine, machineFactory, root, type Step, type Substitutions } from '../../harness/guide.ts';

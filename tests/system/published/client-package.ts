@@ -1,5 +1,6 @@
 /**
- * Tests the package @skarab/client as users install it: with both kinds of modules, on the oldest supported Node, and with its types.
+ * Tests the package @skarab/client as users install it: with both kinds of modules, on the oldest supported Node, and
+ * with its types.
  */
 import assert from 'node:assert/strict';
 import { readFile, stat, writeFile } from 'node:fs/promises';

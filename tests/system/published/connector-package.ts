@@ -1,4 +1,7 @@
-/** Follows the guide for authors of connectors: builds the example package, and runs it in the installed worker on the oldest supported Node. */
+/**
+ * Follows the guide for authors of connectors: builds the example package, and runs it in the installed worker on the
+ * oldest supported Node.
+ */
 import assert from 'node:assert/strict';
 import { cp, glob, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

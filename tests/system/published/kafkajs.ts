@@ -1,6 +1,6 @@
 /**
- * Programs that expect kafkajs get `@skarab/kafkajs` under that name: NestJS with its own assigner, the client of a schema registry, and the tracing
- * libraries of OpenTelemetry, Datadog and New Relic.
+ * Programs that expect kafkajs get `@skarab/kafkajs` under that name: NestJS with its own assigner, the client of a
+ * schema registry, and the tracing libraries of OpenTelemetry, Datadog and New Relic.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';

@@ -150,7 +150,10 @@ const TYPED = `
   // @ts-expect-error: the adapter's class is another one.
   await GatewayServer.start({ kafka: new Adapter({ brokers: [] }) });`;
 
-/** Prints what an editor shows for three members. The docstrings of the first two are in object types, and that of the third is inherited. */
+/**
+ * Prints what an editor shows for three members. The docstrings of the first two are in object types, and that of the
+ * third is inherited.
+ */
 const HOVERS = `
   const ts = require('typescript');
   const text = \`

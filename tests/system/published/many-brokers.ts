@@ -1,5 +1,6 @@
 /**
- * Many brokers from the published package: side by side in the processes of a test run, and one after the other in a single process.
+ * Many brokers from the published package: side by side in the processes of a test run, and one after the other in a
+ * single process.
  */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';

@@ -27,7 +27,10 @@ export async function packPackages(t: TestContext): Promise<Tarballs> {
   return Object.fromEntries(paths.map((path) => [nameOf(path), `file:${path}`]));
 }
 
-/** Returns the tarballs of these packages and of the packages that they need, which no registry has yet. Other names are ignored. */
+/**
+ * Returns the tarballs of these packages and of the packages that they need, which no registry has yet. Other names are
+ * ignored.
+ */
 export function select(tarballs: Tarballs, ...names: readonly string[]): Tarballs {
   const withNeeded = (name: string): Tarballs => ({
     [name]: tarballs[name]!,

@@ -1,6 +1,6 @@
 /**
- * Tests the published packages: installs the tarballs into separate projects, runs the examples with Vitest and Jest, checks modules, types and
- * versions of Node, and starts `skarab`.
+ * Tests the published packages: installs the tarballs into separate projects, runs the examples with Vitest and Jest,
+ * checks modules, types and versions of Node, and starts `skarab`.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';

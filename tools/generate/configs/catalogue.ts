@@ -79,7 +79,10 @@ const brokerFacts = (snapshot: ConfigSnapshot): RelatedFacts => ({
   synonyms: (name) => (snapshot.brokerSynonyms[name] ?? []).map(plainSynonym),
 });
 
-/** Returns the ssl.* and sasl.* configurations, which clients also need. They get their own file, because loading all the others would slow down the start of a client. */
+/**
+ * Returns the ssl.* and sasl.* configurations, which clients also need. They get their own file, because loading all
+ * the others would slow down the start of a client.
+ */
 function securityKeys({ broker }: ConfigSnapshot): KeySnapshot[] {
   const first = broker.findIndex(({ name }) => name.startsWith('ssl.'));
   const count = broker.slice(first).findIndex(({ name }) => !/^(?:ssl|sasl)\./.test(name));

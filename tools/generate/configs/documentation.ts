@@ -1,7 +1,8 @@
 /**
  * Renders docs/configuration.md: each configuration's purpose, type, default, valid values, update mode and effect.
  *
- * The purposes are those in DescribeConfigs responses. The effects come from the tables in packages/shared/config that the server itself uses.
+ * The purposes are those in DescribeConfigs responses. The effects come from the tables in packages/shared/config that
+ * the server itself uses.
  */
 import { inertReason, refusedReason, servedTopicConfigs } from '@skarab/config';
 import {
@@ -103,7 +104,9 @@ export function configurationDocument(snapshot: ConfigSnapshot): string {
   ].join('\n');
 }
 
-/** Returns the topic or group configuration that takes its default from this broker configuration; '' if there is none. */
+/**
+ * Returns the topic or group configuration that takes its default from this broker configuration; '' if there is none.
+ */
 function inheritorOf(broker: string, { topicSynonyms, groupSynonyms }: ConfigSnapshot): string {
   const topic = Object.entries(topicSynonyms).find(([, synonyms]) => synonyms.some((one) => one.name === broker));
   const group = Object.entries(groupSynonyms).find(([, synonym]) => synonym === broker);

@@ -1,7 +1,8 @@
 /**
  * The snapshot of Kafka's configuration definitions, which java/DumpConfigs.java prints.
  *
- * It is stored in the repository, so that the generator needs no JVM. `--refresh` updates it, and a test compares it with JVM Kafka.
+ * It is stored in the repository, so that the generator needs no JVM. `--refresh` updates it, and a test compares it
+ * with JVM Kafka.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

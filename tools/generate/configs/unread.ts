@@ -1,10 +1,11 @@
 /**
- * Lists broker configurations that are silently ignored: no source file reads them, and they are not declared as having no effect.
+ * Lists broker configurations that are silently ignored: no source file reads them, and they are not declared as having
+ * no effect.
  *
  *   node tools/generate/configs/unread.ts       (part of `npm run check`; exits with code 1 if there are any)
  *
- * A configuration counts as read if a source file of the server contains its quoted name. The catalogue, its documentation, validation rules, the
- * command-line programs and tests don't count.
+ * A configuration counts as read if a source file of the server contains its quoted name. The catalogue, its
+ * documentation, validation rules, the command-line programs and tests don't count.
  */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Assembles the Helm charts from the templates in deploy/helm: one for a cluster, one for each service, and one for the operator. */
+/**
+ * Assembles the Helm charts from the templates in deploy/helm: one for a cluster, one for each service, and one for the
+ * operator.
+ */
 import { globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';

@@ -1,4 +1,7 @@
-/** The part of JSON Schema that describes the values of a chart. Each value has a default and a sentence, from which values.yaml is written too. */
+/**
+ * The part of JSON Schema that describes the values of a chart. Each value has a default and a sentence, from which
+ * values.yaml is written too.
+ */
 
 export interface Schema {
   readonly description?: string;
@@ -19,7 +22,10 @@ export const mapOf = (values: Schema): Schema => ({ type: 'object', additionalPr
 /** An object that is passed through to Kubernetes, which validates it. */
 export const passedOn = (...required: readonly string[]): Schema => ({ type: 'object', required });
 
-/** An object with no other than these fields. Those with a default are required, because Helm removes a value that is set to null. */
+/**
+ * An object with no other than these fields. Those with a default are required, because Helm removes a value that is
+ * set to null.
+ */
 export function group(properties: Fields): Schema {
   const required = Object.keys(properties).filter((name) => isValue(properties[name]!));
   return { type: 'object', properties, required, additionalProperties: false };

@@ -1,6 +1,7 @@
 /**
- * What an image contains (an SBOM in CycloneDX) and what it was built from (provenance in SLSA). They are statements of in-toto, stored beside the image
- * in its index as BuildKit stores them, so that they travel with every copy. They are not signed.
+ * What an image contains (an SBOM in CycloneDX) and what it was built from (provenance in SLSA). They are statements of
+ * in-toto, stored beside the image in its index as BuildKit stores them, so that they travel with every copy. They are
+ * not signed.
  *
  * Source: https://docs.docker.com/build/metadata/attestations/attestation-storage/
  */

@@ -1,4 +1,7 @@
-/** The layers below Skarab, which change only with Debian's packages: libraries and users for every image, and a shell for the default one. */
+/**
+ * The layers below Skarab, which change only with Debian's packages: libraries and users for every image, and a shell
+ * for the default one.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Entry } from '../archive.ts';

@@ -1,4 +1,6 @@
-/** The images of a release: for each variant, an OCI archive with one index of all architectures and their attestations. */
+/**
+ * The images of a release: for each variant, an OCI archive with one index of all architectures and their attestations.
+ */
 import { mkdtempDisposableSync } from 'node:fs';
 import { join } from 'node:path';
 import { PROGRAM } from '../../pack/published.ts';
@@ -32,7 +34,9 @@ const LAYERS_OF_DEBIAN: Readonly<Record<Variant, readonly string[]>> = {
   minimal: ['runtime'],
 };
 
-/** Writes the archives into `directory`. `executables` has the path of each target's file; all targets are for Linux. */
+/**
+ * Writes the archives into `directory`. `executables` has the path of each target's file; all targets are for Linux.
+ */
 export async function buildImages(
   executables: ReadonlyMap<Target, string>,
   directory: string,

@@ -108,7 +108,9 @@ export class OciLayout {
     return this.addJson(mediaType, { schemaVersion: 2, mediaType, manifests }, manifests);
   }
 
-  /** Writes an archive with one image or index, and the blobs that it needs. `name` is such as `localhost/skarab:1.0.0`. */
+  /**
+   * Writes an archive with one image or index, and the blobs that it needs. `name` is such as `localhost/skarab:1.0.0`.
+   */
   async writeArchive(path: string, name: string, top: Descriptor): Promise<void> {
     // containerd and Docker read the first name, podman and skopeo the second.
     const annotations = { 'io.containerd.image.name': name, 'org.opencontainers.image.ref.name': name };

@@ -17,7 +17,10 @@ const HOME = 'opt/kafka';
 const EXECUTABLE = `${HOME}/bin/skarab`;
 const VOLUMES = ['etc/kafka/secrets', 'mnt/shared/config', 'var/lib/kafka/data'];
 
-/** The directories that the user may write to, as in apache/kafka. So may the group root, to which OpenShift's random users belong. */
+/**
+ * The directories that the user may write to, as in apache/kafka. So may the group root, to which OpenShift's random
+ * users belong.
+ */
 const WRITABLE = [
   ...VOLUMES,
   HOME,

@@ -11,7 +11,8 @@ property() { sed -n "s/^$1=//p" "$config" | tail -n 1; }
 # Strimzi limits /tmp to 5 MiB, and Kubernetes evicts a pod that uses more.
 export NODE_DISABLE_COMPILE_CACHE=1
 
-# Both kinds of Strimzi's metricsConfig are scraped at port 9404. Without metrics, only the readiness probe needs the server.
+# Both kinds of Strimzi's metricsConfig are scraped at port 9404. Without metrics, only the readiness probe needs the
+# server.
 if [ "${KAFKA_JMX_EXPORTER_ENABLED:-}" = true ] || [ "$(property prometheus.metrics.reporter.listener.enable)" = true ]; then
   export SKARAB_METRICS_ADDR=${SKARAB_METRICS_ADDR:-:9404}
 fi
@@ -22,7 +23,8 @@ echo "${SKARAB_METRICS_ADDR##*:}" >/tmp/readiness.port
 /opt/kafka/bin/kafka-storage.sh format --ignore-formatted --config "$config" \
   --cluster-id="$(cat "$mounted/cluster.id")" --release-version="$(cat "$mounted/metadata.version")"
 
-# When the metadata log is assigned to another JBOD volume, it moves there with the node's votes. After a crash, these steps can be repeated.
+# When the metadata log is assigned to another JBOD volume, it moves there with the node's votes. After a crash, these
+# steps can be repeated.
 wanted=$(property metadata.log.dir)
 for found in /var/lib/kafka/data*/"kafka-log$(property node.id)"; do
   if [ -z "$wanted" ] || [ ! -d "$found/__cluster_metadata-0" ] || [ "$found" -ef "$wanted" ]; then continue; fi

@@ -9,16 +9,21 @@ export interface ClientErrorOptions {
 }
 
 /**
- * The error that calls of the client reject with, except for invalid settings (`ConfigError`) and calls in the wrong state (`StateError`).
+ * The error that calls of the client reject with, except for invalid settings (`ConfigError`) and calls in the wrong
+ * state (`StateError`).
  *
- * Match on `code`. It is the name of a Kafka error, such as TOPIC_AUTHORIZATION_FAILED, or of a connection failure, such as REFUSED.
+ * Match on `code`. It is the name of a Kafka error, such as TOPIC_AUTHORIZATION_FAILED, or of a connection failure,
+ * such as REFUSED.
  */
 export class ClientError extends KafkaError {
   /** The name is `ClientError` for all subclasses too. Use `code` to distinguish failures. */
   override readonly name = 'ClientError';
   /** Whether the transaction must be aborted. The producer can then begin another one. */
   readonly abortable: boolean;
-  /** Whether the client has become unusable. Create a new client only if that is safe: a fenced producer has already been replaced by another. */
+  /**
+   * Whether the client has become unusable. Create a new client only if that is safe: a fenced producer has already
+   * been replaced by another.
+   */
   readonly fatal: boolean;
 
   /** Creates an error that is neither retriable, abortable nor fatal, unless `options` say so. */
@@ -49,7 +54,10 @@ const ADVICE: Readonly<Record<string, string>> = {
   INVALID_PRODUCER_EPOCH: 'the transaction may have taken longer than transactionTimeoutMs',
 };
 
-/** Returns whether an error is a `KafkaError`. It also recognizes errors from other published Skarab packages, which bundle their own copy of the class. */
+/**
+ * Returns whether an error is a `KafkaError`. It also recognizes errors from other published Skarab packages, which
+ * bundle their own copy of the class.
+ */
 function isKafkaError(error: unknown): error is KafkaError {
   if (error instanceof KafkaError) return true;
   const { code, retriable } = (error ?? {}) as Partial<KafkaError>;

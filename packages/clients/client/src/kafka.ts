@@ -13,7 +13,8 @@ import { createShareConsumer } from './share/create-share-consumer.ts';
 import type { ShareConsumer, ShareConsumerOptions } from './share/share-consumer.ts';
 
 /**
- * A Kafka cluster, from which you create producers, consumers and admin clients. Each client opens its own connections on its first call, and must be closed.
+ * A Kafka cluster, from which you create producers, consumers and admin clients. Each client opens its own connections
+ * on its first call, and must be closed.
  *
  * @example
  * const kafka = new Kafka({ bootstrapServers: 'localhost:9092' });

@@ -1,6 +1,7 @@
 /**
- * Calls every method of `Admin` against one broker, and returns what they have resolved or rejected with, one call per line. `admin-transcript.txt`
- * contains the lines for JVM Kafka. To record it again: `npm test -- --record packages/clients/client/test/admin.jvm`.
+ * Calls every method of `Admin` against one broker, and returns what they have resolved or rejected with, one call per
+ * line. `admin-transcript.txt` contains the lines for JVM Kafka. To record it again:
+ * `npm test -- --record packages/clients/client/test/admin.jvm`.
  */
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -28,7 +29,10 @@ async function untilFound(find: () => Promise<readonly unknown[]>): Promise<void
   await until(async () => (await find()).length > 0);
 }
 
-/** JVM Kafka responds to a change before its broker has applied it. The broker applies changes in order, and ACLs last, so a new ACL marks the end. */
+/**
+ * JVM Kafka responds to a change before its broker has applied it. The broker applies changes in order, and ACLs last,
+ * so a new ACL marks the end.
+ */
 async function untilApplied(admin: Admin): Promise<void> {
   const marker = { resourceType: 'GROUP', resourceName: randomUUID(), principal: 'User:x', operation: 'READ' } as const;
   await admin.createAcls(marker);

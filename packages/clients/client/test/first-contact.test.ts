@@ -1,4 +1,7 @@
-/** What applications are told if their clients cannot reach the cluster, and that a later outage does not end their loops. */
+/**
+ * What applications are told if their clients cannot reach the cluster, and that a later outage does not end their
+ * loops.
+ */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';

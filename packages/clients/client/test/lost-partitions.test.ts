@@ -1,4 +1,7 @@
-/** Commits during rebalances, and of a consumer whose partitions have been with another member meanwhile: they must not move the group back. */
+/**
+ * Commits during rebalances, and of a consumer whose partitions have been with another member meanwhile: they must not
+ * move the group back.
+ */
 import assert from 'node:assert/strict';
 import { type ConsumerOptions, Kafka } from '@skarab/client';
 import { Scene, take } from '@skarab/client/testing';
@@ -90,7 +93,8 @@ testWithFaults('a consumer commits while its group waits for a member that has c
   await until(() => broker.faults.pending.length === 0);
   await survivor.commit([{ ...survivor.assignment[0]!, offset: 1 }], { timeoutMs: limitMs(1000) });
 
-  // The coordinator may begin the next generation while a commit is on its way, and the response to JoinGroup may arrive later than the error.
+  // The coordinator may begin the next generation while a commit is on its way, and the response to JoinGroup may
+  // arrive later than the error.
   broker.faults.fail('OffsetCommit', 'ILLEGAL_GENERATION');
   await survivor.commit([{ ...survivor.assignment[0]!, offset: 1 }], { timeoutMs: limitMs(1000) });
   assert.equal(added.assignment.length, 0);

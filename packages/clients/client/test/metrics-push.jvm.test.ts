@@ -22,7 +22,10 @@ import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
 
 const JAVA_FILE = fileURLToPath(new URL('java/PushedMetrics.java', import.meta.url));
 
-/** Resolves once the broker requests these metrics of all clients, ten times a second. A client that asks earlier waits five minutes. */
+/**
+ * Resolves once the broker requests these metrics of all clients, ten times a second. A client that asks earlier waits
+ * five minutes.
+ */
 async function subscribe({ bootstrapServers, port }: BrokerProcess): Promise<void> {
   const configs = {
     metrics: 'org.apache.kafka.producer.record.,org.apache.kafka.producer.node.',

@@ -1,4 +1,7 @@
-/** Mistakes that types prevent, and ways of reading that they do not, which once lost or duplicated records without an error. */
+/**
+ * Mistakes that types prevent, and ways of reading that they do not, which once lost or duplicated records without an
+ * error.
+ */
 import assert from 'node:assert/strict';
 import { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';

@@ -1,4 +1,7 @@
-/** Validates arguments from plain JavaScript. The error messages are those of kafkajs, because applications match on them. */
+/**
+ * Validates arguments from plain JavaScript. The error messages are those of kafkajs, because applications match on
+ * them.
+ */
 import { KafkaJSNonRetriableError } from './errors.ts';
 
 /** @throws KafkaJSNonRetriableError with `message` unless the condition is true. */

@@ -1,5 +1,6 @@
 /**
- * The cluster as one producer, consumer or admin client sees it: the client that does the work, and metadata in the form of kafkajs.
+ * The cluster as one producer, consumer or admin client sees it: the client that does the work, and metadata in the
+ * form of kafkajs.
  */
 
 import { type Clock, keepingAlive } from '@skarab/base';
@@ -111,7 +112,10 @@ export class Cluster implements AssignerCluster {
     }
   }
 
-  /** Fails the pending calls of `connect`. Call this as soon as the application calls `disconnect`, so that `disconnect` takes precedence over an earlier `connect`. */
+  /**
+   * Fails the pending calls of `connect`. Call this as soon as the application calls `disconnect`, so that `disconnect`
+   * takes precedence over an earlier `connect`.
+   */
   cancelConnects(): void {
     this.#cancellations++;
   }

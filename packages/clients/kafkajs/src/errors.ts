@@ -50,7 +50,10 @@ export interface ProtocolFailure {
   readonly cause?: Error | undefined;
 }
 
-/** An error code that a broker has returned. `code` is its number, and `type` its name, such as `TOPIC_AUTHORIZATION_FAILED`. */
+/**
+ * An error code that a broker has returned. `code` is its number, and `type` its name, such as
+ * `TOPIC_AUTHORIZATION_FAILED`.
+ */
 export class KafkaJSProtocolError extends KafkaJSError {
   override name = 'KafkaJSProtocolError';
   readonly type: string;
@@ -74,7 +77,10 @@ export interface KafkaJSOffsetOutOfRangeMetadata {
   partition: number;
 }
 
-/** The error of kafkajs for an offset that is not in the log. This package never throws it, and exports it for code that names it. */
+/**
+ * The error of kafkajs for an offset that is not in the log. This package never throws it, and exports it for code that
+ * names it.
+ */
 export class KafkaJSOffsetOutOfRange extends KafkaJSProtocolError {
   override name = 'KafkaJSOffsetOutOfRange';
   readonly topic: string;
@@ -90,7 +96,10 @@ export class KafkaJSOffsetOutOfRange extends KafkaJSProtocolError {
   }
 }
 
-/** The error of kafkajs for a member that must join again with an ID. This package never throws it, and exports it for code that names it. */
+/**
+ * The error of kafkajs for a member that must join again with an ID. This package never throws it, and exports it for
+ * code that names it.
+ */
 export class KafkaJSMemberIdRequired extends KafkaJSProtocolError {
   override name = 'KafkaJSMemberIdRequired';
   readonly memberId: string;
@@ -186,7 +195,10 @@ export interface KafkaJSTopicMetadataNotLoadedMetadata {
   topic: string;
 }
 
-/** The error of kafkajs for missing metadata of a topic. This package never throws it, and exports it for code that names it. */
+/**
+ * The error of kafkajs for missing metadata of a topic. This package never throws it, and exports it for code that
+ * names it.
+ */
 export class KafkaJSTopicMetadataNotLoaded extends KafkaJSMetadataNotLoaded {
   override name = 'KafkaJSTopicMetadataNotLoaded';
   readonly topic: string | undefined;
@@ -203,7 +215,10 @@ export interface KafkaJSStaleTopicMetadataAssignmentMetadata {
   unknownPartitions: PartitionMetadata[];
 }
 
-/** The error of kafkajs for an assignment with unknown partitions. This package never throws it, and exports it for code that names it. */
+/**
+ * The error of kafkajs for an assignment with unknown partitions. This package never throws it, and exports it for code
+ * that names it.
+ */
 export class KafkaJSStaleTopicMetadataAssignment extends KafkaJSError {
   override name = 'KafkaJSStaleTopicMetadataAssignment';
 
@@ -252,7 +267,9 @@ export class KafkaJSBrokerNotFound extends KafkaJSError {
   override name = 'KafkaJSBrokerNotFound';
 }
 
-/** The error of kafkajs for a truncated message. This package never throws it, and exports it for code that names it. */
+/**
+ * The error of kafkajs for a truncated message. This package never throws it, and exports it for code that names it.
+ */
 export class KafkaJSPartialMessageError extends KafkaJSNonRetriableError {
   override name = 'KafkaJSPartialMessageError';
 }
@@ -262,12 +279,18 @@ export class KafkaJSSASLAuthenticationError extends KafkaJSNonRetriableError {
   override name = 'KafkaJSSASLAuthenticationError';
 }
 
-/** The error of kafkajs for a group without a coordinator. This package never throws it, and exports it for code that names it. */
+/**
+ * The error of kafkajs for a group without a coordinator. This package never throws it, and exports it for code that
+ * names it.
+ */
 export class KafkaJSGroupCoordinatorNotFound extends KafkaJSNonRetriableError {
   override name = 'KafkaJSGroupCoordinatorNotFound';
 }
 
-/** The error of kafkajs for a feature that it lacks. This package never throws it, and exports it for code that names it. */
+/**
+ * The error of kafkajs for a feature that it lacks. This package never throws it, and exports it for code that names
+ * it.
+ */
 export class KafkaJSNotImplemented extends KafkaJSNonRetriableError {
   override name = 'KafkaJSNotImplemented';
 }
@@ -277,12 +300,18 @@ export class KafkaJSTimeout extends KafkaJSNonRetriableError {
   override name = 'KafkaJSTimeout';
 }
 
-/** The error of kafkajs for a lock that it could not acquire in time. This package never throws it, and exports it for code that names it. */
+/**
+ * The error of kafkajs for a lock that it could not acquire in time. This package never throws it, and exports it for
+ * code that names it.
+ */
 export class KafkaJSLockTimeout extends KafkaJSTimeout {
   override name = 'KafkaJSLockTimeout';
 }
 
-/** The error of kafkajs for an unexpected message format. This package never throws it, and exports it for code that names it. */
+/**
+ * The error of kafkajs for an unexpected message format. This package never throws it, and exports it for code that
+ * names it.
+ */
 export class KafkaJSUnsupportedMagicByteInMessageSet extends KafkaJSNonRetriableError {
   override name = 'KafkaJSUnsupportedMagicByteInMessageSet';
 }
@@ -316,10 +345,16 @@ export class KafkaJSInvariantViolation extends KafkaJSNonRetriableError {
   override name = 'KafkaJSInvariantViolation';
 }
 
-/** The error of kafkajs for a malformed varint. As in kafkajs, `name` is that of the base class. This package never throws it. */
+/**
+ * The error of kafkajs for a malformed varint. As in kafkajs, `name` is that of the base class. This package never
+ * throws it.
+ */
 export class KafkaJSInvalidVarIntError extends KafkaJSNonRetriableError {}
 
-/** The error of kafkajs for a malformed long. As in kafkajs, `name` is that of the base class. This package never throws it. */
+/**
+ * The error of kafkajs for a malformed long. As in kafkajs, `name` is that of the base class. This package never throws
+ * it.
+ */
 export class KafkaJSInvalidLongError extends KafkaJSNonRetriableError {}
 
 /** The failure of one topic in `createTopics`, inside a `KafkaJSAggregateError`. */
@@ -357,10 +392,16 @@ export class KafkaJSAggregateError extends Error {
   }
 }
 
-/** The error with which kafkajs restarts its fetchers. This package never throws it, and exports it for code that names it. */
+/**
+ * The error with which kafkajs restarts its fetchers. This package never throws it, and exports it for code that names
+ * it.
+ */
 export class KafkaJSFetcherRebalanceError extends Error {}
 
-/** The error of kafkajs for a consumer without brokers. This package never throws it, and exports it for code that names it. */
+/**
+ * The error of kafkajs for a consumer without brokers. This package never throws it, and exports it for code that names
+ * it.
+ */
 export class KafkaJSNoBrokerAvailableError extends KafkaJSError {
   override name = 'KafkaJSNoBrokerAvailableError';
 

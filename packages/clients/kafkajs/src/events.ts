@@ -40,7 +40,9 @@ export interface IMemberAssignment {
 export type ConnectEvent = InstrumentationEvent<null>;
 /** A client has disconnected. */
 export type DisconnectEvent = InstrumentationEvent<null>;
-/** A broker has responded to a request. `duration` is in milliseconds, and `size` is the size of the response in bytes. */
+/**
+ * A broker has responded to a request. `duration` is in milliseconds, and `size` is the size of the response in bytes.
+ */
 export type RequestEvent = InstrumentationEvent<SentRequest & { duration: number; size: number }>;
 /** A request has timed out. */
 export type RequestTimeoutEvent = InstrumentationEvent<SentRequest>;

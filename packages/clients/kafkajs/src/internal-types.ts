@@ -1,5 +1,6 @@
 /**
- * Types that kafkajs exports for its own connections. No call of its public API returns them, but declarations and test doubles of applications name them.
+ * Types that kafkajs exports for its own connections. No call of its public API returns them, but declarations and test
+ * doubles of applications name them.
  */
 import type { PartitionMetadata } from './partition-metadata.ts';
 

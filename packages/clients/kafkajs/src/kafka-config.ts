@@ -100,7 +100,10 @@ function checkedBrokers(brokers: string[]): string[] {
   return brokers;
 }
 
-/** Converts the option `sasl`. Only its field `mechanism` decides which mechanism is used, because applications leave the fields of other mechanisms in the object. */
+/**
+ * Converts the option `sasl`. Only its field `mechanism` decides which mechanism is used, because applications leave
+ * the fields of other mechanisms in the object.
+ */
 function saslOptions(sasl: SASLOptions | Mechanism, logger: Logger): SaslOptions {
   const given = sasl as Partial<Mechanism & AwsCredentials & Record<'username' | 'password', string>> & {
     oauthBearerProvider?: () => Promise<OauthbearerProviderResponse>;

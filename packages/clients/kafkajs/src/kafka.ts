@@ -24,14 +24,18 @@ import { createProducer, type Producer, type ProducerConfig } from './producer/p
  */
 export class Client {
   /**
-   * The functions that create producers and consumers. The published package loads them from separate files, so that tracing libraries can wrap them there.
+   * The functions that create producers and consumers. The published package loads them from separate files, so that
+   * tracing libraries can wrap them there.
    * @internal
    */
   static readonly factories = { createProducer, createConsumer };
   readonly #config: KafkaConfig;
   readonly #logger: Logger;
   readonly #members = new LocalMembers();
-  /** The brokers that any client has seen. A later client uses them to find the cluster after the brokers in the option `brokers` have left. */
+  /**
+   * The brokers that any client has seen. A later client uses them to find the cluster after the brokers in the option
+   * `brokers` have left.
+   */
   readonly #seen: SeenBrokers = { addresses: [] };
 
   /** Stores the options. It does not connect yet. */

@@ -31,7 +31,10 @@ const INTEGERS: Readonly<Record<string, number>> = {
 /** The options for which kafkajs reads 0 as "no limit" or as the default. */
 const UNSET_IF_ZERO = new Set(['connectionTimeout', 'maxInFlightRequests', 'requestTimeout']);
 
-/** Drops options that are null, and numeric options that are not numbers. Rounds the other numeric options, even if given as strings, into their range. */
+/**
+ * Drops options that are null, and numeric options that are not numbers. Rounds the other numeric options, even if
+ * given as strings, into their range.
+ */
 export function lenient<Options extends object>(options: Options | null | undefined): Options {
   const result: Record<string, unknown> = {};
   for (const [name, given] of Object.entries(options ?? {})) {
@@ -43,7 +46,8 @@ export function lenient<Options extends object>(options: Options | null | undefi
 }
 
 function integerOf(name: string, given: unknown): number | undefined {
-  // kafkajs encodes any value that is not a number as 0. For `acks: 'all'`, that would lose messages, so use the option's default instead.
+  // kafkajs encodes any value that is not a number as 0. For `acks: 'all'`, that would lose messages, so use the
+  // option's default instead.
   const value = given === '' ? Number.NaN : Math.round(Number(given));
   if (Number.isNaN(value) || (value === 0 && UNSET_IF_ZERO.has(name))) return undefined;
   return Math.min(Math.max(value, INTEGERS[name]!), MAX_INT);

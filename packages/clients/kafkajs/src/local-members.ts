@@ -1,4 +1,6 @@
-/** Tracks the running consumers of one `Kafka` object, so that its producers can commit their offsets in transactions. */
+/**
+ * Tracks the running consumers of one `Kafka` object, so that its producers can commit their offsets in transactions.
+ */
 import type { GroupMetadata, OffsetToCommit } from '@skarab/client';
 
 export interface LocalMember {
@@ -19,9 +21,11 @@ export class LocalMembers {
   }
 
   /**
-   * Returns the group membership to send with a transaction's offsets. The coordinator uses it to reject the offsets of a former member.
+   * Returns the group membership to send with a transaction's offsets. The coordinator uses it to reject the offsets of
+   * a former member.
    *
-   * If several local consumers are in the group, it is unknown which of them has read the transaction's input. The result then has only the group's ID.
+   * If several local consumers are in the group, it is unknown which of them has read the transaction's input. The
+   * result then has only the group's ID.
    */
   membershipOf(groupId: string): GroupMetadata {
     const members = this.#of(groupId);

@@ -48,7 +48,8 @@ function observedSocket(socket: SocketChannel, requests: ObservedRequests): Sock
       if (first !== undefined && first.length >= REQUEST_HEADER_BYTES) {
         const header = Buffer.from(first.buffer, first.byteOffset, REQUEST_HEADER_BYTES);
         const apiKey = header.readInt16BE(4);
-        // A Produce request with acks=0 has no response. The client waits for its bytes to be written instead, so `onWritten` identifies such a request.
+        // A Produce request with acks=0 has no response. The client waits for its bytes to be written instead, so
+        // `onWritten` identifies such a request.
         const hasResponse = apiKey !== ApiKey.PRODUCE || onWritten === undefined;
         if (hasResponse) requests.onSent(header.readInt32BE(8), apiKey, header.readInt16BE(6));
       }

@@ -1,7 +1,8 @@
 /**
  * The requests of one connection, and the events that describe them to the application.
  *
- * A broker processes one request of a connection at a time. The event REQUEST_QUEUE_SIZE counts the requests that wait behind the request being processed.
+ * A broker processes one request of a connection at a time. The event REQUEST_QUEUE_SIZE counts the requests that wait
+ * behind the request being processed.
  */
 import type { Address } from '@skarab/connections';
 import { ApiKey, apiInfo } from '@skarab/protocol';

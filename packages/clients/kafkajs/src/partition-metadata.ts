@@ -1,6 +1,8 @@
 /** What kafkajs reports about partitions and brokers. */
 
-/** The leader, replicas and in-sync replicas of a partition, as broker IDs. `leader` is -1 if the partition has none. */
+/**
+ * The leader, replicas and in-sync replicas of a partition, as broker IDs. `leader` is -1 if the partition has none.
+ */
 export interface PartitionMetadata {
   partitionErrorCode: number;
   partitionId: number;
@@ -10,7 +12,9 @@ export interface PartitionMetadata {
   offlineReplicas?: number[];
 }
 
-/** What assigners can learn about the cluster. kafkajs calls this type `Cluster`, and also has its connections in it. */
+/**
+ * What assigners can learn about the cluster. kafkajs calls this type `Cluster`, and also has its connections in it.
+ */
 export interface AssignerCluster {
   /** Returns the partitions of a topic from the cached metadata, without a request. */
   findTopicPartitionMetadata(topic: string): PartitionMetadata[];

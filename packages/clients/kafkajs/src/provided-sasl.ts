@@ -1,7 +1,8 @@
 /**
  * Runs kafkajs authentication providers, for SASL mechanisms that the client does not implement.
  *
- * A provider pushes its messages to the broker with `saslAuthenticate`, whereas the client pulls each message from its `SaslClient`. This file bridges the two. In both directions, kafkajs prefixes each message with its length.
+ * A provider pushes its messages to the broker with `saslAuthenticate`, whereas the client pulls each message from its
+ * `SaslClient`. This file bridges the two. In both directions, kafkajs prefixes each message with its length.
  */
 import { Buffer } from 'node:buffer';
 import type { SaslClient, SaslClientExchange } from '@skarab/client';
@@ -9,7 +10,10 @@ import type { Address } from '@skarab/connections';
 import type { Logger } from './logger.ts';
 import { translatedError } from './translated-error.ts';
 
-/** One step of a custom authentication: how to encode the request, and how to read the response. Both messages begin with their length in 4 bytes. */
+/**
+ * One step of a custom authentication: how to encode the request, and how to read the response. Both messages begin
+ * with their length in 4 bytes.
+ */
 export interface SaslAuthenticateArgs<Result> {
   request: { encode: () => Buffer | Promise<Buffer> };
   response?: { decode: (rawResponse: Buffer) => Buffer | Promise<Buffer>; parse: (data: Buffer) => Result };
@@ -55,7 +59,9 @@ export function providedSasl({ mechanism, authenticationProvider }: Mechanism, l
   };
 }
 
-/** The mechanism `AWS`, which needs a broker plugin. Its only message contains the credentials, separated by zero bytes. */
+/**
+ * The mechanism `AWS`, which needs a broker plugin. Its only message contains the credentials, separated by zero bytes.
+ */
 export function awsSasl(credentials: AwsCredentials): SaslClient {
   const { authorizationIdentity, accessKeyId, secretAccessKey, sessionToken = '' } = credentials;
   const message = Buffer.from([authorizationIdentity, accessKeyId, secretAccessKey, sessionToken].join('\0'));
@@ -76,7 +82,10 @@ class ProvidedExchange implements SaslClientExchange {
   #next = Promise.withResolvers<Buffer>();
   /** The broker's response to the provider's last message. */
   #response: PromiseWithResolvers<Buffer> | undefined;
-  /** Settles when the provider's `authenticate` does, which may be before the broker has responded. Undefined before the provider starts. */
+  /**
+   * Settles when the provider's `authenticate` does, which may be before the broker has responded. Undefined before the
+   * provider starts.
+   */
   #ended: Promise<undefined> | undefined;
 
   constructor(provider: Mechanism['authenticationProvider'], address: Address, logger: Logger) {

@@ -28,7 +28,10 @@ export function resolvedRetry(options: RetryOptions | undefined): ResolvedRetry 
   return { ...(process.env['NODE_ENV'] === 'test' ? TEST_DEFAULTS : DEFAULTS), ...options };
 }
 
-/** The longest pause of the underlying client. It is short, because it also applies to the metadata requests that find new leaders. */
+/**
+ * The longest pause of the underlying client. It is short, because it also applies to the metadata requests that find
+ * new leaders.
+ */
 const MAX_BACKOFF_MS = 1000;
 
 /** Returns the backoff settings for the underlying client. */

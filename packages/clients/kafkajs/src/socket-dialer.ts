@@ -5,7 +5,10 @@ import { isIP, type Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import type { Dialer } from '@skarab/connections';
 
-/** What a socket factory receives. It must call `onConnect` once the socket is connected. `ssl` is undefined without TLS. */
+/**
+ * What a socket factory receives. It must call `onConnect` once the socket is connected. `ssl` is undefined without
+ * TLS.
+ */
 export interface ISocketFactoryArgs {
   host: string;
   port: number;

@@ -38,7 +38,10 @@ const OLD_TEXTS: Readonly<Record<number, string>> = {
   69: 'The group id was not found',
 };
 
-/** As in kafkajs, the message depends only on the code. `details` is what the broker or the client has said, and becomes the `cause`. */
+/**
+ * As in kafkajs, the message depends only on the code. `details` is what the broker or the client has said, and becomes
+ * the `cause`.
+ */
 export function protocolFailure(errorCode: ErrorCode, details?: Error | string | null): ProtocolFailure {
   const type = OLD_NAMES[errorCode] ?? errorName(errorCode);
   return {

@@ -14,8 +14,9 @@ export const kafkajs = createRequire(import.meta.url)('kafkajs') as Library;
 export const ours: Library = adapter as unknown as Library;
 
 /**
- * Opens a socket that reports no end once kafkajs has closed it. After a quick restart, kafkajs would take that for the end of its new connection. If it is
- * joining a group then, it leaves a member behind, and waits for that member's session to expire.
+ * Opens a socket that reports no end once kafkajs has closed it. After a quick restart, kafkajs would take that for the
+ * end of its new connection. If it is joining a group then, it leaves a member behind, and waits for that member's
+ * session to expire.
  */
 const quietlyEndingSocket: ISocketFactory = ({ host, port, onConnect }) => {
   const socket = connect({ host, port }, onConnect);

@@ -7,7 +7,10 @@ import { kafkajs, type Library, openLibrary, ours } from './libraries.ts';
 const SENDS = 20;
 const MESSAGES_PER_SEND = 10;
 
-/** Sends messages, each time after `disturb` and until it returns false, and compares what was acknowledged with what is stored. */
+/**
+ * Sends messages, each time after `disturb` and until it returns false, and compares what was acknowledged with what is
+ * stored.
+ */
 async function sendDisturbed(
   cluster: AnyCluster,
   library: Library,

@@ -1,4 +1,7 @@
-/** Every public method of every handle in every state, as docs/client/states.md describes them. A new method fails these tests until it is listed. */
+/**
+ * Every public method of every handle in every state, as docs/client/states.md describes them. A new method fails these
+ * tests until it is listed.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FAST_GROUPS } from '@skarab/client/testing';

@@ -9,7 +9,10 @@ import { SchemaSerde, type SerdeOptions } from './schema-serde.ts';
 
 /** The options of `avro`. */
 export interface AvroOptions extends SerdeOptions {
-  /** The schema with which records are written, and into which records of other versions are resolved. By default, each record is read with its own schema. */
+  /**
+   * The schema with which records are written, and into which records of other versions are resolved. By default, each
+   * record is read with its own schema.
+   */
   readonly schema?: string | object | undefined;
   /** Schemas in the registry whose types the schema uses. */
   readonly references?: readonly SchemaReference[] | undefined;
@@ -18,7 +21,8 @@ export interface AvroOptions extends SerdeOptions {
 }
 
 /**
- * Returns a serde for Avro's binary encoding, in the wire format of Confluent's serializers. The type `T` is not checked against the schema.
+ * Returns a serde for Avro's binary encoding, in the wire format of Confluent's serializers. The type `T` is not
+ * checked against the schema.
  *
  * @example
  * const schema = { type: 'record', name: 'Order', fields: [{ name: 'product', type: 'string' }] };

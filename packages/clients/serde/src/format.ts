@@ -1,4 +1,7 @@
-/** The building blocks with which other packages of this repository implement their own serdes. This entry point is not published. */
+/**
+ * The building blocks with which other packages of this repository implement their own serdes. This entry point is not
+ * published.
+ */
 import type { AvroType, JsonNode } from '@skarab/schemas';
 import { defaultValue } from './core/avro/avro-defaults.ts';
 import { avroWriter } from './core/avro/avro-writer.ts';

@@ -1,7 +1,8 @@
 /**
  * Converts keys and values of records to JSON and back, for programs that do not know the schemas, such as gateways.
  *
- * Avro has the form of its JSON encoding, Protobuf that of its JSON mapping. Long integers keep all digits; see `parseExactJson`.
+ * Avro has the form of its JSON encoding, Protobuf that of its JSON mapping. Long integers keep all digits; see
+ * `parseExactJson`.
  */
 import { Buffer } from 'node:buffer';
 import { withinCpuTime } from '@skarab/base';
@@ -37,7 +38,10 @@ const MAX_PREPARED = 1000;
 /** The JSON Schema keywords whose validation time can grow much faster than the size of the value. */
 const SLOW_KEYWORDS = /"(pattern|patternProperties|uniqueItems|\$\w*[rR]ef)":/;
 const MAX_CHECK_MS = 500;
-/** The shorter time limit that applies once a check against a schema has timed out, so that repeated attempts cannot starve other work. */
+/**
+ * The shorter time limit that applies once a check against a schema has timed out, so that repeated attempts cannot
+ * starve other work.
+ */
 const MAX_LATER_CHECK_MS = 20;
 
 /** The options of `JsonCodec`. */
@@ -56,8 +60,8 @@ export interface JsonCodecOptions {
 }
 
 /**
- * Converts keys and values between JSON and their serialized form, for programs that do not know the schemas in advance, such as gateways. Avro uses its JSON
- * encoding, and Protobuf its JSON mapping.
+ * Converts keys and values between JSON and their serialized form, for programs that do not know the schemas in
+ * advance, such as gateways. Avro uses its JSON encoding, and Protobuf its JSON mapping.
  */
 export class JsonCodec {
   readonly #registry: SchemaRegistry;
@@ -91,8 +95,8 @@ export class JsonCodec {
   }
 
   /**
-   * Decodes a key or value to JSON. `header` is the record's schema header, if it has one. `subject`, such as `orders-value`, decides in which context the ID
-   * is looked up.
+   * Decodes a key or value to JSON. `header` is the record's schema header, if it has one. `subject`, such as
+   * `orders-value`, decides in which context the ID is looked up.
    *
    * @throws RegistryError
    * @throws SerializationError
@@ -118,7 +122,10 @@ export class JsonCodec {
   }
 }
 
-/** Returns the cache key of a registered schema. The ID alone is not enough, because an ID is unique only within its registry context. */
+/**
+ * Returns the cache key of a registered schema. The ID alone is not enough, because an ID is unique only within its
+ * registry context.
+ */
 function keyOf({ id, guid, subject }: RegisteredSchema): string {
   return `${id} ${guid ?? ''} ${contextPrefixOf(subject)}`;
 }
@@ -155,7 +162,10 @@ async function payloadWriter(schema: ParsedSchema, id: number, isReadable: boole
   };
 }
 
-/** Returns a validator with a time limit. Schema and value may both be untrusted, and a pattern such as `(a+)+$` takes minutes on a short string. */
+/**
+ * Returns a validator with a time limit. Schema and value may both be untrusted, and a pattern such as `(a+)+$` takes
+ * minutes on a short string.
+ */
 async function limitedValidator(schema: JsonSchema): Promise<Validator> {
   const check = await jsonValidator(schema);
   if (!SLOW_KEYWORDS.test(JSON.stringify(jsonValueOf(schema.root)))) return check;

@@ -12,12 +12,16 @@ export interface JsonSchemaOptions extends SerdeOptions {
   readonly schema?: string | object | undefined;
   /** Schemas in the registry that a `$ref` refers to. */
   readonly references?: readonly SchemaReference[] | undefined;
-  /** Which values are validated: those that are written, `all` (also those that are read, against their writer's schema), or none. Default: `written`. */
+  /**
+   * Which values are validated: those that are written, `all` (also those that are read, against their writer's
+   * schema), or none. Default: `written`.
+   */
   readonly validate?: 'written' | 'all' | 'none' | undefined;
 }
 
 /**
- * Returns a serde for JSON with a JSON Schema, in the wire format of Confluent's serializers. The type `T` is not checked against the schema.
+ * Returns a serde for JSON with a JSON Schema, in the wire format of Confluent's serializers. The type `T` is not
+ * checked against the schema.
  *
  * @example
  * const schema = { type: 'object', properties: { product: { type: 'string' } }, required: ['product'] };

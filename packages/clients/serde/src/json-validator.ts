@@ -49,7 +49,8 @@ export async function jsonValidator(schema: JsonSchema): Promise<Validator> {
   let validate: ValidateFunction;
   try {
     const plain = plainJsonSchema(schema);
-    // Ajv's option `ownProperties` makes validation slower, so it is set only if the schema names a property that all objects inherit.
+    // Ajv's option `ownProperties` makes validation slower, so it is set only if the schema names a property that all
+    // objects inherit.
     const ajv = new Ajv2020({ ...OPTIONS, ownProperties: INHERITED.test(JSON.stringify(plain)) });
     for (const definition of KEYWORDS)
       ajv.removeKeyword(definition.keyword).addKeyword({ ...definition, errors: false });

@@ -20,7 +20,10 @@ export interface ProtoOptions extends SerdeOptions {
   readonly schema?: string | undefined;
   /** Files in the registry that the schema imports, by their path. */
   readonly references?: readonly SchemaReference[] | undefined;
-  /** The full name of the message. By default, the schema's first message is written, and each record is read as the message that it names. */
+  /**
+   * The full name of the message. By default, the schema's first message is written, and each record is read as the
+   * message that it names.
+   */
   readonly message?: string | undefined;
 }
 
@@ -28,7 +31,8 @@ export interface ProtoOptions extends SerdeOptions {
 export interface ProtobufSerde<In, Out> extends Serializer<In>, Deserializer<Out>, Pick<Serde<Out>, 'prepareTopic'> {}
 
 /**
- * Returns a serde for Protobuf messages of @bufbuild/protobuf, in the wire format of Confluent's serializers. It writes plain objects too.
+ * Returns a serde for Protobuf messages of @bufbuild/protobuf, in the wire format of Confluent's serializers. It writes
+ * plain objects too.
  *
  * @example
  * const producer = kafka.producer({ value: protobuf({ registry, message: OrderSchema }) });
@@ -128,7 +132,10 @@ function writerOf(message: DescMessage, indexes: readonly number[]) {
   };
 }
 
-/** Returns a reader for `own`. If the type of a field has changed, it reads each record with both schemas, and fails if a value differs. */
+/**
+ * Returns a reader for `own`. If the type of a field has changed, it reads each record with both schemas, and fails if
+ * a value differs.
+ */
 function resolvingReader(written: DescMessage, own: DescMessage): PayloadReader<Message> {
   const read = readerOf(own);
   if (!hasChangedFields(written, own)) return read;
@@ -144,7 +151,10 @@ function resolvingReader(written: DescMessage, own: DescMessage): PayloadReader<
 
 const LARGE_SIZE = 1 << 20;
 
-/** Returns a reader that copies the payload if necessary. Bytes fields and unknown fields are views, which would keep the whole response in memory. */
+/**
+ * Returns a reader that copies the payload if necessary. Bytes fields and unknown fields are views, which would keep
+ * the whole response in memory.
+ */
 function readerOf(message: DescMessage): PayloadReader<Message> {
   const { fromBinary, ScalarType } = protobufRuntime();
   const readCopy: PayloadReader<Message> = (bytes, at) => {
@@ -153,7 +163,8 @@ function readerOf(message: DescMessage): PayloadReader<Message> {
   };
   if (message.fields.some((field) => field.message !== undefined || field.scalar === ScalarType.BYTES)) return readCopy;
   return (bytes, at) => {
-    // In a message without nested messages, only a large payload can exceed the limit on the decoded size, so small payloads need no check.
+    // In a message without nested messages, only a large payload can exceed the limit on the decoded size, so small
+    // payloads need no check.
     if (bytes.length > LARGE_SIZE) return readCopy(bytes, at);
     const found = fromBinary(message, new Uint8Array(bytes.buffer, bytes.byteOffset + at, bytes.length - at));
     return found.$unknown === undefined ? found : readCopy(bytes, at);

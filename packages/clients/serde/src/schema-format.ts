@@ -16,14 +16,23 @@ export type PayloadReader<Out> = (bytes: Uint8Array, at: number) => Out;
 export interface SchemaFormat<In, Out> {
   /** The full name of the message, if the application has chosen one. Otherwise, the schema's own name applies. */
   readonly name?: string | undefined;
-  /** True if `reader` uses generated code, and so needs no application schema. Reading then skips the call of `definition`, which would register the schema's imports. */
+  /**
+   * True if `reader` uses generated code, and so needs no application schema. Reading then skips the call of
+   * `definition`, which would register the schema's imports.
+   */
   readonly hasGeneratedCode?: boolean;
-  /** Returns the application's schema, or undefined if it has none. Registers its imports if necessary, under subjects that begin with `contextPrefix`. */
+  /**
+   * Returns the application's schema, or undefined if it has none. Registers its imports if necessary, under subjects
+   * that begin with `contextPrefix`.
+   */
   definition(contextPrefix: string): Promise<SchemaDefinition | undefined>;
   writer(schema: ParsedSchema): PayloadWriter<In> | Promise<PayloadWriter<In>>;
   /** Returns the reader for records that can be read without their schema; undefined if `reader` is needed. */
   readerWithoutSchema?(indexes: readonly number[]): PayloadReader<Out> | undefined;
-  /** Returns a reader for records of the schema `written`. `own` is the application's schema. `indexes` is empty for Avro and JSON Schema. */
+  /**
+   * Returns a reader for records of the schema `written`. `own` is the application's schema. `indexes` is empty for
+   * Avro and JSON Schema.
+   */
   reader(
     written: ParsedSchema,
     own: ParsedSchema | undefined,

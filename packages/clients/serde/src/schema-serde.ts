@@ -26,15 +26,24 @@ export interface SerdeOptions {
   readonly registry: SchemaRegistry;
   /** How the subject of a schema is named. Default: `topic`. */
   readonly subject?: SubjectNames | SubjectNameStrategy | undefined;
-  /** Whether to register the schema when it is first used. If false, the subject must already have the schema. Default: true. */
+  /**
+   * Whether to register the schema when it is first used. If false, the subject must already have the schema. Default:
+   * true.
+   */
   readonly autoRegister?: boolean | undefined;
   /** Writes with the latest schema of the subject. Default: false. */
   readonly useLatest?: boolean | undefined;
   /** Writes with the schema that has this ID. */
   readonly schemaId?: number | undefined;
-  /** Whether the registry normalizes the schema, so that it matches even if attributes are in another order. Default: false. */
+  /**
+   * Whether the registry normalizes the schema, so that it matches even if attributes are in another order. Default:
+   * false.
+   */
   readonly normalize?: boolean | undefined;
-  /** Where records name their schema. Readers understand both. `header` needs release 8 of the registry. Default: `payload`. */
+  /**
+   * Where records name their schema. Readers understand both. `header` needs release 8 of the registry. Default:
+   * `payload`.
+   */
   readonly schemaIn?: 'payload' | 'header' | undefined;
 }
 
@@ -47,7 +56,10 @@ interface TopicWriter<In> {
   readonly untilMs: number;
 }
 
-/** The readers of one topic, keyed by `keyOf`. Each topic has its own readers, because the subjects of two topics may be in different registry contexts, where the same ID means different schemas. */
+/**
+ * The readers of one topic, keyed by `keyOf`. Each topic has its own readers, because the subjects of two topics may be
+ * in different registry contexts, where the same ID means different schemas.
+ */
 interface TopicReaders<Out> {
   readonly readers: LoadingCache<number | string, PayloadReader<Out>>;
   /** The error of each schema that cannot be used. */
@@ -56,7 +68,10 @@ interface TopicReaders<Out> {
 
 /** How many writers, and how many readers per topic, a serde keeps. */
 const MAX_PREPARED = 1000;
-/** The readers of up to this many topics are cached. One fetch may span many topics, whose readers are needed until their records are read. */
+/**
+ * The readers of up to this many topics are cached. One fetch may span many topics, whose readers are needed until
+ * their records are read.
+ */
 const MAX_READ_TOPICS = 100_000;
 const NO_PREFIX = new Uint8Array(0);
 
@@ -70,7 +85,10 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
   readonly #valueReaders = new LoadingCache<string, TopicReaders<Out>>(MAX_READ_TOPICS);
   /** Lets topics with the same schema share a reader. */
   readonly #compiled = new LoadingCache<string, PayloadReader<Out>>(MAX_PREPARED);
-  /** The writers of topics that must serialize synchronously, keyed by `nameOf`. An expired writer stays in use until its successor is loaded. */
+  /**
+   * The writers of topics that must serialize synchronously, keyed by `nameOf`. An expired writer stays in use until
+   * its successor is loaded.
+   */
   readonly #pinned = new Map<string, TopicWriter<In>>();
   /** The topics that are read without `prepare`, by `nameOf`. */
   readonly #readBack = new Set<string>();
@@ -212,7 +230,10 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
     return (typeof subject === 'string' ? SUBJECT_NAMES[subject] : subject)(context, name);
   }
 
-  /** Returns the subject if it can be named before the schema is known, or undefined if the strategy needs the schema's name. */
+  /**
+   * Returns the subject if it can be named before the schema is known, or undefined if the strategy needs the schema's
+   * name.
+   */
   #subjectWithout(context: SerdeContext, name = this.#format.name): string | undefined {
     try {
       return this.#subjectOf(context, name);
@@ -224,7 +245,8 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
   /**
    * Returns the subject with which to look up a schema ID.
    *
-   * The subject name strategy may need a schema name that is not known yet. The strategy is then called with an empty name, and only the registry context of its result is returned.
+   * The subject name strategy may need a schema name that is not known yet. The strategy is then called with an empty
+   * name, and only the registry context of its result is returned.
    */
   async #likelySubject(context: SerdeContext): Promise<string | undefined> {
     if (this.#options.subject === undefined || this.#options.subject === 'topic')
@@ -253,8 +275,10 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
   /**
    * Loads the reader for a schema. There are two kinds of failure:
    *
-   * - A failure that concerns only this schema is reported later, by `deserialize`. The consumer can then skip the record.
-   * - Any other failure, such as a missing permission, rejects the promise. It makes all records unreadable, so an application that skips unreadable records would lose all of them.
+   * - A failure that concerns only this schema is reported later, by `deserialize`. The consumer can then skip the
+   *   record.
+   * - Any other failure, such as a missing permission, rejects the promise. It makes all records unreadable, so an
+   *   application that skips unreadable records would lose all of them.
    */
   async #openReader(context: SerdeContext, tag: SchemaTag): Promise<void> {
     const { registry } = this.#options;
@@ -288,7 +312,10 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
 
 const nameOf = ({ topic, isKey }: SerdeContext): string => `${topic}/${isKey}`;
 
-/** Returns the cache key of a schema tag. The key is usually just the schema's ID or GUID, because building a string for each record is slow. A longer key is needed only if the tag names a Protobuf message other than the first. */
+/**
+ * Returns the cache key of a schema tag. The key is usually just the schema's ID or GUID, because building a string for
+ * each record is slow. A longer key is needed only if the tag names a Protobuf message other than the first.
+ */
 function keyOf({ schema, indexes }: SchemaTag): number | string {
   const isFirst = indexes.length === 0 || (indexes.length === 1 && indexes[0] === 0);
   return isFirst ? schema : `${schema}/${indexes.join('.')}`;

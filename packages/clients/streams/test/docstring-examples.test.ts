@@ -24,7 +24,10 @@ const examples = readdirSync(DSL).flatMap((file): Example[] => {
   }));
 });
 
-/** Writes a project with one module per example, and returns its directory. It is inside the repository, where tsc finds Node's types. */
+/**
+ * Writes a project with one module per example, and returns its directory. It is inside the repository, where tsc finds
+ * Node's types.
+ */
 function writeProject(t: TestContext): string {
   mkdirSync(join(ROOT, '.cache'), { recursive: true });
   const directory = mkdtempSync(join(ROOT, '.cache/dsl-examples-'));

@@ -20,7 +20,9 @@ export interface Product {
   title: string;
 }
 
-/** Returns a new topology with some sources. Their topics have a prefix, so that an example may declare `orders` itself. */
+/**
+ * Returns a new topology with some sources. Their topics have a prefix, so that an example may declare `orders` itself.
+ */
 export function createFixtures() {
   const app = new Topology();
   const topicOf = <Value>(name: string) => topic(`fixture-${name}`, { key: text, value: json<Value>() });

@@ -1,5 +1,6 @@
 /**
- * `npm run bench`: runs each scenario on all systems alternately. Progress goes to stderr, tables to stdout, and all results to a JSON file.
+ * `npm run bench`: runs each scenario on all systems alternately. Progress goes to stderr, tables to stdout, and all
+ * results to a JSON file.
  *
  * The file is written after every scenario, so an interrupted benchmark keeps its results. Exit code 1 if a run failed.
  */
@@ -130,7 +131,10 @@ class Bench {
   }
 }
 
-/** Returns the program of a benchmark that lives outside this package, because it uses the test harnesses, which a package cannot import. */
+/**
+ * Returns the program of a benchmark that lives outside this package, because it uses the test harnesses, which a
+ * package cannot import.
+ */
 function externalProgram(options: BenchOptions): string | undefined {
   const { measuresConnect, measuresStreams, measuresTiering, measuresImages } = options;
   if (options.measuresConsole) return consoleProgram;

@@ -16,9 +16,11 @@ class WatchedPromise<Value> extends Promise<Value> {
 }
 
 /**
- * Resolves with the first SIGINT or SIGTERM. A second signal exits the process at once. The first signal also exits at once, unless the program waits for this promise or `isService` is set.
+ * Resolves with the first SIGINT or SIGTERM. A second signal exits the process at once. The first signal also exits at
+ * once, unless the program waits for this promise or `isService` is set.
  *
- * The process must exit explicitly. In a container, it may be the first process (PID 1), for which signals have no default action.
+ * The process must exit explicitly. In a container, it may be the first process (PID 1), for which signals have no
+ * default action.
  */
 export function endRequest(isService: boolean): Promise<string> {
   const requested: WatchedPromise<string> = new WatchedPromise((resolve) => {

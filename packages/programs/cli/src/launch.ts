@@ -2,8 +2,9 @@
 /**
  * Starts the published program with the Node flags of bin/skarab.
  *
- * The flags cannot be in the shebang line, because BusyBox's `env`, which Alpine Linux uses, does not pass arguments on. This file must use syntax that
- * old versions of Node can parse, so that the program can tell their users which version it requires.
+ * The flags cannot be in the shebang line, because BusyBox's `env`, which Alpine Linux uses, does not pass arguments
+ * on. This file must use syntax that old versions of Node can parse, so that the program can tell their users which
+ * version it requires.
  */
 import { fileURLToPath } from 'node:url';
 

@@ -1,8 +1,9 @@
 /**
- * The process: chooses the program, handles signals and sets the exit code. Everything else is in functions that tests can call.
+ * The process: chooses the program, handles signals and sets the exit code. Everything else is in functions that tests
+ * can call.
  *
- * The scripts in bin/ run `main.ts kafka-storage …`, `main.ts kafka-topics …` and so on; any other arguments are for `skarab`.
- * bin/skarab and, in a published package, launch.ts start it with the same Node flags.
+ * The scripts in bin/ run `main.ts kafka-storage …`, `main.ts kafka-topics …` and so on; any other arguments are for
+ * `skarab`. bin/skarab and, in a published package, launch.ts start it with the same Node flags.
  * Commands load the server's packages on demand, and Node caches the compiled code between starts.
  */
 
@@ -19,7 +20,8 @@ import { loadStartNode } from './node/load-on-demand.ts';
 
 enablePrivateCompileCache();
 process.on('uncaughtException', (error) => {
-  // Leave the error to the node's own listener (uncaught-errors.ts) if there is one. A running node usually survives the error.
+  // Leave the error to the node's own listener (uncaught-errors.ts) if there is one. A running node usually survives
+  // the error.
   if (process.listenerCount('uncaughtException') > 1) return;
   reportFault(error, process.stderr);
   process.exit(1);
@@ -28,7 +30,10 @@ process.on('uncaughtException', (error) => {
 const isConnectScript = (name: string | undefined): boolean =>
   name === 'connect-distributed' || name === 'connect-standalone' || name === 'connect-mirror-maker';
 
-/** Returns the command that a link to the single executable stands for, such as `kafka-topics` for `bin/kafka-topics.sh`, or nothing. */
+/**
+ * Returns the command that a link to the single executable stands for, such as `kafka-topics` for
+ * `bin/kafka-topics.sh`, or nothing.
+ */
 function commandOfLink(path: string): string[] {
   const name = /([^\\/]*?)(\.sh|\.exe)?$/.exec(path)![1]!;
   return name === 'kafka-server-start' || isConnectScript(name) || Object.hasOwn(KAFKA_TOOLS, name) ? [name] : [];
@@ -93,12 +98,14 @@ async function* readLines({ prompt, complete }: Dialog = { prompt: '', complete:
   }
 }
 
-// Keep the process alive with this timer. Other timers, such as those between connection attempts, do not keep it alive.
+// Keep the process alive with this timer. Other timers, such as those between connection attempts, do not keep it
+// alive.
 setInterval(() => {}, 2 ** 31 - 1);
 const args = [...commandOfLink(process.argv0), ...process.argv.slice(2)];
 const [name, ...rest] = args;
 const isService = SERVICES.includes(name ?? '') || isConnectScript(name);
-// Without a listener, SIGHUP kills the process. A service gets SIGHUP when its terminal is closed, even with nohup. It may also get SIGHUP from log rotation while it is still starting.
+// Without a listener, SIGHUP kills the process. A service gets SIGHUP when its terminal is closed, even with nohup. It
+// may also get SIGHUP from log rotation while it is still starting.
 if (isService) process.on('SIGHUP', () => {});
 const endRequested = endRequest(isService || name === 'dev');
 const program = await chooseProgram(name);

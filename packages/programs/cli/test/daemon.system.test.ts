@@ -1,6 +1,6 @@
 /**
- * Runs a node in the background with Kafka's scripts: -daemon, its log files, SIGHUP after a rotation, and kafka-server-stop.sh. A socket stands in for
- * systemd.
+ * Runs a node in the background with Kafka's scripts: -daemon, its log files, SIGHUP after a rotation, and
+ * kafka-server-stop.sh. A socket stands in for systemd.
  */
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';

@@ -1,4 +1,7 @@
-/** Compares all tools with the JVM's. To compare only some: `node --test packages/programs/cli/test/comparisons/topics.ts`. */
+/**
+ * Compares all tools with the JVM's. To compare only some:
+ * `node --test packages/programs/cli/test/comparisons/topics.ts`.
+ */
 import './comparisons/client-tools.ts';
 import './comparisons/cluster-tools.ts';
 import './comparisons/configs.ts';

@@ -1,4 +1,7 @@
-/** Preloaded into a program (`node --import`), this prints what the program has loaded when it exits, as JSON on standard error. */
+/**
+ * Preloaded into a program (`node --import`), this prints what the program has loaded when it exits, as JSON on
+ * standard error.
+ */
 import { isAscii } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { registerHooks } from 'node:module';

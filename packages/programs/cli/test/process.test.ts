@@ -15,8 +15,8 @@ import { assertFasterThan } from '../../../../tests/harness/time-limits.ts';
 const bin = join(dirname(fileURLToPath(import.meta.url)), '../../../..', 'bin');
 
 /**
- * Starts a script and waits for `ready` in its output. `end` sends a signal and resolves with the exit code. If `isHungUp`, each output before `ready`
- * is followed by SIGHUP.
+ * Starts a script and waits for `ready` in its output. `end` sends a signal and resolves with the exit code. If
+ * `isHungUp`, each output before `ready` is followed by SIGHUP.
  */
 async function start(
   t: TestContext,

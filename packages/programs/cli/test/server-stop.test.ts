@@ -1,4 +1,7 @@
-/** Which of several nodes kafka-server-stop.sh stops. Sleeping processes stand in for them, and a script for `ps`, so that other nodes are safe. */
+/**
+ * Which of several nodes kafka-server-stop.sh stops. Sleeping processes stand in for them, and a script for `ps`, so
+ * that other nodes are safe.
+ */
 import assert from 'node:assert/strict';
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,7 +21,10 @@ const COMMANDS = [
   'bin/kafka-server-start.sh',
 ];
 
-/** Starts a broker with ID 1, a controller with ID 2, and a node with both roles and ID 3; returns how to stop some of them. */
+/**
+ * Starts a broker with ID 1, a controller with ID 2, and a node with both roles and ID 3; returns how to stop some of
+ * them.
+ */
 function startNodes(t: TestContext) {
   const directory = mkdtempSync(join(tmpdir(), 'server-stop-'));
   const nodes = new Map<number, ChildProcess>();

@@ -1,4 +1,7 @@
-/** Commands must start quickly. Their time depends on the machine, so this checks what takes it: the modules that they load. */
+/**
+ * Commands must start quickly. Their time depends on the machine, so this checks what takes it: the modules that they
+ * load.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';

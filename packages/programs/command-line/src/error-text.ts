@@ -1,7 +1,8 @@
 /**
  * Describes errors for people. An expected error needs only its message.
  *
- * For a bug, the description also has the stack, shortened to one line. The line keeps the function names and positions, because nothing else is useful in the stack of a bundled program.
+ * For a bug, the description also has the stack, shortened to one line. The line keeps the function names and
+ * positions, because nothing else is useful in the stack of a bundled program.
  */
 import { AssertionError, KafkaError } from '@skarab/base';
 
@@ -15,7 +16,10 @@ export function errorText(error: unknown): string {
   return isExpected(error) ? error.message : `${error.name}: ${error.message}`;
 }
 
-/** Returns `in read (skarab.mjs:3:71) < load (skarab.mjs:3:99) < …` for a bug or for the text of a stack; undefined for an expected error. */
+/**
+ * Returns `in read (skarab.mjs:3:71) < load (skarab.mjs:3:99) < …` for a bug or for the text of a stack; undefined for
+ * an expected error.
+ */
 export function errorPlace(error: unknown): string | undefined {
   if (error instanceof Error && isExpected(error)) return undefined;
   const stack = error instanceof Error ? (error.stack ?? '') : String(error);
@@ -26,7 +30,9 @@ export function errorPlace(error: unknown): string | undefined {
   return `in ${frames.map((frame) => frame.replace(/(?:file:\/\/)?\/[^()]*\//, '')).join(' < ')}`;
 }
 
-/** Returns the lines of a stack trace that are stack frames if `areFrames` is true, and otherwise the remaining lines. */
+/**
+ * Returns the lines of a stack trace that are stack frames if `areFrames` is true, and otherwise the remaining lines.
+ */
 function linesOf(stack: string, areFrames: boolean): string[] {
   return stack.split('\n').filter((line) => line.startsWith(FRAME) === areFrames);
 }

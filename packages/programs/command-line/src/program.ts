@@ -1,5 +1,6 @@
 /**
- * The type of the programs in this package: functions of arguments and environment that write text and return an exit code.
+ * The type of the programs in this package: functions of arguments and environment that write text and return an exit
+ * code.
  *
  * main.ts connects a program to the process; tests call it directly and read its output.
  */
@@ -12,7 +13,10 @@ export interface ProgramContext {
   readonly stderr: Output;
   /** Reads the lines of standard input. */
   readonly readLines: (dialog?: Dialog) => AsyncIterable<string>;
-  /** Resolves with the name of the signal that asks the program to stop. A program that does not wait for this is ended by the signal. */
+  /**
+   * Resolves with the name of the signal that asks the program to stop. A program that does not wait for this is ended
+   * by the signal.
+   */
   readonly endRequested: Promise<string>;
   /** Registers a listener for SIGHUP, which then no longer ends the process. */
   readonly onHangup: (listener: () => void) => void;

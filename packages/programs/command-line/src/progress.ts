@@ -10,7 +10,8 @@ const BAR_WIDTH = 20;
 const CLEAR_LINE = '\r\x1b[K';
 
 /**
- * On a terminal, progress is one line that is redrawn. Elsewhere it is a line every ten seconds, so that logs stay short.
+ * On a terminal, progress is one line that is redrawn. Elsewhere it is a line every ten seconds, so that logs stay
+ * short.
  *
  * @example
  * const progress = new Progress(stderr);
@@ -39,7 +40,10 @@ export class Progress {
     this.#output.write(`[${timeText(this.#elapsedMs).padStart(6)}] ${text}\n`);
   }
 
-  /** Shows that `done` of `total` items are done, and estimates the time left. Most calls print nothing, so it may be called for every item. */
+  /**
+   * Shows that `done` of `total` items are done, and estimates the time left. Most calls print nothing, so it may be
+   * called for every item.
+   */
   update(what: string, done: number, total: number): void {
     const elapsedMs = this.#elapsedMs;
     if (elapsedMs < this.#nextUpdateMs) return;

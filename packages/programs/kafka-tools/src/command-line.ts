@@ -1,7 +1,9 @@
 /**
- * The command line of Kafka's tools with subcommands, with the same error texts and similar usage lines. This file does no I/O.
+ * The command line of Kafka's tools with subcommands, with the same error texts and similar usage lines. This file does
+ * no I/O.
  *
- * Accepts `--name value`, `--name=value`, `-x value`, `-x=value`, `-xvalue`, and unambiguous prefixes of long names. Source: argparse4j.
+ * Accepts `--name value`, `--name=value`, `-x value`, `-x=value`, `-xvalue`, and unambiguous prefixes of long
+ * names. Source: argparse4j.
  */
 import { StateError } from '@skarab/base';
 import { UsageError } from '@skarab/command-line';
@@ -215,7 +217,9 @@ export function commandLineHelp(line: CommandLine, command: string | undefined):
   return [`${usage}\n${help}\n`, commands.join(''), rows.join('')].filter(Boolean).join('\n');
 }
 
-/** Returns the options for the usage line. That line is part of Kafka's error messages, so it omits Skarab's `--json`. */
+/**
+ * Returns the options for the usage line. That line is part of Kafka's error messages, so it omits Skarab's `--json`.
+ */
 function placeholders(options: ToolOptions): string[] {
   const entries = Object.entries(options).filter(([name]) => name !== 'json');
   return entries.map(([name, { value, required, group }], index) => {

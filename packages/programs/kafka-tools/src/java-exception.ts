@@ -8,7 +8,10 @@ export function javaException(error: unknown): string | undefined {
   return code === 'ENOENT' && path !== undefined ? `java.nio.file.NoSuchFileException: ${path}` : undefined;
 }
 
-/** Returns the Java exception class for a configuration error. JVM Kafka checks some rules with Scala's `require`, which throws a different exception than an invalid value does. */
+/**
+ * Returns the Java exception class for a configuration error. JVM Kafka checks some rules with Scala's `require`, which
+ * throws a different exception than an invalid value does.
+ */
 function classOf({ message }: ConfigError): string {
   const isRule = /^(?:requirement failed: |Error creating |group\.\S+ must )/.test(message);
   return isRule ? 'java.lang.IllegalArgumentException' : 'org.apache.kafka.common.config.ConfigException';

@@ -1,4 +1,7 @@
-/** `--json` of the tools whose results are not tables: programs get objects, and the text for people moves to standard error. */
+/**
+ * `--json` of the tools whose results are not tables: programs get objects, and the text for people moves to standard
+ * error.
+ */
 import type { Output } from '@skarab/command-line';
 
 export const JSON_RESULT_OPTION = {

@@ -1,8 +1,9 @@
 /**
- * Kafka's command-line tools. Each tool is both a command, such as `skarab topics`, and a script, such as `bin/kafka-topics.sh`.
+ * Kafka's command-line tools. Each tool is both a command, such as `skarab topics`, and a script, such as
+ * `bin/kafka-topics.sh`.
  *
- * The command and the script take the same options and print the same results. They differ in their help texts and failure output: the script behaves like JVM Kafka's script, and the command
- * like the other commands of `skarab`.
+ * The command and the script take the same options and print the same results. They differ in their help texts and
+ * failure output: the script behaves like JVM Kafka's script, and the command like the other commands of `skarab`.
  */
 import {
   type Command,
@@ -157,7 +158,10 @@ function parse(tool: KafkaTool, args: readonly string[]): ToolArguments {
   return line === undefined ? parseToolArguments(tool.options, args) : parseCommandLine(line, args);
 }
 
-/** Returns the command-line grammar of a tool, or undefined for a tool whose arguments `parseToolArguments` reads instead. */
+/**
+ * Returns the command-line grammar of a tool, or undefined for a tool whose arguments `parseToolArguments` reads
+ * instead.
+ */
 function commandLineOf({ name, intro, options, commands, words }: KafkaTool): CommandLine | undefined {
   if (commands === undefined && words === undefined) return undefined;
   return { script: `kafka-${name}`, intro, options, commands: commands ?? {}, ...(words && { words }) };

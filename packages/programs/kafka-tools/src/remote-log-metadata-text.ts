@@ -1,4 +1,7 @@
-/** Texts of the records in __remote_log_metadata, as Kafka's tools print them. Source: RemoteLogMetadataSerde and the classes that it returns. */
+/**
+ * Texts of the records in __remote_log_metadata, as Kafka's tools print them. Source: RemoteLogMetadataSerde and the
+ * classes that it returns.
+ */
 import { StateError, type Uuid } from '@skarab/base';
 import {
   decodeRemoteLogSegmentMetadataRecord,

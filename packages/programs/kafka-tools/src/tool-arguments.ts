@@ -24,7 +24,10 @@ export interface ToolOption {
   // The following fields are only for tools with subcommands.
   /** The letter of the short form. */
   readonly short?: string;
-  /** The name of a group of mutually exclusive options. At most one option of a group may be present, and exactly one if the options are required. */
+  /**
+   * The name of a group of mutually exclusive options. At most one option of a group may be present, and exactly one if
+   * the options are required.
+   */
   readonly group?: string;
   /** If the option is given several times, every value counts, not only the last one. */
   readonly isRepeatable?: true;
@@ -117,7 +120,8 @@ export function parseToolArguments<Name extends string>(
     if (dashes === undefined) continue;
 
     const option = known.get(name);
-    // Name only the first letter after a single dash, because Kafka's parser would read the word as a series of one-letter options.
+    // Name only the first letter after a single dash, because Kafka's parser would read the word as a series of
+    // one-letter options.
     if (option === undefined) throw new UsageError(`${dashes === '-' ? name[0] : name} is not a recognized option`);
 
     const given = getOrInsert(values, name, () => []);

@@ -1,4 +1,7 @@
-/** How tools select topics: a regular expression for the whole name, in which a comma means "or". Source: org.apache.kafka.tools.filter.TopicFilter. */
+/**
+ * How tools select topics: a regular expression for the whole name, in which a comma means "or". Source:
+ * org.apache.kafka.tools.filter.TopicFilter.
+ */
 
 import { StateError } from '@skarab/base';
 import { JavaPattern } from '@skarab/base/java-regex';

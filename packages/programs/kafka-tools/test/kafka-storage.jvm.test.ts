@@ -105,8 +105,8 @@ function writeConfigs(directory: string): void {
 }
 
 /**
- * Removes the expected differences: paths and random IDs, the order of directories (a hash map's in the JVM), the whitespace of error lines,
- * and stacks.
+ * Removes the expected differences: paths and random IDs, the order of directories (a hash map's in the JVM), the
+ * whitespace of error lines, and stacks.
  */
 function essence(text: string, directory: string): string {
   return text

@@ -1,4 +1,7 @@
-/** `kafka-replica-verification.sh` runs until it is stopped, so the comparison with the JVM's tool only covers its options. */
+/**
+ * `kafka-replica-verification.sh` runs until it is stopped, so the comparison with the JVM's tool only covers its
+ * options.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startCluster } from '@skarab/testing';

@@ -1,4 +1,7 @@
-/** Measures any cluster: produces to a new topic as fast as its leaders acknowledge, fetches those batches, and deletes the topic. */
+/**
+ * Measures any cluster: produces to a new topic as fast as its leaders acknowledge, fetches those batches, and deletes
+ * the topic.
+ */
 import { randomUuid, systemRandom } from '@skarab/base';
 import type { Address, ClientConnection } from '@skarab/connections';
 import {

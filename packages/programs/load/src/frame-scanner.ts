@@ -1,6 +1,6 @@
 /**
- * Finds frames in a byte stream and keeps only the length and the first few bytes of each, which is all that a load generator reads.
- * Large responses are not copied.
+ * Finds frames in a byte stream and keeps only the length and the first few bytes of each, which is all that a load
+ * generator reads. Large responses are not copied.
  */
 import { Buffer } from 'node:buffer';
 
@@ -14,7 +14,10 @@ export class FrameScanner {
   /** Size of the current frame including its length field; infinite until the length field is complete. */
   #total = Number.POSITIVE_INFINITY;
 
-  /** `onFrame` receives the first `headBytes` after the length field, in a buffer that the next frame overwrites, and the frame's length. */
+  /**
+   * `onFrame` receives the first `headBytes` after the length field, in a buffer that the next frame overwrites, and
+   * the frame's length.
+   */
   constructor(headBytes: number, onFrame: (head: Buffer, length: number) => void) {
     this.#head = Buffer.alloc(LENGTH_BYTES + headBytes);
     this.#onFrame = onFrame;

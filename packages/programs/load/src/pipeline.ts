@@ -1,8 +1,9 @@
 /**
  * One connection that keeps up to `window` ready-made requests in flight until the load ends.
  *
- * Each request has a slot. Responses arrive in the order of the requests, so the slots form a ring: the oldest request gets the next response and is sent again immediately.
- * The correlation ID, error codes and size of each response are checked; the first bad response ends the load.
+ * Each request has a slot. Responses arrive in the order of the requests, so the slots form a ring: the oldest request
+ * gets the next response and is sent again immediately. The correlation ID, error codes and size of each response are
+ * checked; the first bad response ends the load.
  */
 import type { Buffer } from 'node:buffer';
 import type { Address } from '@skarab/connections';

@@ -1,7 +1,9 @@
 /**
- * Replays pre-encoded produce or fetch requests over several connections, so that the bottleneck is the broker and not a client.
+ * Replays pre-encoded produce or fetch requests over several connections, so that the bottleneck is the broker and not
+ * a client.
  *
- * It checks the responses, but not the records in them. Slot s of connection c uses partition number (c × window + s) modulo n, among the n partitions that its broker leads.
+ * It checks the responses, but not the records in them. Slot s of connection c uses partition number (c × window + s)
+ * modulo n, among the n partitions that its broker leads.
  */
 import type { Address } from '@skarab/connections';
 import { PLAINTEXT, type Security } from './connect.ts';
@@ -80,7 +82,10 @@ export function rawProduce(options: RawLoadOptions, acks: number, marks: LoadMar
   return replay(options, batch.bytes.length, slotOf, marks);
 }
 
-/** Replays fetch requests. `rawProduce` must have filled each partition with `batchesPerPartition` batches of the same size. */
+/**
+ * Replays fetch requests. `rawProduce` must have filled each partition with `batchesPerPartition` batches of the same
+ * size.
+ */
 export function rawFetch(
   options: RawLoadOptions,
   batchesPerPartition: number,

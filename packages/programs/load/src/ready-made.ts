@@ -1,8 +1,9 @@
 /**
- * Encodes produce and fetch requests of one batch that are sent many times, and locates the error codes in their responses.
+ * Encodes produce and fetch requests of one batch that are sent many times, and locates the error codes in their
+ * responses.
  *
- * To find the position of a field, it encodes a message twice with different values, so it depends on no version's layout.
- * Responses arrive in the order of the requests, so a frame can always use the same correlation ID.
+ * To find the position of a field, it encodes a message twice with different values, so it depends on no version's
+ * layout. Responses arrive in the order of the requests, so a frame can always use the same correlation ID.
  */
 import { Buffer } from 'node:buffer';
 import {
@@ -58,7 +59,8 @@ export function buildReadyBatch(size: number, timestamp: number): ReadyBatch {
   while (builder.uncompressedSizeInBytes + builder.sizeOf(full) <= size) builder.append(full);
   if (builder.recordCount === 0) {
     const overhead = builder.uncompressedSizeInBytes + builder.sizeOf(record(0));
-    // Leave two bytes of room. With a longer value, the varint lengths of the value and of the record can each take a second byte.
+    // Leave two bytes of room. With a longer value, the varint lengths of the value and of the record can each take a
+    // second byte.
     builder.append(record(Math.max(0, size - overhead - 2)));
   }
   return { bytes: builder.build(), recordCount: builder.recordCount };
@@ -151,7 +153,10 @@ function encodeResponse<M>(key: number, version: number, encode: EncodeBody<M>, 
   return Buffer.concat(encodeResponseFrame(0, key, version, encode, message) as Uint8Array[]);
 }
 
-/** Returns the position of the error code, counted from after the length field. The frames `good` and `bad` have the error codes 0 and 1, so they differ in the code's low byte. */
+/**
+ * Returns the position of the error code, counted from after the length field. The frames `good` and `bad` have the
+ * error codes 0 and 1, so they differ in the code's low byte.
+ */
 const errorPosition = (good: Buffer, bad: Buffer): number => firstDifference(good, bad) - 1 - LENGTH_BYTES;
 
 /** Returns the first position at which two frames of equal length differ. */

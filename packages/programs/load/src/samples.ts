@@ -25,7 +25,10 @@ export class Samples {
     this.#isSorted = false;
   }
 
-  /** Returns the quantile by the nearest-rank rule, or NaN if there are no samples. For example, 0.99 gives the smallest sample that at least 99% of all samples do not exceed. */
+  /**
+   * Returns the quantile by the nearest-rank rule, or NaN if there are no samples. For example, 0.99 gives the smallest
+   * sample that at least 99% of all samples do not exceed.
+   */
   at(quantile: number): number {
     if (this.#count === 0) return Number.NaN;
     if (!this.#isSorted) this.#values.subarray(0, this.#count).sort();

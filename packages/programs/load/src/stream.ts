@@ -1,4 +1,7 @@
-/** Gives raw access to the bytes of a broker connection, once it is ready for requests. It bypasses the client, because a load generator must cost less than the broker that it measures. */
+/**
+ * Gives raw access to the bytes of a broker connection, once it is ready for requests. It bypasses the client, because
+ * a load generator must cost less than the broker that it measures.
+ */
 import { Buffer } from 'node:buffer';
 import { once } from 'node:events';
 import { createConnection } from 'node:net';

@@ -1,4 +1,7 @@
-/** Creates topics, waits until they are ready, and appends single records. It uses plain requests, because scenarios measure these steps, and a client's backoff would be measured too. */
+/**
+ * Creates topics, waits until they are ready, and appends single records. It uses plain requests, because scenarios
+ * measure these steps, and a client's backoff would be measured too.
+ */
 import type { Uuid } from '@skarab/base';
 import type { ClientConnection } from '@skarab/connections';
 import {
@@ -64,9 +67,11 @@ export async function createTopic(
 }
 
 /**
- * Waits until each of `numPartitions` partitions has a leader that serves fetches, and has all replicas in sync. Polls every `pollMs`.
+ * Waits until each of `numPartitions` partitions has a leader that serves fetches, and has all replicas in sync. Polls
+ * every `pollMs`.
  *
- * JVM Kafka publishes a leader in the metadata shortly before that leader serves requests. So with one node, this also checks that fetches succeed. In a cluster, it relies on the metadata, because `client` is connected to only one node.
+ * JVM Kafka publishes a leader in the metadata shortly before that leader serves requests. So with one node, this also
+ * checks that fetches succeed. In a cluster, it relies on the metadata, because `client` is connected to only one node.
  */
 export async function awaitLeaders(
   client: ClientConnection,
@@ -119,7 +124,10 @@ async function isServed(client: ClientConnection, topic: TopicName, indexes: rea
   return errorCode === ErrorCode.NONE && served.length === indexes.length;
 }
 
-/** Appends a small record to each partition, in one request with acks=all. Resolves with the partitions that have acknowledged it. */
+/**
+ * Appends a small record to each partition, in one request with acks=all. Resolves with the partitions that have
+ * acknowledged it.
+ */
 export async function append(
   client: ClientConnection,
   topic: TopicName,

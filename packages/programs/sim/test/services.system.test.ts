@@ -1,4 +1,7 @@
-/** Runs the workers of Kafka Connect and the replicator with random faults. `tools/mutate/rules.txt` has the rules that these runs must detect. */
+/**
+ * Runs the workers of Kafka Connect and the replicator with random faults. `tools/mutate/rules.txt` has the rules that
+ * these runs must detect.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { run, scenarioNamed } from '../src/index.ts';

@@ -1,9 +1,10 @@
 /**
- * Measures the cost of a broker in a test process: CPU time and resident memory of the import and of the first broker, then the times to
- * start, restart and close.
+ * Measures the cost of a broker in a test process: CPU time and resident memory of the import and of the first broker,
+ * then the times to start, restart and close.
  *
  * Usage: node packages/programs/testing/bench/main.ts [MODULE]
- *   MODULE  directory of the installed package; default: the sources, which take much longer to load because they are a thousand files
+ *   MODULE directory of the installed package; default: the sources, which take much longer to load because they are a
+ *   thousand files
  *
  * The first start includes the compilation of the code.
  */

@@ -1,5 +1,6 @@
 /**
- * The part of `KafkaContainer` from @testcontainers/kafka that most tests use, without Docker: replace the import, and existing set-up code works.
+ * The part of `KafkaContainer` from @testcontainers/kafka that most tests use, without Docker: replace the import, and
+ * existing set-up code works.
  */
 import { startBroker, type TestBroker } from './test-broker.ts';
 
@@ -7,7 +8,8 @@ import { startBroker, type TestBroker } from './test-broker.ts';
 const KAFKA_PORT = 9093;
 
 /**
- * Replaces `KafkaContainer` of @testcontainers/kafka with a broker in this process, so that existing set-up code works without Docker.
+ * Replaces `KafkaContainer` of @testcontainers/kafka with a broker in this process, so that existing set-up code works
+ * without Docker.
  *
  * @example
  * await using container = await new KafkaContainer().start();
@@ -41,7 +43,10 @@ export class KafkaContainer {
     return this;
   }
 
-  /** Sets configurations: `KAFKA_NUM_PARTITIONS` stands for `num.partitions`. Variables for the JVM and the image have no effect. */
+  /**
+   * Sets configurations: `KAFKA_NUM_PARTITIONS` stands for `num.partitions`. Variables for the JVM and the image have
+   * no effect.
+   */
   withEnvironment(environment: Readonly<Record<string, string>>): this {
     for (const [name, value] of Object.entries(environment)) {
       const [, config] = /^KAFKA_(.+)$/.exec(name) ?? [];
@@ -63,7 +68,10 @@ export class KafkaContainer {
 
 /** A running broker with the methods of a started container. `KafkaContainer.start()` returns it. */
 export class StartedKafkaContainer implements AsyncDisposable {
-  /** The underlying broker, for everything that a container cannot do: injecting faults, restarting, and inspecting messages. */
+  /**
+   * The underlying broker, for everything that a container cannot do: injecting faults, restarting, and inspecting
+   * messages.
+   */
   readonly broker: TestBroker;
 
   /** Use `KafkaContainer.start()` instead. */

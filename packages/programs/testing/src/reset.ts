@@ -1,7 +1,8 @@
 /**
  * Returns running brokers to their state after the start, through the same APIs that clients use.
  *
- * Transactions and share states are deleted with their internal topics. `__consumer_offsets` stays, so that consumers can stay in their groups.
+ * Transactions and share states are deleted with their internal topics. `__consumer_offsets` stays, so that consumers
+ * can stay in their groups.
  */
 import { sleep, systemClock } from '@skarab/base';
 import type { LocalClient } from '@skarab/broker';
@@ -59,13 +60,15 @@ export async function resetBrokers(brokers: LocalBrokers, initial: InitialState)
   } finally {
     for (const server of running) server.resume();
   }
-  // Wait for the groups again. Their consumers may reset to the end of the emptied partitions, and must do so before the next messages arrive.
+  // Wait for the groups again. Their consumers may reset to the end of the emptied partitions, and must do so before
+  // the next messages arrive.
   if (idle.size > 0) await idleGroups(brokers);
 }
 
 /**
- * Waits a moment until the consumers of all groups have consumed everything and wait for new messages. Returns the IDs of the groups that have become idle.
- * The consumers of an idle group notice immediately that a topic has been emptied. The consumers of other groups could skip new messages.
+ * Waits a moment until the consumers of all groups have consumed everything and wait for new messages. Returns the IDs
+ * of the groups that have become idle. The consumers of an idle group notice immediately that a topic has been emptied.
+ * The consumers of other groups could skip new messages.
  */
 async function idleGroups(brokers: LocalBrokers): Promise<ReadonlySet<string>> {
   const deadlineMs = systemClock.monotonicMs() + MAX_IDLE_WAIT_MS;
@@ -81,8 +84,8 @@ async function idleGroups(brokers: LocalBrokers): Promise<ReadonlySet<string>> {
 }
 
 /**
- * Deletes everything that is not in the `initial` metadata, and all records. Topics keep their IDs if they can, because @platformatic/kafka cannot
- * continue to consume a topic whose ID has changed.
+ * Deletes everything that is not in the `initial` metadata, and all records. Topics keep their IDs if they can,
+ * because @platformatic/kafka cannot continue to consume a topic whose ID has changed.
  */
 async function deleteEverything({ image, servers }: LocalBrokers, initial: MetadataImage): Promise<void> {
   const current = image();
@@ -128,7 +131,10 @@ async function deleteTopics(client: LocalClient, deleted: readonly TopicImage[])
   check((await client.call(deleteTopicsApi, newDeleteTopicsRequest({ timeoutMs: TIMEOUT_MS, topics })))!.responses);
 }
 
-/** Restores the dynamic configurations. Topic configurations need no restoring, because they are deleted with their topics. */
+/**
+ * Restores the dynamic configurations. Topic configurations need no restoring, because they are deleted with their
+ * topics.
+ */
 async function restoreConfigs(
   client: LocalClient,
   { configs }: MetadataImage,

@@ -1,5 +1,6 @@
 /**
- * The content of a broker's storage at one moment, from which other brokers can start. They recover it like files after a crash.
+ * The content of a broker's storage at one moment, from which other brokers can start. They recover it like files after
+ * a crash.
  */
 import type { MemoryStorage } from '@skarab/storage';
 

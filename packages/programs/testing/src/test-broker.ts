@@ -1,5 +1,6 @@
 /**
- * `startBroker()` runs a real broker inside the test process, on a free port and with its storage in memory. It works with any test runner.
+ * `startBroker()` runs a real broker inside the test process, on a free port and with its storage in memory. It works
+ * with any test runner.
  */
 
 import {
@@ -36,12 +37,19 @@ import { SCHEMA_REGISTRY, startTestService } from './test-service.ts';
 export interface StartBrokerOptions extends TestListener {
   /** Topics to create at start. A name alone stands for a topic with one partition. */
   readonly topics?: readonly (string | TestTopic)[];
-  /** Kafka's broker configurations by name. They override the defaults for tests, such as fast rebalances and one replica. */
+  /**
+   * Kafka's broker configurations by name. They override the defaults for tests, such as fast rebalances and one
+   * replica.
+   */
   readonly config?: Readonly<Record<string, string | number | boolean>>;
-  /** More listeners by name, for clients that reach this process by another address. Clients get the addresses of the listener they connect to. */
+  /**
+   * More listeners by name, for clients that reach this process by another address. Clients get the addresses of the
+   * listener they connect to.
+   */
   readonly listeners?: Readonly<Record<string, TestListener>>;
   /**
-   * Whether a topic that a client requests is created before the response, so that services can start in any order. If false, the client gets an error and must retry, as with Kafka. Default: true.
+   * Whether a topic that a client requests is created before the response, so that services can start in any order. If
+   * false, the client gets an error and must retry, as with Kafka. Default: true.
    *
    * To never create topics, set the configuration `auto.create.topics.enable` to false.
    */
@@ -50,7 +58,10 @@ export interface StartBrokerOptions extends TestListener {
   readonly schemaRegistry?: boolean;
   /** Receives the broker's log messages. Default: no logs. */
   readonly logger?: Logger;
-  /** Starts with the topics, messages, committed offsets and configurations of another broker; see `TestBroker.snapshot()`. */
+  /**
+   * Starts with the topics, messages, committed offsets and configurations of another broker; see
+   * `TestBroker.snapshot()`.
+   */
   readonly from?: BrokerSnapshot;
 }
 
@@ -196,8 +207,8 @@ export class TestBroker extends Inspector implements AsyncDisposable {
   }
 
   /**
-   * Returns a client of `@skarab/client` for this broker, which creates producers, consumers and admin clients. `options` are those of `new Kafka()`.
-   * Close what it creates.
+   * Returns a client of `@skarab/client` for this broker, which creates producers, consumers and admin clients.
+   * `options` are those of `new Kafka()`. Close what it creates.
    */
   client(options?: ClientOptions): Promise<Kafka> {
     return newClient(this, options);
@@ -206,9 +217,12 @@ export class TestBroker extends Inspector implements AsyncDisposable {
   /**
    * Returns the broker to its state after the start, within milliseconds.
    *
-   * The topics that it started with are empty again. Everything else that clients have created is gone, such as other topics, groups and their offsets, transactions, quotas, ACLs and dynamic configurations. Scripted faults and network faults are gone too.
+   * The topics that it started with are empty again. Everything else that clients have created is gone, such as other
+   * topics, groups and their offsets, transactions, quotas, ACLs and dynamic configurations. Scripted faults and
+   * network faults are gone too.
    *
-   * Clients stay connected, and consumers that wait for messages stay in their groups. A transactional producer must be started again.
+   * Clients stay connected, and consumers that wait for messages stay in their groups. A transactional producer must be
+   * started again.
    */
   reset(): Promise<void> {
     return this.#inTurn(async () => {
@@ -223,7 +237,11 @@ export class TestBroker extends Inspector implements AsyncDisposable {
     });
   }
 
-  /** Returns the present topics, messages, committed offsets and configurations. Pass the result to `startBroker({ from: snapshot })` to start any number of brokers with this content. The new brokers affect neither each other, nor the snapshot, nor this broker. */
+  /**
+   * Returns the present topics, messages, committed offsets and configurations. Pass the result to
+   * `startBroker({ from: snapshot })` to start any number of brokers with this content. The new brokers affect neither
+   * each other, nor the snapshot, nor this broker.
+   */
   async snapshot(): Promise<BrokerSnapshot> {
     this.#running();
     return takeSnapshot(this.#storage);
@@ -315,7 +333,8 @@ export class TestBroker extends Inspector implements AsyncDisposable {
 /**
  * Starts a broker in this process. If the start fails, nothing is left running.
  *
- * Close it to free its memory and port: write `await using`, or call `close()`. A broker that is still open does not keep the process alive.
+ * Close it to free its memory and port: write `await using`, or call `close()`. A broker that is still open does not
+ * keep the process alive.
  *
  * @example
  * await using broker = await startBroker({ topics: ['orders'] });

@@ -1,7 +1,8 @@
 /**
  * `startCluster()` runs several real brokers inside the test process, on free ports and with their storage in memory.
  *
- * The brokers replicate over loopback. They share one controller, which never fails, so that failures of a controller quorum cannot be tested here.
+ * The brokers replicate over loopback. They share one controller, which never fails, so that failures of a controller
+ * quorum cannot be tested here.
  */
 
 import { keepingAlive, type Logger, silentLogger } from '@skarab/base';
@@ -34,7 +35,10 @@ export interface StartClusterOptions {
   readonly brokers?: number;
   /** Topics to create at start. A name alone stands for a topic with one partition. */
   readonly topics?: readonly (string | ClusterTestTopic)[];
-  /** Kafka's broker configurations by name, for all brokers. They override the defaults for tests, which detect failures within two seconds. */
+  /**
+   * Kafka's broker configurations by name, for all brokers. They override the defaults for tests, which detect failures
+   * within two seconds.
+   */
   readonly config?: Readonly<Record<string, string | number | boolean>>;
   /** `broker.rack` of each broker, in the order of their IDs. */
   readonly racks?: readonly string[];
@@ -58,7 +62,10 @@ const OPTIONS = ['brokers', 'topics', 'config', 'racks', 'topicsOnDemand', 'logg
 /** Defaults for tests. A short cleanup interval aborts timed-out transactions soon. */
 const TEST_DEFAULTS = { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000' };
 
-/** Several real brokers inside the test process, which a test can kill, pause and disconnect. `startCluster()` returns it. */
+/**
+ * Several real brokers inside the test process, which a test can kill, pause and disconnect. `startCluster()` returns
+ * it.
+ */
 export class TestCluster extends Inspector implements AsyncDisposable {
   /** Scripted faults for the next requests, whichever broker receives them. */
   readonly faults: Faults;
@@ -155,7 +162,10 @@ export class TestCluster extends Inspector implements AsyncDisposable {
     await this.#whileOpen(() => this.#cluster.createTopic({ topic, partitions, configs, ...factor }));
   }
 
-  /** As `reset()` of a broker. Stopped brokers are not started, and brokers that are disconnected from each other stay so. */
+  /**
+   * As `reset()` of a broker. Stopped brokers are not started, and brokers that are disconnected from each other stay
+   * so.
+   */
   async reset(): Promise<void> {
     this.faults.clear();
     this.network.heal();
@@ -256,7 +266,10 @@ export class TestCluster extends Inspector implements AsyncDisposable {
     await Promise.all(inLongForm(this.#topics).map((topic) => this.createTopic(topic)));
   }
 
-  /** Runs an action, and rejects if the cluster closes meanwhile. Otherwise the action could wait forever and keep the process alive. */
+  /**
+   * Runs an action, and rejects if the cluster closes meanwhile. Otherwise the action could wait forever and keep the
+   * process alive.
+   */
   #whileOpen(action: () => Promise<void>): Promise<void> {
     return keepingAlive(() => Promise.race([this.#closed.promise, action()]));
   }
@@ -278,7 +291,8 @@ function serversOf({ brokers }: BrokerCluster): ReadonlyMap<number, BrokerServer
 /**
  * Starts several brokers in this process.
  *
- * Close them to free their memory and ports: write `await using`, or call `close()`. Brokers that are still open do not keep the process alive.
+ * Close them to free their memory and ports: write `await using`, or call `close()`. Brokers that are still open do not
+ * keep the process alive.
  *
  * @example
  * await using cluster = await startCluster({ brokers: 3, topics: ['orders'] });

@@ -1,4 +1,6 @@
-/** Skarab responds as JVM Kafka to every request of the scripts; whole responses are compared. See transcript/script.ts. */
+/**
+ * Skarab responds as JVM Kafka to every request of the scripts; whole responses are compared. See transcript/script.ts.
+ */
 // Needs bash, because it runs the scripts in bin/.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,4 +1,7 @@
-/** Every handler of both listeners checks the permissions of its client before it reads a file, calls a provider or changes anything. */
+/**
+ * Every handler of both listeners checks the permissions of its client before it reads a file, calls a provider or
+ * changes anything.
+ */
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { ApiKey, apiCodecs, apiInfo, ErrorCode, errorName } from '@skarab/protocol';

@@ -1,8 +1,9 @@
 /**
- * Misbehaving clients: garbage, partial frames, slow senders and readers, many idle connections, frames above the limit.
+ * Misbehaving clients: garbage, partial frames, slow senders and readers, many idle connections, frames above the
+ * limit.
  *
- * The broker closes such a connection with one log line, or waits if the bytes can still become a request. Other clients are served at the same
- * time, and memory does not grow.
+ * The broker closes such a connection with one log line, or waits if the bytes can still become a request. Other
+ * clients are served at the same time, and memory does not grow.
  */
 // Needs bash, because it runs the scripts in bin/.
 import assert from 'node:assert/strict';
@@ -152,7 +153,8 @@ test('serves a request of socket.request.max.bytes, and closes the connection on
       buildBatch({ records: [{ timestamp: 1, key: null, value: Buffer.alloc(length) }] });
     return batch(size - batch(size).byteLength + size);
   };
-  // The encoded request begins with its length, in four bytes. The length of the records takes two bytes more than that of null.
+  // The encoded request begins with its length, in four bytes. The length of the records takes two bytes more than that
+  // of null.
   const fits = client.encode(ApiKey.PRODUCE, 12, produce({ topic: 'limit', records: records(room + 2) })).bytes;
   assert.equal(fits.readInt32BE(0), MAX_REQUEST_BYTES);
   client.write(fits);
@@ -209,7 +211,8 @@ test('responds to pipelined requests in order', async () => {
 test('uses little memory for 1,000 idle connections, and releases it when they close', needsLinux, async (t) => {
   const crowd = async (): Promise<number> => {
     const clients: RawClient[] = [];
-    // Opens at most socket.listen.backlog.size connections at a time, because the kernel delays further ones by seconds.
+    // Opens at most socket.listen.backlog.size connections at a time, because the kernel delays further ones by
+    // seconds.
     while (clients.length < 1000) {
       const some = Array.from({ length: 40 }, () => RawClient.connect(broker.port));
       clients.push(...(await Promise.all(some)));

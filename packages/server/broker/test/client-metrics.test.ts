@@ -1,4 +1,7 @@
-/** Skarab and JVM Kafka respond alike to clients that push metrics (KIP-714), and advertise the same APIs when they accept them. */
+/**
+ * Skarab and JVM Kafka respond alike to clients that push metrics (KIP-714), and advertise the same APIs when they
+ * accept them.
+ */
 // Needs bash, because it runs the scripts in bin/.
 import assert from 'node:assert/strict';
 import { createServer } from 'node:http';

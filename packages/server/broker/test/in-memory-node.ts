@@ -1,4 +1,7 @@
-/** Runs a node in this process, by default with memory storage. It is configured like the brokers that other tests start as processes. */
+/**
+ * Runs a node in this process, by default with memory storage. It is configured like the brokers that other tests start
+ * as processes.
+ */
 import { randomUuid, silentLogger, systemClock, systemRandom } from '@skarab/base';
 import { KafkaNode, type KafkaNodeOptions } from '@skarab/broker';
 import { BrokerConfig } from '@skarab/config';
@@ -16,7 +19,10 @@ export interface InMemoryNode extends Target {
   stop(): Promise<void>;
 }
 
-/** Formats the storage if necessary, and starts a node on free ports. `dataDir` contains the log directories of `properties`. */
+/**
+ * Formats the storage if necessary, and starts a node on free ports. `dataDir` contains the log directories of
+ * `properties`.
+ */
 export async function startInMemoryNode(
   dataDir: string,
   properties: Readonly<Record<string, string>>,

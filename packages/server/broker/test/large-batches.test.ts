@@ -1,4 +1,7 @@
-/** Small batches that decompress to 100 MB are appended as by JVM Kafka, without blocking other clients or changing the order of a connection. */
+/**
+ * Small batches that decompress to 100 MB are appended as by JVM Kafka, without blocking other clients or changing the
+ * order of a connection.
+ */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { seededRandom } from '@skarab/base';

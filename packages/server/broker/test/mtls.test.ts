@@ -1,4 +1,6 @@
-/** Authentication by client certificates, and the authorization that follows from it, are the same with network threads. */
+/**
+ * Authentication by client certificates, and the authorization that follows from it, are the same with network threads.
+ */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { CertificateAuthority } from '@skarab/network/testing';

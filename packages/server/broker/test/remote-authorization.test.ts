@@ -1,4 +1,7 @@
-/** Requests have the same results if Open Policy Agent decides, although its decisions arrive after their handlers have begun. */
+/**
+ * Requests have the same results if Open Policy Agent decides, although its decisions arrive after their handlers have
+ * begun.
+ */
 // Needs bash, because it runs the scripts in bin/.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

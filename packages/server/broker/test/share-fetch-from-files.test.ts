@@ -1,5 +1,6 @@
 /**
- * A member of a share group fetches records that are not in memory: after a restart of the node, they are read from the files of the log.
+ * A member of a share group fetches records that are not in memory: after a restart of the node, they are read from the
+ * files of the log.
  *
  * Each read retains a file, which must be released exactly once.
  */

@@ -1,4 +1,6 @@
-/** A node with several cores moves TLS and the validation of compressed batches to threads, and clients notice nothing. */
+/**
+ * A node with several cores moves TLS and the validation of compressed batches to threads, and clients notice nothing.
+ */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';

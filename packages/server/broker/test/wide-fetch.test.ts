@@ -1,4 +1,7 @@
-/** Fetches of more partitions than the broker reads in one turn of the event loop. Only some of them can have records in one response. */
+/**
+ * Fetches of more partitions than the broker reads in one turn of the event loop. Only some of them can have records in
+ * one response.
+ */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import {
@@ -51,7 +54,10 @@ interface Session {
   readonly epoch: number;
 }
 
-/** Fetches partitions from offset 0 within a session. Returns the session for the next fetch, and the partitions with records. */
+/**
+ * Fetches partitions from offset 0 within a session. Returns the session for the next fetch, and the partitions with
+ * records.
+ */
 async function fetchWide(client: RawClient, requested: readonly number[], { id, epoch }: Session, maxWaitMs: number) {
   const partitions = requested.map((partition) =>
     newFetchRequestFetchPartition({ partition, partitionMaxBytes: 1_000_000 }),
@@ -85,7 +91,8 @@ test('returns records of a limited number of partitions, and of the others in th
   assert.equal(count, PARTITIONS, 'a full response contains all partitions');
   const seen = new Set(withRecords);
   assert.equal(seen.size, MAX_PARTITIONS_WITH_RECORDS);
-  // All fetch offsets stay 0. Partitions with records would return them again if they had not moved to the end of the session.
+  // All fetch offsets stay 0. Partitions with records would return them again if they had not moved to the end of the
+  // session.
   for (let fetches = 0; fetches < 2; fetches++) {
     ({ session, withRecords } = await fetchWide(reader, [], session, 0));
     for (const partition of withRecords) seen.add(partition);

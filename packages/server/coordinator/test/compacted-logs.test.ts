@@ -1,4 +1,7 @@
-/** A coordinator that loads a compacted log has the same groups as the one that wrote the log, whichever superseded records are gone. */
+/**
+ * A coordinator that loads a compacted log has the same groups as the one that wrote the log, whichever superseded
+ * records are gone.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';

@@ -1,5 +1,6 @@
 /**
- * Large groups: a rebalance of a thousand members and regular expressions over thousands of topics do not block the event loop.
+ * Large groups: a rebalance of a thousand members and regular expressions over thousands of topics do not block the
+ * event loop.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

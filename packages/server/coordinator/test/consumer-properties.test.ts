@@ -1,6 +1,6 @@
 /**
- * Random consumers, failures and coordinator changes: the state can be restored from the log alone, no partition has two owners, and every
- * request gets exactly one response.
+ * Random consumers, failures and coordinator changes: the state can be restored from the log alone, no partition has
+ * two owners, and every request gets exactly one response.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

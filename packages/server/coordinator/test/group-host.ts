@@ -1,5 +1,6 @@
 /**
- * The group coordinator's host for tests. It executes effects on in-memory logs and records all inputs with their effects.
+ * The group coordinator's host for tests. It executes effects on in-memory logs and records all inputs with their
+ * effects.
  *
  * Appends succeed and are committed immediately, unless the test calls `failNextAppend` or `holdCommits`.
  */

@@ -1,5 +1,6 @@
 /**
- * Random clients, failures and coordinator changes: the state can be restored from the log alone, and every request gets exactly one response.
+ * Random clients, failures and coordinator changes: the state can be restored from the log alone, and every request
+ * gets exactly one response.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,8 +1,8 @@
 /**
  * The commands of the transcripts: each sends a request or event to a GroupHost and prints the effects.
  *
- * A command is a verb, a group ID if needed, and `name=value` arguments. `client~1` abbreviates a member ID: the client ID and the number of
- * the generated UUID. `#n` is the token of the n-th request.
+ * A command is a verb, a group ID if needed, and `name=value` arguments. `client~1` abbreviates a member ID: the client
+ * ID and the number of the generated UUID. `#n` is the token of the n-th request.
  */
 import { Buffer } from 'node:buffer';
 import {
@@ -341,7 +341,10 @@ function describeEffects(effects: readonly GroupCoordinatorEffect[]): string[] {
   });
 }
 
-/** `t1:3`: a topic with three partitions. `t1:3/r1+r2`: with replicas in two racks. `t1:3#2`: with the topic ID of the name `t1#2`. */
+/**
+ * `t1:3`: a topic with three partitions. `t1:3/r1+r2`: with replicas in two racks. `t1:3#2`: with the topic ID of the
+ * name `t1#2`.
+ */
 function topicOf(word: string): TestTopic {
   const [, name = '', count, version = '', racks = ''] = /^(\w+):(\d+)(#\d+)?(?:\/(.*))?$/.exec(word) ?? [];
   return {

@@ -1,5 +1,6 @@
 /**
- * Classic group members that send random requests, and coordinator writes that fail, are slow, or outlive their coordinator.
+ * Classic group members that send random requests, and coordinator writes that fail, are slow, or outlive their
+ * coordinator.
  */
 import { type Random, seededRandom } from '@skarab/base';
 import {
@@ -37,7 +38,10 @@ export interface WorldOptions {
   readonly partitionCount: number;
   readonly appendLingerMs: number;
   readonly random: Random;
-  /** Allows writes to time out before their commit, and writes that create groups to fail; the JVM ends up with inconsistent state then. */
+  /**
+   * Allows writes to time out before their commit, and writes that create groups to fail; the JVM ends up with
+   * inconsistent state then.
+   */
   readonly isHarsh: boolean;
 }
 

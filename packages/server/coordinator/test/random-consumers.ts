@@ -1,8 +1,9 @@
 /**
  * Consumers of both protocols that send random requests, over topics that are created, extended and deleted.
  *
- * Members usually continue from the last response, and sometimes send wrong state. Classic members exist only with migrations enabled. Writes fail
- * only without migrations: with them, the JVM keeps timers of groups whose creation failed.
+ * Members usually continue from the last response, and sometimes send wrong state. Classic members exist only with
+ * migrations enabled. Writes fail only without migrations: with them, the JVM keeps timers of groups whose creation
+ * failed.
  */
 import { type Random, randomUuid, seededRandom, type Uuid } from '@skarab/base';
 import {

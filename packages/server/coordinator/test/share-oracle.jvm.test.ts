@@ -1,5 +1,6 @@
 /**
- * Compares the share coordinator with the JVM's shard: random requests must produce the same records, byte for byte, and the same responses.
+ * Compares the share coordinator with the JVM's shard: random requests must produce the same records, byte for byte,
+ * and the same responses.
  *
  * SEEDS=500 runs more random tests.
  */
@@ -47,7 +48,9 @@ function encoded(kind: ShareStateRequestKind, side: 'request' | 'response', mess
   return Buffer.from(writer.toBytes()).toString('hex');
 }
 
-/** Returns a request for one partition with the fields of all kinds; those that the kind does not have are not encoded. */
+/**
+ * Returns a request for one partition with the fields of all kinds; those that the kind does not have are not encoded.
+ */
 function randomRequest(random: Random, kind: ShareStateRequestKind): ShareStateRequest<ShareStateRequestKind> {
   const stateBatches = Array.from({ length: random.int(4) }, () => {
     const firstOffset = BigInt(random.int(30));

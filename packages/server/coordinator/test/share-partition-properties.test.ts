@@ -106,7 +106,8 @@ test('records have one owner and exact delivery counts, completed ones are not r
       lastOffset: Number(batch.lastOffset),
     }));
     assert.equal(loaded.onRead({ startOffset: Number(watcher.startOffset), stateEpoch: 3, stateBatches }), null);
-    // Gaps between loaded batches can hold the start offset back until they are fetched; the reloaded partition has no gaps.
+    // Gaps between loaded batches can hold the start offset back until they are fetched; the reloaded partition has no
+    // gaps.
     assert.ok(loaded.startOffset >= world.partition.startOffset, `start of seed ${seed}`);
 
     const { startOffset } = loaded;

@@ -1,5 +1,6 @@
 /**
- * A random test of a share partition: members, a log and a persister perform random actions, and every step is recorded.
+ * A random test of a share partition: members, a log and a persister perform random actions, and every step is
+ * recorded.
  */
 import { type Random, seededRandom } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
@@ -44,7 +45,9 @@ const writeErrors = [ErrorCode.NOT_COORDINATOR, ErrorCode.FENCED_STATE_EPOCH, Er
 export interface WorldOptions {
   readonly movesLogStart: boolean;
   readonly failsWrites: boolean;
-  /** Whether the log has gaps and aborted transactions; records that are archived because of these are not persisted. */
+  /**
+   * Whether the log has gaps and aborted transactions; records that are archived because of these are not persisted.
+   */
   readonly hasHoles: boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Compares the share partition with the JVM's: the same fetches, acknowledgements, timeouts and failed writes must produce the same acquired
- * records, persisted states, errors and offsets, step by step.
+ * Compares the share partition with the JVM's: the same fetches, acknowledgements, timeouts and failed writes must
+ * produce the same acquired records, persisted states, errors and offsets, step by step.
  *
  * SEEDS=500 runs more random tests.
  */

@@ -1,4 +1,6 @@
-/** Share groups start at the configured offset, but read partitions that are added to a known topic from the beginning. */
+/**
+ * Share groups start at the configured offset, but read partitions that are added to a known topic from the beginning.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { newShareGroupHeartbeatRequest } from '@skarab/protocol';

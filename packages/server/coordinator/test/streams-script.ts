@@ -1,8 +1,9 @@
 /**
  * The transcript commands for streams groups.
  *
- * A topology is written as `0:t1+t2,sink:r1,log:c1;1:,rep:r1#4,log:c2,co:t1+r1`: subtopologies by ID with their source topics, then lists of
- * repartition sinks, repartition sources (with a partition count), changelogs, and copartitioned topics.
+ * A topology is written as `0:t1+t2,sink:r1,log:c1;1:,rep:r1#4,log:c2,co:t1+r1`: subtopologies by ID with their source
+ * topics, then lists of repartition sinks, repartition sources (with a partition count), changelogs, and copartitioned
+ * topics.
  */
 import {
   newStreamsGroupHeartbeatRequest,

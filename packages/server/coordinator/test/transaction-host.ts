@@ -1,7 +1,8 @@
 /**
  * The transaction coordinator's host for tests, with in-memory logs and partitions that accept markers.
  *
- * Appends succeed and are committed immediately, and markers are written immediately, unless the test sets one of the fields.
+ * Appends succeed and are committed immediately, and markers are written immediately, unless the test sets one of the
+ * fields.
  */
 import { silentLogger } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';

@@ -1,6 +1,7 @@
 /**
- * Random producers, failed and slow writes, failed markers, coordinator changes: the state can be restored from the log alone, every request gets
- * one response, every transaction has one outcome, and every acknowledged outcome is carried out.
+ * Random producers, failed and slow writes, failed markers, coordinator changes: the state can be restored from the log
+ * alone, every request gets one response, every transaction has one outcome, and every acknowledged outcome is carried
+ * out.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -142,7 +143,10 @@ class World {
   }
 }
 
-/** Describes all IDs. Without epoch bump, a fencing epoch that could not be written is only in memory, as in Kafka, and is left out. */
+/**
+ * Describes all IDs. Without epoch bump, a fencing epoch that could not be written is only in memory, as in Kafka, and
+ * is left out.
+ */
 function describe(host: TransactionHost, version: number) {
   return ids.map((id) => {
     const state = host.ask('describeTransaction', id);

@@ -11,7 +11,10 @@ import { TransactionHost, type TransactionHostOptions } from './transaction-host
 
 const ID = 'txn';
 
-/** Returns a loaded coordinator, and short functions for requests about one transactional ID. Producers are written as `id/epoch`. */
+/**
+ * Returns a loaded coordinator, and short functions for requests about one transactional ID. Producers are written as
+ * `id/epoch`.
+ */
 function fixture(options: TransactionHostOptions = {}) {
   const host = new TransactionHost(options);
   host.elect();

@@ -1,7 +1,9 @@
 /**
- * Runs the transcripts in testdata/*.txt: commands with their full output. UPDATE_TRANSCRIPTS=1 rewrites the outputs; review the diff.
+ * Runs the transcripts in testdata/*.txt: commands with their full output. UPDATE_TRANSCRIPTS=1 rewrites the outputs;
+ * review the diff.
  *
- * Format: blocks of `command / ---- / output lines / empty line`. Outside of an output, a line that starts with `#` is a comment.
+ * Format: blocks of `command / ---- / output lines / empty line`. Outside of an output, a line that starts with `#` is
+ * a comment.
  */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,8 +1,9 @@
 /**
  * Measures the speed of the log on this machine: `node packages/server/log/bench/main.ts [DIRECTORY]`.
  *
- * Covers appends (several per event-loop turn, as on a busy broker), read plans near the end and further back, and loading and closing a thousand
- * partitions. Plain writes of the same bytes are measured as well, so that results can be compared as ratios.
+ * Covers appends (several per event-loop turn, as on a busy broker), read plans near the end and further back, and
+ * loading and closing a thousand partitions. Plain writes of the same bytes are measured as well, so that results can
+ * be compared as ratios.
  */
 import { Buffer } from 'node:buffer';
 import { closeSync, mkdtempSync, openSync, rmSync, writevSync } from 'node:fs';

@@ -1,5 +1,6 @@
 /**
- * Compaction with a storage failure at every operation, followed by a power loss: the log must have the same content afterwards.
+ * Compaction with a storage failure at every operation, followed by a power loss: the log must have the same content
+ * afterwards.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -40,7 +41,10 @@ async function durableLog(seed: number): Promise<{ storage: FaultyStorage; fixtu
   return { storage, fixture, log };
 }
 
-/** Fails the cleaning at its n-th operation of a kind, cuts the power, and checks the log. Returns false if there were fewer operations. */
+/**
+ * Fails the cleaning at its n-th operation of a kind, cuts the power, and checks the log. Returns false if there were
+ * fewer operations.
+ */
 async function failAt(operation: StorageOperation, n: number, seed: number): Promise<boolean> {
   const { storage, fixture, log } = await durableLog(seed);
   const expected = stateOf(readCommitted(log, 10_000));

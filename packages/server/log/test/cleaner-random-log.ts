@@ -1,6 +1,6 @@
 /**
- * Writes random logs for the compaction tests: repeated keys, tombstones, committed and aborted transactions, producers that change their epoch,
- * and all codecs. Remembers all records that it writes.
+ * Writes random logs for the compaction tests: repeated keys, tombstones, committed and aborted transactions, producers
+ * that change their epoch, and all codecs. Remembers all records that it writes.
  */
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';

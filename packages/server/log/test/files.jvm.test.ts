@@ -1,6 +1,6 @@
 /**
- * Compares our files with Kafka's: the same appends must produce the same bytes, each implementation must be able to open the other's files, and
- * Kafka's dump tool must find no errors.
+ * Compares our files with Kafka's: the same appends must produce the same bytes, each implementation must be able to
+ * open the other's files, and Kafka's dump tool must find no errors.
  */
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
@@ -31,7 +31,10 @@ const TOPIC_ID = '5L6g3nShT-eMCtK--X86sw';
 const NOW = 1_700_000_000_000;
 const configTexts = { 'internal.segment.bytes': '6000', 'index.interval.bytes': '700', 'segment.index.bytes': '1200' };
 
-/** Builds batches as a leader stores them: plain, compressed, idempotent and transactional, with several epochs and unsorted timestamps. */
+/**
+ * Builds batches as a leader stores them: plain, compressed, idempotent and transactional, with several epochs and
+ * unsorted timestamps.
+ */
 function manyBatches(count: number): Uint8Array[] {
   const random = seededRandom(11);
   const batches: Uint8Array[] = [];

@@ -1,10 +1,10 @@
 /**
- * Runs random operations on a log and compares it with a list of its expected records: appends by leaders and followers, idempotent and
- * transactional producers, rolls, truncations, retention, flushes, clean shutdowns, storage failures, and crashes that keep only the synced data and
- * a random part of the rest.
+ * Runs random operations on a log and compares it with a list of its expected records: appends by leaders and
+ * followers, idempotent and transactional producers, rolls, truncations, retention, flushes, clean shutdowns, storage
+ * failures, and crashes that keep only the synced data and a random part of the rest.
  *
- * The log must match the model after every step. After a crash, it must contain a prefix of the model that includes the recovery point.
- * The name and the message of a failed test contain its seed; SEED=… SEEDS=1 repeats it.
+ * The log must match the model after every step. After a crash, it must contain a prefix of the model that includes the
+ * recovery point. The name and the message of a failed test contain its seed; SEED=… SEEDS=1 repeats it.
  */
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
@@ -332,7 +332,10 @@ class RandomRun {
   }
 }
 
-/** Seeds that have failed before. 88544: after a truncation within deleted records, a gap left by a power loss was attributed to compaction. */
+/**
+ * Seeds that have failed before. 88544: after a truncation within deleted records, a gap left by a power loss was
+ * attributed to compaction.
+ */
 const KNOWN_SEEDS = [88544];
 
 for (const seed of seeds(40, KNOWN_SEEDS)) {

@@ -1,8 +1,9 @@
 /**
- * Moves logs to another log directory: changes to a log during the copy also apply to the copy, and a crash at any point loses nothing.
+ * Moves logs to another log directory: changes to a log during the copy also apply to the copy, and a crash at any
+ * point loses nothing.
  *
- * Runs random operations on one log in two directories and compares it with a list of its expected records. The name of a failed test contains its
- * seed; SEED=… SEEDS=1 repeats it.
+ * Runs random operations on one log in two directories and compares it with a list of its expected records. The name of
+ * a failed test contains its seed; SEED=… SEEDS=1 repeats it.
  */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
@@ -347,7 +348,10 @@ class RandomMoves extends Host {
     this.manager.moves.maybeReplace(AT);
   }
 
-  /** Truncates the log, like a follower whose new leader has fewer records, and flushes it. Before that, a power loss could undo the truncation. */
+  /**
+   * Truncates the log, like a follower whose new leader has fewer records, and flushes it. Before that, a power loss
+   * could undo the truncation.
+   */
   async #truncate(): Promise<void> {
     const offset = this.#pick(batchEndsOf(this.log));
     this.log.truncateTo(offset);

@@ -1,5 +1,6 @@
 /**
- * Recovery after an unclean shutdown takes at most two seconds per gigabyte. Uses less data, and the best of three runs, for small machines.
+ * Recovery after an unclean shutdown takes at most two seconds per gigabyte. Uses less data, and the best of three
+ * runs, for small machines.
  */
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,5 +1,6 @@
 /**
- * Segments with offsets out of range for their indexes: recovery and compaction split them, even after failures in between.
+ * Segments with offsets out of range for their indexes: recovery and compaction split them, even after failures in
+ * between.
  */
 
 import assert from 'node:assert/strict';

@@ -1,6 +1,6 @@
 /**
- * Skarab and the JVM use the same directory one after the other: Kafka's tools read the log and snapshot, a JVM node continues the cluster, and
- * Skarab continues it again.
+ * Skarab and the JVM use the same directory one after the other: Kafka's tools read the log and snapshot, a JVM node
+ * continues the cluster, and Skarab continues it again.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -116,7 +116,10 @@ async function writeMetadata(logDir: string): Promise<void> {
   await node.close();
 }
 
-/** Checks the image that the metadata shell shows. The shell runs commands while it is still loading, so they are repeated. */
+/**
+ * Checks the image that the metadata shell shows. The shell runs commands while it is still loading, so they are
+ * repeated.
+ */
 async function walkFiles(jvm: KafkaJvm, directory: string): Promise<void> {
   const names = (await readdir(directory)).filter((name) => /^0+\.log$|[1-9]-\d+\.checkpoint$/.test(name));
   assert.ok(names.length >= 2, `expected a log and a snapshot: ${names}`);

@@ -1,8 +1,8 @@
 /**
  * Replays the metadata log of a JVM node and compares the image with the JVM's own snapshot at the same offset.
  *
- * testdata/jvm-4.3.1 comes from a combined node of Kafka 4.3.1 that created, altered and deleted topics, changed configurations, quotas and
- * credentials, allocated producer IDs, and was restarted.
+ * testdata/jvm-4.3.1 comes from a combined node of Kafka 4.3.1 that created, altered and deleted topics, changed
+ * configurations, quotas and credentials, allocated producer IDs, and was restarted.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

@@ -1,5 +1,6 @@
 /**
- * A quorum of one JVM controller and two of Skarab: they follow it, become voters, lead after it is killed, and later follow it again.
+ * A quorum of one JVM controller and two of Skarab: they follow it, become voters, lead after it is killed, and later
+ * follow it again.
  */
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';

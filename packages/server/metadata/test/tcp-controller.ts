@@ -1,6 +1,6 @@
 /**
- * Connects a metadata node with JVM controllers in tests: serves the raft APIs, ApiVersions and controller registration on a real port, and sends
- * requests over one connection per node, at the newest version.
+ * Connects a metadata node with JVM controllers in tests: serves the raft APIs, ApiVersions and controller registration
+ * on a real port, and sends requests over one connection per node, at the newest version.
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import { toBytes } from '@skarab/base';

@@ -1,6 +1,6 @@
 /**
- * Ports of the raft host: the metadata log and the transport to other nodes. Files (snapshots, `quorum-state`) go through the storage port of
- * `@skarab/log`.
+ * Ports of the raft host: the metadata log and the transport to other nodes. Files (snapshots, `quorum-state`) go
+ * through the storage port of `@skarab/log`.
  */
 import type { StorageError } from '@skarab/base';
 import type { OffsetAndEpoch } from './core/offset-and-epoch.ts';
@@ -12,10 +12,14 @@ export interface RaftLog {
   readonly startOffset: number;
   /** Offset of the next batch, including staged ones. */
   readonly endOffset: number;
-  /** The epoch of the last batch, or a later epoch that began at the end of the log; 0 for a log that never had an epoch. */
+  /**
+   * The epoch of the last batch, or a later epoch that began at the end of the log; 0 for a log that never had an
+   * epoch.
+   */
   readonly lastEpoch: number;
   /**
-   * Stages one batch; all batches of an event-loop turn are written together. The batch must already contain its base offset and epoch.
+   * Stages one batch; all batches of an event-loop turn are written together. The batch must already contain its base
+   * offset and epoch.
    *
    * @throws StorageError; asserts that the batch starts at `endOffset`.
    */
@@ -26,9 +30,15 @@ export interface RaftLog {
    * @throws the same errors as `append`.
    */
   appendFetched(batches: Uint8Array, epoch: number): void;
-  /** Writes the staged batches and calls back when they are durable. The callback's `endOffset` is the log end offset at the time of the `flush` call, even if the log has been truncated since. */
+  /**
+   * Writes the staged batches and calls back when they are durable. The callback's `endOffset` is the log end offset at
+   * the time of the `flush` call, even if the log has been truncated since.
+   */
   flush(onFlushed: (error: StorageError | null, endOffset: number) => void): void;
-  /** Returns about `maxBytes` of whole batches, starting with the batch that contains `offset`. Returns at least one batch, unless `offset` is the end of the log. */
+  /**
+   * Returns about `maxBytes` of whole batches, starting with the batch that contains `offset`. Returns at least one
+   * batch, unless `offset` is the end of the log.
+   */
   read(offset: number, maxBytes: number): Uint8Array;
   updateHighWatermark(offset: number): void;
   /** A new epoch begins at `startOffset`. */
@@ -50,7 +60,10 @@ export interface RaftTransport {
   /**
    * Sends a request at most once and resolves with the response.
    *
-   * @throws ApiError of UNSUPPORTED_VERSION when the node supports no version that can express the request (a pre-vote needs Vote 2), and of REQUEST_TIMED_OUT after `timeoutMs`. Rejects with a `KafkaError` of code REFUSED when the address refuses the connection, which counts as evidence that the process has ended. Rejects with any other error when the node is unreachable or the connection breaks.
+   * @throws ApiError of UNSUPPORTED_VERSION when the node supports no version that can express the request (a pre-vote
+   * needs Vote 2), and of REQUEST_TIMED_OUT after `timeoutMs`. Rejects with a `KafkaError` of code REFUSED when the
+   * address refuses the connection, which counts as evidence that the process has ended. Rejects with any other error
+   * when the node is unreachable or the connection breaks.
    */
   send(destination: NodeAddress, request: RaftRequest, timeoutMs: number): Promise<RaftResponse>;
 }

@@ -1,5 +1,6 @@
 /**
- * The commands of the transcripts. They drive a raft core without a host; its effects are printed, and applied to a log without records.
+ * The commands of the transcripts. They drive a raft core without a host; its effects are printed, and applied to a log
+ * without records.
  *
  * After each command the core receives all ticks that are due. Random delays are always 0.
  */

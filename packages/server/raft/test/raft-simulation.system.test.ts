@@ -1,5 +1,6 @@
 /**
- * Simulated quorums with random faults. `SEED=7 SEEDS=1` runs one seed, `SEEDS=10000` the first 10,000 seeds; `TRACE=1` prints the events.
+ * Simulated quorums with random faults. `SEED=7 SEEDS=1` runs one seed, `SEEDS=10000` the first 10,000 seeds; `TRACE=1`
+ * prints the events.
  *
  * To show that the simulation detects errors, the last test plants classic mistakes and expects violations.
  */

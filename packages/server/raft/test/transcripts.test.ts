@@ -1,7 +1,9 @@
 /**
- * Runs the commands in testdata/*.txt and compares their output. UPDATE_TRANSCRIPTS=1 rewrites the output; review the diff.
+ * Runs the commands in testdata/*.txt and compares their output. UPDATE_TRANSCRIPTS=1 rewrites the output; review the
+ * diff.
  *
- * Layout of a file: blocks of `command / ---- / output lines / empty line`; a line outside the output that starts with `#` is a comment.
+ * Layout of a file: blocks of `command / ---- / output lines / empty line`; a line outside the output that starts with
+ * `#` is a comment.
  */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -16,11 +16,20 @@ export interface TieredReplica {
   readonly isLeader: boolean;
   readonly leaderEpoch: number;
   readonly registration: { readonly replicas: readonly number[] };
-  /** True for a leader whose log directory may have been lost, or restored with old data. The leader serves no requests until `resumeAfter` is called. */
+  /**
+   * True for a leader whose log directory may have been lost, or restored with old data. The leader serves no requests
+   * until `resumeAfter` is called.
+   */
   readonly isAwaitingHistory: boolean;
-  /** Brings the replica online with a new log that continues after `history`, or with its existing log if `history` is null. */
+  /**
+   * Brings the replica online with a new log that continues after `history`, or with its existing log if `history` is
+   * null.
+   */
   resumeAfter(history: LogHistory | null): Promise<void>;
-  /** Asks the controller for a leader epoch of at least `epoch`. Resolves once the controller has responded, even with an error. */
+  /**
+   * Asks the controller for a leader epoch of at least `epoch`. Resolves once the controller has responded, even with
+   * an error.
+   */
   requestLeaderEpoch(epoch: number): Promise<void>;
   /** Raises the log start offset, if the high watermark and the disk allow it. */
   deleteRecordsBefore(offset: number): unknown;
@@ -28,14 +37,23 @@ export interface TieredReplica {
 
 /** The cluster, as far as this broker knows it. */
 export interface TieringCluster {
-  /** Returns the ID of the metadata topic and the leader of each of its partitions (-1 for none); undefined unless the topic exists. */
+  /**
+   * Returns the ID of the metadata topic and the leader of each of its partitions (-1 for none); undefined unless the
+   * topic exists.
+   */
   metadataTopic(): { readonly id: Uuid; readonly leaders: readonly number[] } | undefined;
-  /** Returns the IDs of all topics. The returned object is immutable, and the same object is returned until the topics change. */
+  /**
+   * Returns the IDs of all topics. The returned object is immutable, and the same object is returned until the topics
+   * change.
+   */
   topicIds(): { has(id: Uuid): boolean; keys(): Iterable<Uuid> };
   hasTopic(id: Uuid): boolean;
   /** Resolves once this broker has applied all metadata that the controller had committed at the time of the call. */
   catchUp(): Promise<void>;
-  /** Returns the offset up to which the log cleaner has compacted a replica; null if the replica was never compacted on this broker. */
+  /**
+   * Returns the offset up to which the log cleaner has compacted a replica; null if the replica was never compacted on
+   * this broker.
+   */
   cleanedOffset(replica: TieredReplica): number | null;
   /** Resolves once the log start offset of a replica is durable. */
   persistLogStart(replica: TieredReplica): Promise<void>;

@@ -1,4 +1,7 @@
-/** Sends POST requests to the endpoint, with authentication and retries. Error messages name only the host, because the rest of a URL often contains a secret. */
+/**
+ * Sends POST requests to the endpoint, with authentication and retries. Error messages name only the host, because the
+ * rest of a URL often contains a secret.
+ */
 import { AccessTokens, loadTls, type TokenRequest } from '@skarab/connect-plugins/http';
 import { RetriableError, type SinkTaskContext, sleep } from '@skarab/connector';
 import { HttpClient, type TlsFiles } from '@skarab/http-client';
@@ -7,7 +10,10 @@ import type { HttpSettings, settings } from './settings.ts';
 
 export type Context = SinkTaskContext<typeof settings>;
 
-/** The longest sleep inside one `put`. The worker cannot commit or rebalance meanwhile, so a longer backoff is split across retries of `put`. */
+/**
+ * The longest sleep inside one `put`. The worker cannot commit or rebalance meanwhile, so a longer backoff is split
+ * across retries of `put`.
+ */
 const MAX_WAIT_MS = 10_000;
 const MAX_TOKEN_RESPONSE_SIZE = 1 << 20;
 

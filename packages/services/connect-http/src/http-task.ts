@@ -26,7 +26,10 @@ export class HttpTask implements SinkTask {
   readonly #json: JsonOptions;
   readonly #batchSize: number;
   readonly #frame: readonly Buffer[];
-  /** The last offset per partition that the current `put` has delivered or rejected. A retry of that `put` skips these records. */
+  /**
+   * The last offset per partition that the current `put` has delivered or rejected. A retry of that `put` skips these
+   * records.
+   */
   readonly #finished = new Map<string, number>();
 
   constructor(context: Context, endpoint: Endpoint) {

@@ -37,7 +37,10 @@ export function warn({ logger, signal }: MirrorContext, what: string, error: unk
   if (!signal.aborted) logger.warn({ error: error instanceof Error ? error.message : String(error) }, what);
 }
 
-/** Awaits a batched admin call that may partly fail. Returns the successful results, and passes each item's error to `onError`. */
+/**
+ * Awaits a batched admin call that may partly fail. Returns the successful results, and passes each item's error to
+ * `onError`.
+ */
 export async function collectResults<Result>(
   call: Promise<Result[]>,
   onError: (error: KafkaError) => void,
@@ -51,7 +54,10 @@ export async function collectResults<Result>(
   }
 }
 
-/** Calls `round` immediately and then every `intervalMs`, until the signal aborts. A failure is logged with the message `what`, and retried after `RETRY_MS` unless it is permanent. Never rejects. */
+/**
+ * Calls `round` immediately and then every `intervalMs`, until the signal aborts. A failure is logged with the message
+ * `what`, and retried after `RETRY_MS` unless it is permanent. Never rejects.
+ */
 export async function repeat(
   context: MirrorContext,
   intervalMs: number,

@@ -1,4 +1,7 @@
-/** The task of MirrorHeartbeatConnector. It writes heartbeats to the target cluster. Other flows replicate them, which shows which clusters are connected. */
+/**
+ * The task of MirrorHeartbeatConnector. It writes heartbeats to the target cluster. Other flows replicate them, which
+ * shows which clusters are connected.
+ */
 import { sleep } from '@skarab/base';
 import { type SourceTask, type SourceTaskContext, schemaOf } from '@skarab/connector';
 import { createAdmin, internalTopic, warn } from './clients.ts';

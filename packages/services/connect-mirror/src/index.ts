@@ -19,7 +19,8 @@ function checkClusters(context: MirrorContext, sides: readonly Side[]): Problem[
       if (properties['bootstrap.servers'] === undefined)
         return [{ setting, message: `Missing required configuration "${setting}"` }];
       try {
-        // Skip the security properties, because keystores and similar files need to exist only on the workers that run the tasks.
+        // Skip the security properties, because keystores and similar files need to exist only on the workers that run
+        // the tasks.
         context.kafka(Object.fromEntries(Object.entries(properties).filter(([name]) => !SECURITY.test(name))));
       } catch (error) {
         return [{ setting, message: `The ${kind} of the ${side} cluster: ${(error as Error).message}` }];
@@ -84,7 +85,8 @@ const checkpoint = defineSource({
 const heartbeat = defineSource({
   ...namesOf('Heartbeat'),
   settings: heartbeatSettings,
-  // This connector is often used as a source of sample records, without bootstrap servers. It then writes to the worker's cluster.
+  // This connector is often used as a source of sample records, without bootstrap servers. It then writes to the
+  // worker's cluster.
   validate: (context) =>
     context.settings['target.cluster.bootstrap.servers'] === null ? [] : checkClusters(context, ['target']),
   alterOffsets: (_, changes) => checkOffsets(changes, ['sourceClusterAlias', 'targetClusterAlias'], true),

@@ -49,7 +49,8 @@ export class PartitionCursor implements AsyncDisposable {
   }
 
   /**
-   * Yields the records from the current position up to `end`, and possibly a few beyond it. If the position has become invalid, the cursor restarts at the beginning of the log.
+   * Yields the records from the current position up to `end`, and possibly a few beyond it. If the position has become
+   * invalid, the cursor restarts at the beginning of the log.
    *
    * @throws ClientError
    * @throws CorruptDataError

@@ -1,4 +1,7 @@
-/** Distributes a connector's partitions or groups among its tasks, and yields new task configurations whenever they change. */
+/**
+ * Distributes a connector's partitions or groups among its tasks, and yields new task configurations whenever they
+ * change.
+ */
 import { sleep } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
 import { type MirrorContext, RETRY_MS, warn } from './clients.ts';
@@ -9,7 +12,10 @@ export interface TaskDistribution {
   readonly maxTasks: number;
   /** The refresh interval, or Infinity to look only once. */
   readonly intervalMs: number;
-  /** Returns the current partition or group names. If it fails or reports an incomplete result, it is retried after `RETRY_MS`. */
+  /**
+   * Returns the current partition or group names. If it fails or reports an incomplete result, it is retried after
+   * `RETRY_MS`.
+   */
   find(): Promise<{ readonly names: readonly string[]; readonly isComplete: boolean }>;
 }
 

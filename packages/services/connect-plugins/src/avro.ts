@@ -1,4 +1,7 @@
-/** Encodes Connect values as Avro without a schema registry, for plugins that write Avro files. The module is large, so load it with `await import()`. */
+/**
+ * Encodes Connect values as Avro without a schema registry, for plugins that write Avro files. The module is large, so
+ * load it with `await import()`.
+ */
 import { DataError, type Schema } from '@skarab/connector';
 import { AvroSchema } from '@skarab/schemas';
 import { AvroOutput } from '@skarab/serde/format';

@@ -1,4 +1,7 @@
-/** Warns when a null is replaced with its field's default, because that changes data in a way that surprises users (KAFKA-8713). */
+/**
+ * Warns when a null is replaced with its field's default, because that changes data in a way that surprises users
+ * (KAFKA-8713).
+ */
 import type { Logger } from '@skarab/connector';
 import type { OnDefault } from './core/json/json-writer.ts';
 

@@ -1,4 +1,7 @@
-/** A record whose schema multiplies its size is rejected by every decoder: those of Connect, of applications, and of gateway and console. */
+/**
+ * A record whose schema multiplies its size is rejected by every decoder: those of Connect, of applications, and of
+ * gateway and console.
+ */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';

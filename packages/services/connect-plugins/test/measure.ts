@@ -1,6 +1,7 @@
 /**
- * Prints the CPU time that the converters take for Debezium's envelope: `node packages/services/connect-plugins/test/measure.ts`. It repeats one
- * value, which flatters the writer of JSON; `npm run bench -- --connect` has real rows.
+ * Prints the CPU time that the converters take for Debezium's envelope:
+ * `node packages/services/connect-plugins/test/measure.ts`. It repeats one value, which flatters the writer of JSON;
+ * `npm run bench -- --connect` has real rows.
  */
 import { avroEncoder } from '../src/avro.ts';
 import { converterOf } from './comparison/run-case.ts';

@@ -1,4 +1,7 @@
-/** Uploads the closed files of one partition in the background: first their plan, then the files, and only then the next plan. */
+/**
+ * Uploads the closed files of one partition in the background: first their plan, then the files, and only then the next
+ * plan.
+ */
 import { backoffMs, type ConcurrencyLimit, KafkaError, sleep } from '@skarab/base';
 import type { Clock, Logger } from '@skarab/connector';
 import type { ClosedFiles, PartitionFiles } from './core/partition-files.ts';
@@ -19,7 +22,9 @@ const MAX_BACKOFF_MS = 30_000;
 
 export class PartitionUploader {
   readonly files: PartitionFiles;
-  /** Resolves when no closed files are left, or the uploader has stopped. It is undefined while the uploader is idle. */
+  /**
+   * Resolves when no closed files are left, or the uploader has stopped. It is undefined while the uploader is idle.
+   */
   running: Promise<void> | undefined;
   readonly #uploads: UploadContext;
   readonly #plans: PlanStore;

@@ -65,7 +65,8 @@ export class PlanStore {
       this.#version = (await store.put(this.#key, [bytes], { signal, replaces })).version;
     } catch (error) {
       if (!(error instanceof ObjectStoreError && error.code === 'CONFLICT')) throw error;
-      // The conflict may be with our own earlier attempt, whose response was lost. If the stored plan is ours, the write succeeded.
+      // The conflict may be with our own earlier attempt, whose response was lost. If the stored plan is ours, the
+      // write succeeded.
       const stored = await store.get(this.#key, signal);
       if (stored === undefined || !bytes.equals(stored.bytes)) throw error;
       this.#version = stored.version;

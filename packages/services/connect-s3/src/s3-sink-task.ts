@@ -1,4 +1,7 @@
-/** The S3 sink task. It keeps the buffered files of all its partitions within `s3.buffer.max.bytes`, and rotates them on time. */
+/**
+ * The S3 sink task. It keeps the buffered files of all its partitions within `s3.buffer.max.bytes`, and rotates them on
+ * time.
+ */
 import { ConcurrencyLimit, KafkaError, type Timer, withDeadline } from '@skarab/base';
 import {
   DataError,
@@ -16,7 +19,10 @@ import { PlanStore } from './plan-store.ts';
 import type { s3Settings } from './s3-settings.ts';
 
 const CONCURRENT_UPLOADS = 8;
-/** The longest that `put` waits for free memory, and `flush` for uploads. It is short, because the worker must return to its consumer. */
+/**
+ * The longest that `put` waits for free memory, and `flush` for uploads. It is short, because the worker must return to
+ * its consumer.
+ */
 const UPLOAD_WAIT_MS = 3000;
 
 const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
@@ -30,7 +36,9 @@ export class S3SinkTask implements SinkTask {
   readonly #release: () => void;
   #timer: { readonly atMs: number; readonly timer: Timer } | undefined;
   #failure: unknown;
-  /** Whether another task has replaced one of this task's plans. This task must then rewind to the committed offsets. */
+  /**
+   * Whether another task has replaced one of this task's plans. This task must then rewind to the committed offsets.
+   */
   #isSuperseded = false;
 
   /** `release` closes what the formats have opened. */
@@ -69,7 +77,10 @@ export class S3SinkTask implements SinkTask {
     metrics.gauge('s3_sink_buffered_bytes', 'Memory of the files that are not uploaded yet.', () => this.#size());
   }
 
-  /** Adds records to their files. If it throws `RetriableError`, it has added none of them, so the worker can retry the same list. */
+  /**
+   * Adds records to their files. If it throws `RetriableError`, it has added none of them, so the worker can retry the
+   * same list.
+   */
   async put(records: readonly SinkRecord[]): Promise<void> {
     await this.#recoverPartitions(records);
     await this.#makeRoom();
@@ -88,7 +99,8 @@ export class S3SinkTask implements SinkTask {
   /**
    * Waits briefly for uploads, and returns the offsets that are safe to commit.
    *
-   * Open files are not closed, even before a revocation, because every rebalance would then create small files. The next owner reads their records again.
+   * Open files are not closed, even before a revocation, because every rebalance would then create small files. The
+   * next owner reads their records again.
    */
   async flush(offsets: readonly PartitionOffset[], isLast: boolean): Promise<PartitionOffset[]> {
     const nowMs = this.#context.clock.nowMs();
@@ -138,7 +150,8 @@ export class S3SinkTask implements SinkTask {
    * 1. Closes the largest files, until open files use at most half of the memory limit.
    * 2. Waits for uploads while the limit is exceeded.
    *
-   * If nothing is uploading, it does not wait. The memory then belongs to files that are being rebuilt from a previous owner's plan, and these files need more records to finish.
+   * If nothing is uploading, it does not wait. The memory then belongs to files that are being rebuilt from a previous
+   * owner's plan, and these files need more records to finish.
    */
   async #makeRoom(): Promise<void> {
     const maxSize = this.#layout.settings['s3.buffer.max.bytes'];

@@ -43,7 +43,10 @@ export function objectSink(openStore: OpenStore): SinkConnector<typeof s3Setting
   });
 }
 
-/** Validates `path.format` and access to the bucket. An unavailable store does not fail validation, because the tasks will retry. */
+/**
+ * Validates `path.format` and access to the bucket. An unavailable store does not fail validation, because the tasks
+ * will retry.
+ */
 async function validateAccess(context: Context, store: ObjectStore): Promise<Problem[]> {
   try {
     new Partitioner(context.settings);

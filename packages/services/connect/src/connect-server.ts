@@ -41,7 +41,10 @@ export interface Listener extends Pick<ServiceOptions, 'http'> {
   readonly host: string;
   /** The port to listen on, or 0 for any free port. */
   readonly port: number;
-  /** Whether this is an admin listener, which serves only `/admin/loggers`. Default: false, so it serves the same routes as the main listener. */
+  /**
+   * Whether this is an admin listener, which serves only `/admin/loggers`. Default: false, so it serves the same routes
+   * as the main listener.
+   */
   readonly isAdmin?: boolean | undefined;
 }
 
@@ -51,7 +54,9 @@ export interface ConnectServerOptions extends ServiceOptions, WorkerOptions {
   readonly advertisedPort?: number | undefined;
   /** The URL scheme that this worker advertises to other workers. Default: the scheme of its main listener. */
   readonly advertisedScheme?: 'http' | 'https' | undefined;
-  /** Additional listeners. The main listener, which is the advertised one, is given by `host` and `port`. Default: none. */
+  /**
+   * Additional listeners. The main listener, which is the advertised one, is given by `host` and `port`. Default: none.
+   */
   readonly listeners?: readonly Listener[] | undefined;
   /** Whether the listeners of the REST API also serve `/admin/loggers`. Default: true. */
   readonly servesLoggers?: boolean | undefined;
@@ -73,7 +78,10 @@ const OWN_OPTIONS: readonly (keyof ConnectServerOptions)[] = [
   'servesLoggers',
   'connectors',
 ];
-/** The body size limit is large, because one inter-worker request carries the configurations of all tasks of a connector. */
+/**
+ * The body size limit is large, because one inter-worker request carries the configurations of all tasks of a
+ * connector.
+ */
 const MAX_BODY_BYTES = 16 << 20;
 const STOP_TIMEOUT_MS = 5000;
 const COORDINATOR_LOST =
@@ -122,9 +130,13 @@ export class ConnectServer extends Service {
 const isOnLoopback = ({ host = 'localhost' }: Pick<ServiceOptions, 'host'>): boolean => isLoopback(host);
 const schemeOf = ({ certificates }: HttpSecurity = {}): string => (certificates === undefined ? 'http' : 'https');
 
-/** Extends the allowlists with the files and URLs of the connectors given on the command line. Those come from the operator, and so are trusted. */
+/**
+ * Extends the allowlists with the files and URLs of the connectors given on the command line. Those come from the
+ * operator, and so are trusted.
+ */
 function allowlistsFor({ connectors = [], ...options }: ConnectServerOptions): WorkerOptions {
-  // Check ownership, or another local user could redirect the allowed directory with a symbolic link in a shared location.
+  // Check ownership, or another local user could redirect the allowed directory with a symbolic link in a shared
+  // location.
   for (const path of options.fileDirectories ?? []) checkOwnership(path, { claim: true });
   const usesFileConnector = ({ config }: InitialConnector): boolean => isFileConnector(config['connector.class'] ?? '');
   const named = connectors.flatMap((connector) => resourcesIn(connector.config, usesFileConnector(connector)));

@@ -1,4 +1,7 @@
-/** A Kafka Connect worker without an HTTP server. It wires together the stores, the group membership, the supervisor and the herder. */
+/**
+ * A Kafka Connect worker without an HTTP server. It wires together the stores, the group membership, the supervisor and
+ * the herder.
+ */
 import {
   type Clock,
   ConfigError,
@@ -43,20 +46,30 @@ import { clusterSettings, taskSettings, type WorkerSettings } from './worker-set
 /** The options that `ConnectWorker` and `ConnectServer` share. */
 export interface WorkerOptions extends OptionsOf<typeof taskSettings>, OptionsOf<typeof clusterSettings> {
   /**
-   * Worker properties that are passed on to clients and plugins, such as `producer.*`, `value.converter.*` and `config.providers.*`.
+   * Worker properties that are passed on to clients and plugins, such as `producer.*`, `value.converter.*` and
+   * `config.providers.*`.
    *
-   * If the properties include `bootstrap.servers`, task clients are built from the properties alone, as on the JVM. Otherwise, task clients use the brokers and credentials of `kafka`.
+   * If the properties include `bootstrap.servers`, task clients are built from the properties alone, as on the JVM.
+   * Otherwise, task clients use the brokers and credentials of `kafka`.
    */
   readonly properties?: Properties | undefined;
   /** Additional plugins, which run on the worker's thread. Each replaces a built-in plugin with the same class name. */
   readonly plugins?: readonly Plugin[] | undefined;
-  /** Files that connectors may name in addition to `allowedPaths`, such as those that `KAFKA_OPTS` allows. Config providers cannot read them. */
+  /**
+   * Files that connectors may name in addition to `allowedPaths`, such as those that `KAFKA_OPTS` allows. Config
+   * providers cannot read them.
+   */
   readonly ownPaths?: readonly string[] | undefined;
   /** Makes the worker standalone: it has no group and no topics, and stores the offsets of sources in this file. */
   readonly offsetFile?: string | undefined;
-  /** Options for the Kafka clients that are built from properties, such as the simulator's dialer. Default: the worker's `clock` and `random`. */
+  /**
+   * Options for the Kafka clients that are built from properties, such as the simulator's dialer. Default: the worker's
+   * `clock` and `random`.
+   */
   readonly clients?: ServiceEnvironment['clients'] | undefined;
-  /** Creates the config providers that resolve placeholders. Default: Kafka's file, directory and environment providers. */
+  /**
+   * Creates the config providers that resolve placeholders. Default: Kafka's file, directory and environment providers.
+   */
   readonly providers?: ConfigProviderFactory | undefined;
   /** Called after each rebalance, when the worker has its assignment. It must not throw. */
   readonly onRebalanced?: ((herder: Herder) => void) | undefined;
@@ -66,7 +79,9 @@ export interface WorkerOptions extends OptionsOf<typeof taskSettings>, OptionsOf
 export interface ConnectWorkerOptions extends WorkerOptions {
   /** The Kafka cluster, with the worker's own credentials. */
   readonly kafka: Kafka;
-  /** The URL by which the other workers reach this one, such as `http://10.0.0.7:8083/`. It must be unique in the group. */
+  /**
+   * The URL by which the other workers reach this one, such as `http://10.0.0.7:8083/`. It must be unique in the group.
+   */
   readonly url: string;
   /** The `worker_id` that appears in connector and task statuses. Default: the host and port of `url`. */
   readonly workerId?: string | undefined;
@@ -161,12 +176,18 @@ export class ConnectWorker implements AsyncDisposable {
     }
   }
 
-  /** Whether the worker has had no contact with its group coordinator for `session.timeout.ms`. It then stops all its work, and rejoins when it can. */
+  /**
+   * Whether the worker has had no contact with its group coordinator for `session.timeout.ms`. It then stops all its
+   * work, and rejoins when it can.
+   */
   get hasLostCoordinator(): boolean {
     return this.#membership.hasLostCoordinator;
   }
 
-  /** Sends the next heartbeat early. Call it when another worker did not respond, so that this one learns about a new leader sooner. @internal */
+  /**
+   * Sends the next heartbeat early. Call it when another worker did not respond, so that this one learns about a new
+   * leader sooner. @internal
+   */
   heartbeatNow(): void {
     this.#membership.heartbeatNow();
   }
@@ -239,7 +260,8 @@ async function openResources(options: ConnectWorkerOptions): Promise<WorkerResou
   const profile: WorkerProfile = { settings: { ...settings, allowedPaths }, properties, cluster };
   checkProfile(profile, settings);
 
-  // As on the JVM, the file connectors are not available by default. A `plugin.path` that names the JVM's file connectors enables them.
+  // As on the JVM, the file connectors are not available by default. A `plugin.path` that names the JVM's file
+  // connectors enables them.
   const hasFileConnectors =
     settings.hasFileConnectors ??
     (settings.fileDirectories.length > 0 ||

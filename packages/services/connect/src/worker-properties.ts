@@ -1,4 +1,7 @@
-/** Reads the property file of Kafka's worker, so that a Skarab worker can replace a JVM worker with the same configuration. */
+/**
+ * Reads the property file of Kafka's worker, so that a Skarab worker can replace a JVM worker with the same
+ * configuration.
+ */
 import { ConfigError } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { kafkaProviders, misspelledName, resolveConfigVariables } from '@skarab/config';
@@ -18,7 +21,10 @@ type Properties = ReadonlyMap<string, string>;
 const CLIENT_PREFIX = /^(?:producer|consumer|admin)\./;
 const PASSED_ON =
   /^((key|value|header)\.converter\.|(config|offset|status)\.storage\.|(admin\.)?listeners\.https\.ssl\.|config\.providers(\.|$))/;
-/** Client properties that are accepted but have no effect: Java classes, JMX, and socket buffer sizes, which Node.js leaves to the kernel. */
+/**
+ * Client properties that are accepted but have no effect: Java classes, JMX, and socket buffer sizes, which Node.js
+ * leaves to the kernel.
+ */
 const JVM_ONLY_PROPERTY = /(interceptor\.classes|(send|receive)\.buffer\.bytes|metric\.reporters)$|(^|\.)metrics\./;
 const HTTPS = 'listeners.https.';
 const BASIC_AUTH = 'org.apache.kafka.connect.rest.basic.auth.extension.BasicAuthSecurityRestExtension';
@@ -30,7 +36,10 @@ const catalogue = new PropertyCatalogue({
     PASSED_ON.test(name) || (isClientProperty(name.replace(CLIENT_PREFIX, '')) && !JVM_ONLY_PROPERTY.test(name)),
 });
 
-/** Trims the values of known settings, as the JVM does. A trailing space in `group.id` would otherwise create a second group on the same topics. */
+/**
+ * Trims the values of known settings, as the JVM does. A trailing space in `group.id` would otherwise create a second
+ * group on the same topics.
+ */
 const trimmed = (properties: Properties): Properties =>
   new Map([...properties].map(([name, value]) => [name, catalogue.has(name) ? value.trim() : value]));
 
@@ -53,7 +62,8 @@ export function parseWorkerOptions(
 }
 
 /**
- * Translates the JVM's REST server properties into Skarab's HTTP properties. Properties under `tlsPrefix` replace `ssl.*`.
+ * Translates the JVM's REST server properties into Skarab's HTTP properties. Properties under `tlsPrefix` replace
+ * `ssl.*`.
  *
  * @throws ConfigError
  */
@@ -123,7 +133,10 @@ function parseListeners(given: Properties, environment: ServiceEnvironment) {
   return { ...optionsOf(advertised), listeners };
 }
 
-/** Builds the server options from worker properties. The worker is standalone if connector files are given, or if there is an offsets file and no `group.id`. */
+/**
+ * Builds the server options from worker properties. The worker is standalone if connector files are given, or if there
+ * is an offsets file and no `group.id`.
+ */
 function parseServerOptions(
   unresolved: Properties,
   environment: ServiceEnvironment,
@@ -179,7 +192,10 @@ export const serviceCode: ServiceCode<ConnectServerOptions> = {
   start: (options) => ConnectServer.start(options),
 };
 
-/** Starts the worker as Kafka's `connect-distributed.sh` or `connect-standalone.sh` would. It listens on all interfaces unless `listeners` is set. @internal */
+/**
+ * Starts the worker as Kafka's `connect-distributed.sh` or `connect-standalone.sh` would. It listens on all interfaces
+ * unless `listeners` is set. @internal
+ */
 export function scriptCode(isStandalone: boolean): ServiceCode<ConnectServerOptions> {
   const optionsOf = (properties: Properties, environment: ServiceEnvironment): ConnectServerOptions => {
     const meant = properties.keys().find((name) => name === 'rest.host.name' || misspelledName(name, ['listeners']));

@@ -21,7 +21,8 @@ const policy: typeof policies = {
   parse: (name) => policies.parse(name.trim().replace(POLICY_CLASS, '$1')),
 };
 
-// An explicitly empty list is rejected. It looks like "allow nothing", but would act like the default, which allows all addresses.
+// An explicitly empty list is rejected. It looks like "allow nothing", but would act like the default, which allows all
+// addresses.
 const anyUrls = list('connector.allowed.urls', []);
 const urls: typeof anyUrls = {
   ...anyUrls,
@@ -45,7 +46,11 @@ function count<Fallback extends number | undefined>(name: string, fallback: Fall
   return { ...setting, values, exactValues: values, accepts } satisfies Setting<unknown>;
 }
 
-/** Connectors and tasks. The properties `producer.*`, `consumer.*` and `admin.*` are passed to the Kafka clients of tasks, without their prefix. `key.converter.*`, `value.converter.*` and `header.converter.*` are passed to the converters, and `config.providers.*` define the config providers. */
+/**
+ * Connectors and tasks. The properties `producer.*`, `consumer.*` and `admin.*` are passed to the Kafka clients of
+ * tasks, without their prefix. `key.converter.*`, `value.converter.*` and `header.converter.*` are passed to the
+ * converters, and `config.providers.*` define the config providers.
+ */
 export const taskSettings = {
   /** The converter for keys, unless a connector has its own. */
   keyConverter: text('key.converter', JSON_CONVERTER),
@@ -55,32 +60,59 @@ export const taskSettings = {
   headerConverter: text('header.converter', 'org.apache.kafka.connect.storage.SimpleHeaderConverter'),
   /** The directories that contain npm packages with additional plugins. */
   pluginPath: list('plugin.path', []),
-  /** Whether the file source and file sink connectors are available. By default, they are if `file.connectors.directory` is set, or if `plugin.path` names the JVM's file connectors. */
+  /**
+   * Whether the file source and file sink connectors are available. By default, they are if `file.connectors.directory`
+   * is set, or if `plugin.path` names the JVM's file connectors.
+   */
   hasFileConnectors: restricting<boolean | undefined>({
     ...flag('file.connectors.enable', false),
     fallback: undefined,
   }),
-  /** The directories in which the file source and the file sink may read and write. Symbolic links must not lead out of them. */
+  /**
+   * The directories in which the file source and the file sink may read and write. Symbolic links must not lead out of
+   * them.
+   */
   fileDirectories: restricting(list('file.connectors.directory', [])),
-  /** The directories and files that other settings of connectors may name, such as keystores, certificates and keytabs. File providers without `allowed.paths` read only these for connectors. */
+  /**
+   * The directories and files that other settings of connectors may name, such as keystores, certificates and keytabs.
+   * File providers without `allowed.paths` read only these for connectors.
+   */
   allowedPaths: restricting(list('connector.allowed.paths', [])),
-  /** The addresses that connectors may name, such as `https://api.example.com/v1`, `postgresql://db:5432` or `broker:9092`. A bucket at AWS is `https://s3.amazonaws.com/BUCKET`. By default, or with `*`, all addresses are allowed. The worker's own credentials are sent only to addresses that are listed explicitly. */
+  /**
+   * The addresses that connectors may name, such as `https://api.example.com/v1`, `postgresql://db:5432` or
+   * `broker:9092`. A bucket at AWS is `https://s3.amazonaws.com/BUCKET`. By default, or with `*`, all addresses are
+   * allowed. The worker's own credentials are sent only to addresses that are listed explicitly.
+   */
   allowedUrls: restricting(urls),
-  /** The exact URLs that connectors may name in `sasl.oauthbearer.*`, or `*`. Those that `KAFKA_OPTS` allows are added. */
+  /**
+   * The exact URLs that connectors may name in `sasl.oauthbearer.*`, or `*`. Those that `KAFKA_OPTS` allows are added.
+   */
   allowedOauthUrls: restricting(list('connector.allowed.oauthbearer.urls', [])),
   /** The interval between offset commits of a task. */
   commitIntervalMs: integer('offset.flush.interval.ms', 60_000),
   /** How long an offset commit waits for Kafka. If it times out, the next commit includes its offsets. */
   commitTimeoutMs: integer('offset.flush.timeout.ms', 5000),
-  /** How long a connector or task may take to stop. After that, the worker terminates its thread, or abandons it if it runs on the worker's thread. */
+  /**
+   * How long a connector or task may take to stop. After that, the worker terminates its thread, or abandons it if it
+   * runs on the worker's thread.
+   */
   stopTimeoutMs: integer('task.shutdown.graceful.timeout.ms', 5000),
-  /** Whether failed connectors and tasks restart by themselves. A connector can override this with a setting of the same name. */
+  /**
+   * Whether failed connectors and tasks restart by themselves. A connector can override this with a setting of the same
+   * name.
+   */
   restartsFailed: flag('task.restart.enable', false),
-  /** The backoff before the first automatic restart. It doubles with each failure. It also applies while a task's external system is unavailable. */
+  /**
+   * The backoff before the first automatic restart. It doubles with each failure. It also applies while a task's
+   * external system is unavailable.
+   */
   restartBackoffMs: integer('task.restart.backoff.ms', 1000, 1),
   /** The maximum backoff before an automatic restart. */
   restartBackoffMaxMs: integer('task.restart.backoff.max.ms', 60_000, 1),
-  /** Whether source tasks write in transactions, for exactly-once delivery. To enable it on a running cluster, first roll out `preparing`, and then `enabled`. */
+  /**
+   * Whether source tasks write in transactions, for exactly-once delivery. To enable it on a running cluster, first
+   * roll out `preparing`, and then `enabled`.
+   */
   exactlyOnce: choice('exactly.once.source.support', 'disabled', ['disabled', 'preparing', 'enabled']),
   /** Whether the worker creates the topics of source connectors, according to their `topic.creation.*` settings. */
   createsTopics: flag('topic.creation.enable', true),
@@ -88,17 +120,24 @@ export const taskSettings = {
   tracksTopics: flag('topic.tracking.enable', true),
   /** Whether a request may clear the topics that a connector has used. */
   allowsTopicReset: flag('topic.tracking.allow.reset', true),
-  /** Which Kafka client settings a connector may override: all, none, only the authentication settings (`Principal`), or those in the allowlist. */
+  /**
+   * Which Kafka client settings a connector may override: all, none, only the authentication settings (`Principal`), or
+   * those in the allowlist.
+   */
   overridePolicy: restricting(policy),
   /** With the policy `Allowlist`, the settings that a connector may override. */
   overrideAllowlist: restricting(list('connector.client.config.override.allowlist', [])),
-  /** Whether REST responses include the secrets in connector configurations, as the JVM's do. Tools that compare configurations, such as Strimzi, need this. */
+  /**
+   * Whether REST responses include the secrets in connector configurations, as the JVM's do. Tools that compare
+   * configurations, such as Strimzi, need this.
+   */
   showsSecrets: flag('connector.secrets.show', false),
 };
 
 /**
- * The cluster of workers. The properties of Kafka's clients, such as `security.protocol`, configure the worker's own connections. Additional properties
- * `config.storage.*`, `offset.storage.*` and `status.storage.*` configure the topics when the worker creates them.
+ * The cluster of workers. The properties of Kafka's clients, such as `security.protocol`, configure the worker's own
+ * connections. Additional properties `config.storage.*`, `offset.storage.*` and `status.storage.*` configure the topics
+ * when the worker creates them.
  */
 export const clusterSettings = {
   /** The group that the workers of one cluster share. No consumer may use it. */
@@ -119,13 +158,25 @@ export const clusterSettings = {
   statusPartitions: count('status.storage.partitions', 5),
   /** The replication factor of the status topic. The default is 3, or the number of brokers if that is lower. */
   statusReplicas: count('status.storage.replication.factor', undefined),
-  /** The key that encrypts connector secrets in the config topic, such as the output of `openssl rand -base64 32`. All workers need it, and none may be a JVM worker. Additional keys in the list are used only to decrypt. */
+  /**
+   * The key that encrypts connector secrets in the config topic, such as the output of `openssl rand -base64 32`. All
+   * workers need it, and none may be a JVM worker. Additional keys in the list are used only to decrypt.
+   */
   secretKeys: restricting(secret(keys)),
-  /** The rebalance protocol. With `eager`, every rebalance stops all tasks. `compatible` is incremental, and `sessioned` also signs the requests between workers. */
+  /**
+   * The rebalance protocol. With `eager`, every rebalance stops all tasks. `compatible` is incremental, and `sessioned`
+   * also signs the requests between workers.
+   */
   protocol: choice('connect.protocol', 'sessioned', ['eager', 'compatible', 'sessioned']),
-  /** How long the connectors and tasks of a departed worker stay unassigned, in case it returns, before other workers take them over. */
+  /**
+   * How long the connectors and tasks of a departed worker stay unassigned, in case it returns, before other workers
+   * take them over.
+   */
   rebalanceDelayMs: integer('scheduled.rebalance.max.delay.ms', 300_000),
-  /** How long the group waits for a heartbeat before it removes a worker. A worker without contact stops its tasks after this time. */
+  /**
+   * How long the group waits for a heartbeat before it removes a worker. A worker without contact stops its tasks after
+   * this time.
+   */
   sessionTimeoutMs: integer('session.timeout.ms', 10_000, 1),
   /** The time between heartbeats. */
   heartbeatIntervalMs: integer('heartbeat.interval.ms', 3000, 1),
@@ -146,8 +197,8 @@ export const clusterSettings = {
 };
 
 /**
- * Addresses, and the standalone worker. `listeners` may have several addresses, separated by commas. The properties `listeners.https.ssl.*` replace `ssl.*`
- * for them, and so do `admin.listeners.https.ssl.*` for `admin.listeners`.
+ * Addresses, and the standalone worker. `listeners` may have several addresses, separated by commas. The properties
+ * `listeners.https.ssl.*` replace `ssl.*` for them, and so do `admin.listeners.https.ssl.*` for `admin.listeners`.
  */
 export const addressSettings = {
   /** The bootstrap servers of the Kafka cluster, as HOST:PORT, separated by commas. */
@@ -156,13 +207,22 @@ export const addressSettings = {
   advertisedHost: text('rest.advertised.host.name', undefined),
   /** The port that this worker advertises to other workers. By default, it is the port that it listens on. */
   advertisedPort: integer('rest.advertised.port', undefined, 1, 65_535),
-  /** The URL scheme that this worker advertises to other workers. The first listener with this scheme is advertised. By default, an `http` listener is preferred. */
+  /**
+   * The URL scheme that this worker advertises to other workers. The first listener with this scheme is advertised. By
+   * default, an `http` listener is preferred.
+   */
   advertisedScheme: optionalChoice('rest.advertised.listener', ['http', 'https']),
   /** The addresses that serve `/admin/loggers` instead of `listeners`. An empty value switches these routes off. */
   adminListeners: restricting(text('admin.listeners', undefined)),
-  /** Headers for all responses, such as `add X-Frame-Options: DENY, "set Cache-Control: no-cache, no-store"`. `setDate` and `addDate` take milliseconds from now. */
+  /**
+   * Headers for all responses, such as `add X-Frame-Options: DENY, "set Cache-Control: no-cache, no-store"`. `setDate`
+   * and `addDate` take milliseconds from now.
+   */
   responseHeaders: restricting(text('response.http.headers.config', '')),
-  /** Kafka's `BasicAuthSecurityRestExtension` enables `authentication.method=BASIC` with the JAAS entry `KafkaConnect`. Other classes are rejected. */
+  /**
+   * Kafka's `BasicAuthSecurityRestExtension` enables `authentication.method=BASIC` with the JAAS entry `KafkaConnect`.
+   * Other classes are rejected.
+   */
   extensions: restricting(list('rest.extension.classes', [])),
   /** The file in which a standalone worker stores the offsets of sources. */
   offsetFile: text('offset.storage.file.filename', undefined),

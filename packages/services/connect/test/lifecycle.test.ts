@@ -1,4 +1,7 @@
-/** What the integration tests of the JVM's worker check, and the requests of tools, as far as no other test here shows it. */
+/**
+ * What the integration tests of the JVM's worker check, and the requests of tools, as far as no other test here shows
+ * it.
+ */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { request } from 'node:http';

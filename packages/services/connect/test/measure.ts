@@ -1,4 +1,7 @@
-/** Prints the CPU time that a worker spends on a record of a source and of a sink. Usage: node measure.ts HOST:PORT, with a broker in another process. */
+/**
+ * Prints the CPU time that a worker spends on a record of a source and of a sink. Usage: node measure.ts HOST:PORT,
+ * with a broker in another process.
+ */
 import { Kafka } from '@skarab/client';
 import { ConnectWorker } from '@skarab/connect';
 import { numbered, STRINGS, scriptedSource, sinkOf } from './workers.ts';

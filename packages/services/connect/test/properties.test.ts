@@ -9,7 +9,10 @@ const broker = await startBroker();
 after(() => broker.close());
 const startServer = serversOf(broker);
 
-/** Those of DistributedConfig, StandaloneConfig, WorkerConfig and RestServerConfig in Kafka 4.3.1, and some of each family of security properties. */
+/**
+ * Those of DistributedConfig, StandaloneConfig, WorkerConfig and RestServerConfig in Kafka 4.3.1, and some of each
+ * family of security properties.
+ */
 const JVM_ONLY_PROPERTY =
   `group.id session.timeout.ms rebalance.timeout.ms heartbeat.interval.ms exactly.once.source.support metadata.max.age.ms client.id
   send.buffer.bytes receive.buffer.bytes reconnect.backoff.ms reconnect.backoff.max.ms socket.connection.setup.timeout.ms

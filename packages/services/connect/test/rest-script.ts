@@ -1,4 +1,7 @@
-/** One script of REST calls, which runs against the JVM's worker and against ours. It returns the responses without what differs from run to run. */
+/**
+ * One script of REST calls, which runs against the JVM's worker and against ours. It returns the responses without what
+ * differs from run to run.
+ */
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +12,9 @@ import { until } from '../../../../tests/harness/eventually.ts';
 
 const SOURCE = 'org.apache.kafka.connect.file.FileStreamSourceConnector';
 const TRANSFORMS = 'org.apache.kafka.connect.transforms';
-/** Documentation is our own words. The others name the process, the build, or the plugins that happen to be installed. */
+/**
+ * Documentation is our own words. The others name the process, the build, or the plugins that happen to be installed.
+ */
 const VARYING = ['documentation', 'worker_id', 'kafka_cluster_id', 'commit', 'trace'];
 
 interface Setting {

@@ -1,4 +1,7 @@
-/** Literal secrets in responses and in the config topic. `processes.system.test.ts` searches everything that a process emits. */
+/**
+ * Literal secrets in responses and in the config topic. `processes.system.test.ts` searches everything that a process
+ * emits.
+ */
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { type Properties, setting } from '@skarab/connector';
@@ -23,7 +26,10 @@ const CONFIG = {
 };
 const SHOWN = { ...CONFIG, pin: HIDDEN, 'login.url': HIDDEN, 'admin.override.sasl.jaas.config': HIDDEN };
 
-/** Returns two sources that move the pin into another setting of their task, and append what their tasks receive to `started`. */
+/**
+ * Returns two sources that move the pin into another setting of their task, and append what their tasks receive to
+ * `started`.
+ */
 function pluginsInto(started: Properties[]) {
   const source = scriptedSource([], {
     settings: { pin: setting.password('A secret.'), 'plain.url': setting.password('It may have a secret.') },

@@ -16,7 +16,10 @@ import { LogScanner } from '../src/records/log-scanner.ts';
 import { startConsole, Visitor } from './visitor.ts';
 
 const SECRET = 'hunter2';
-/** Like the JVM's worker, it returns passwords as they were given. Each connector has the name of its plugin, and `Gone` is not installed. */
+/**
+ * Like the JVM's worker, it returns passwords as they were given. Each connector has the name of its plugin, and `Gone`
+ * is not installed.
+ */
 const connect = createServer(({ url = '' }, response) => {
   const [, kind, name, part] = url.split('/');
   const send = (body: object, status = 200) => response.writeHead(status).end(JSON.stringify(body));

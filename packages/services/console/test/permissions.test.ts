@@ -296,7 +296,10 @@ test('a session ends with its password, also in a cluster that never sees it', a
   assert.match(await bob.outcome('GET', 'topics'), /^401/);
 });
 
-/** Logs everybody in as alice. Its tokens expire at once, so each request of the console renews them. Only a renewed one is valid for the broker. */
+/**
+ * Logs everybody in as alice. Its tokens expire at once, so each request of the console renews them. Only a renewed one
+ * is valid for the broker.
+ */
 async function startIssuer(t: TestContext) {
   const { publicKey, privateKey } = await generateKeyPair('RS256');
   const state = { url: '', challenge: '', isBlocked: false };

@@ -1,8 +1,8 @@
 /**
  * The server that Connect's conformance tests call: our HTTP server and dispatcher with their own service.
  *
- * Usage: conformance-server.ts DIRECTORY, which has the .proto files of connectrpc.com/conformance. Prints what a server must write to the runner, a
- * size and a ServerCompatResponse, in base64.
+ * Usage: conformance-server.ts DIRECTORY, which has the .proto files of connectrpc.com/conformance. Prints what a
+ * server must write to the runner, a size and a ServerCompatResponse, in base64.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

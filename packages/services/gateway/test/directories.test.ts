@@ -3,7 +3,9 @@ import { globSync, readFileSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
 import { test } from 'node:test';
 
-/** The directories of src/ from the bottom up, as the README lists them. Those of one floor do not import each other. */
+/**
+ * The directories of src/ from the bottom up, as the README lists them. Those of one floor do not import each other.
+ */
 const FLOORS = [
   ['requests'],
   ['nodes', 'records'],

@@ -1,4 +1,7 @@
-/** Derives two things from the controllers at build time: the RBAC rules of the Helm chart, and the field reference of the manual. */
+/**
+ * Derives two things from the controllers at build time: the RBAC rules of the Helm chart, and the field reference of
+ * the manual.
+ */
 import { CONTROLLERS } from './controllers/controllers.ts';
 import { POOL_FIELDS } from './core/cluster/field-support.ts';
 import { POOL } from './core/cluster/resources.ts';
@@ -30,7 +33,10 @@ function rbacRule({ apiVersion, plural }: Kind, verbs: readonly string[], subres
   };
 }
 
-/** Returns the RBAC rules for the watched namespaces, for the leader election Lease, and for reading Kubernetes nodes. No rule allows creating roles or role bindings. */
+/**
+ * Returns the RBAC rules for the watched namespaces, for the leader election Lease, and for reading Kubernetes nodes.
+ * No rule allows creating roles or role bindings.
+ */
 export function operatorRbacRules(): Record<'namespaced' | 'lease' | 'nodes', RbacRule[]> {
   const rules = CONTROLLERS.flatMap(({ kind, owns = [], watches = [], permissions = [] }) => [
     rbacRule(kind, [...READ, 'patch']),

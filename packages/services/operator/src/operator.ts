@@ -1,4 +1,7 @@
-/** The operator process: it waits to be elected leader, and then reconciles resources until it is closed or loses the Lease. */
+/**
+ * The operator process: it waits to be elected leader, and then reconciles resources until it is closed or loses the
+ * Lease.
+ */
 import { type Clock, type Logger, type Random, silentLogger, systemClock, systemRandom } from '@skarab/base';
 import { HttpServer, healthRoutes } from '@skarab/http';
 import { HttpClient } from '@skarab/http-client';
@@ -19,7 +22,10 @@ export interface OperatorOptions {
   readonly installation: Installation;
   /** The namespaces to watch. An empty list means all namespaces. */
   readonly namespaces: readonly string[];
-  /** This replica's name for leader election, such as its pod name. Without it, there is no election, and this must be the only operator. */
+  /**
+   * This replica's name for leader election, such as its pod name. Without it, there is no election, and this must be
+   * the only operator.
+   */
   readonly name?: string | undefined;
   /** The address on which to serve /metrics, /healthz and /readyz. By default, no port is opened. */
   readonly address?: { readonly host: string; readonly port: number } | undefined;

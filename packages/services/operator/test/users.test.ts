@@ -235,7 +235,8 @@ test('a new denial comes before any new permission, and an old one goes last', (
 
 test("no user becomes one of the operator's own super users, whatever its name", async (t) => {
   const view = await start(t);
-  // Their names have an organization, and Kubernetes allows neither a comma nor an equals sign in the name of a resource.
+  // Their names have an organization, and Kubernetes allows neither a comma nor an equals sign in the name of a
+  // resource.
   for (const name of [new Names(NAMESPACE, 'c').component, OPERATOR_NAME]) {
     view.put(USER, name, { authentication: { type: 'tls' } });
     const { status } = await view.reaches(USER, name);

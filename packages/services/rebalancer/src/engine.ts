@@ -1,4 +1,7 @@
-/** The rebalancer as a library, without the REST service. `skarab rebalance` and the Kubernetes operator use it in their own processes. */
+/**
+ * The rebalancer as a library, without the REST service. `skarab rebalance` and the Kubernetes operator use it in their
+ * own processes.
+ */
 export type { ClusterSnapshot } from './core/cluster/snapshot.ts';
 export { type ExecutionStatus, formatStatus, hasEnded } from './core/execution/status.ts';
 export type { Proposal } from './core/proposal/proposal.ts';

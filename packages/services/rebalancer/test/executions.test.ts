@@ -1,4 +1,7 @@
-/** Executions on brokers in this process, with faults in the middle. A throttle of a few bytes holds the moves in flight until a test lets them go. */
+/**
+ * Executions on brokers in this process, with faults in the middle. A throttle of a few bytes holds the moves in flight
+ * until a test lets them go.
+ */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -37,7 +40,9 @@ async function startSlowly(rebalancer: Rebalancer, { admin }: World) {
   return running;
 }
 
-/** Lifts the throttle behind the rebalancer's back. It has reached its maximum, so the rebalancer does not set it again. */
+/**
+ * Lifts the throttle behind the rebalancer's back. It has reached its maximum, so the rebalancer does not set it again.
+ */
 async function letGo({ admin }: World): Promise<void> {
   const isAtMaximum = async () =>
     (await dynamicConfigs(admin, [])).some((line) => line.endsWith('leader.replication.throttled.rate=2'));

@@ -1,4 +1,6 @@
-/** Checks proposals for random clusters against rules that are written down here again, without the code of the goals. */
+/**
+ * Checks proposals for random clusters against rules that are written down here again, without the code of the goals.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Random, seededRandom } from '@skarab/base';

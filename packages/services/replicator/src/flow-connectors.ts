@@ -1,4 +1,7 @@
-/** Creates or updates a flow's three connectors from the properties file, whenever this worker becomes the leader. Source: MirrorHerder. */
+/**
+ * Creates or updates a flow's three connectors from the properties file, whenever this worker becomes the
+ * leader. Source: MirrorHerder.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { type Clock, type Logger, sleep } from '@skarab/base';
 import { ConnectError, type Herder } from '@skarab/connect';
@@ -53,7 +56,8 @@ export class FlowConnectors {
           if (signal.aborted) return;
           logger.error({ connector: name, error: (error as Error).message }, 'cannot configure the connector');
           const isInvalid = error instanceof ConnectError && error.status === INVALID;
-          // Only an invalid source connector is fatal. As on the JVM, replication runs even without heartbeats or checkpoints.
+          // Only an invalid source connector is fatal. As on the JVM, replication runs even without heartbeats or
+          // checkpoints.
           if (isInvalid && name === 'MirrorSourceConnector') fail(error);
           if (isInvalid) break;
           await sleep(clock, RETRY_MS, signal);

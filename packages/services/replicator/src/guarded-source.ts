@@ -1,11 +1,16 @@
-/** After a restart, tasks run with their stored configuration until the leader replaces it. Restrictions such as `topics.confined` must apply immediately, so this file takes them from the local properties file. */
+/**
+ * After a restart, tasks run with their stored configuration until the leader replaces it. Restrictions such as
+ * `topics.confined` must apply immediately, so this file takes them from the local properties file.
+ */
 import { plugins } from '@skarab/connect-mirror';
 import type { sourceSettings } from '@skarab/connect-mirror/flow';
 import type { SettingsOf, SourceConnector } from '@skarab/connector';
 
 type Table = typeof sourceSettings;
 
-/** Returns MirrorSourceConnector with the region settings and `gap.policy` overridden by this process's properties file. */
+/**
+ * Returns MirrorSourceConnector with the region settings and `gap.policy` overridden by this process's properties file.
+ */
 export function guardedSource(file: SettingsOf<Table>): SourceConnector<Table> {
   const source = plugins.find(({ className }) =>
     className.endsWith('.MirrorSourceConnector'),

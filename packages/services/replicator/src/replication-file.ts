@@ -8,7 +8,9 @@ export interface FileOptions {
   readonly properties: Properties;
   /** The aliases of the target clusters whose flows this process runs. Default: all. */
   readonly targets?: readonly string[] | undefined;
-  /** Creates the config providers that resolve placeholders. Default: Kafka's file, directory and environment providers. */
+  /**
+   * Creates the config providers that resolve placeholders. Default: Kafka's file, directory and environment providers.
+   */
   readonly providers?: ConfigProviderFactory | undefined;
 }
 

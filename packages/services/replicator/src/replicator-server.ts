@@ -1,4 +1,6 @@
-/** Adds an HTTP server to the replicator, for metrics, health checks and the internal REST API between its processes. */
+/**
+ * Adds an HTTP server to the replicator, for metrics, health checks and the internal REST API between its processes.
+ */
 import { ConfigError } from '@skarab/base';
 import { ConnectError, httpLeaderPort, parseWorkerOptions, toHttpProperties, workerRoutes } from '@skarab/connect';
 import type { Properties } from '@skarab/connector';

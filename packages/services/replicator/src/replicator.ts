@@ -43,9 +43,15 @@ import { type FileOptions, mapFlows, providersOf, withResolvedFile } from './rep
 export interface ReplicatorOptions extends FileOptions {
   /** Options for all Kafka clients, such as the simulator's dialer. Default: the replicator's `clock` and `random`. */
   readonly clients?: ServiceEnvironment['clients'] | undefined;
-  /** How the processes of a multi-node deployment reach each other. Without it, only the leader of a flow can start tasks. */
+  /**
+   * How the processes of a multi-node deployment reach each other. Without it, only the leader of a flow can start
+   * tasks.
+   */
   readonly peers?: {
-    /** The URL at which other processes reach this one. Pass the requests that arrive there to `herderOf(flow).onWorkerRequest`. */
+    /**
+     * The URL at which other processes reach this one. Pass the requests that arrive there to
+     * `herderOf(flow).onWorkerRequest`.
+     */
     readonly url: string;
     leaderPortOf(flow: Flow): LeaderPort;
   };
@@ -103,7 +109,8 @@ export class Replicator implements AsyncDisposable {
   }
 
   /**
-   * Starts all flows. Resolves when the workers have joined their groups and the leaders have configured the connectors. A flow whose target cluster is unavailable starts later, and does not delay the others.
+   * Starts all flows. Resolves when the workers have joined their groups and the leaders have configured the
+   * connectors. A flow whose target cluster is unavailable starts later, and does not delay the others.
    *
    * @throws ConfigError
    * @throws ClientError if no target responds for a minute.
@@ -142,7 +149,10 @@ export class Replicator implements AsyncDisposable {
     return this.#workers.get(nameOfFlow(flow))?.herder;
   }
 
-  /** Returns the reason why a flow is not ready, such as an unavailable cluster, or undefined if all are ready. The result may be five seconds old. Never rejects. */
+  /**
+   * Returns the reason why a flow is not ready, such as an unavailable cluster, or undefined if all are ready. The
+   * result may be five seconds old. Never rejects.
+   */
   async reasonNotReady(): Promise<string | undefined> {
     return (await Promise.all(this.#checks.map((check) => check()))).find((reason) => reason !== undefined);
   }
@@ -198,7 +208,8 @@ export class Replicator implements AsyncDisposable {
       });
     };
 
-    // Do not wait for the source cluster: the worker can start without it. Non-retriable errors are reported by the connectors.
+    // Do not wait for the source cluster: the worker can start without it. Non-retriable errors are reported by the
+    // connectors.
     if (source !== undefined)
       waitFor('source', () => Kafka.fromProperties(knownToClients(source), clientsOf(options))).catch(() => {});
     const reached = waitFor('target', () => given.kafka);

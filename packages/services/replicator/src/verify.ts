@@ -52,7 +52,8 @@ type OnRead = (count: number) => void;
 const PARTITIONS_AT_ONCE = 4;
 
 /**
- * Reads both sides up to their current end offsets, and reports on each partition. Heartbeat topics are skipped, because they change constantly.
+ * Reads both sides up to their current end offsets, and reports on each partition. Heartbeat topics are skipped,
+ * because they change constantly.
  *
  * @throws ConfigError
  * @throws ClientError
@@ -152,14 +153,18 @@ async function fetchOffsetRanges(side: Sides['source'], topics: readonly string[
 async function verifyPair(pair: Pair, clock: Clock, onRead: OnRead): Promise<VerifiedPartition> {
   const { flow, source, target, hasCopy } = pair;
   let report = await compare(pair, clock, onRead);
-  // A missing record may only have been compacted, because the two sides compact at different times. Compare again with just the records that must survive.
+  // A missing record may only have been compacted, because the two sides compact at different times. Compare again with
+  // just the records that must survive.
   const survivors = hasCopy && report.firstMissingOffset !== null ? await findSurvivors(pair, clock) : undefined;
   if (survivors !== undefined) report = await compare(pair, clock, () => {}, survivors);
   const verdict = hasCopy ? report.verdict : 'missing';
   return { flow, topic: source.topic, partition: source.partition, remoteTopic: target.topic, ...report, verdict };
 }
 
-/** Scans the source partition for the records that survive compaction. Returns undefined if the remote topic is not compacted, or if the keys do not fit into memory. */
+/**
+ * Scans the source partition for the records that survive compaction. Returns undefined if the remote topic is not
+ * compacted, or if the keys do not fit into memory.
+ */
 async function findSurvivors({ source, target }: Pair, clock: Clock): Promise<CompactionSurvivors | undefined> {
   await using admin = target.admin.admin();
   const { configs } = await admin.describeConfigs({ type: 'TOPIC', name: target.topic }).catch((error: unknown) => {
@@ -228,7 +233,10 @@ class Fingerprints implements AsyncDisposable {
   }
 }
 
-/** Yields the records of an offset range in non-empty batches. With `survivors`, it skips records that compaction may remove. */
+/**
+ * Yields the records of an offset range in non-empty batches. With `survivors`, it skips records that compaction may
+ * remove.
+ */
 async function* read(
   range: OffsetRange,
   clock: Clock,

@@ -1,4 +1,6 @@
-/** What a flow does besides copying records: topics, configurations, ACLs, group offsets, cycles, regions and secrets. */
+/**
+ * What a flow does besides copying records: topics, configurations, ACLs, group offsets, cycles, regions and secrets.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger, systemClock } from '@skarab/base';

@@ -1,4 +1,7 @@
-/** The JVM's MirrorMaker 2 and ours take over from each other with the same file, between a Skarab broker and a JVM broker. */
+/**
+ * The JVM's MirrorMaker 2 and ours take over from each other with the same file, between a Skarab broker and a JVM
+ * broker.
+ */
 import assert from 'node:assert/strict';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,7 @@
-/** Reads the property file of Confluent's registry, so that a Skarab node can replace a Confluent node with the same configuration. */
+/**
+ * Reads the property file of Confluent's registry, so that a Skarab node can replace a Confluent node with the same
+ * configuration.
+ */
 import { Kafka } from '@skarab/client';
 import { readSettings } from '@skarab/config/settings';
 import { completeEnvironment, type HttpEnvironment } from '@skarab/http';
@@ -25,7 +28,10 @@ const catalogue = new PropertyCatalogue({
   isPassedOn: (name) => CLIENT.test(name),
 });
 
-/** Returns the properties that environment variables set as in Confluent's container image: `SCHEMA_REGISTRY_KAFKASTORE_TOPIC` sets `kafkastore.topic`. */
+/**
+ * Returns the properties that environment variables set as in Confluent's container image:
+ * `SCHEMA_REGISTRY_KAFKASTORE_TOPIC` sets `kafkastore.topic`.
+ */
 export function registryVariables(env: HttpEnvironment['env']): Map<string, string> {
   return catalogue.variablesIn(env);
 }
@@ -62,7 +68,8 @@ export const serviceCode: ServiceCode<SchemaRegistryOptions> = {
   catalogue,
   optionsOf: (properties, environment) => {
     const { client, options } = parseRegistryProperties(properties, environment);
-    // Turn tracing off for the Kafka clients, because spans for the registry's internal topic would belong to no request.
+    // Turn tracing off for the Kafka clients, because spans for the registry's internal topic would belong to no
+    // request.
     return { ...options, kafka: Kafka.fromProperties(client, { ...environment.clients, tracing: undefined }) };
   },
   start: (options) => SchemaRegistryServer.start(options),

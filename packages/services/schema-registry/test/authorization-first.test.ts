@@ -1,4 +1,6 @@
-/** No route of the registry changes or reveals anything for a caller without permissions, and no restriction is ignored. */
+/**
+ * No route of the registry changes or reveals anything for a caller without permissions, and no restriction is ignored.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger, systemClock } from '@skarab/base';

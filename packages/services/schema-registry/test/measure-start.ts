@@ -1,6 +1,7 @@
 /**
- * Measures how a node starts: `npm run build && node measure-start.ts [VERSIONS]`, on Linux. By default, its topic has 100,000 schema versions of 850 B. Prints
- * the time from the start of the process to its first response, and its CPU time and memory by then, for an empty topic and for the full one.
+ * Measures how a node starts: `npm run build && node measure-start.ts [VERSIONS]`, on Linux. By default, its topic has
+ * 100,000 schema versions of 850 B. Prints the time from the start of the process to its first response, and its CPU
+ * time and memory by then, for an empty topic and for the full one.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,4 +1,6 @@
-/** Prints the longest stretch of CPU time without a yield, for schemas of 1 MB: `node measure-stretches.ts [SHAPE…]`. */
+/**
+ * Prints the longest stretch of CPU time without a yield, for schemas of 1 MB: `node measure-stretches.ts [SHAPE…]`.
+ */
 import { MemoryRegistry } from './memory-registry.ts';
 
 const LENGTH = 1_000_000;

@@ -8,7 +8,10 @@ const COPIED_HEADERS = ['accept', 'authorization', 'content-type'];
 
 const cleartext = new HttpClient(LIMITS);
 
-/** A request could not be forwarded. The code is IDENTITY if the caller's identity cannot be passed on, and otherwise UNREACHABLE, with the connection error as the cause. */
+/**
+ * A request could not be forwarded. The code is IDENTITY if the caller's identity cannot be passed on, and otherwise
+ * UNREACHABLE, with the connection error as the cause.
+ */
 export class ForwardingError extends KafkaError {
   override readonly name = 'ForwardingError';
 
@@ -41,7 +44,8 @@ export async function sendToNode(
 }
 
 /**
- * Forwards a request with its caller's identity. `changes` provides the body, additional headers, and optionally a different path.
+ * Forwards a request with its caller's identity. `changes` provides the body, additional headers, and optionally a
+ * different path.
  *
  * @throws ForwardingError
  */

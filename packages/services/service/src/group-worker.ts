@@ -1,5 +1,6 @@
 /**
- * Keeps a node of a service in a Kafka group, using the classic group protocol. It sends the requests of a `ClassicMembership`, and calls the service's `WorkerRole`.
+ * Keeps a node of a service in a Kafka group, using the classic group protocol. It sends the requests of a
+ * `ClassicMembership`, and calls the service's `WorkerRole`.
  *
  * The worker never gives up. After any failure, it logs a warning and rejoins after a backoff.
  */
@@ -15,7 +16,10 @@ import {
 import { ClassicMembership, type MembershipSettings } from '@skarab/connections/classic-membership';
 import type { JoinGroupRequest, JoinGroupResponse, SyncGroupRequest } from '@skarab/protocol';
 
-/** The service-specific callbacks of a group member. Only one of the asynchronous methods runs at a time, and heartbeats continue meanwhile. */
+/**
+ * The service-specific callbacks of a group member. Only one of the asynchronous methods runs at a time, and heartbeats
+ * continue meanwhile.
+ */
 export interface WorkerRole {
   /** Returns this node's metadata for each protocol that it supports, most preferred first. */
   protocols(): JoinGroupRequest['protocols'];
@@ -126,7 +130,10 @@ export class GroupWorker {
     this.#step();
   }
 
-  /** Leaves the group and joins it as a new member, which begins a new generation. Does nothing while the worker is already joining. */
+  /**
+   * Leaves the group and joins it as a new member, which begins a new generation. Does nothing while the worker is
+   * already joining.
+   */
   restart(reason: string): void {
     if (this.#membership.phase !== 'stable') return;
     this.#reasonToLeave = reason;
@@ -186,7 +193,10 @@ export class GroupWorker {
       });
   }
 
-  /** Backs off after a role method has failed. The membership's own backoff is reset by every assignment, so it would not slow down a role that fails after each one. */
+  /**
+   * Backs off after a role method has failed. The membership's own backoff is reset by every assignment, so it would
+   * not slow down a role that fails after each one.
+   */
   async #recover(error: KafkaError): Promise<void> {
     if (this.#isClosed) return;
     this.coordinator.forget();
@@ -195,7 +205,10 @@ export class GroupWorker {
     await this.#attempts.next();
   }
 
-  /** Sends LeaveGroup. Failures are ignored, because the coordinator also removes this member when its session times out. */
+  /**
+   * Sends LeaveGroup. Failures are ignored, because the coordinator also removes this member when its session times
+   * out.
+   */
   async #leave(reason: string): Promise<void> {
     const call = this.#membership.leave(reason);
     if (call !== undefined) await this.coordinator.send(call.api, call.request, LEAVE_TIMEOUT_MS).catch(() => {});

@@ -1,4 +1,7 @@
-/** Refuses to start a service if a property that is meant to restrict access would be ignored. Other ignored properties only cause a warning. */
+/**
+ * Refuses to start a service if a property that is meant to restrict access would be ignored. Other ignored properties
+ * only cause a warning.
+ */
 import { misspelledName } from '@skarab/config';
 
 /** The Kafka security properties that restrict access. A service marks its own such settings with `restricting`. */
@@ -13,7 +16,10 @@ const RESTRICTING = [
 
 const CLASSES = 'Java classes cannot be loaded';
 const MISSING = 'this service lacks that feature';
-/** Unsupported access restrictions of Confluent's services, their plugins and Cruise Control. Each entry has the name pattern, the values that restrict nothing, and the reason to show. */
+/**
+ * Unsupported access restrictions of Confluent's services, their plugins and Cruise Control. Each entry has the name
+ * pattern, the values that restrict nothing, and the reason to show.
+ */
 const UNSUPPORTED: readonly (readonly [name: RegExp, harmless: RegExp, reason: string])[] = [
   [/resource\.extension\.class(es)?$|servlet\.initiali[sz][eo]r\.class(es)?$/, /^$/, CLASSES],
   [/^ssl\.engine\.factory\.class$|^sasl\.server\.callback\.handler\.class$/, /^$/, CLASSES],
@@ -46,7 +52,10 @@ const UNSUPPORTED_NAMES = [
   'webserver.ssl.enable',
 ];
 
-/** Patterns for unknown property names that look like a restriction, such as `topics.denylist`, each with the values that restrict nothing. */
+/**
+ * Patterns for unknown property names that look like a restriction, such as `topics.denylist`, each with the values
+ * that restrict nothing.
+ */
 const GUESSED: readonly (readonly [name: RegExp, harmless: RegExp])[] = [
   [/(^|\.)(allow(ed)?|(allow|white)list|permit(ted)?)(\.|$)/, /^(true|\*|\.\*)?$/],
   [/(^|\.)(den(y|ied)|(black|block|deny)list|blocked|forbid(den)?|restrict\w*|confine\w*)(\.|$)/, /^(false)?$/],
@@ -58,14 +67,20 @@ const GUESSED: readonly (readonly [name: RegExp, harmless: RegExp])[] = [
   [/(^|\.)(topics?\.excluded|excluded\.topics?)($|\.from\.(partitions?\.mov|move|rebalanc))/, /^$/],
   [/(^|\.)required?\.(oidc|login|auth\w*|ssl|tls)(\.|$)/, /^(false)?$/],
 ];
-/** Matches the environment variables that Kubernetes sets for each Service, such as CONSOLE_AUDIT_SERVICE_HOST, after their conversion to property names. */
+/**
+ * Matches the environment variables that Kubernetes sets for each Service, such as CONSOLE_AUDIT_SERVICE_HOST, after
+ * their conversion to property names.
+ */
 const SERVICE_LINK = /\.(service\.(host|port.*)|port(\.\d+\..*)?)$/;
 
 /** Properties of Cruise Control, Strimzi and other programs that match `GUESSED` but restrict no access. */
 const HARMLESS =
   /\.extrapolations\.|\.capacity\.estimation(\.|$)|metrics\.reporter\.allowlist$|\.user\.info$|(^|\.)((db|database|aws|iam)\.role|role\.(arn|session))(\.|$)/;
 
-/** Returns why an ignored property must prevent the start, or undefined if a warning is enough. `own` names the service's own restricting settings. */
+/**
+ * Returns why an ignored property must prevent the start, or undefined if a warning is enough. `own` names the
+ * service's own restricting settings.
+ */
 export function reasonToReject(name: string, value: string, own: readonly string[]): string | undefined {
   const spelled = misspelledName(name, UNSUPPORTED_NAMES) ?? name.toLowerCase();
   const unsupported = UNSUPPORTED.find(([pattern]) => pattern.test(spelled));

@@ -6,13 +6,23 @@ export interface InternalTopic {
   readonly name: string;
   /** The partition count with which a missing topic is created. */
   readonly partitions: number;
-  /** The replication factor with which a missing topic is created. Default: three, or the number of brokers if there are fewer. */
+  /**
+   * The replication factor with which a missing topic is created. Default: three, or the number of brokers if there are
+   * fewer.
+   */
   readonly replicationFactor?: number | undefined;
-  /** Whether the service starts even if it lacks the permission to read the topic's configuration, and so cannot check it. Default: false. */
+  /**
+   * Whether the service starts even if it lacks the permission to read the topic's configuration, and so cannot check
+   * it. Default: false.
+   */
   readonly mayBeUnchecked?: boolean;
-  /** The configuration of a new topic. If `cleanup.policy` is `compact`, an existing topic must have that policy too. */
+  /**
+   * The configuration of a new topic. If `cleanup.policy` is `compact`, an existing topic must have that policy too.
+   */
   readonly configs: Readonly<Record<string, string>>;
-  /** Whether the service depends on the order of all records, which only a single partition preserves. Default: false. */
+  /**
+   * Whether the service depends on the order of all records, which only a single partition preserves. Default: false.
+   */
   readonly isOrdered?: boolean;
   /** Whether the service reads the records that the topic already has, or only new records. */
   readonly from: 'earliest' | 'latest';

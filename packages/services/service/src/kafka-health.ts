@@ -1,4 +1,7 @@
-/** Checks whether Kafka responds, for `/readyz`. It sends at most one request every 5 seconds, however many probes arrive. */
+/**
+ * Checks whether Kafka responds, for `/readyz`. It sends at most one request every 5 seconds, however many probes
+ * arrive.
+ */
 import type { Clock, Logger } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 
@@ -38,7 +41,8 @@ export class KafkaHealth {
       await admin().describeCluster({ timeoutMs: TIMEOUT_MS });
       return undefined;
     } catch (error) {
-      // The response is public, so it has only the error's code. The message, which may name addresses, goes to the log.
+      // The response is public, so it has only the error's code. The message, which may name addresses, goes to the
+      // log.
       logger.warn({ error: String(error) }, 'Kafka cannot be reached');
       return `Kafka cannot be reached: ${(error as { readonly code?: string }).code}`;
     }

@@ -6,7 +6,10 @@ interface Resource {
   close(): Promise<void>;
 }
 
-/** Opens a resource such as a `TopicLog` on first use, so that a node without the feature does not pay for it. A failed resource is replaced at its next use. */
+/**
+ * Opens a resource such as a `TopicLog` on first use, so that a node without the feature does not pay for it. A failed
+ * resource is replaced at its next use.
+ */
 export class OnDemand<Opened extends Resource> {
   readonly #open: () => Promise<Opened>;
   #opening: Promise<Opened> | undefined;

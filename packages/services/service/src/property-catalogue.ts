@@ -1,4 +1,7 @@
-/** The catalogue of one service's properties: which environment variables set them, which have no effect, and which of those must prevent the start. */
+/**
+ * The catalogue of one service's properties: which environment variables set them, which have no effect, and which of
+ * those must prevent the start.
+ */
 import { readSettings, type Setting, type SettingTable } from '@skarab/config/settings';
 import {
   type HttpEnvironment,
@@ -14,7 +17,10 @@ import { serviceSettings } from './service-settings.ts';
 type Properties = ReadonlyMap<string, string>;
 
 export interface DeclaredProperties {
-  /** The prefix of the service's environment variables. With `KAFKA_REST_`, the variable `KAFKA_REST_HOST_NAME` sets `host.name`. */
+  /**
+   * The prefix of the service's environment variables. With `KAFKA_REST_`, the variable `KAFKA_REST_HOST_NAME` sets
+   * `host.name`.
+   */
   readonly variablePrefix: string;
   /** The service's own setting tables. The settings that all services share are added automatically. */
   readonly tables: readonly SettingTable[];
@@ -51,7 +57,8 @@ export class PropertyCatalogue {
     for (const [variable, value] of Object.entries(env)) {
       if (value === undefined || !variable.startsWith(this.variablePrefix)) continue;
       const name = variable.slice(this.variablePrefix.length).toLowerCase().replaceAll('_', '.');
-      // Skip unknown variables, because other programs use the same prefix, as in SCHEMA_REGISTRY_URL. An unknown variable that looks like a restriction is not skipped.
+      // Skip unknown variables, because other programs use the same prefix, as in SCHEMA_REGISTRY_URL. An unknown
+      // variable that looks like a restriction is not skipped.
       if (this.#hasEffect(name) || reasonToReject(name, value, this.#restricting) !== undefined)
         properties.set(name, value);
     }

@@ -1,4 +1,7 @@
-/** The lifecycle of a service: it starts listening, opens its `ServiceLogic`, reports readiness and metrics, and shuts down cleanly. */
+/**
+ * The lifecycle of a service: it starts listening, opens its `ServiceLogic`, reports readiness and metrics, and shuts
+ * down cleanly.
+ */
 import { hostname } from 'node:os';
 import {
   type Clock,
@@ -32,7 +35,10 @@ export interface ServiceOptions extends OptionsOf<typeof serviceSettings> {
   readonly host?: string | undefined;
   /** The port to listen on, or 0 for any free port. Default: the service's usual port. */
   readonly port?: number | undefined;
-  /** TLS, authentication and per-caller limits, as the service's property file configures them. Default: no authentication and no TLS. */
+  /**
+   * TLS, authentication and per-caller limits, as the service's property file configures them. Default: no
+   * authentication and no TLS.
+   */
   readonly http?: HttpSecurity | undefined;
   /** Records a trace span for each request. Default: no tracing. */
   readonly tracing?: RequestTracing | undefined;
@@ -40,7 +46,10 @@ export interface ServiceOptions extends OptionsOf<typeof serviceSettings> {
   readonly keepsProcessAlive?: boolean | undefined;
   /** Receives the service's log messages. Default: no logs. */
   readonly logger?: Logger | undefined;
-  /** The source of time and timers, for tests and simulations. Pass the same clock to `new Kafka()`. Default: the system's clock. */
+  /**
+   * The source of time and timers, for tests and simulations. Pass the same clock to `new Kafka()`. Default: the
+   * system's clock.
+   */
   readonly clock?: Clock | undefined;
   /** The source of randomness, for tests and simulations only. Default: the system's randomness. */
   readonly random?: Random | undefined;
@@ -53,9 +62,14 @@ export interface ServiceContext {
   readonly logger: Logger;
   /** The metrics that `/metrics` serves. */
   readonly metrics: MetricsRegistry;
-  /** The health and metrics routes, which are served in addition to the logic's own routes. The logic gets them so that it can list them in its OpenAPI document. */
+  /**
+   * The health and metrics routes, which are served in addition to the logic's own routes. The logic gets them so that
+   * it can list them in its OpenAPI document.
+   */
   readonly healthRoutes: readonly Route[];
-  /** Returns the advertised address, at which other hosts reach this node. The port is known once the service listens. */
+  /**
+   * Returns the advertised address, at which other hosts reach this node. The port is known once the service listens.
+   */
   address(): { readonly scheme: 'http' | 'https'; readonly host: string; readonly port: number };
   /** Returns the URL for clients on the same host. */
   url(): string;
@@ -69,11 +83,16 @@ export interface ServiceLogic {
     HttpServerOptions,
     'routes' | 'sockets' | 'nodeRoutes' | 'limits' | 'renderError' | 'ownHosts' | 'publicUrl' | 'hasOwnAuthentication'
   >;
-  /** Called before `/metrics` is served, for a service that authenticates users itself. It rejects to deny the request. */
+  /**
+   * Called before `/metrics` is served, for a service that authenticates users itself. It rejects to deny the request.
+   */
   authorizeMetrics?(request: HttpRequest): Promise<void>;
   /** Called once the service listens, before the first request. Startup is complete when the promise resolves. */
   open?(): Promise<void>;
-  /** Returns why `/readyz` responds with 503, or undefined if the service is ready. The reason is public, so it must reveal nothing sensitive. */
+  /**
+   * Returns why `/readyz` responds with 503, or undefined if the service is ready. The reason is public, so it must
+   * reveal nothing sensitive.
+   */
   reasonNotReady(): string | undefined | Promise<string | undefined>;
   /** Called after the last request has ended, and also if the start has failed. */
   close(): Promise<void>;

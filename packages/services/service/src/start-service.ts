@@ -1,4 +1,7 @@
-/** Starts any service from properties. The command line, `skarab dev` and @skarab/testing all start services in this way. This file imports only types. */
+/**
+ * Starts any service from properties. The command line, `skarab dev` and @skarab/testing all start services in this
+ * way. This file imports only types.
+ */
 import type { Logger } from '@skarab/base';
 import type { KafkaOptions } from '@skarab/client';
 import type { HttpEnvironment } from '@skarab/http';
@@ -7,7 +10,10 @@ import type { Service, ServiceKind, ServiceOptions } from './service.ts';
 
 type Properties = ReadonlyMap<string, string>;
 
-/** What programs know about a service before they load its code. A definition's file must import only types, so that loading it is cheap. */
+/**
+ * What programs know about a service before they load its code. A definition's file must import only types, so that
+ * loading it is cheap.
+ */
 export interface ServiceDefinition extends ServiceKind {
   /** The `skarab` subcommand, and the option of `skarab dev`, such as `schema-registry`. */
   readonly name: string;
@@ -23,23 +29,35 @@ export interface ServiceDefinition extends ServiceKind {
   readonly options: Readonly<
     Record<string, { readonly value: string; readonly help: string; readonly property: string }>
   >;
-  /** The usage text for the arguments that may follow the property file. If it is not set, the command takes no arguments, and the file is given with `--config`. */
+  /**
+   * The usage text for the arguments that may follow the property file. If it is not set, the command takes no
+   * arguments, and the file is given with `--config`.
+   */
   readonly operands?: string;
   /** The property with the addresses of the Kafka cluster. */
   readonly bootstrapProperty: string;
-  /** Whether the `config.providers*` properties are passed to the service. Otherwise they are only used to resolve variables in its file. Default: false. */
+  /**
+   * Whether the `config.providers*` properties are passed to the service. Otherwise they are only used to resolve
+   * variables in its file. Default: false.
+   */
   readonly usesProviders?: boolean;
   /** The environment variable in which `skarab dev` passes the service's URL to a command. */
   readonly urlVariable: string;
   /** The property in which `skarab dev` passes the service's URL to the services that start after it. */
   readonly urlProperty?: string;
-  /** Whether `skarab dev` includes the service by default, unless it runs a command. The service's code is then loaded on its first request. Default: false. */
+  /**
+   * Whether `skarab dev` includes the service by default, unless it runs a command. The service's code is then loaded
+   * on its first request. Default: false.
+   */
   readonly isAlwaysInDev?: boolean;
   /** The properties that differ from their defaults in `skarab dev`. */
   readonly devProperties?: Readonly<Record<string, string>>;
 }
 
-/** A definition with a function that imports its code, such as `{ ...gatewayService, load: () => import('@skarab/gateway') }`. */
+/**
+ * A definition with a function that imports its code, such as
+ * `{ ...gatewayService, load: () => import('@skarab/gateway') }`.
+ */
 export interface LoadableService extends ServiceDefinition {
   load(): Promise<{ readonly serviceCode: ServiceCode }>;
 }

@@ -1,4 +1,7 @@
-/** Consumes a service's internal topic for as long as the service runs, and passes each record to it, including the records that other nodes have written. */
+/**
+ * Consumes a service's internal topic for as long as the service runs, and passes each record to it, including the
+ * records that other nodes have written.
+ */
 import { type Clock, type Logger, StateError, withDeadline } from '@skarab/base';
 import { ClientError, type Consumer, type ConsumerRecord, type Kafka, type Producer, text } from '@skarab/client';
 import type { PreparedTopic } from './internal-topic.ts';
@@ -7,24 +10,41 @@ export interface TopicLogOptions {
   readonly kafka: Kafka;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Receives the records of each partition in order. If it throws, the record is logged and skipped, so that one bad record cannot stop the service. */
+  /**
+   * Receives the records of each partition in order. If it throws, the record is logged and skipped, so that one bad
+   * record cannot stop the service.
+   */
   readonly apply: (record: ConsumerRecord<string, string>) => void;
-  /** Whether the log fails with a `LostRecordsError` when the topic has lost records. By default, it continues with the remaining records. */
+  /**
+   * Whether the log fails with a `LostRecordsError` when the topic has lost records. By default, it continues with the
+   * remaining records.
+   */
   readonly failsOnLoss?: boolean;
-  /** Set this to skip the records of open and aborted transactions. Default: the isolation level configured in `kafka`. */
+  /**
+   * Set this to skip the records of open and aborted transactions. Default: the isolation level configured in `kafka`.
+   */
   readonly isolationLevel?: 'read_committed';
 }
 
-/** The topic has lost records, after an unclean leader election or because it was recreated. The service's in-memory state still includes the lost records, and may lack new ones. */
+/**
+ * The topic has lost records, after an unclean leader election or because it was recreated. The service's in-memory
+ * state still includes the lost records, and may lack new ones.
+ */
 export class LostRecordsError extends StateError {
   constructor(topic: string) {
     super(`${topic} has lost records that this node has read`);
   }
 }
 
-/** The longest time without progress while the log waits for a record. There is no limit on the total time, because a starting node may read a large topic. */
+/**
+ * The longest time without progress while the log waits for a record. There is no limit on the total time, because a
+ * starting node may read a large topic.
+ */
 const STALL_MS = 10_000;
-/** How often a wait polls the consumer's position, which can also advance without records, as it does over a transaction marker. */
+/**
+ * How often a wait polls the consumer's position, which can also advance without records, as it does over a transaction
+ * marker.
+ */
 const CHECK_MS = 3;
 const APPEND_TIMEOUT_MS = 5000;
 const CLOSE_TIMEOUT_MS = 1000;
@@ -117,7 +137,8 @@ export class TopicLog {
   }
 
   /**
-   * Appends a record without delay, and resolves when the broker has acknowledged it. Without a partition, the key selects one.
+   * Appends a record without delay, and resolves when the broker has acknowledged it. Without a partition, the key
+   * selects one.
    *
    * @throws ClientError, after 5 s at the latest.
    */
@@ -140,7 +161,10 @@ export class TopicLog {
     await Promise.all([this.#consumer.close({ timeoutMs: CLOSE_TIMEOUT_MS }), this.#producer?.close().catch(() => {})]);
   }
 
-  /** Code path: registration, step 8 — on every node, consumes the records and applies them to the state. The leader then responds. */
+  /**
+   * Code path: registration, step 8 — on every node, consumes the records and applies them to the state. The leader
+   * then responds.
+   */
   async #read(): Promise<never> {
     const { failsOnLoss, logger } = this.#options;
     const lastOffsets: number[] = [];
@@ -181,6 +205,9 @@ export class TopicLog {
   }
 }
 
-/** Returns whether the consumer's position is no longer in the log, or the log has diverged from the records that the consumer read. */
+/**
+ * Returns whether the consumer's position is no longer in the log, or the log has diverged from the records that the
+ * consumer read.
+ */
 const isLoss = (error: unknown): boolean =>
   error instanceof ClientError && (error.code === 'LOG_TRUNCATION' || error.code === 'STATE');

@@ -1,8 +1,8 @@
 /**
  * Assertions that stay enabled in production.
  *
- * A failed assertion is always a bug in Skarab, never caused by user input or damaged files. The fault handler logs it and stops the server; tests
- * see the exception.
+ * A failed assertion is always a bug in Skarab, never caused by user input or damaged files. The fault handler logs it
+ * and stops the server; tests see the exception.
  */
 
 /** Thrown when an invariant is violated. Catch it only to report it. */

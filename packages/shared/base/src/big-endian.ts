@@ -1,8 +1,9 @@
 /**
- * Reads and writes the big-endian integers of batch headers and index files. It avoids DataView and bigint, which are several times slower here.
+ * Reads and writes the big-endian integers of batch headers and index files. It avoids DataView and bigint, which are
+ * several times slower here.
  *
- * `readInt64` is for values that must be safe integers, such as offsets and producer IDs. `readSaturatedInt64` is for timestamps, which producers
- * may set to any value, and for bytes that may be corrupt. Its caller must check the value.
+ * `readInt64` is for values that must be safe integers, such as offsets and producer IDs. `readSaturatedInt64` is for
+ * timestamps, which producers may set to any value, and for bytes that may be corrupt. Its caller must check the value.
  */
 import { CorruptDataError } from './errors.ts';
 

@@ -14,8 +14,8 @@ export interface FileRegion {
 export interface ByteSource {
   readonly byteLength: number;
   /**
-   * Reads bytes into `target`, starting at `offset` of the source. Returns the number of bytes read, which is at least one.
-   * If the storage is slow, the result is a promise. With `canBlock`, the call blocks instead.
+   * Reads bytes into `target`, starting at `offset` of the source. Returns the number of bytes read, which is at least
+   * one. If the storage is slow, the result is a promise. With `canBlock`, the call blocks instead.
    */
   readInto(offset: number, target: Uint8Array, canBlock?: boolean): number | Promise<number>;
   /** Returns where the source starts, if it is in a file. The descriptor stays open until `release`. */

@@ -1,4 +1,7 @@
-/** The interface for time and timers. Pure state machines receive the time as an argument (`nowMs`); code with I/O uses a `Clock`, which the simulator can replace. */
+/**
+ * The interface for time and timers. Pure state machines receive the time as an argument (`nowMs`); code with I/O uses
+ * a `Clock`, which the simulator can replace.
+ */
 import { realTimers } from './real-timers.ts';
 
 /** A pending timer. Calling `cancel` more than once is harmless. */

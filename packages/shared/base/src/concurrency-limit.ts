@@ -32,7 +32,10 @@ export class ConcurrencyLimit {
     return this.#waiting.length;
   }
 
-  /** Runs `work` once a slot is free. If `signal` aborts while the call waits for a slot, the call rejects with the signal's reason. Running work is not aborted. */
+  /**
+   * Runs `work` once a slot is free. If `signal` aborts while the call waits for a slot, the call rejects with the
+   * signal's reason. Running work is not aborted.
+   */
   async run<Result>(work: () => Promise<Result>, signal?: AbortSignal): Promise<Result> {
     signal?.throwIfAborted();
     if (this.#running < this.#limit) this.#running++;
@@ -68,7 +71,10 @@ export class ConcurrencyLimit {
   }
 }
 
-/** A separate concurrency limit for each of a few keys, such as the log directories of a node. The operations for one key never wait for those of another key. */
+/**
+ * A separate concurrency limit for each of a few keys, such as the log directories of a node. The operations for one
+ * key never wait for those of another key.
+ */
 export class ConcurrencyLimits {
   readonly #limit: number;
   readonly #byKey = new Map<string, ConcurrencyLimit>();

@@ -1,7 +1,9 @@
 /**
  * Limits the memory that a value may take while it is decoded with a schema.
  *
- * The author of a record often chooses its schema too. One encoded byte can then stand for thousands of fields, or for a name of any length. Decoders therefore charge the size of each field or name to a budget before they create it. Decoders are synchronous, so one global budget serves them all.
+ * The author of a record often chooses its schema too. One encoded byte can then stand for thousands of fields, or for
+ * a name of any length. Decoders therefore charge the size of each field or name to a budget before they create it.
+ * Decoders are synchronous, so one global budget serves them all.
  */
 import { CorruptDataError } from './errors.ts';
 
@@ -17,7 +19,10 @@ const [QUOTE, COMMA, OPEN_ARRAY, BACKSLASH, OPEN_OBJECT] = [0x22, 0x2c, 0x5b, 0x
 /** The remaining budget, or undefined while no value is being decoded. */
 let leftBytes: number | undefined;
 
-/** Calls `decode` with a memory budget for a value of `encodedSize` bytes. A nested call shares the budget of the outer call. */
+/**
+ * Calls `decode` with a memory budget for a value of `encodedSize` bytes. A nested call shares the budget of the outer
+ * call.
+ */
 export function withDecodingBudget<Result>(encodedSize: number, decode: () => Result): Result {
   if (leftBytes !== undefined) return decode();
   leftBytes = Math.min(MAX_BUDGET, MIN_BUDGET + BUDGET_PER_BYTE * encodedSize);
@@ -35,11 +40,15 @@ export function addDecodedSize(bytes: number): void {
   if (leftBytes < 0) throw new CorruptDataError('The value would be far larger when decoded than its bytes allow');
 }
 
-/** Charges the items of a list to the budget, because each may take only one encoded byte. It throws as `addDecodedSize` does. */
+/**
+ * Charges the items of a list to the budget, because each may take only one encoded byte. It throws as `addDecodedSize`
+ * does.
+ */
 export const addDecodedItems = (count: number): void => addDecodedSize(count * FIELD_SIZE);
 
 /**
- * Returns the JSON string if it is safe to parse. A small compressed batch can hold JSON with a hundred million empty arrays.
+ * Returns the JSON string if it is safe to parse. A small compressed batch can hold JSON with a hundred million empty
+ * arrays.
  *
  * @throws CorruptDataError if it has more than two million values.
  */
@@ -52,13 +61,17 @@ export function boundedJson(text: string): string {
     if (code === QUOTE) isInString = !isInString;
     else if (isInString) at += code === BACKSLASH ? 1 : 0;
     else if (code === COMMA) values++;
-    // Also count the first value of a non-empty array or object, because no comma precedes that value. In ASCII, the code of a closing bracket is the code of the opening bracket plus 2.
+    // Also count the first value of a non-empty array or object, because no comma precedes that value. In ASCII, the
+    // code of a closing bracket is the code of the opening bracket plus 2.
     else if ((code === OPEN_ARRAY || code === OPEN_OBJECT) && text.charCodeAt(at + 1) !== code + 2) values++;
     if (values > MAX_JSON_VALUES) throw new CorruptDataError(`The JSON has more than ${MAX_JSON_VALUES} values`);
   }
   return text;
 }
 
-/** Returns the size in bytes to charge for an object with these fields. Field names count, because JSON repeats them in each object. */
+/**
+ * Returns the size in bytes to charge for an object with these fields. Field names count, because JSON repeats them in
+ * each object.
+ */
 export const decodedSizeOf = (fields: readonly { readonly name: string }[]): number =>
   fields.reduce((sum, { name }) => sum + FIELD_SIZE + name.length, OBJECT_SIZE);

@@ -1,17 +1,25 @@
 /**
- * The exceptions of Skarab, for calls that failed. Expected outcomes are return values, violated invariants fail an `assert`.
+ * The exceptions of Skarab, for calls that failed. Expected outcomes are return values, violated invariants fail an
+ * `assert`.
  *
- * All extend `KafkaError`. Users should match `code`, not the class or the message. `@skarab/protocol` adds `ApiError` for protocol error codes.
+ * All extend `KafkaError`. Users should match `code`, not the class or the message. `@skarab/protocol` adds `ApiError`
+ * for protocol error codes.
  */
 
-/** Marks the errors of every copy of this file. Published packages bundle their own copies, and a process may load several. */
+/**
+ * Marks the errors of every copy of this file. Published packages bundle their own copies, and a process may load
+ * several.
+ */
 const BRAND = Symbol.for('skarab.KafkaError');
 
 /** The base class. `code` is stable and documented; `retriable` tells whether the same call may succeed later. */
 export class KafkaError extends Error {
   /** The name of the class, as logs print it. */
   override readonly name: string = 'KafkaError';
-  /** Says why the call has failed, such as TOPIC_AUTHORIZATION_FAILED. Unlike the message, it does not change between versions. */
+  /**
+   * Says why the call has failed, such as TOPIC_AUTHORIZATION_FAILED. Unlike the message, it does not change between
+   * versions.
+   */
   readonly code: string;
   /** Whether the same call may succeed later. */
   readonly retriable: boolean;
@@ -25,7 +33,8 @@ export class KafkaError extends Error {
 
   static {
     Object.defineProperty(KafkaError.prototype, BRAND, { value: true });
-    // Make `instanceof` also recognize errors from another bundled copy of this file. `KafkaError` matches all such errors, and a subclass matches those that have its name.
+    // Make `instanceof` also recognize errors from another bundled copy of this file. `KafkaError` matches all such
+    // errors, and a subclass matches those that have its name.
     Object.defineProperty(KafkaError, Symbol.hasInstance, {
       value(this: typeof KafkaError, value: unknown): boolean {
         if (Object.prototype.isPrototypeOf.call(this.prototype, value as object)) return true;
@@ -48,7 +57,8 @@ export class TransportError extends KafkaError {
 /**
  * An invalid configuration value. The message names the option, its value and the valid values.
  *
- * If the violated rule involves several options, `text` replaces the whole message. `option` is then the first of those options, or an empty string.
+ * If the violated rule involves several options, `text` replaces the whole message. `option` is then the first of those
+ * options, or an empty string.
  */
 export class ConfigError extends KafkaError {
   override readonly name = 'ConfigError';

@@ -1,5 +1,6 @@
 /**
- * Delays that double from attempt to attempt up to a maximum, with jitter so that many clients do not retry at the same moment.
+ * Delays that double from attempt to attempt up to a maximum, with jitter so that many clients do not retry at the same
+ * moment.
  *
  * Source: org.apache.kafka.common.utils.ExponentialBackoff; multiplier and jitter of CommonClientConfigs.
  */
@@ -15,7 +16,10 @@ const MULTIPLIER = 2;
 /** Fraction by which a delay may be shorter or longer. */
 const JITTER = 0.2;
 
-/** Returns the delay before the next attempt, after `failures` failed attempts. The delay has no jitter, and is at most `maxMs`. */
+/**
+ * Returns the delay before the next attempt, after `failures` failed attempts. The delay has no jitter, and is at most
+ * `maxMs`.
+ */
 export function backoffMs({ initialMs, maxMs }: BackoffSettings, failures: number): number {
   return Math.min(initialMs * MULTIPLIER ** Math.min(failures, 64), maxMs);
 }

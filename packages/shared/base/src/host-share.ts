@@ -1,4 +1,7 @@
-/** The part of the host's memory that belongs to this process. The nodes that are started together with `--nodes N` get equal parts. */
+/**
+ * The part of the host's memory that belongs to this process. The nodes that are started together with `--nodes N` get
+ * equal parts.
+ */
 
 /** The launcher that starts several nodes on one host sets this environment variable to the number of nodes. */
 export const NODES_ON_HOST_VARIABLE = 'SKARAB_NODES_ON_HOST';
@@ -14,7 +17,10 @@ function readAvailableBytes(): number {
   return Math.min(process.constrainedMemory() || total, total);
 }
 
-/** Returns the default size of a pool or cache in bytes: `maxBytes`, or `fraction` of this process's memory if that is less. */
+/**
+ * Returns the default size of a pool or cache in bytes: `maxBytes`, or `fraction` of this process's memory if that is
+ * less.
+ */
 export function memoryShare(fraction: number, maxBytes: number): number {
   availableBytes ??= readAvailableBytes();
   return Math.min(maxBytes, Math.floor((availableBytes / nodesOnHost()) * fraction));

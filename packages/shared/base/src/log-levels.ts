@@ -5,8 +5,8 @@
  *     logger.child({ component: 'raft' });                              // registers the logger `raft`
  *     logger.levels.set('raft', 'DEBUG');
  *
- * The name of a logger is the `component` field of its lines. Levels can also be set by the names of Kafka's loggers and their parents, such as
- * `org.apache.kafka.raft` or `kafka`. Source: KIP-412.
+ * The name of a logger is the `component` field of its lines. Levels can also be set by the names of Kafka's loggers
+ * and their parents, such as `org.apache.kafka.raft` or `kafka`. Source: KIP-412.
  */
 import type { LogFields, Logger } from './logger.ts';
 
@@ -17,7 +17,10 @@ export type LoggerLevel = (typeof LOGGER_LEVELS)[number];
 /** The logger whose level applies to all loggers without their own. */
 export const ROOT_LOGGER = 'root';
 
-/** The name of the request logger. It starts with a level of its own, as in JVM Kafka's distribution, so that `kafka=DEBUG` does not log every request. */
+/**
+ * The name of the request logger. It starts with a level of its own, as in JVM Kafka's distribution, so that
+ * `kafka=DEBUG` does not log every request.
+ */
 const REQUEST_LOGGER = 'kafka.request.logger';
 
 /** For each of Skarab's loggers, the name of the corresponding Kafka logger. */
@@ -35,7 +38,10 @@ const KAFKA_LOGGERS: Readonly<Record<string, string>> = {
   transactions: 'kafka.coordinator.transaction',
 };
 
-/** Returns the names whose levels apply to a logger, the most specific first: `raft`, `org.apache.kafka.raft`, `org.apache.kafka` … */
+/**
+ * Returns the names whose levels apply to a logger, the most specific first: `raft`, `org.apache.kafka.raft`,
+ * `org.apache.kafka` …
+ */
 function namesFor(logger: string): string[] {
   const names = [logger];
   for (
@@ -66,7 +72,10 @@ export class LogLevels {
     return this.names().includes(name);
   }
 
-  /** Returns all logger names whose level can be set, `root` first. Kafka's tools refuse to set the level of a name that is not listed. */
+  /**
+   * Returns all logger names whose level can be set, `root` first. Kafka's tools refuse to set the level of a name that
+   * is not listed.
+   */
   names(): string[] {
     return [...new Set([...this.#own.keys()].flatMap(namesFor))];
   }
@@ -117,7 +126,9 @@ export class LevelledLogger implements Logger {
     return logger instanceof LevelledLogger ? logger : new LevelledLogger(logger, new LogLevels('INFO'));
   }
 
-  /** Whether lines of `level` are written. Callers use it to avoid building the fields of a line that would be dropped. */
+  /**
+   * Whether lines of `level` are written. Callers use it to avoid building the fields of a line that would be dropped.
+   */
   allows(level: LoggerLevel): boolean {
     return this.levels.allows(this.#name, level);
   }

@@ -1,4 +1,7 @@
-/** The logging interface. The server implements it with pino, tests with a silent or recording logger. No other code depends on a logging library. */
+/**
+ * The logging interface. The server implements it with pino, tests with a silent or recording logger. No other code
+ * depends on a logging library.
+ */
 
 /** The structured fields of a log line. */
 export type LogFields = Readonly<Record<string, unknown>>;

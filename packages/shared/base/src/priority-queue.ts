@@ -1,4 +1,7 @@
-/** A binary heap. Equal items leave it in the same order as they leave `java.util.PriorityQueue`. The assignors of streams groups rely on that order. */
+/**
+ * A binary heap. Equal items leave it in the same order as they leave `java.util.PriorityQueue`. The assignors of
+ * streams groups rely on that order.
+ */
 export class PriorityQueue<T> {
   readonly #heap: T[] = [];
   readonly #isBefore: (a: T, b: T) => boolean;

@@ -1,7 +1,8 @@
 /**
  * Keeps code and state away from the other users of a machine.
  *
- * In a shared directory such as /tmp, any user can take a predictable name first, with a directory that they can change or with a symbolic link. Windows gives each user a private temporary directory, so nothing is checked there.
+ * In a shared directory such as /tmp, any user can take a predictable name first, with a directory that they can change
+ * or with a symbolic link. Windows gives each user a private temporary directory, so nothing is checked there.
  */
 import { lstatSync, mkdirSync, readlinkSync, type Stats } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -41,7 +42,8 @@ export function privateDirectory(name: string, { holdsCode = false } = {}): stri
 
 /**
  * Checks who owns each component of a configured path, such as `/tmp/kafka-logs`. Symbolic links are followed.
- * With `claim`, the path must be a directory. If one of its components is missing in a shared directory, that component is created, accessible only to this user.
+ * With `claim`, the path must be a directory. If one of its components is missing in a shared directory, that component
+ * is created, accessible only to this user.
  *
  * @throws StateError if a component of the path is in a shared directory and belongs to another user.
  */
@@ -75,7 +77,10 @@ export function checkOwnership(path: string, { claim = false } = {}): void {
   }
 }
 
-/** Returns the status of a path, or undefined if the path is missing or unreadable. The code that uses the path reports that error, with more context. */
+/**
+ * Returns the status of a path, or undefined if the path is missing or unreadable. The code that uses the path reports
+ * that error, with more context.
+ */
 function statOf(path: string): Stats | undefined {
   try {
     return lstatSync(path, { throwIfNoEntry: false });

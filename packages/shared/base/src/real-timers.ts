@@ -1,4 +1,8 @@
-/** The global time and timer functions as they were when the first copy of this module was loaded. Test runners can replace the globals with fake timers, which must not freeze a broker in the same process. All bundled copies of this module share the functions, because a test broker loads the client and the registry later. */
+/**
+ * The global time and timer functions as they were when the first copy of this module was loaded. Test runners can
+ * replace the globals with fake timers, which must not freeze a broker in the same process. All bundled copies of this
+ * module share the functions, because a test broker loads the client and the registry later.
+ */
 const { clearInterval, clearTimeout, queueMicrotask, setImmediate, setInterval, setTimeout } = globalThis;
 const { now } = Date;
 const monotonicNow = performance.now.bind(performance);

@@ -7,8 +7,8 @@
  * 3. The request completes, which lowers the count to 1.
  * 4. The log writes the view. The count drops to 0, and the buffer returns to the pool.
  *
- * Code that keeps a view longer than the call that passed it must call `holdMemory`, and `releaseMemory` when done. Both do nothing for views of
- * ordinary memory, so callers do not need to know the origin of a view.
+ * Code that keeps a view longer than the call that passed it must call `holdMemory`, and `releaseMemory` when done.
+ * Both do nothing for views of ordinary memory, so callers do not need to know the origin of a view.
  */
 import { assert } from './assert.ts';
 
@@ -46,7 +46,10 @@ export function holdMemory(view: Uint8Array): void {
   registered.get(view.buffer)?.hold();
 }
 
-/** Releases one hold on a view's buffer. The hold was taken either by `holdMemory`, or by the pool that handed out the view. The caller must not use the view afterwards. */
+/**
+ * Releases one hold on a view's buffer. The hold was taken either by `holdMemory`, or by the pool that handed out the
+ * view. The caller must not use the view afterwards.
+ */
 export function releaseMemory(view: Uint8Array): void {
   registered.get(view.buffer)?.release();
 }

@@ -1,4 +1,6 @@
-/** Collects reports that a fast path is unavailable, from code that has no logger. The program logs each report once. */
+/**
+ * Collects reports that a fast path is unavailable, from code that has no logger. The program logs each report once.
+ */
 import type { Logger } from './logger.ts';
 
 interface SlowPath {
@@ -26,7 +28,10 @@ export function slowPaths(): SlowPath[] {
   return [...reported.values()];
 }
 
-/** Logs the slow paths that were already reported in this thread, and those reported later, until the result is disposed of. */
+/**
+ * Logs the slow paths that were already reported in this thread, and those reported later, until the result is disposed
+ * of.
+ */
 export function logSlowPaths(logger: Logger): Disposable {
   for (const path of reported.values()) log(logger, path);
   loggers.add(logger);

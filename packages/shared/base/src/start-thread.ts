@@ -1,10 +1,11 @@
 import type { Worker, WorkerOptions } from 'node:worker_threads';
 
 /**
- * Starts one of Skarab's worker threads, whether the program runs from its sources, as a bundle or as the single executable.
+ * Starts one of Skarab's worker threads, whether the program runs from its sources, as a bundle or as the single
+ * executable.
  *
- * `name` is the file name of the thread's entry point without its extension, and `besideUrl` is the `import.meta.url` of a module in the same directory.
- * tools/build/bundle.ts must list the entry point.
+ * `name` is the file name of the thread's entry point without its extension, and `besideUrl` is the `import.meta.url`
+ * of a module in the same directory. tools/build/bundle.ts must list the entry point.
  *
  * @throws the thread emits `error` if it cannot load the entry point.
  * @example

@@ -1,11 +1,14 @@
 /**
- * The operating system's random number generator. Reads its device file if there is one, because loading node:crypto takes much memory.
+ * The operating system's random number generator. Reads its device file if there is one, because loading node:crypto
+ * takes much memory.
  */
 import { closeSync, openSync, readSync } from 'node:fs';
 import { crypto } from './node-crypto.ts';
 import type { Random } from './random.ts';
 
-/** Returns a generator that reads random bytes from the file `device`, and falls back on node:crypto if reading fails. */
+/**
+ * Returns a generator that reads random bytes from the file `device`, and falls back on node:crypto if reading fails.
+ */
 export function createRandom(device: string): Random {
   return {
     next: () => Math.random(),

@@ -1,4 +1,7 @@
-/** Helps long loops yield to the event loop. Awaiting a resolved promise does not yield, because promise callbacks all run in the same turn of the event loop. */
+/**
+ * Helps long loops yield to the event loop. Awaiting a resolved promise does not yield, because promise callbacks all
+ * run in the same turn of the event loop.
+ */
 import type { Clock } from './clock.ts';
 import { nextTurn } from './waiting.ts';
 
@@ -37,7 +40,10 @@ export class TimeSlice {
   }
 }
 
-/** Maps the items in order, and yields to the event loop every few milliseconds. If `map` returns a promise, it must attach a rejection handler at once, or the promise may reject unhandled while the loop yields. */
+/**
+ * Maps the items in order, and yields to the event loop every few milliseconds. If `map` returns a promise, it must
+ * attach a rejection handler at once, or the promise may reject unhandled while the loop yields.
+ */
 export async function mapSliced<Item, Result>(
   clock: Pick<Clock, 'monotonicMs' | 'soon'>,
   items: Iterable<Item>,

@@ -1,7 +1,10 @@
 /** Promises for the timers of a `Clock`. */
 import type { Clock } from './clock.ts';
 
-/** Resolves after `delayMs`, or as soon as `signal` is aborted. Never rejects, so a caller that passes a signal checks it afterwards. */
+/**
+ * Resolves after `delayMs`, or as soon as `signal` is aborted. Never rejects, so a caller that passes a signal checks
+ * it afterwards.
+ */
 export function sleep(clock: Pick<Clock, 'after'>, delayMs: number, signal?: AbortSignal): Promise<void> {
   if (signal?.aborted) return Promise.resolve();
   return new Promise((resolve) => {
@@ -20,7 +23,10 @@ export function nextTurn(clock: Pick<Clock, 'soon'>): Promise<void> {
   return new Promise((resolve) => clock.soon(resolve));
 }
 
-/** Settles as `work` does. If that takes longer than `timeoutMs`, it settles with what `onTimeout` returns or throws. The work is not stopped. */
+/**
+ * Settles as `work` does. If that takes longer than `timeoutMs`, it settles with what `onTimeout` returns or throws.
+ * The work is not stopped.
+ */
 export function withDeadline<Result, Late = Result>(
   clock: Pick<Clock, 'after'>,
   timeoutMs: number,

@@ -1,11 +1,15 @@
 /**
  * Stops a synchronous computation that takes too long.
  *
- * Use it for libraries that cannot pause. V8 interrupts the computation from outside, so the computation's objects may be left in an invalid state and must not be reused.
+ * Use it for libraries that cannot pause. V8 interrupts the computation from outside, so the computation's objects may
+ * be left in an invalid state and must not be reused.
  */
 import type { Context, Script } from 'node:vm';
 
-/** The share of the wall-clock timeout that a computation must have received as CPU time for the timeout to count. The share is below 1, because even an idle machine does not give a computation the CPU all the time. */
+/**
+ * The share of the wall-clock timeout that a computation must have received as CPU time for the timeout to count. The
+ * share is below 1, because even an idle machine does not give a computation the CPU all the time.
+ */
 const MIN_CPU_SHARE = 0.8;
 
 /** These objects are created on first use, because they take memory and few processes need them. */
@@ -25,7 +29,10 @@ export function withinCpuTime<Result>(run: () => Result, maxMs: number): Result 
   }
 }
 
-/** Returns the CPU time of this thread. Node before 22.19 reports only the CPU time of the whole process, which is used instead. */
+/**
+ * Returns the CPU time of this thread. Node before 22.19 reports only the CPU time of the whole process, which is used
+ * instead.
+ */
 function cpuTimeMs(): number {
   const { user, system } = process.threadCpuUsage?.() ?? process.cpuUsage();
   return (user + system) / 1000;

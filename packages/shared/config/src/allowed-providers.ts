@@ -1,4 +1,7 @@
-/** Restricts the classes of configuration providers to those that the operator lists in a system property. Source: AbstractConfig. */
+/**
+ * Restricts the classes of configuration providers to those that the operator lists in a system property. Source:
+ * AbstractConfig.
+ */
 import { ConfigError } from '@skarab/base';
 import { type ConfigProviderFactory, providerDefinitions } from './config-variables.ts';
 
@@ -7,8 +10,9 @@ type Properties = ReadonlyMap<string, string>;
 const ALLOWED_PROVIDERS = 'org.apache.kafka.automatic.config.providers';
 
 /**
- * Returns a provider factory that accepts only the classes listed in the system properties, and throws ConfigError for others. Without such a list, all classes are allowed.
- * The providers in the operator's own configuration `file` are always allowed, but only with the parameters given in that file.
+ * Returns a provider factory that accepts only the classes listed in the system properties, and throws ConfigError for
+ * others. Without such a list, all classes are allowed. The providers in the operator's own configuration `file` are
+ * always allowed, but only with the parameters given in that file.
  */
 export function allowedProviders(
   providerFor: ConfigProviderFactory,

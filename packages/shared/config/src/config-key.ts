@@ -1,7 +1,8 @@
 /**
  * The definition of a configuration, and of its validator.
  *
- * The definitions in `generated/` use these types; `config-def.ts` and `validator.ts` parse and validate values with them.
+ * The definitions in `generated/` use these types; `config-def.ts` and `validator.ts` parse and validate values with
+ * them.
  * Source: Kafka's ConfigDef.ConfigKey.
  */
 
@@ -10,7 +11,10 @@ export type ConfigType = 'BOOLEAN' | 'STRING' | 'INT' | 'SHORT' | 'LONG' | 'DOUB
 /** Whether and at which level a broker configuration can be changed while the broker runs. */
 export type UpdateMode = 'read-only' | 'per-broker' | 'cluster-wide';
 
-/** The rule for a parsed value. `text` is Kafka's description of the valid values. Bounds are text, as printed in error messages. */
+/**
+ * The rule for a parsed value. `text` is Kafka's description of the valid values. Bounds are text, as printed in error
+ * messages.
+ */
 export type Validator = { readonly text: string } & (
   | { readonly kind: 'range'; readonly min: string | null; readonly max: string | null }
   | { readonly kind: 'rangeOr'; readonly min: number; readonly max: number; readonly or: number }
@@ -50,8 +54,8 @@ export interface ConfigKey {
   readonly sensitive: boolean;
   readonly updateMode: UpdateMode;
   /**
-   * The broker configurations that provide this configuration's value, in order of precedence. The list is empty if there are no synonyms.
-   * For a broker configuration that has synonyms, the list also includes its own name.
+   * The broker configurations that provide this configuration's value, in order of precedence. The list is empty if
+   * there are no synonyms. For a broker configuration that has synonyms, the list also includes its own name.
    */
   readonly synonyms: readonly ConfigSynonym[];
 }

@@ -1,7 +1,8 @@
 /**
  * The error code and message for a rejected configuration change.
  *
- * The error codes are repeated here, because this package cannot import the protocol package, which is in the same layer.
+ * The error codes are repeated here, because this package cannot import the protocol package, which is in the same
+ * layer.
  */
 import { ConfigError } from '@skarab/base';
 

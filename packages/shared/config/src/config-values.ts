@@ -6,7 +6,10 @@ import type { ConfigValue } from './config-value.ts';
 
 const maxSafe = BigInt(Number.MAX_SAFE_INTEGER);
 
-/** Converts a LONG to a number. Values beyond the safe integers, which in practice mean "unlimited", become the nearest safe integer. */
+/**
+ * Converts a LONG to a number. Values beyond the safe integers, which in practice mean "unlimited", become the nearest
+ * safe integer.
+ */
 export function longToNumber(value: bigint): number {
   if (value > maxSafe) return Number.MAX_SAFE_INTEGER;
   return value < -maxSafe ? Number.MIN_SAFE_INTEGER : Number(value);

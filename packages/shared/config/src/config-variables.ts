@@ -1,8 +1,10 @@
 /**
- * Replaces variables in values, `${provider:[path:]key}`, with values from configuration providers, so that secrets need not be in the file.
+ * Replaces variables in values, `${provider:[path:]key}`, with values from configuration providers, so that secrets
+ * need not be in the file.
  *
- * `config.providers=env` and `config.providers.env.class=…` configure providers; the caller supplies the implementations. A variable is not
- * replaced if its provider is not configured or does not know it. Source: ConfigTransformer, AbstractConfig.
+ * `config.providers=env` and `config.providers.env.class=…` configure providers; the caller supplies the
+ * implementations. A variable is not replaced if its provider is not configured or does not know it. Source:
+ * ConfigTransformer, AbstractConfig.
  */
 import { ConfigError } from '@skarab/base';
 
@@ -11,7 +13,10 @@ export interface ConfigProvider {
   get(path: string, key: string): string | undefined;
 }
 
-/** Creates the provider for a class name with its parameters, `config.providers.<name>.param.*`; undefined if the class is unknown. */
+/**
+ * Creates the provider for a class name with its parameters, `config.providers.<name>.param.*`; undefined if the class
+ * is unknown.
+ */
 export type ConfigProviderFactory = (
   className: string,
   parameters: ReadonlyMap<string, string>,
@@ -55,7 +60,8 @@ export function replaceVariables(
 /**
  * Calls `use` with the resolved properties.
  *
- * @throws the errors of `resolveConfigVariables` and of `use`. Their messages never quote a value that came from a provider, because it may be secret.
+ * @throws the errors of `resolveConfigVariables` and of `use`. Their messages never quote a value that came from a
+ * provider, because it may be secret.
  */
 export function withResolvedVariables<Result>(
   properties: ReadonlyMap<string, string>,
@@ -77,7 +83,10 @@ export function withResolvedVariables<Result>(
   }
 }
 
-/** Returns whether a message quotes any part of a value. Parts count too, because parsers trim values, split them and change their case before they quote them. */
+/**
+ * Returns whether a message quotes any part of a value. Parts count too, because parsers trim values, split them and
+ * change their case before they quote them.
+ */
 function quotes(message: string, value: string): boolean {
   const text = message.toLowerCase();
   const parts = value.toLowerCase().split(/[\s,:;="'/]+/);

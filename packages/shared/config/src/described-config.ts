@@ -1,5 +1,6 @@
 /**
- * The entries of a DescribeConfigs response. Their fields have the names of the generated message, so that handlers can use them directly.
+ * The entries of a DescribeConfigs response. Their fields have the names of the generated message, so that handlers can
+ * use them directly.
  *
  * Source: ConfigHelper, DescribeConfigsResponse.
  */

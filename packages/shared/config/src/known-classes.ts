@@ -1,7 +1,8 @@
 /**
  * The Java class names that are valid for configurations of type CLASS.
  *
- * Classes cannot be loaded. A name refers to a built-in feature, or it "could not be found", which is the JVM's message for a missing class.
+ * Classes cannot be loaded. A name refers to a built-in feature, or it "could not be found", which is the JVM's message
+ * for a missing class.
  */
 
 const oauth = 'org.apache.kafka.common.security.oauthbearer';

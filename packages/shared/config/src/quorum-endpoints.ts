@@ -17,7 +17,8 @@ export interface QuorumVoter extends HostPort {
 }
 
 /**
- * Parses entries of the form `{id}@{host}:{port}`. Returns the voters by ID, in the given order. `routable` rejects the host 0.0.0.0.
+ * Parses entries of the form `{id}@{host}:{port}`. Returns the voters by ID, in the given order. `routable` rejects the
+ * host 0.0.0.0.
  *
  * @throws ConfigError
  */

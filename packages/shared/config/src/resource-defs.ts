@@ -1,4 +1,7 @@
-/** The configuration definitions of all resource types. Clients don't import them, because loading them takes a tenth of a command's startup time. */
+/**
+ * The configuration definitions of all resource types. Clients don't import them, because loading them takes a tenth of
+ * a command's startup time.
+ */
 import { ConfigDef } from './config-def.ts';
 import { brokerConfigKeys, brokerQuotaConfigKeys } from './generated/broker-configs.ts';
 import { clientMetricsConfigKeys } from './generated/client-metrics-configs.ts';

@@ -1,6 +1,12 @@
-/** Recognizes secrets in settings that no definition declares as passwords, such as those that a connector passes to its clients. */
+/**
+ * Recognizes secrets in settings that no definition declares as passwords, such as those that a connector passes to its
+ * clients.
+ */
 
-/** The placeholder that a response has instead of a secret. A request may send the placeholder back to keep the stored secret. */
+/**
+ * The placeholder that a response has instead of a secret. A request may send the placeholder back to keep the stored
+ * secret.
+ */
 export const HIDDEN = '[hidden]';
 
 const SECRET_NAME =
@@ -52,6 +58,9 @@ export function isSecretSetting(name: string, value: string): boolean {
   return url !== null && (url.search !== '' || (url.pathname !== '/' && WEBHOOK_NAME.test(name)));
 }
 
-/** A broader test than `isSecretSetting` that also matches harmless settings, such as `token.endpoint.url`. Use it to decide whether to redact a setting itself. Do not use it to decide which values to remove from other strings. */
+/**
+ * A broader test than `isSecretSetting` that also matches harmless settings, such as `token.endpoint.url`. Use it to
+ * decide whether to redact a setting itself. Do not use it to decide which values to remove from other strings.
+ */
 export const mayBeSecret = (name: string, value: string): boolean =>
   SUSPECT_NAME.test(name) || SUSPECT_VALUE.test(value) || isSecretSetting(name, value);

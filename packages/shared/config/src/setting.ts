@@ -1,8 +1,9 @@
 /**
  * The settings of clients and services: each has a name in property files, a default, and valid values.
  *
- * A table of settings is the only place that describes them. The types of options, the checks, the parsing of property files and environment variables, and
- * the reference pages all follow from it. The docstring above an entry is its documentation: editors show it, and bundles do not contain it.
+ * A table of settings is the only place that describes them. The types of options, the checks, the parsing of property
+ * files and environment variables, and the reference pages all follow from it. The docstring above an entry is its
+ * documentation: editors show it, and bundles do not contain it.
  *
  * @example
  * const settings = { isEligible: flag('leader.eligibility', true) };
@@ -26,7 +27,10 @@ export interface Setting<T> {
   readonly parse: (text: string) => unknown;
   /** Whether the value must not appear in errors and logs. */
   readonly isSecret?: true;
-  /** True if the setting restricts access, or limits what the service may change. A service does not start if the name of such a setting is misspelled. */
+  /**
+   * True if the setting restricts access, or limits what the service may change. A service does not start if the name
+   * of such a setting is misspelled.
+   */
   readonly isRestricting?: true;
 }
 
@@ -161,7 +165,10 @@ export function readSetting<T>(setting: Setting<T>, given: string): T {
   return value as T;
 }
 
-/** Returns an error about a setting that was read without `prefix`, with the setting's full name. Other errors are returned as they are. */
+/**
+ * Returns an error about a setting that was read without `prefix`, with the setting's full name. Other errors are
+ * returned as they are.
+ */
 export function withFullName(prefix: string, error: unknown): unknown {
   if (!(error instanceof ConfigError)) return error;
   const { option, value, message } = error;

@@ -9,7 +9,10 @@ export interface ThrottledReplica {
   readonly brokerId: number;
 }
 
-/** Returns `*` for all replicas of the topic, or the replicas listed as `partition:broker`; undefined if the value is malformed. */
+/**
+ * Returns `*` for all replicas of the topic, or the replicas listed as `partition:broker`; undefined if the value is
+ * malformed.
+ */
 export function parseThrottledReplicas(values: readonly string[]): '*' | readonly ThrottledReplica[] | undefined {
   const entries = values.map((value) => value.trim());
   if (entries.join('') === '*') return '*';

@@ -7,7 +7,10 @@ import { ConfigError } from '@skarab/base';
 import { recordedFromJvm } from '../../../../tests/harness/recordings.ts';
 import { askOracle, ORACLE_SOURCE, type OracleCase, type OracleOutcome } from './oracle.ts';
 
-/** Fails if the result of `ours` differs from the JVM's for any case. `reduce` selects the part of the JVM's outcome to compare. */
+/**
+ * Fails if the result of `ours` differs from the JVM's for any case. `reduce` selects the part of the JVM's outcome to
+ * compare.
+ */
 export async function compareWithJvm<C extends OracleCase>(
   t: TestContext,
   cases: readonly C[],

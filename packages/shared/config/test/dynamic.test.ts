@@ -75,7 +75,10 @@ test('validates dynamic updates like the JVM', (t) => {
   });
 });
 
-/** Sorts by name, because Kafka's order is undefined. Only the presence of documentation is compared: its texts are our own. */
+/**
+ * Sorts by name, because Kafka's order is undefined. Only the presence of documentation is compared: its texts are our
+ * own.
+ */
 function sorted(entries: readonly DescribedConfig[]): DescribedConfig[] {
   return entries
     .map((entry) => ({ ...entry, documentation: entry.documentation === null ? null : 'a text' }))

@@ -19,13 +19,17 @@ export interface SocketEvents {
   onOpen(descriptor?: number): void;
   /** Called when the bytes `chunk[0, length)` have arrived. The chunk is valid only during the call. */
   onBytes(chunk: Buffer, length: number): void;
-  /** Returns the buffer into which the next bytes should be read. `onFilled` is called once they are there. If the result is undefined, the bytes are passed to `onBytes` instead. */
+  /**
+   * Returns the buffer into which the next bytes should be read. `onFilled` is called once they are there. If the
+   * result is undefined, the bytes are passed to `onBytes` instead.
+   */
   space?(): Buffer | undefined;
   /** Called when the next `length` bytes have been written to the buffer that `space` returned last. */
   onFilled?(length: number): void;
   /**
    * Called when the connection has ended or could not be opened.
-   * - `isRefused` is true only if the remote machine refused the connection because nothing listens there. Resets, unknown names and timeouts do not count.
+   * - `isRefused` is true only if the remote machine refused the connection because nothing listens there. Resets,
+   *   unknown names and timeouts do not count.
    * - `isUntrusted` is true if one side does not trust the other's certificate.
    */
   onClosed(reason: string, isRefused?: boolean, isUntrusted?: boolean): void;
@@ -33,9 +37,15 @@ export interface SocketEvents {
 
 /** A stream of bytes in both directions. */
 export interface SocketChannel {
-  /** Sends chunks in order without concatenating them. Calls `onWritten` once they have left this process, or once it is certain that they never will. */
+  /**
+   * Sends chunks in order without concatenating them. Calls `onWritten` once they have left this process, or once it is
+   * certain that they never will.
+   */
   write(chunks: readonly Uint8Array[], onWritten?: () => void): void;
-  /** Closes the stream. `onClosed` is then called, possibly before this method returns. The requests in flight fail with a TransportError whose code is `code`. */
+  /**
+   * Closes the stream. `onClosed` is then called, possibly before this method returns. The requests in flight fail with
+   * a TransportError whose code is `code`.
+   */
   close(code?: string): void;
 }
 
@@ -48,6 +58,9 @@ export interface Dialer {
 export interface ConnectionObserver {
   /** Called when a new connection is ready for requests. */
   onConnected(node: string): void;
-  /** Called for each response. `latencyMs` is the time since the request was sent, and `sizeInBytes` is the size of the response. */
+  /**
+   * Called for each response. `latencyMs` is the time since the request was sent, and `sizeInBytes` is the size of the
+   * response.
+   */
   onResponse(node: string, api: ApiInfo, latencyMs: number, sizeInBytes: number): void;
 }

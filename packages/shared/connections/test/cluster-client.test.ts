@@ -19,7 +19,10 @@ import {
 } from '@skarab/protocol';
 import { FakeCluster, settle } from './fake-cluster.ts';
 
-/** Three brokers with ports 1 to 3, a bootstrap server on port 9, and what they know of the only partition of each topic. */
+/**
+ * Three brokers with ports 1 to 3, a bootstrap server on port 9, and what they know of the only partition of each
+ * topic.
+ */
 class Fixture {
   readonly clock = new ManualClock(0);
   /** Leader and epoch, by port; the entry 0 is for all other ports. */

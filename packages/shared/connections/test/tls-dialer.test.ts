@@ -44,7 +44,10 @@ async function serve(t: TestContext, hosts: readonly string[]): Promise<number> 
   return listener.port;
 }
 
-/** Opens a connection, sends a request and resolves with the received bytes, the first of which go to a buffer of the caller. */
+/**
+ * Opens a connection, sends a request and resolves with the received bytes, the first of which go to a buffer of the
+ * caller.
+ */
 function exchange(address: Address, ca: string, isHostVerified = true): Promise<Buffer> {
   const dialer = tlsDialer(() => ({ context: createSecureContext({ ca }), isHostVerified }));
 

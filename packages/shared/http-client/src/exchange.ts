@@ -2,7 +2,9 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { RequestOptions } from 'node:https';
 
 export interface RequestLimits {
-  /** How long a request may take until its response is complete, in ms. The wait for a free connection does not count. */
+  /**
+   * How long a request may take until its response is complete, in ms. The wait for a free connection does not count.
+   */
   readonly timeoutMs: number;
   /** The largest body of a response, in bytes. With `discard`, bodies of any size are read and dropped. */
   readonly maxResponseBytes: number | 'discard';

@@ -33,7 +33,10 @@ export interface HttpClientOptions extends RequestLimits {
 export interface OutgoingRequest {
   /** Default: GET. */
   readonly method?: string | undefined;
-  /** Replaces the path and query of the URL. It is sent verbatim, whereas a URL would change segments such as `.` and `a\b`. */
+  /**
+   * Replaces the path and query of the URL. It is sent verbatim, whereas a URL would change segments such as `.` and
+   * `a\b`.
+   */
   readonly path?: string | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly body?: string | Uint8Array | undefined;
@@ -68,8 +71,8 @@ export class HttpClient {
   }
 
   /**
-   * Resolves with the whole response, whatever its status. Errors have a `code`: one of Node's, such as ECONNREFUSED or ABORT_ERR, or else TIMEOUT,
-   * RESPONSE_TOO_LARGE, UPGRADE or PRIVATE_ADDRESS.
+   * Resolves with the whole response, whatever its status. Errors have a `code`: one of Node's, such as ECONNREFUSED or
+   * ABORT_ERR, or else TIMEOUT, RESPONSE_TOO_LARGE, UPGRADE or PRIVATE_ADDRESS.
    */
   readonly request = async (url: string | URL, request: OutgoingRequest = {}): Promise<ReceivedResponse> => {
     const { href, protocol, hostname } = new URL(url);
@@ -85,7 +88,10 @@ export class HttpClient {
     };
   };
 
-  /** Closes all connections, so that the requests in flight fail. Idle connections do not keep the process alive, even without this call. */
+  /**
+   * Closes all connections, so that the requests in flight fail. Idle connections do not keep the process alive, even
+   * without this call.
+   */
   close(): void {
     for (const agent of this.#agents.values()) agent.destroy();
   }

@@ -1,8 +1,13 @@
-/** Keeps outgoing requests out of private networks. The check follows the DNS lookup of each connection, because any name may resolve to a private address. */
+/**
+ * Keeps outgoing requests out of private networks. The check follows the DNS lookup of each connection, because any
+ * name may resolve to a private address.
+ */
 import { BlockList, isIP, type LookupFunction } from 'node:net';
 import { KafkaError } from '@skarab/base';
 
-/** Source: IANA's special-purpose address registries (RFC 6890), multicast, and IPv6 ranges that embed IPv4 addresses. */
+/**
+ * Source: IANA's special-purpose address registries (RFC 6890), multicast, and IPv6 ranges that embed IPv4 addresses.
+ */
 const PRIVATE_RANGES = [
   '0.0.0.0/8',
   '10.0.0.0/8',
@@ -25,7 +30,10 @@ const PRIVATE_RANGES = [
   '3fff::/20',
 ];
 
-/** Only these IPv6 addresses are routed on the Internet. All others are local or represent IPv4 addresses. Source: RFC 4291, 2.4. */
+/**
+ * Only these IPv6 addresses are routed on the Internet. All others are local or represent IPv4 addresses. Source: RFC
+ * 4291, 2.4.
+ */
 const GLOBAL_UNICAST = ['2000::/3'];
 
 /** The lists are built on demand, because most processes never need them. */
@@ -46,7 +54,10 @@ function listOf(ranges: readonly string[]): BlockList {
   return list;
 }
 
-/** A `lookup` function for `node:http` that returns only public addresses. If there are none, the callback gets KafkaError PRIVATE_ADDRESS. */
+/**
+ * A `lookup` function for `node:http` that returns only public addresses. If there are none, the callback gets
+ * KafkaError PRIVATE_ADDRESS.
+ */
 export const publicLookup: LookupFunction = (hostname, options, callback) => {
   process.getBuiltinModule('node:dns').lookup(hostname, { ...options, all: true }, (error, addresses) => {
     if (error !== null) {

@@ -22,7 +22,8 @@ const SCRIPT = `
     });`;
 
 /**
- * Sends a GET request from another thread, and blocks until its response is complete. Use it only where no promise can be awaited.
+ * Sends a GET request from another thread, and blocks until its response is complete. Use it only where no promise can
+ * be awaited.
  *
  * @throws TransportError, with the codes of `HttpClient.request`.
  */

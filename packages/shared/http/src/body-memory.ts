@@ -1,7 +1,9 @@
 /**
  * Limits the total memory for the request bodies that handlers read as a whole.
  *
- * One client may use all of the memory while no other client needs it. When the memory runs out, the server can make room by aborting an unfinished body of the client that uses the most memory. It does so only if the new request's client, or its body, needs much less memory.
+ * One client may use all of the memory while no other client needs it. When the memory runs out, the server can make
+ * room by aborting an unfinished body of the client that uses the most memory. It does so only if the new request's
+ * client, or its body, needs much less memory.
  */
 import { HttpError } from './http-error.ts';
 
@@ -21,7 +23,10 @@ interface Share {
   readonly bodies: Map<Body, number>;
 }
 
-/** A body is aborted to make room for another only if it, or its client, needs this many times as much memory. Without this margin, bodies would keep aborting each other during an overload, and none would finish. */
+/**
+ * A body is aborted to make room for another only if it, or its client, needs this many times as much memory. Without
+ * this margin, bodies would keep aborting each other during an overload, and none would finish.
+ */
 const DISPLACING_RATIO = 2;
 
 export class BodyMemory {

@@ -1,6 +1,9 @@
 import { Buffer } from 'node:buffer';
 
-/** Pieces smaller than this are copied into one buffer, because each piece costs a few hundred bytes as an object and may keep a larger buffer alive. */
+/**
+ * Pieces smaller than this are copied into one buffer, because each piece costs a few hundred bytes as an object and
+ * may keep a larger buffer alive.
+ */
 const MIN_KEPT_BYTES = 4096;
 const MAX_LOOSE_PIECES = 64;
 

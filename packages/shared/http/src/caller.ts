@@ -3,11 +3,20 @@ import { ANONYMOUS, type Principal } from '@skarab/security';
 /** The sender of a request. */
 export interface Caller {
   readonly principal: Principal;
-  /** The caller's password or token, with which a service can act at the broker on the caller's behalf. Keep them secret. */
+  /**
+   * The caller's password or token, with which a service can act at the broker on the caller's behalf. Keep them
+   * secret.
+   */
   readonly credentials?: CallerCredentials;
-  /** The time at which the caller's token or certificate expires, in ms since the epoch. A service ends the caller's streams then. */
+  /**
+   * The time at which the caller's token or certificate expires, in ms since the epoch. A service ends the caller's
+   * streams then.
+   */
   readonly expiresAtMs?: number;
-  /** Returns true once the user is removed or has a new password, or the token's signing key is withdrawn. A service then ends the caller's streams. */
+  /**
+   * Returns true once the user is removed or has a new password, or the token's signing key is withdrawn. A service
+   * then ends the caller's streams.
+   */
   readonly isRevoked?: (() => boolean) | undefined;
 }
 

@@ -9,7 +9,10 @@ import { ANONYMOUS_CALLER, type Caller } from './caller.ts';
 import { HttpError } from './http-error.ts';
 import type { Incoming } from './http-port.ts';
 
-/** The reason for aborting a request whose client has disconnected. No client receives this error, so one shared instance suffices. nginx logs the same status, 499, for such requests. */
+/**
+ * The reason for aborting a request whose client has disconnected. No client receives this error, so one shared
+ * instance suffices. nginx logs the same status, 499, for such requests.
+ */
 const CLIENT_GONE = new HttpError(499, 'the client has gone');
 
 export class Exchange {
@@ -34,7 +37,8 @@ export class Exchange {
 
   constructor(incoming: Incoming, address: string | undefined) {
     this.incoming = incoming;
-    // A request meant for a proxy has an absolute URL, which may contain a password, so keep only path and query. Source: RFC 9112, 3.2.2.
+    // A request meant for a proxy has an absolute URL, which may contain a password, so keep only path and
+    // query. Source: RFC 9112, 3.2.2.
     if (incoming.url?.startsWith('/') !== true)
       incoming.url = String(incoming.url).replace(/^https?:\/\/[^/?]*\/?/i, '/');
     const { url = '' } = incoming;
@@ -47,7 +51,10 @@ export class Exchange {
     return new URLSearchParams(this.incoming.url?.slice(this.path.length));
   }
 
-  /** Aborts with an HttpError when the response is no longer needed. The signal is created on demand, because most requests have no work to abort. */
+  /**
+   * Aborts with an HttpError when the response is no longer needed. The signal is created on demand, because most
+   * requests have no work to abort.
+   */
   get signal(): AbortSignal {
     this.#controller ??= new AbortController();
     if (this.#isAborted) this.#controller.abort(CLIENT_GONE);

@@ -1,6 +1,6 @@
 /**
- * The routes for monitoring. `/healthz` shows that the process responds. `/readyz` shows that it serves clients, or else responds with 503 and the reason.
- * `/metrics` returns metrics in Prometheus' format.
+ * The routes for monitoring. `/healthz` shows that the process responds. `/readyz` shows that it serves clients, or
+ * else responds with 503 and the reason. `/metrics` returns metrics in Prometheus' format.
  */
 import type { Clock } from '@skarab/base';
 import { type MetricsRegistry, PROMETHEUS_CONTENT_TYPE, renderPrometheus } from '@skarab/telemetry';
@@ -10,7 +10,10 @@ import type { Route } from './route-table.ts';
 
 export const READINESS_PATH = '/readyz';
 
-/** Returns the routes `/healthz`, `/readyz` and `/metrics`. `reasonNotReady` returns undefined when the service is ready. */
+/**
+ * Returns the routes `/healthz`, `/readyz` and `/metrics`. `reasonNotReady` returns undefined when the service is
+ * ready.
+ */
 export function healthRoutes(
   metrics: MetricsRegistry,
   reasonNotReady: () => string | undefined | Promise<string | undefined>,

@@ -11,11 +11,15 @@ export interface HttpLimits {
   /** The largest message on a WebSocket. A larger message closes the connection. Default: `maxBodyBytes`. */
   readonly maxMessageBytes?: number;
   /**
-   * The total size of all pending request bodies, except bodies read as streams. A request that does not fit gets 503. Public routes have a separate pool of a
-   * quarter of this size.
+   * The total size of all pending request bodies, except bodies read as streams. A request that does not fit gets 503.
+   * Public routes have a separate pool of a quarter of this size.
    */
   readonly maxTotalBodyBytes: number;
-  /** The maximum number of connections. At the limit, a new connection replaces a connection on which no request has been admitted, or a connection from an address that has far more connections. If no such connection exists, the new connection is closed. */
+  /**
+   * The maximum number of connections. At the limit, a new connection replaces a connection on which no request has
+   * been admitted, or a connection from an address that has far more connections. If no such connection exists, the new
+   * connection is closed.
+   */
   readonly maxConnections: number;
   /** The most connections from one IPv4 address or IPv6 network. Further connections are closed immediately. */
   readonly maxConnectionsPerAddress: number;

@@ -1,7 +1,9 @@
 /**
- * One listening port that speaks HTTP/1.1 and HTTP/2, with TLS or in cleartext. The first bytes of a connection decide the protocol.
+ * One listening port that speaks HTTP/1.1 and HTTP/2, with TLS or in cleartext. The first bytes of a connection decide
+ * the protocol.
  *
- * After the TLS handshake, if there is one, a connection that begins with `PRI` becomes an HTTP/2 session. Any other connection speaks HTTP/1.1.
+ * After the TLS handshake, if there is one, a connection that begins with `PRI` becomes an HTTP/2 session. Any other
+ * connection speaks HTTP/1.1.
  */
 
 import { Buffer } from 'node:buffer';
@@ -33,7 +35,10 @@ export interface HttpPortOptions {
   readonly tls?: TlsOptions | undefined;
   readonly keepsProcessAlive: boolean;
   readonly onRequest: (incoming: Incoming, outgoing: Outgoing) => void;
-  /** Takes over connections that become WebSockets. Default: the request is served as if it had not asked for an upgrade. */
+  /**
+   * Takes over connections that become WebSockets. Default: the request is served as if it had not asked for an
+   * upgrade.
+   */
   readonly onUpgrade?: ((incoming: IncomingMessage, socket: Duplex, head: Buffer) => void) | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -75,11 +80,13 @@ export class HttpPort {
 
     const settings = {
       headersTimeout: limits.headersMs,
-      // Turn off Node's request timeout, because some bodies are endless streams. `HttpRequest.bytes` enforces the time limit for the other bodies.
+      // Turn off Node's request timeout, because some bodies are endless streams. `HttpRequest.bytes` enforces the time
+      // limit for the other bodies.
       requestTimeout: 0,
       connectionsCheckingInterval: limits.headersMs / 2,
       maxHeaderSize: limits.maxHeaderBytes,
-      // Upgrade only requests for WebSockets. In cleartext, Java's HTTP client offers an upgrade to HTTP/2 with every request, and those requests must not be treated as WebSockets.
+      // Upgrade only requests for WebSockets. In cleartext, Java's HTTP client offers an upgrade to HTTP/2 with every
+      // request, and those requests must not be treated as WebSockets.
       shouldUpgradeCallback: ({ headers }: IncomingMessage) =>
         onUpgrade !== undefined && headers.upgrade?.toLowerCase() === 'websocket',
     };
@@ -139,7 +146,9 @@ export class HttpPort {
     return closed;
   }
 
-  /** Closes HTTP/1.1 connections. HTTP/2 connections close themselves after `close`, once their last response is sent. */
+  /**
+   * Closes HTTP/1.1 connections. HTTP/2 connections close themselves after `close`, once their last response is sent.
+   */
   closeHttp1(): void {
     this.#server.closeAllConnections();
   }
@@ -149,7 +158,10 @@ export class HttpPort {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  /** Call this for each request that was admitted. Its connection is then no longer among the first to be closed when the port is full. */
+  /**
+   * Call this for each request that was admitted. Its connection is then no longer among the first to be closed when
+   * the port is full.
+   */
   onAdmitted({ socket }: Incoming): void {
     if (this.#table.hasUnadmitted) this.#table.onAdmitted(idOf(socket));
   }
@@ -189,7 +201,8 @@ export class HttpPort {
 
     socket
       .on('readable', onReadable)
-      // Never remove this error listener. Without it, Node would go on reading after a TLS error, and keep all further bytes in memory.
+      // Never remove this error listener. Without it, Node would go on reading after a TLS error, and keep all further
+      // bytes in memory.
       .on('error', onEnd)
       .on('end', onEnd)
       .on('timeout', onEnd)
@@ -198,7 +211,8 @@ export class HttpPort {
   }
 
   #serveHttp2(socket: Socket): void {
-    // Node's HTTP/1.1 server allows half-open connections. Turn that off here, because an HTTP/2 session would otherwise stay open after its client has closed the connection.
+    // Node's HTTP/1.1 server allows half-open connections. Turn that off here, because an HTTP/2 session would
+    // otherwise stay open after its client has closed the connection.
     socket.allowHalfOpen = false;
     this.#http2 ??= this.#newHttp2Server();
     this.#http2.emit('connection', socket);
@@ -224,7 +238,8 @@ export class HttpPort {
       if (!stream.endAfterHeaders) joinSmallChunks(stream, this.#options.clock);
       let deadline: Timer | undefined;
       stream.once('finish', () => {
-        // The rest of the request is no longer needed, but some clients send the whole request before they read the response. Give such clients a limited time to finish.
+        // The rest of the request is no longer needed, but some clients send the whole request before they read the
+        // response. Give such clients a limited time to finish.
         if (!stream.destroyed)
           deadline = this.#options.clock.after(this.#options.limits.requestMs, () => stream.close());
       });

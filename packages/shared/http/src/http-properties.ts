@@ -54,7 +54,10 @@ type Properties = ReadonlyMap<string, string>;
 const CLIENT_AUTH = { NONE: 'none', REQUESTED: 'requested', REQUIRED: 'required' } as const;
 const LOGIN_MODULE = 'PropertyFileLoginModule';
 const NO_LIMIT = Number.MAX_SAFE_INTEGER;
-/** Properties that only one authentication method reads. Each entry has the name, the method, and a pattern for the values that restrict nothing. */
+/**
+ * Properties that only one authentication method reads. Each entry has the name, the method, and a pattern for the
+ * values that restrict nothing.
+ */
 const OF_METHOD = [
   [httpSettings.usersFile.kafkaName, 'BASIC', /^$/],
   [httpSettings.roles.kafkaName, 'BASIC', /^\**$/],
@@ -139,7 +142,8 @@ export function parseHttpProperties(
 }
 
 /**
- * Returns the TLS context for connections to another service, with the key and the trusted CAs from the `ssl.*` properties.
+ * Returns the TLS context for connections to another service, with the key and the trusted CAs from the `ssl.*`
+ * properties.
  *
  * @throws ConfigError
  */
@@ -185,7 +189,10 @@ function authenticationOf(
   });
 }
 
-/** Without `authentication.users.file`, this finds the file as Confluent's services do: in the JAAS entry that is named after the realm. */
+/**
+ * Without `authentication.users.file`, this finds the file as Confluent's services do: in the JAAS entry that is named
+ * after the realm.
+ */
 function usersOf({ usersFile, realm, roles }: HttpSettings, { env, clock, logger }: HttpEnvironment): UserFile {
   const { SCHEMA_REGISTRY_OPTS = '', KAFKAREST_OPTS = '', KAFKA_OPTS = '' } = env;
   const system = systemProperties({ KAFKA_OPTS: `${KAFKA_OPTS} ${KAFKAREST_OPTS} ${SCHEMA_REGISTRY_OPTS}` });

@@ -46,7 +46,8 @@ export class HttpRequest {
 
   /**
    * A signal that aborts when the client has disconnected, or when the server stops.
-   * At a stop, it aborts immediately for WebSockets and for responses with an `AsyncIterable` body. For other requests, it aborts at the end of the grace period.
+   * At a stop, it aborts immediately for WebSockets and for responses with an `AsyncIterable` body. For other requests,
+   * it aborts at the end of the grace period.
    */
   get signal(): AbortSignal {
     return this.#exchange.signal;
@@ -55,7 +56,8 @@ export class HttpRequest {
   /**
    * Reads the whole body. Call it only once.
    *
-   * @throws HttpError 413 if the body is too large, 503 if all bodies together take too much memory, 408 if it arrives too slowly, 400 if the client gives up.
+   * @throws HttpError 413 if the body is too large, 503 if all bodies together take too much memory, 408 if it arrives
+   * too slowly, 400 if the client gives up.
    */
   async bytes(): Promise<Uint8Array> {
     if (Number(this.headers['content-length'] ?? 0) > this.#limits.maxBodyBytes) throw this.#tooLarge();
@@ -64,7 +66,10 @@ export class HttpRequest {
     });
   }
 
-  /** Reads the whole body. Over HTTP/1.1 it listens to stream events, because Node's async iterators take three times as long. Over HTTP/2 it needs an iterator to notice that the client has left. */
+  /**
+   * Reads the whole body. Over HTTP/1.1 it listens to stream events, because Node's async iterators take three times as
+   * long. Over HTTP/2 it needs an iterator to notice that the client has left.
+   */
   #readAll(): Promise<Uint8Array> {
     return this.#exchange.incoming.httpVersionMajor === 1 ? this.#collect() : this.#iterate();
   }
@@ -85,7 +90,8 @@ export class HttpRequest {
 
       let hasEnded = false;
       const onGone = (): void => {
-        // The `close` event also follows a complete request. Create the error only for an incomplete request, because creating one for each request would be expensive.
+        // The `close` event also follows a complete request. Create the error only for an incomplete request, because
+        // creating one for each request would be expensive.
         if (!hasEnded) reject(incomplete());
       };
 
@@ -159,7 +165,8 @@ export class HttpRequest {
   }
 
   #tooLarge(): HttpError {
-    // Many clients read the response only after sending the whole body, so read and discard the rest until the request times out.
+    // Many clients read the response only after sending the whole body, so read and discard the rest until the request
+    // times out.
     this.#exchange.incoming.resume();
     return new HttpError(413, `the request body exceeds ${this.#limits.maxBodyBytes} bytes`);
   }

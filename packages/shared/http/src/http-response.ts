@@ -6,7 +6,8 @@ export interface HttpResponse {
    * The body, in one of these forms:
    * - A string or bytes, which hold the whole body.
    * - An `Iterable` of pieces. They are compressed for clients that accept gzip.
-   * - An `AsyncIterable` of pieces. Each piece is sent immediately and uncompressed. The iterator's `return` is called when the client disconnects.
+   * - An `AsyncIterable` of pieces. Each piece is sent immediately and uncompressed. The iterator's `return` is called
+   *   when the client disconnects.
    *
    * Pieces are requested only as fast as the client reads them.
    */

@@ -35,12 +35,18 @@ export interface NodeRequestDetails {
   readonly reserve: (bytes: number) => void;
 }
 
-/** Requests whose path begins with `prefix` are served by a handler for node:http and node:http2, such as that of a library. */
+/**
+ * Requests whose path begins with `prefix` are served by a handler for node:http and node:http2, such as that of a
+ * library.
+ */
 export interface NodeRoute {
   readonly prefix: string;
   /** Serves the request. It may throw only before it begins the response; the server then sends an error response. */
   readonly handle: (incoming: Incoming, outgoing: Outgoing, details: NodeRequestDetails) => void | Promise<void>;
-  /** Called when the server stops. It should end the handler's streams, which would otherwise be cut off after the grace period. */
+  /**
+   * Called when the server stops. It should end the handler's streams, which would otherwise be cut off after the grace
+   * period.
+   */
   readonly onStop?: () => void;
 }
 
@@ -62,7 +68,11 @@ export interface HttpServerOptions {
   readonly callerLimits?: CallerLimits;
   /** The web pages that may call the server. Default: requests from pages of other origins are refused. */
   readonly cors?: CorsRules;
-  /** The allowed values of the Host header, such as `registry.example.com` or `*.example.com`. IP addresses, `ownHosts` and names that cannot exist in the public DNS are always allowed. If this option is not set, a server with TLS or authentication allows all names, and any other server allows no further names. */
+  /**
+   * The allowed values of the Host header, such as `registry.example.com` or `*.example.com`. IP addresses, `ownHosts`
+   * and names that cannot exist in the public DNS are always allowed. If this option is not set, a server with TLS or
+   * authentication allows all names, and any other server allows no further names.
+   */
   readonly allowedHosts?: readonly string[];
   /** The names that the server is known to have, such as the one that it advertises. */
   readonly ownHosts?: readonly string[];
@@ -72,7 +82,10 @@ export interface HttpServerOptions {
   readonly hasOwnAuthentication?: boolean;
   /** The addresses and networks of the proxies whose `X-Forwarded-For` header is trusted. Default: none. */
   readonly trustedProxies?: readonly string[];
-  /** Returns headers to add to each response, given the current time. A header of the response itself replaces one of the same name. Default: none. */
+  /**
+   * Returns headers to add to each response, given the current time. A header of the response itself replaces one of
+   * the same name. Default: none.
+   */
   readonly headers?: (nowMs: number) => Readonly<Record<string, string[]>>;
   /** Receives the durations of requests. Default: they are not measured. */
   readonly metrics?: MetricsRegistry;
@@ -111,7 +124,10 @@ export class HttpServer {
   readonly #log: RequestLog;
   readonly #port: HttpPort;
   readonly #memory: BodyMemory;
-  /** Public routes have their own pool, so that unauthenticated clients cannot use up the memory of authenticated callers. */
+  /**
+   * Public routes have their own pool, so that unauthenticated clients cannot use up the memory of authenticated
+   * callers.
+   */
   readonly #publicMemory: BodyMemory;
   /** The requests whose response is not complete yet. */
   readonly #exchanges = new Set<Exchange>();
@@ -122,7 +138,8 @@ export class HttpServer {
     this.#clock = clock;
     this.#options = options;
 
-    // The memory limit for all bodies must be at least the size of the largest allowed body, even in a container with little memory.
+    // The memory limit for all bodies must be at least the size of the largest allowed body, even in a container with
+    // little memory.
     const share = memoryShare(1 / 4, defaultHttpLimits.maxTotalBodyBytes);
     const maxTotalBodyBytes = Math.max(share, options.limits?.maxBodyBytes ?? 0);
     this.#limits = { ...defaultHttpLimits, maxTotalBodyBytes, ...options.limits, ...options.connectionLimits };
@@ -193,7 +210,10 @@ export class HttpServer {
     deadline.cancel();
   }
 
-  /** Code path: gateway-request, step 1 — tracks the request for logs, metrics and traces, and has its response computed and sent. */
+  /**
+   * Code path: gateway-request, step 1 — tracks the request for logs, metrics and traces, and has its response computed
+   * and sent.
+   */
   async #serve(incoming: Incoming, outgoing: Outgoing): Promise<void> {
     const exchange = new Exchange(incoming, this.#proxies.clientOf(incoming));
     exchange.memory = this.#memory;
@@ -238,7 +258,10 @@ export class HttpServer {
     });
   }
 
-  /** Computes the response to a request. Returns undefined if the request belongs to a `NodeRoute`, whose handler responds by itself. */
+  /**
+   * Computes the response to a request. Returns undefined if the request belongs to a `NodeRoute`, whose handler
+   * responds by itself.
+   */
   async #respond(exchange: Exchange, outgoing: Outgoing): Promise<HttpResponse | undefined> {
     const { incoming, path } = exchange;
     const { method = '', headers } = incoming;
@@ -267,7 +290,8 @@ export class HttpServer {
   }
 
   /**
-   * Finds the route and admits the caller. Admission comes before a 404 or 405, so that refused callers cannot learn which paths exist.
+   * Finds the route and admits the caller. Admission comes before a 404 or 405, so that refused callers cannot learn
+   * which paths exist.
    *
    * Code path: gateway-request, step 2 — finds the route by method and path.
    *
@@ -289,7 +313,10 @@ export class HttpServer {
     return found;
   }
 
-  /** Reads and discards the part of a body that the handler did not read, so that the connection stays usable. Gives up after `requestMs`. */
+  /**
+   * Reads and discards the part of a body that the handler did not read, so that the connection stays usable. Gives up
+   * after `requestMs`.
+   */
   #dropRest(incoming: Incoming): void {
     incoming.resume();
     const deadline = this.#clock.after(this.#limits.requestMs, () => incoming.destroy());
@@ -312,7 +339,10 @@ export class HttpServer {
   }
 }
 
-/** A DNS rebinding attack has neither the server's certificate nor credentials. So with TLS or authentication, the Host header need not be checked by default. */
+/**
+ * A DNS rebinding attack has neither the server's certificate nor credentials. So with TLS or authentication, the Host
+ * header need not be checked by default.
+ */
 function browserGuardOf(options: HttpServerOptions, cors: Cors): BrowserGuard {
   const { host, allowedHosts, ownHosts = [], publicUrl, certificates, authentication, hasOwnAuthentication } = options;
   const isProtected =

@@ -32,15 +32,24 @@ const methods: Setting<readonly string[]> = {
 /** Returns whether a string is a URL with the scheme http or https. */
 export const isHttpUrl = (value: string): boolean => /^https?:$/.test(URL.parse(value)?.protocol ?? '');
 
-/** The HTTP server. It also takes Kafka's `ssl.*` properties for its key store and trust store, and `sasl.oauthbearer.*` for the keys, the issuer and the audience of bearer tokens. They mean the same as for a broker's listeners. */
+/**
+ * The HTTP server. It also takes Kafka's `ssl.*` properties for its key store and trust store, and `sasl.oauthbearer.*`
+ * for the keys, the issuer and the audience of bearer tokens. They mean the same as for a broker's listeners.
+ */
 export const httpSettings = {
-  /** The address to listen on. `https` needs `ssl.keystore.*`. By default, the service listens on its usual port of 127.0.0.1. */
+  /**
+   * The address to listen on. `https` needs `ssl.keystore.*`. By default, the service listens on its usual port of
+   * 127.0.0.1.
+   */
   listener: checkedText('listeners', 'one address, such as http://0.0.0.0:8081 or https://0.0.0.0:8081', isHttpUrl),
   /** The accepted authentication methods. A request needs one of them. */
   methods: restricting(methods),
   /** The realm in the `WWW-Authenticate` header. It is also the name of the JAAS entry that can name the user file. */
   realm: text('authentication.realm', 'Skarab'),
-  /** The users for `BASIC`, with a line such as `alice: password,role` for each. Confluent's JAAS file, which names such a file, works too. */
+  /**
+   * The users for `BASIC`, with a line such as `alice: password,role` for each. Confluent's JAAS file, which names such
+   * a file, works too.
+   */
   usersFile: restricting(text('authentication.users.file', undefined)),
   /** With `BASIC`, a user needs one of these roles. */
   roles: restricting(list('authentication.roles', ['*'])),
@@ -50,7 +59,10 @@ export const httpSettings = {
   clientAuthentication: restricting(optionalChoice('ssl.client.authentication', ['NONE', 'REQUESTED', 'REQUIRED'])),
   /** An older setting that means the same as `ssl.client.authentication=REQUIRED`. */
   needsCertificate: restricting(flag('ssl.client.auth', false)),
-  /** The secret with which the nodes of a service sign the caller's name when they forward a request. It must be the same on all nodes. */
+  /**
+   * The secret with which the nodes of a service sign the caller's name when they forward a request. It must be the
+   * same on all nodes.
+   */
   nodeSecret: secret(
     checkedText(
       'inter.instance.secret',
@@ -58,11 +70,17 @@ export const httpSettings = {
       ({ length }) => length >= MIN_SECRET_LENGTH,
     ),
   ),
-  /** The host names by which clients reach the service, or `*` for all. IP addresses, `localhost`, the names of the machine and of containers, and `host.name` are always allowed. Without this setting, other names need TLS or authentication. */
+  /**
+   * The host names by which clients reach the service, or `*` for all. IP addresses, `localhost`, the names of the
+   * machine and of containers, and `host.name` are always allowed. Without this setting, other names need TLS or
+   * authentication.
+   */
   allowedHosts: restricting(
     checkedList('allowed.hosts', 'names without ports, such as api.example.com or *.example.com', isHostPattern),
   ),
-  /** The reverse proxies whose `X-Forwarded-For` header is trusted to name the client, for logs and per-client limits. */
+  /**
+   * The reverse proxies whose `X-Forwarded-For` header is trusted to name the client, for logs and per-client limits.
+   */
   trustedProxies: checkedList('trusted.proxies', 'IP addresses or networks, such as 10.0.0.0/8', isNetwork),
   /** The origins of the web pages that may call the service from a browser, or `*` for all. */
   corsOrigins: list('access.control.allow.origin', []),
@@ -76,7 +94,10 @@ export const httpSettings = {
   requestsPerSecond: restricting(integer('dos.filter.max.requests.per.connection.per.sec', 25, 1)),
   /** How many requests, streams and WebSockets each caller may have at a time. By default, there is no limit. */
   requestsInFlight: restricting(integer('max.requests.in.flight.per.caller', undefined, 1)),
-  /** The most connections of all clients. 0 keeps the service's own limit: 1,000 for the registry and 10,000 for the gateway. */
+  /**
+   * The most connections of all clients. 0 keeps the service's own limit: 1,000 for the registry and 10,000 for the
+   * gateway.
+   */
   maxConnections: restricting(integer('server.connection.limit', 0)),
   /** The most connections from one IPv4 address or IPv6 network. By default, there is no limit. */
   maxConnectionsPerAddress: restricting(integer('max.connections.per.ip', undefined, 1)),

@@ -21,7 +21,10 @@ export class RequestLog {
     this.#metrics = metrics;
   }
 
-  /** `isSent` is false if the client left before it had the whole response. `durationMs` ends with the last byte of the response. */
+  /**
+   * `isSent` is false if the client left before it had the whole response. `durationMs` ends with the last byte of the
+   * response.
+   */
   add({ incoming, address, path, route, caller }: Exchange, status: number, isSent: boolean, durationMs: number): void {
     const { method = '' } = incoming;
     const fields = {
@@ -42,7 +45,8 @@ export class RequestLog {
     const metrics = this.#metrics;
     if (metrics === undefined) return;
 
-    // Record the method only if a route matched. Clients can invent any number of methods, and each would create a time series.
+    // Record the method only if a route matched. Clients can invent any number of methods, and each would create a time
+    // series.
     const key = `${status} ${route === '' ? '' : method} ${route}`;
     const durations = getOrInsert(this.#durations, key, () => {
       const labels = { method: route === '' ? '' : method, route, status: String(status) };

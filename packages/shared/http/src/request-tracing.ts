@@ -1,8 +1,9 @@
 /**
- * Traces requests with OpenTelemetry, by its conventions for HTTP servers. A span continues the trace that the client names in `traceparent`, and the
- * clients that a handler uses continue the span.
+ * Traces requests with OpenTelemetry, by its conventions for HTTP servers. A span continues the trace that the client
+ * names in `traceparent`, and the clients that a handler uses continue the span.
  *
- * The application passes `@opentelemetry/api`, so that this package does not depend on it and both use the same version.
+ * The application passes `@opentelemetry/api`, so that this package does not depend on it and both use the same
+ * version.
  * Source: https://opentelemetry.io/docs/specs/semconv/http/http-spans/
  */
 import type { IncomingHttpHeaders } from 'node:http';

@@ -1,8 +1,9 @@
 /**
  * Finds the handler of a request by its method and path.
  *
- * A path consists of literal segments and `:name` segments, as in `/subjects/:subject/versions`. The first matching route wins.
- * GET routes also serve HEAD, and ignore a trailing slash. By default, routes with other methods do not accept a trailing slash, because it may mean that a name is missing, as in `DELETE /config/`.
+ * A path consists of literal segments and `:name` segments, as in `/subjects/:subject/versions`. The first matching
+ * route wins. GET routes also serve HEAD, and ignore a trailing slash. By default, routes with other methods do not
+ * accept a trailing slash, because it may mean that a name is missing, as in `DELETE /config/`.
  */
 import { TrieRouter } from 'hono/router/trie-router';
 import { HttpError } from './http-error.ts';
@@ -19,7 +20,10 @@ export interface Route {
   readonly handle: (request: HttpRequest) => HttpResponse | Promise<HttpResponse>;
   /** Whether the route is served without authentication. Default: false. */
   readonly isPublic?: boolean;
-  /** Whether links and redirects from other sites may lead to the route. Such a route must not change any state. Default: false. */
+  /**
+   * Whether links and redirects from other sites may lead to the route. Such a route must not change any state.
+   * Default: false.
+   */
   readonly isPage?: boolean;
   /** Whether a trailing slash is accepted even though the method is not GET. Default: false. */
   readonly acceptsEndSlash?: boolean;
@@ -30,7 +34,10 @@ export interface RouteMatch<Found> {
   readonly params: Readonly<Record<string, string>>;
 }
 
-/** All routes are registered under this one method, so that a match returns the routes of every method for the path. A 405 response must list those methods. */
+/**
+ * All routes are registered under this one method, so that a match returns the routes of every method for the path. A
+ * 405 response must list those methods.
+ */
 const ANY_METHOD = 'ALL';
 
 export class RouteTable<Found extends Pick<Route, 'method' | 'path' | 'acceptsEndSlash'> = Route> {
@@ -57,7 +64,10 @@ export class RouteTable<Found extends Pick<Route, 'method' | 'path' | 'acceptsEn
   }
 }
 
-/** Decodes a path except for encoded slashes, which must not split a segment, and encoded percent signs, which must not be decoded twice. */
+/**
+ * Decodes a path except for encoded slashes, which must not split a segment, and encoded percent signs, which must not
+ * be decoded twice.
+ */
 function decodeExceptSlashes(path: string): string {
   if (!path.includes('%')) return path;
   try {

@@ -1,4 +1,7 @@
-/** Sends responses only as fast as clients read them, so that a slow client costs no more memory than one piece and the buffers of its connection. */
+/**
+ * Sends responses only as fast as clients read them, so that a slow client costs no more memory than one piece and the
+ * buffers of its connection.
+ */
 import { Buffer } from 'node:buffer';
 import type { ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream';

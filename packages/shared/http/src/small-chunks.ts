@@ -1,13 +1,16 @@
 /**
- * Protects against bodies that arrive in tiny chunks. Node creates an object for each chunk, but limits only the bytes that wait to be read. Chunks of one byte
- * would take hundreds of times their size in memory, and block the event loop.
+ * Protects against bodies that arrive in tiny chunks. Node creates an object for each chunk, but limits only the bytes
+ * that wait to be read. Chunks of one byte would take hundreds of times their size in memory, and block the event loop.
  */
 import type { Readable } from 'node:stream';
 import type { Clock } from '@skarab/base';
 import { ByteCollector } from './byte-collector.ts';
 
 const SMALL_BYTES = 512;
-/** The first small chunks of a body, up to this number, are passed on without being joined. Most bodies have no more chunks than that. */
+/**
+ * The first small chunks of a body, up to this number, are passed on without being joined. Most bodies have no more
+ * chunks than that.
+ */
 const FREE_CHUNKS = 16;
 /** After this many small chunks in one turn, the connection yields to the event loop. */
 const CHUNKS_PER_TURN = 2048;

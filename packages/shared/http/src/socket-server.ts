@@ -98,7 +98,8 @@ export class SocketServer {
     const { headers } = incoming;
     guard.check(incoming);
     await exchange.admit(admission);
-    // Refuse authenticated cross-origin WebSockets. A WebSocket has no CORS preflight, and browsers open it with the credentials that they have stored.
+    // Refuse authenticated cross-origin WebSockets. A WebSocket has no CORS preflight, and browsers open it with the
+    // credentials that they have stored.
     if (exchange.caller !== ANONYMOUS_CALLER && guard.isCrossOrigin(headers) && !cors.allowsCredentials(headers.origin))
       throw new HttpError(403, 'a page needs its own entry in access.control.allow.origin to use credentials');
     exchange.watchCredentials(credentials, () => socket.destroy());

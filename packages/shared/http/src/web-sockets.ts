@@ -9,9 +9,14 @@ import { type RawData, type WebSocket, WebSocketServer } from 'ws';
 
 /** One open WebSocket, as the handler of a `SocketRoute` uses it. */
 export interface WebSocketChannel {
-  /** Yields the client's messages until either side closes the connection: text as strings, and binary data as bytes. Iterate it only once. */
+  /**
+   * Yields the client's messages until either side closes the connection: text as strings, and binary data as bytes.
+   * Iterate it only once.
+   */
   messages(): AsyncIterable<string | Uint8Array>;
-  /** Sends a message. Resolves when there is room for the next message or the connection is closed, and never rejects. */
+  /**
+   * Sends a message. Resolves when there is room for the next message or the connection is closed, and never rejects.
+   */
   send(data: string | Uint8Array): Promise<void>;
   /** Closes the connection with a status code from RFC 6455, 7.4. Default: 1000, a normal closure. */
   close(code?: number, reason?: string): void;

@@ -23,7 +23,10 @@ import * as v from 'valibot';
 
 const USER = titled('User', object({ name: v.string(), age: maybe(integer(0, 150)), tags: maybe(mapOf(v.string())) }));
 
-/** Serves a small API. Its clock makes every slice of a long list end at once, and `counts` has how often it has yielded and read a body. */
+/**
+ * Serves a small API. Its clock makes every slice of a long list end at once, and `counts` has how often it has yielded
+ * and read a body.
+ */
 async function serve(t: TestContext) {
   const counts = { yields: 0, reads: 0 };
   let nowMs = 0;

@@ -4,7 +4,10 @@ import type { RecordsPayload } from '@skarab/protocol';
 import type { Principal, SaslAuthenticator } from '@skarab/security';
 import type { TlsSession } from './transport.ts';
 
-/** One response in pieces, which are sent in order without being concatenated. Each is released once it was sent or the connection is closed. */
+/**
+ * One response in pieces, which are sent in order without being concatenated. Each is released once it was sent or the
+ * connection is closed.
+ */
 export type ResponseChunks = readonly RecordsPayload[];
 
 /** A connection as its `FrameHandler` sees it. */
@@ -13,7 +16,10 @@ export interface PeerConnection {
   readonly listenerName: string;
   readonly remoteAddress: string;
   readonly remotePort: number;
-  /** The client's principal. It comes from SASL if the client has used SASL, and otherwise from its certificate. Without either, it is ANONYMOUS. */
+  /**
+   * The client's principal. It comes from SASL if the client has used SASL, and otherwise from its certificate. Without
+   * either, it is ANONYMOUS.
+   */
   readonly principal: Principal;
   /** The connection's authenticator, or undefined on a listener without SASL. */
   readonly sasl: SaslAuthenticator | undefined;
@@ -22,7 +28,9 @@ export interface PeerConnection {
   /** The name and version that the client has sent with ApiVersions (KIP-511). */
   clientSoftware: { readonly name: string; readonly version: string };
   readonly isClosed: boolean;
-  /** Starts no requests of the connection for this time, and stops reading. Running requests still get their response. */
+  /**
+   * Starts no requests of the connection for this time, and stops reading. Running requests still get their response.
+   */
   mute(durationMs: number): void;
   /** Closes the connection immediately; logs the `reason`, if any. */
   close(reason?: string): void;

@@ -1,4 +1,7 @@
-/** The transport interface: the bytes of one accepted connection in both directions, without framing. Plain TCP and TLS implement it. */
+/**
+ * The transport interface: the bytes of one accepted connection in both directions, without framing. Plain TCP and TLS
+ * implement it.
+ */
 import type { Buffer } from 'node:buffer';
 import type { Socket } from 'node:net';
 import type { ByteSource } from '@skarab/base';
@@ -30,7 +33,8 @@ export interface Transport {
   /** Sends file bytes without copying them through this process; absent if the transport cannot do that. */
   sendFile?(source: ByteSource, offset: number): SendFileResult;
   /**
-   * Like `write`, for a transport that reads files itself and releases them afterwards. Returns undefined, and does nothing, if a source is not in a file.
+   * Like `write`, for a transport that reads files itself and releases them afterwards. Returns undefined, and does
+   * nothing, if a source is not in a file.
    */
   writeFiles?(chunks: readonly (Uint8Array | ByteSource)[]): number | undefined;
   /** Closes the connection immediately; queued bytes may be lost. `onClosed` follows, with `error` if given. */
@@ -38,7 +42,10 @@ export interface Transport {
 }
 
 export interface TransportEvents {
-  /** Returns the buffer into which the next bytes should be read. `onFilled` is called once they are there. If the result is undefined, the bytes are passed to `onBytes` instead. */
+  /**
+   * Returns the buffer into which the next bytes should be read. `onFilled` is called once they are there. If the
+   * result is undefined, the bytes are passed to `onBytes` instead.
+   */
   space(): Buffer | undefined;
   /** Called when the next `length` bytes have been written to the buffer that `space` returned last. */
   onFilled(length: number): void;
@@ -55,7 +62,8 @@ export interface TransportEvents {
 /**
  * The number of bytes sent, or the reason why none were sent:
  * - `queued`: earlier writes must be flushed first.
- * - `full`: the socket accepts nothing now. To learn when it is writable again, make a short ordinary write and wait for it to complete.
+ * - `full`: the socket accepts nothing now. To learn when it is writable again, make a short ordinary write and wait
+ *   for it to complete.
  * - `unable`: the next piece must be sent by an ordinary write.
  */
 export type SendFileResult = number | 'queued' | 'full' | 'unable';

@@ -1,4 +1,7 @@
-/** Once TLS has failed, Node keeps all further bytes in memory. Any client can send them, even before it has authenticated. */
+/**
+ * Once TLS has failed, Node keeps all further bytes in memory. Any client can send them, even before it has
+ * authenticated.
+ */
 import { Buffer } from 'node:buffer';
 import { Duplex } from 'node:stream';
 import { test } from 'node:test';

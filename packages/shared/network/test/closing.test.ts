@@ -1,4 +1,7 @@
-/** A client may close its connection without waiting for responses, as one with acks=0 does. Kafka handles all that it has sent before. */
+/**
+ * A client may close its connection without waiting for responses, as one with acks=0 does. Kafka handles all that it
+ * has sent before.
+ */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import type { Socket } from 'node:net';

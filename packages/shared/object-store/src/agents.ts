@@ -1,4 +1,7 @@
-/** HTTP agents whose connections read into a reusable buffer. Otherwise each read allocates a new one, and a fast download creates a lot of garbage. */
+/**
+ * HTTP agents whose connections read into a reusable buffer. Otherwise each read allocates a new one, and a fast
+ * download creates a lot of garbage.
+ */
 import { Buffer } from 'node:buffer';
 import type { Agent } from 'node:http';
 import type { AgentOptions } from 'node:https';
@@ -10,7 +13,11 @@ const BUFFER_SIZE = 128 << 10;
 const transportOf = (protocol: string): typeof import('node:http') | typeof import('node:https') =>
   protocol === 'https:' ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http');
 
-/** Lets the connections to a host share one pending DNS lookup. A lookup takes a thread of Node's pool and cannot be aborted. Without sharing, the lookups of expired requests would pile up while a name server hangs, and the lookups for other nodes would wait behind them. */
+/**
+ * Lets the connections to a host share one pending DNS lookup. A lookup takes a thread of Node's pool and cannot be
+ * aborted. Without sharing, the lookups of expired requests would pile up while a name server hangs, and the lookups
+ * for other nodes would wait behind them.
+ */
 function sharedLookup(): LookupFunction {
   const waiting = new Map<string, Parameters<LookupFunction>[2][]>();
   return (host, options, callback) => {

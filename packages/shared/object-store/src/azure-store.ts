@@ -1,4 +1,6 @@
-/** An object store in an Azure Blob Storage container. This is a separate entry point, because it loads the Azure SDK. */
+/**
+ * An object store in an Azure Blob Storage container. This is a separate entry point, because it loads the Azure SDK.
+ */
 import { Buffer } from 'node:buffer';
 import type { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -22,7 +24,10 @@ import { computeMd5, splitIntoParts } from './parts.ts';
 import { receiveRange } from './range.ts';
 import { type Failure, failureOfStatus, type RequestOptions, Requests, unreachable } from './requests.ts';
 
-/** Without a connection string, a key or a token, the SDK finds credentials in the environment, a workload or managed identity, or Azure's tools. */
+/**
+ * Without a connection string, a key or a token, the SDK finds credentials in the environment, a workload or managed
+ * identity, or Azure's tools.
+ */
 export interface AzureStoreOptions extends RequestOptions {
   readonly container: string;
   readonly connectionString?: string | undefined;
@@ -159,7 +164,8 @@ export class AzureStore implements ObjectStore {
       blob.getBlockList('uncommitted', { abortSignal }),
     );
     if (!blocks?.uncommittedBlocks?.length) return;
-    // Azure discards the uncommitted blocks of a new blob only on a commit. So commit an empty blob, and then delete that blob.
+    // Azure discards the uncommitted blocks of a new blob only on a commit. So commit an empty blob, and then delete
+    // that blob.
     await this.#requests.send(what, signal, (abortSignal) => blob.commitBlockList([], { abortSignal }));
     await remove();
   }
@@ -180,7 +186,9 @@ export class AzureStore implements ObjectStore {
     } while (continuationToken !== '');
   }
 
-  /** There is nothing to close: the SDK shares its connections across the process, and idle ones do not keep it alive. */
+  /**
+   * There is nothing to close: the SDK shares its connections across the process, and idle ones do not keep it alive.
+   */
   close(): void {}
 
   #blob(key: string): BlockBlobClient {

@@ -1,4 +1,7 @@
-/** An object store in a directory, with a file for each object. A file is written under another name, synced, and then renamed. */
+/**
+ * An object store in a directory, with a file for each object. A file is written under another name, synced, and then
+ * renamed.
+ */
 import { Buffer } from 'node:buffer';
 import type { BigIntStats } from 'node:fs';
 import { type FileHandle, link, mkdir, open, readdir, rename, rm, rmdir, stat, unlink } from 'node:fs/promises';
@@ -17,20 +20,31 @@ import { SLICE_BYTES } from './parts.ts';
 import { type Failure, type RequestOptions, Requests } from './requests.ts';
 
 export interface DirectoryStoreOptions extends RequestOptions {
-  /** The store's directory, which must exist. The store never creates it, because a missing directory may be a volume that is not mounted. */
+  /**
+   * The store's directory, which must exist. The store never creates it, because a missing directory may be a volume
+   * that is not mounted.
+   */
   readonly root: string;
 }
 
 /** The directory below the root that has the files of unfinished uploads. It exists only while they do. */
 const UPLOADS = '.uploads';
-/** How often a step that needs a directory is tried. Deleting another key removes empty directories, and may remove the directory that the step has just created. */
+/**
+ * How often a step that needs a directory is tried. Deleting another key removes empty directories, and may remove the
+ * directory that the step has just created.
+ */
 const MAX_ATTEMPTS = 10;
-/** An upload is synced each time it has grown by this much. That keeps each sync short, also for the logs that share the disk. */
+/**
+ * An upload is synced each time it has grown by this much. That keeps each sync short, also for the logs that share the
+ * disk.
+ */
 const SYNC_BYTES = 16 << 20;
 /**
- * Limits how many threads of Node's pool all directory stores together may use. The logs need the remaining threads, even while a network file system hangs.
+ * Limits how many threads of Node's pool all directory stores together may use. The logs need the remaining threads,
+ * even while a network file system hangs.
  *
- * Each slot runs one system call at a time. An operation keeps its slot even after its deadline, because a system call cannot be aborted.
+ * Each slot runs one system call at a time. An operation keeps its slot even after its deadline, because a system call
+ * cannot be aborted.
  */
 const threads = new ConcurrencyLimit(2);
 
@@ -42,7 +56,8 @@ export class DirectoryStore implements ObjectStore {
 
   constructor(options: DirectoryStoreOptions) {
     this.#root = resolve(options.root);
-    // Do not retry: the file system has retried already, and a call that has missed its deadline still occupies a thread.
+    // Do not retry: the file system has retried already, and a call that has missed its deadline still occupies a
+    // thread.
     this.#requests = new Requests(`the directory ${this.#root}`, failureOf, { ...options, maxAttempts: 1 });
   }
 
@@ -159,7 +174,8 @@ export class DirectoryStore implements ObjectStore {
       const info = infoOf(await step(() => file.stat({ bigint: true })));
       await step(() => this.#inDirectory(dirname(path), () => this.#publish(upload, path, replaces)));
 
-      // Sync every directory up to the root, because another upload may have created one of them without syncing it yet.
+      // Sync every directory up to the root, because another upload may have created one of them without syncing it
+      // yet.
       for (let child = path; child !== this.#root; child = dirname(child))
         await step(() => syncDirectory(dirname(child)));
       return info;
@@ -170,7 +186,10 @@ export class DirectoryStore implements ObjectStore {
     }
   }
 
-  /** Closes and removes the temporary file of an upload. The work continues after its deadline, because the file must be closed even if it opens late. */
+  /**
+   * Closes and removes the temporary file of an upload. The work continues after its deadline, because the file must be
+   * closed even if it opens late.
+   */
   async #cleanUp(key: string, upload: string, opening: Promise<FileHandle>): Promise<void> {
     const cleanUp = async (): Promise<void> => {
       const file = await opening;

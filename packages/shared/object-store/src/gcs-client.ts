@@ -20,7 +20,10 @@ export interface GcsClientOptions {
   readonly credentialsJson?: string | undefined;
   /** The path of a credentials file, which is read again every ten seconds. */
   readonly credentialsPath?: string | undefined;
-  /** Whether to use Application Default Credentials. If this is false and there are no other credentials, requests are anonymous. Default: true. */
+  /**
+   * Whether to use Application Default Credentials. If this is false and there are no other credentials, requests are
+   * anonymous. Default: true.
+   */
   readonly usesDefaultCredentials?: boolean | undefined;
 }
 
@@ -62,12 +65,18 @@ export const failureOf = (error: Error): Failure => (error instanceof GcsError ?
 
 const refused = (reason: string): GcsError => new GcsError({ code: 'REFUSED', reason });
 
-/** Wraps a body in a stream. With a buffer, the SDK would throw an uncaught error if the request were aborted before it is sent. */
+/**
+ * Wraps a body in a stream. With a buffer, the SDK would throw an uncaught error if the request were aborted before it
+ * is sent.
+ */
 export const bodyOf = (parts: readonly Uint8Array[]): Readable => Readable.from(parts);
 
 export class GcsClient {
   readonly objects = storage('v1').objects;
-  /** The SDK's plain HTTP transport, for the session URLs of resumable uploads. The SDK has no methods for these, and they need no further authorization. */
+  /**
+   * The SDK's plain HTTP transport, for the session URLs of resumable uploads. The SDK has no methods for these, and
+   * they need no further authorization.
+   */
   readonly sessions = new auth.OAuth2().transporter;
   readonly #options: GcsClientOptions;
   readonly #endpoint: string;
@@ -84,7 +93,8 @@ export class GcsClient {
   async send({ signal, headers, accepts }: GcsRequest, call: GcsCall): Promise<GcsResponse> {
     const response = await call({
       rootUrl: this.#endpoint,
-      // Add the access token here. If the SDK fetched it, an error status from the token endpoint would look like an error status from the bucket.
+      // Add the access token here. If the SDK fetched it, an error status from the token endpoint would look like an
+      // error status from the bucket.
       headers: { ...(await this.#authorization()), ...headers },
       agent: this.#agent,
       signal,

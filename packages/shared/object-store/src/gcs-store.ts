@@ -1,4 +1,6 @@
-/** An object store in a bucket of Google Cloud Storage. This is a separate entry point, because it loads Google's SDK. */
+/**
+ * An object store in a bucket of Google Cloud Storage. This is a separate entry point, because it loads Google's SDK.
+ */
 import { buffer, json } from 'node:stream/consumers';
 import { crypto } from '@skarab/base';
 import {
@@ -111,7 +113,10 @@ export class GcsStore implements ObjectStore {
     }
   }
 
-  /** Deletes an object, but not its unfinished uploads, because Cloud Storage cannot find them by their key. `upload` cancels its own upload when it fails. Uploads left by a crash cost nothing, and expire after a week. */
+  /**
+   * Deletes an object, but not its unfinished uploads, because Cloud Storage cannot find them by their key. `upload`
+   * cancels its own upload when it fails. Uploads left by a crash cost nothing, and expire after a week.
+   */
   async delete(key: string, signal: AbortSignal): Promise<void> {
     await this.#requests.find(`delete ${key}`, signal, (limited) =>
       this.#drained({ signal: limited }, (options) =>
@@ -202,7 +207,10 @@ export class GcsStore implements ObjectStore {
     return response;
   }
 
-  /** Returns the result of a request that does not need an existing object, such as an upload. If such a request gets "not found", the bucket itself is missing, so this throws. */
+  /**
+   * Returns the result of a request that does not need an existing object, such as an upload. If such a request gets
+   * "not found", the bucket itself is missing, so this throws.
+   */
   #inBucket<Result>(result: Result | undefined): Result {
     if (result !== undefined) return result;
     throw new ObjectStoreError(

@@ -26,7 +26,10 @@ export interface ReadOptions {
   readonly position: number;
   /** The size of the range in bytes, at least 1. */
   readonly size: number;
-  /** Takes the pieces of the range in order. A piece is valid only during the call, and none comes after the read has ended. */
+  /**
+   * Takes the pieces of the range in order. A piece is valid only during the call, and none comes after the read has
+   * ended.
+   */
   receive(piece: Uint8Array): void;
 }
 
@@ -42,17 +45,24 @@ export interface PutOptions {
  * @throws ObjectStoreError
  */
 export interface ObjectStore {
-  /** Stores the concatenation of `parts`. Readers see all of it or nothing. A put that has failed may still take effect later. */
+  /**
+   * Stores the concatenation of `parts`. Readers see all of it or nothing. A put that has failed may still take effect
+   * later.
+   */
   put(key: string, parts: readonly Uint8Array[], options: PutOptions): Promise<ObjectInfo>;
   /** Returns a whole object, or undefined if there is none. */
   get(key: string, signal: AbortSignal): Promise<StoredObject | undefined>;
   /** Returns undefined if there is no such object. */
   describe(key: string, signal: AbortSignal): Promise<ObjectInfo | undefined>;
-  /** Reads a range, or the part of the range that lies within the object. Returns the number of bytes read, or undefined if there is no such object. */
+  /**
+   * Reads a range, or the part of the range that lies within the object. Returns the number of bytes read, or undefined
+   * if there is no such object.
+   */
   read(key: string, options: ReadOptions): Promise<number | undefined>;
   /**
-   * Stores an object of any size with bounded memory. Readers see all of it or nothing. The source may reuse a piece once the next one is requested.
-   * An error of the source is passed on as it is. After a failure, `delete` removes what is left.
+   * Stores an object of any size with bounded memory. Readers see all of it or nothing. The source may reuse a piece
+   * once the next one is requested. An error of the source is passed on as it is. After a failure, `delete` removes
+   * what is left.
    */
   upload(key: string, pieces: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void>;
   /** Deletes an object if it exists, and the unfinished uploads of its key. */

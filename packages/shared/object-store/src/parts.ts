@@ -4,7 +4,9 @@ import type { Hash } from 'node:crypto';
 import { type Clock, crypto, nextTurn } from '@skarab/base';
 
 export const SLICE_BYTES = 1 << 18;
-/** Each upload hashes or sends this many bytes per turn of the event loop, which delays client requests by about 0.1 ms. */
+/**
+ * Each upload hashes or sends this many bytes per turn of the event loop, which delays client requests by about 0.1 ms.
+ */
 const TURN_BYTES = 1 << 16;
 
 interface Part {
@@ -13,7 +15,10 @@ interface Part {
   readonly isLast: boolean;
 }
 
-/** Gathers pieces into parts of `size` bytes, which share one buffer. The last part may be smaller, and is empty only if the object is. */
+/**
+ * Gathers pieces into parts of `size` bytes, which share one buffer. The last part may be smaller, and is empty only if
+ * the object is.
+ */
 export async function* splitIntoParts(pieces: AsyncIterable<Uint8Array>, size = 8 << 20): AsyncGenerator<Part> {
   const buffer = Buffer.allocUnsafeSlow(size);
   let filled = 0;

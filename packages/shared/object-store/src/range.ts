@@ -3,7 +3,10 @@ import { finished } from 'node:stream/promises';
 import { freeMemory } from '@skarab/base';
 import type { ReadOptions } from './object-store.ts';
 
-/** Passes the body of a response to the caller of `read`, and returns the body's size. `signal` is the request's abort signal. When it aborts, the body is destroyed. */
+/**
+ * Passes the body of a response to the caller of `read`, and returns the body's size. `signal` is the request's abort
+ * signal. When it aborts, the body is destroyed.
+ */
 export async function receiveRange(
   body: Readable,
   { size, receive }: Pick<ReadOptions, 'size' | 'receive'>,

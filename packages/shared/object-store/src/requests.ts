@@ -16,7 +16,10 @@ interface Reason {
   readonly reason: string;
 }
 
-/** The classification of a provider's error. `missing` means that the key does not exist. It is never used for a missing bucket. */
+/**
+ * The classification of a provider's error. `missing` means that the key does not exist. It is never used for a missing
+ * bucket.
+ */
 export type Failure = Reason | 'missing';
 
 type Request<Result> = (signal: AbortSignal) => Promise<Result>;
@@ -38,7 +41,10 @@ export class Requests {
     this.#options = options;
   }
 
-  /** Returns undefined if the key does not exist. `request` is called for each attempt, and must create its body each time. */
+  /**
+   * Returns undefined if the key does not exist. `request` is called for each attempt, and must create its body each
+   * time.
+   */
   find<Result>(
     what: string,
     signal: AbortSignal,
@@ -89,7 +95,8 @@ export class Requests {
         return await attempt(limitMs);
       } catch (error) {
         const { code, retriable } = error as ObjectStoreError;
-        // After a failed attempt, a conflict may be caused by that attempt's own write, whose response was lost. So report the error of the earlier attempt instead of the conflict.
+        // After a failed attempt, a conflict may be caused by that attempt's own write, whose response was lost. So
+        // report the error of the earlier attempt instead of the conflict.
         if (code === 'CONFLICT') throw previous ?? error;
         if (!retriable || signal.aborted || failures + 1 >= maxAttempts || clock.monotonicMs() >= endMs) throw error;
         previous = error;

@@ -1,4 +1,7 @@
-/** An object store in an S3 bucket, or on an S3-compatible server. This is a separate entry point, because it loads the AWS SDK. */
+/**
+ * An object store in an S3 bucket, or on an S3-compatible server. This is a separate entry point, because it loads the
+ * AWS SDK.
+ */
 import { Buffer } from 'node:buffer';
 import { Readable } from 'node:stream';
 import {
@@ -220,7 +223,10 @@ export class S3Store implements ObjectStore {
     this.#client.destroy();
   }
 
-  /** Returns the IDs of unfinished uploads. A missing permission to list them must not stop retention, so it only causes a warning. */
+  /**
+   * Returns the IDs of unfinished uploads. A missing permission to list them must not stop retention, so it only causes
+   * a warning.
+   */
   #uploadsOf(key: string, signal: AbortSignal): Promise<string[]> {
     const { bucket, logger } = this.#options;
     const command = new ListMultipartUploadsCommand({ Bucket: bucket, Prefix: key });

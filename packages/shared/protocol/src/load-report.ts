@@ -1,8 +1,10 @@
 /**
- * Skarab's addition to DescribeLogDirs: the counters from which a rebalancer derives the load of brokers and partitions.
+ * Skarab's addition to DescribeLogDirs: the counters from which a rebalancer derives the load of brokers and
+ * partitions.
  *
- * A client asks for the counters with an empty tagged field in the request, which JVM brokers ignore. Only then does the response have a tagged field with the
- * broker's counters, and a tagged field in each partition that has had traffic. Each field is a row of doubles, to which later versions may append.
+ * A client asks for the counters with an empty tagged field in the request, which JVM brokers ignore. Only then does
+ * the response have a tagged field with the broker's counters, and a tagged field in each partition that has had
+ * traffic. Each field is a row of doubles, to which later versions may append.
  */
 import type { TaggedField } from './wire/values.ts';
 

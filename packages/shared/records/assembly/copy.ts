@@ -25,7 +25,10 @@ export function copyMatch(to: usize, limit: usize, offset: usize, length: usize)
   }
 }
 
-/** Copies `length` bytes from `from` to `to`, after which up to 15 more bytes may be overwritten. Nothing is read at or after `end`. */
+/**
+ * Copies `length` bytes from `from` to `to`, after which up to 15 more bytes may be overwritten. Nothing is read at or
+ * after `end`.
+ */
 export function copyAhead(from: usize, end: usize, to: usize, length: usize): void {
   if (length > 64 || end - from < length + 16) {
     memory.copy(to, from, length);

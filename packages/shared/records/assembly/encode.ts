@@ -1,8 +1,9 @@
 /**
- * Encodes LZ4 and Snappy blocks with a greedy match search: one candidate per hash of four bytes, and growing steps while no match is found.
+ * Encodes LZ4 and Snappy blocks with a greedy match search: one candidate per hash of four bytes, and growing steps
+ * while no match is found.
  *
- * Matches follow LZ4's rules for the end of a block (the last match starts at least 12 bytes before it and leaves 5 literals), which makes no
- * difference to Snappy. Source: the algorithm of LZ4's and Snappy's fast compressors.
+ * Matches follow LZ4's rules for the end of a block (the last match starts at least 12 bytes before it and leaves 5
+ * literals), which makes no difference to Snappy. Source: the algorithm of LZ4's and Snappy's fast compressors.
  */
 import { writeLz4End, writeLz4Sequence } from './lz4-writer';
 import { writeSnappyLiterals, writeSnappySequence } from './snappy-writer';
@@ -11,7 +12,9 @@ const MIN_MATCH: usize = 4;
 const MATCH_START_MARGIN: usize = 12;
 const MATCH_END_MARGIN: usize = 5;
 const HASH_BITS = 13;
-/** For each hash, the table holds the last position with that hash. Positions are uint16 values, relative to the block. */
+/**
+ * For each hash, the table holds the last position with that hash. Positions are uint16 values, relative to the block.
+ */
 const TABLE_SIZE: usize = 2 << HASH_BITS;
 /** The step grows by one after 2^SKIP_SHIFT misses. */
 const SKIP_SHIFT: usize = 6;
@@ -73,7 +76,10 @@ function encode(isSnappy: bool, table: usize, from: usize, end: usize, to: usize
   return to - first;
 }
 
-/** Returns the first position from `at` on, but at most `limit`, whose byte differs from the one `offset` bytes before it. */
+/**
+ * Returns the first position from `at` on, but at most `limit`, whose byte differs from the one `offset` bytes before
+ * it.
+ */
 function endOfMatch(at: usize, offset: usize, limit: usize): usize {
   while (at + 8 <= limit) {
     const difference = load<u64>(at) ^ load<u64>(at - offset);

@@ -4,7 +4,10 @@ import { copyAhead } from './copy';
 const MIN_MATCH: usize = 4;
 const EXTENDED: usize = 15;
 
-/** Writes the literals from `from` on and a match. Nothing is read at or after `end`. Returns the position after the output. */
+/**
+ * Writes the literals from `from` on and a match. Nothing is read at or after `end`. Returns the position after the
+ * output.
+ */
 export function writeLz4Sequence(
   from: usize,
   end: usize,

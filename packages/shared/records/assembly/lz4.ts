@@ -1,9 +1,11 @@
 /**
  * Decodes LZ4 blocks.
  *
- * Layout: a block consists of sequences of `token | literal length… | literals | match offset uint16 LE | match length…`. The high four bits of the token are the
- * literal length, the low four the match length minus 4. A value of 15 is continued in further bytes, which are added up to and including the first
- * one below 255. The last sequence ends after its literals. Source: the LZ4 block format description.
+ * Layout: a block consists of sequences of
+ * `token | literal length… | literals | match offset uint16 LE | match length…`. The high four bits of the token are
+ * the literal length, the low four the match length minus 4. A value of 15 is continued in further bytes, which are
+ * added up to and including the first one below 255. The last sequence ends after its literals. Source: the LZ4 block
+ * format description.
  */
 import { copyLiterals, copyMatch } from './copy';
 import {
@@ -17,7 +19,10 @@ import {
 
 const MIN_MATCH: usize = 4;
 const EXTENDED: usize = 15;
-/** The space that the fast loop needs at both ends: more than a sequence without extended lengths reads or writes, including the overshoot of its copies. */
+/**
+ * The space that the fast loop needs at both ends: more than a sequence without extended lengths reads or writes,
+ * including the overshoot of its copies.
+ */
 const SHORT_SEQUENCE_ROOM: usize = 48;
 
 /** Decodes the block `[from, end)` to `[first, limit)`. Returns the size of the output, or a fault. */
@@ -25,7 +30,8 @@ export function decodeLz4(from: usize, end: usize, first: usize, limit: usize): 
   let to = first;
 
   while (from < end) {
-    // A fast loop for the common sequences, which are short and far from the ends of the input and the output. It has no calls, so its values stay in registers. The code below handles all other sequences.
+    // A fast loop for the common sequences, which are short and far from the ends of the input and the output. It has
+    // no calls, so its values stay in registers. The code below handles all other sequences.
     while (end - from >= SHORT_SEQUENCE_ROOM && limit - to >= SHORT_SEQUENCE_ROOM) {
       const token: usize = load<u8>(from);
       const literals = token >>> 4;

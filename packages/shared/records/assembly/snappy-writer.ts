@@ -1,7 +1,10 @@
 /** Writes the elements of raw Snappy blocks. Their shape is described in `snappy.ts`. */
 import { copyAhead } from './copy';
 
-/** Writes the literals from `from` on and a match. Nothing is read at or after `end`. Returns the position after the output. */
+/**
+ * Writes the literals from `from` on and a match. Nothing is read at or after `end`. Returns the position after the
+ * output.
+ */
 export function writeSnappySequence(
   from: usize,
   end: usize,

@@ -2,7 +2,8 @@
  * Decodes the elements of raw Snappy blocks.
  *
  * Layout: the two low bits of an element's first byte give its type.
- * - 0: literals. The upper six bits hold the length minus one. The values 60 to 63 mean that this number follows in 1 to 4 bytes instead.
+ * - 0: literals. The upper six bits hold the length minus one. The values 60 to 63 mean that this number follows in 1
+ *   to 4 bytes instead.
  * - 1: a copy of 4 to 11 bytes, with an 11-bit offset.
  * - 2: a copy of 1 to 64 bytes, with a 16-bit offset.
  * - 3: a copy of 1 to 64 bytes, with a 32-bit offset.
@@ -19,7 +20,10 @@ import {
   TRUNCATED_OFFSET,
 } from './fault';
 
-/** Decodes the elements `[from, end)`, which must fill `[first, limit)` exactly. Returns the size of the output, or a fault. */
+/**
+ * Decodes the elements `[from, end)`, which must fill `[first, limit)` exactly. Returns the size of the output, or a
+ * fault.
+ */
 export function decodeSnappy(from: usize, end: usize, first: usize, limit: usize): i32 {
   let to = first;
 

@@ -1,5 +1,6 @@
 /**
- * Measures checksums, validation, building, reading and codecs: `node packages/shared/records/bench/main.ts [part of a name]`.
+ * Measures checksums, validation, building, reading and codecs:
+ * `node packages/shared/records/bench/main.ts [part of a name]`.
  *
  * Each line is the best of many short rounds in one process. Compare only results of the same run.
  */

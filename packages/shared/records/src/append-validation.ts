@@ -2,12 +2,14 @@
  * Validates a batch before it is appended by the leader, and stamps its offsets, leader epoch and timestamp.
  *
  * 1. Check the header and the CRC.
- * 2. Decompress the records if necessary, and scan them quickly. If the scan finds anything unusual, check them thoroughly.
- * 3. If the topic needs another compression, or the offsets are not consecutive, rebuild the batch. Validation fails if the rebuilt batch is too large.
+ * 2. Decompress the records if necessary, and scan them quickly. If the scan finds anything unusual, check them
+ *    thoroughly.
+ * 3. If the topic needs another compression, or the offsets are not consecutive, rebuild the batch. Validation fails if
+ *    the rebuilt batch is too large.
  * 4. Stamp the batch in place.
  *
- * Stamping in place modifies the given bytes. The CRC is recomputed only if the timestamp type or the maximum timestamp changes. If validation
- * fails, the bytes are not modified.
+ * Stamping in place modifies the given bytes. The CRC is recomputed only if the timestamp type or the maximum timestamp
+ * changes. If validation fails, the bytes are not modified.
  * Source: org.apache.kafka.storage.internals.log.LogValidator, UnifiedLog (analyzeAndValidateRecords, append).
  */
 import { assert, CorruptDataError } from '@skarab/base';
@@ -85,7 +87,8 @@ type Bound = ExpansionAllowance | undefined;
 const scanned: ScanResult = { minTimestamp: 0, maxTimestamp: 0 };
 
 /**
- * Validates the only batch in `bytes`, rebuilds it if the topic requires that, and stamps it. An incomplete batch after it is ignored.
+ * Validates the only batch in `bytes`, rebuilds it if the topic requires that, and stamps it. An incomplete batch after
+ * it is ignored.
  */
 export function validateAndAssignOffsets(
   bytes: Uint8Array,
@@ -96,7 +99,10 @@ export function validateAndAssignOffsets(
   return result;
 }
 
-/** Like `validateAndAssignOffsets`, but returns null without changes if it would take too long for one turn of the event loop; see `inspectBatch`. */
+/**
+ * Like `validateAndAssignOffsets`, but returns null without changes if it would take too long for one turn of the event
+ * loop; see `inspectBatch`.
+ */
 export function validateAtOnce(
   bytes: Uint8Array,
   options: AppendOptions,
@@ -152,7 +158,10 @@ export function targetOf(batch: RecordBatch, target: AppendOptions['targetCompre
   return target === 'uncompressed' ? 'none' : target;
 }
 
-/** Returns whether the validation of a batch decompresses it, or compresses it for a topic with `compression.type` = `target`. */
+/**
+ * Returns whether the validation of a batch decompresses it, or compresses it for a topic with `compression.type` =
+ * `target`.
+ */
 export function needsCodec(bytes: Uint8Array, target: AppendOptions['targetCompression']): boolean {
   return (bytes[ATTRIBUTES + 1]! & COMPRESSION_MASK) !== 0 || (target !== 'producer' && target !== 'uncompressed');
 }
@@ -176,7 +185,8 @@ function validateRecords(
   if (found.isContiguous && source === target) return stamp(batch, found.maxTimestamp, options, source, false);
   if (bound !== undefined && records.length > ONE_TURN.compressedBytes) return null;
 
-  // Decompress into a buffer of its own, because the compression overwrites the scratch space that would otherwise hold the records.
+  // Decompress into a buffer of its own, because the compression overwrites the scratch space that would otherwise hold
+  // the records.
   const owned = decompress(source, batch.recordBytes, maxDecompressedBytes);
   const rebuild = found.isContiguous && batch.timestampType === 'CreateTime' ? recompress : reencode;
   const rebuilt = rebuild(batch, owned, target, options.compressionLevel);
@@ -191,7 +201,10 @@ function validateRecords(
   return stamp(rebuilt, found.maxTimestamp, options, source, true);
 }
 
-/** Decompresses to scratch space; null if there are too many records, or if decompression fails or exceeds the allowance. */
+/**
+ * Decompresses to scratch space; null if there are too many records, or if decompression fails or exceeds the
+ * allowance.
+ */
 function decompressAtOnce(batch: RecordBatch, allowance: ExpansionAllowance): Uint8Array | null {
   if (batch.recordCount > ONE_TURN.scannedRecords) return null;
   const { recordBytes } = batch;

@@ -37,7 +37,10 @@ export interface BatchOptions {
 export type ProducerState = Pick<BatchOptions, 'producerId' | 'producerEpoch' | 'baseSequence' | 'isTransactional'>;
 
 const INITIAL_CAPACITY = 1024;
-/** Extra space beyond a record's exact size. `writeRecord` needs it, because it writes strings before their sizes and then moves them into place. */
+/**
+ * Extra space beyond a record's exact size. `writeRecord` needs it, because it writes strings before their sizes and
+ * then moves them into place.
+ */
 const WRITE_MARGIN = 16;
 
 /** Replaces the producer state of a finished batch, before it is sent again under other sequence numbers. */
@@ -48,7 +51,10 @@ export function setProducerState(batch: Uint8Array, producer: Required<Omit<Prod
   writeInt32(batch, layout.CRC, crc32c(batch, layout.ATTRIBUTES));
 }
 
-/** Rewrites the header of a stored batch as a producer sends it. The checksum is wrong until `setProducerState` is called. */
+/**
+ * Rewrites the header of a stored batch as a producer sends it. The checksum is wrong until `setProducerState` is
+ * called.
+ */
 export function resetHeader(batch: Uint8Array, compression: CompressionType, isTransactional: boolean): void {
   writeInt64(batch, layout.BASE_OFFSET, 0);
   writeInt32(batch, layout.PARTITION_LEADER_EPOCH, layout.NO_PARTITION_LEADER_EPOCH);
@@ -66,7 +72,10 @@ export class BatchBuilder {
   private nextOffset: number;
   private baseTimestamp: number | null;
   private maxRecordTimestamp: number = layout.NO_TIMESTAMP;
-  /** The compressed form of `recordBytes`, if it was computed in advance. If this is undefined, `build` compresses the records. */
+  /**
+   * The compressed form of `recordBytes`, if it was computed in advance. If this is undefined, `build` compresses the
+   * records.
+   */
   compressed: Uint8Array | undefined;
 
   /** `memory` is the initial capacity, or a buffer to use until it is too small. */
@@ -117,7 +126,10 @@ export class BatchBuilder {
     this.count++;
   }
 
-  /** Returns the finished batch. `producer` sets the producer state if it is known only now. The builder must not be used afterwards. */
+  /**
+   * Returns the finished batch. `producer` sets the producer state if it is known only now. The builder must not be
+   * used afterwards.
+   */
   build(producer: ProducerState = {}): Uint8Array {
     const compression = this.options.compression ?? 'none';
     const bytes = compression === 'none' || this.count === 0 ? this.plain() : this.packed(compression);

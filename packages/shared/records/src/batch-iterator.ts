@@ -1,7 +1,8 @@
 /**
  * Iterates over consecutive batches in a buffer: a produce request, a fetch response, or part of a segment.
  *
- * Size and magic are validated, so every returned batch lies completely within the buffer. The CRCs of batches are not checked.
+ * Size and magic are validated, so every returned batch lies completely within the buffer. The CRCs of batches are not
+ * checked.
  * Source: org.apache.kafka.common.record.internal.ByteBufferLogInputStream.
  */
 import { CorruptDataError } from '@skarab/base';
@@ -11,8 +12,8 @@ import { batchAt } from './legacy-batch.ts';
 import type { RecordBatch } from './record-batch.ts';
 
 /**
- * Iterates over the batches in `bytes[start, end)`. An incomplete batch at the end is ignored, as in Kafka. A message of the formats v0 and
- * v1 is returned as a `LegacyBatch`.
+ * Iterates over the batches in `bytes[start, end)`. An incomplete batch at the end is ignored, as in Kafka. A message
+ * of the formats v0 and v1 is returned as a `LegacyBatch`.
  *
  * @throws CorruptDataError for invalid sizes and magics, and for an old message with a wrong CRC.
  */
@@ -36,7 +37,8 @@ export function* iterateBatches(
     }
 
     const batch = batchAt(bytes, position);
-    // Verify the CRC of an old message at once. No checksum covers the magic byte of a batch, so a damaged batch can look like an old message.
+    // Verify the CRC of an old message at once. No checksum covers the magic byte of a batch, so a damaged batch can
+    // look like an old message.
     if (magic < layout.MAGIC_V2) batch.ensureValid();
     yield batch;
     position += size;

@@ -7,8 +7,9 @@
  * 21 attributes int16 | 23 lastOffsetDelta int32 | 27 baseTimestamp int64 | 35 maxTimestamp int64
  * 43 producerId int64 | 51 producerEpoch int16 | 53 baseSequence int32 | 57 recordCount int32 | 61 records
  * ```
- * `length` counts from position 12. The CRC covers everything from 21, so baseOffset and partitionLeaderEpoch can be changed without updating it.
- * Attributes: bits 0-2 compression, 3 LogAppendTime, 4 transactional, 5 control, 6 baseTimestamp is the delete horizon.
+ * `length` counts from position 12. The CRC covers everything from 21, so baseOffset and partitionLeaderEpoch can be
+ * changed without updating it. Attributes: bits 0-2 compression, 3 LogAppendTime, 4 transactional, 5 control, 6
+ * baseTimestamp is the delete horizon.
  * Source: org.apache.kafka.common.record.internal.DefaultRecordBatch.
  */
 export const BASE_OFFSET = 0;

@@ -39,7 +39,10 @@ export function withRecordBytes(
   return rebuilt;
 }
 
-/** Returns a batch with the same records, consecutive offset deltas and CreateTime; each record keeps its current timestamp. */
+/**
+ * Returns a batch with the same records, consecutive offset deltas and CreateTime; each record keeps its current
+ * timestamp.
+ */
 export function reencode(
   batch: RecordBatch,
   records: Uint8Array,

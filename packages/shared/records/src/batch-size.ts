@@ -1,9 +1,13 @@
-/** Reads the size of a batch or of an old message, and validates it. Source: org.apache.kafka.common.record.internal.ByteBufferLogInputStream. */
+/**
+ * Reads the size of a batch or of an old message, and validates it. Source:
+ * org.apache.kafka.common.record.internal.ByteBufferLogInputStream.
+ */
 import { CorruptDataError, readInt32 } from '@skarab/base';
 import * as layout from './batch-layout.ts';
 
 /**
- * Returns the size of the batch or legacy message at `position`, or -1 if its size and magic are not completely before `end`.
+ * Returns the size of the batch or legacy message at `position`, or -1 if its size and magic are not completely before
+ * `end`.
  *
  * @throws CorruptDataError for an invalid size or magic.
  */

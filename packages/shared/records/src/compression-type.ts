@@ -1,5 +1,6 @@
 /**
- * The names and IDs of the compression codecs, as in the low three bits of a batch's attributes and in `compression.type`.
+ * The names and IDs of the compression codecs, as in the low three bits of a batch's attributes and in
+ * `compression.type`.
  *
  * Source: org.apache.kafka.common.record.internal.CompressionType.
  */

@@ -1,8 +1,8 @@
 /**
  * Control records: the markers that end transactions, and the control records of KRaft.
  *
- * This module encodes and decodes their keys, and the value of end transaction markers, which the log needs. The values of KRaft's control records
- * are messages of `@skarab/protocol` and passed through as bytes.
+ * This module encodes and decodes their keys, and the value of end transaction markers, which the log needs. The values
+ * of KRaft's control records are messages of `@skarab/protocol` and passed through as bytes.
  * Layout: key = version int16, type int16; marker value = version int16, coordinatorEpoch int32.
  * Source: org.apache.kafka.common.record.internal.ControlRecordType and EndTransactionMarker.
  */
@@ -50,7 +50,8 @@ export function encodeControlRecordKey(type: ControlRecordType): Uint8Array {
 /**
  * Parses the key of a control record.
  *
- * @throws CorruptDataError if the key is too short or its version is negative. Additional fields of later versions are ignored.
+ * @throws CorruptDataError if the key is too short or its version is negative. Additional fields of later versions are
+ * ignored.
  */
 export function parseControlRecordType(key: Uint8Array | null): ControlRecordType {
   if (key === null || key.length < KEY_SIZE) {

@@ -1,7 +1,8 @@
 /**
  * CRC-32C (Castagnoli), the checksum of record batches.
  *
- * Large inputs use the CPU's CRC instruction through `@node-rs/crc32`. Small inputs, for which a native call would take longer than the computation, and platforms without the native binary use lookup tables.
+ * Large inputs use the CPU's CRC instruction through `@node-rs/crc32`. Small inputs, for which a native call would take
+ * longer than the computation, and platforms without the native binary use lookup tables.
  * Source: RFC 3720 appendix B.4; org.apache.kafka.common.utils.Crc32C.
  */
 import { createRequire } from 'node:module';
@@ -31,7 +32,10 @@ function buildTable(): Int32Array {
 
 type NativeCrc = (input: Uint8Array, initialState?: number) => number;
 
-/** Computes the CRC of a large input. The first call loads the native implementation, so programs that only see small batches never load it. */
+/**
+ * Computes the CRC of a large input. The first call loads the native implementation, so programs that only see small
+ * batches never load it.
+ */
 let crcOfMany: NativeCrc = (bytes, seed) => {
   crcOfMany = loadNative() ?? ((input, state) => crc32cByTable(input, 0, input.length, state));
   return crcOfMany(bytes, seed);
@@ -51,7 +55,9 @@ export function loadNative(): NativeCrc | null {
   }
 }
 
-/** Returns the CRC-32C of `bytes[start, end)` as an unsigned 32-bit number. `seed` is the CRC of the preceding bytes. */
+/**
+ * Returns the CRC-32C of `bytes[start, end)` as an unsigned 32-bit number. `seed` is the CRC of the preceding bytes.
+ */
 export function crc32c(bytes: Uint8Array, start = 0, end: number = bytes.length, seed = 0): number {
   if (end - start < NATIVE_FROM_BYTES) return crc32cByTable(bytes, start, end, seed);
   return crcOfMany(start === 0 && end === bytes.length ? bytes : bytes.subarray(start, end), seed);

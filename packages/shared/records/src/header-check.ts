@@ -1,7 +1,8 @@
 /**
  * Validates the header of a batch before its records are read.
  *
- * Source: org.apache.kafka.storage.internals.log.UnifiedLog (analyzeAndValidateRecords) and LogValidator (validateBatch), in this order.
+ * Source: org.apache.kafka.storage.internals.log.UnifiedLog (analyzeAndValidateRecords) and LogValidator
+ * (validateBatch), in this order.
  */
 import { compressionTypes } from './compression-type.ts';
 import type { RecordBatch } from './record-batch.ts';

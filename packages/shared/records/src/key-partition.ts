@@ -1,7 +1,8 @@
 /**
  * Selects the partition of a key like Kafka's Java producer.
  *
- * Source: org.apache.kafka.clients.producer.internals.BuiltInPartitioner; MurmurHash2, Austin Appleby (public domain), as an algorithm.
+ * Source: org.apache.kafka.clients.producer.internals.BuiltInPartitioner; MurmurHash2, Austin Appleby (public domain),
+ * as an algorithm.
  */
 const SEED = 0x9747b28c;
 const MULTIPLIER = 0x5bd1e995;

@@ -1,8 +1,9 @@
 /**
- * A message of the formats v0 and v1 as a batch. It contains several records if it is compressed, and has no producer and no leader epoch.
+ * A message of the formats v0 and v1 as a batch. It contains several records if it is compressed, and has no producer
+ * and no leader epoch.
  *
- * Kafka 4 no longer accepts such messages from producers, but old segments still contain them. They are read-only: the setters of a batch do not
- * apply. Source: org.apache.kafka.common.record.internal.AbstractLegacyRecordBatch.
+ * Kafka 4 no longer accepts such messages from producers, but old segments still contain them. They are read-only: the
+ * setters of a batch do not apply. Source: org.apache.kafka.common.record.internal.AbstractLegacyRecordBatch.
  */
 import { CorruptDataError, readInt64, readSaturatedInt64, readUint32 } from '@skarab/base';
 import { buildBatch } from './batch-builder.ts';

@@ -1,12 +1,14 @@
 /**
  * Reads message sets of the formats v0 and v1, which Kafka 4 no longer writes but which old segments may contain.
  *
- * Layout of a message: `offset int64 | size int32 | crc uint32 (CRC-32 of the rest) | magic int8 | attributes int8 | [v1: timestamp int64] |
- * key size int32, key | value size int32, value` (size -1: null).
+ * Layout of a message:
+ * `offset int64 | size int32 | crc uint32 (CRC-32 of the rest) | magic int8 | attributes int8 | [v1: timestamp int64] | key size int32, key | value size int32, value`
+ * (size -1: null).
  *
  * The value of a compressed message is itself a message set:
  * - In v0, the inner messages have absolute offsets.
- * - In v1, their offsets start at 0. The wrapper has the absolute offset of the last message. With LogAppendTime, it also has the timestamp.
+ * - In v1, their offsets start at 0. The wrapper has the absolute offset of the last message. With LogAppendTime, it
+ *   also has the timestamp.
  *
  * Source: org.apache.kafka.common.record.internal.LegacyRecord, AbstractLegacyRecordBatch.
  */
@@ -136,7 +138,8 @@ function* innerMessages(wrapper: RawMessage, maxBytes: number): Generator<Legacy
 }
 
 /**
- * Returns all messages of a set in order. Each compressed message is decompressed to at most `maxDecompressedBytes`, and every CRC is checked.
+ * Returns all messages of a set in order. Each compressed message is decompressed to at most `maxDecompressedBytes`,
+ * and every CRC is checked.
  *
  * @throws CorruptDataError at the first damaged message.
  */

@@ -1,5 +1,6 @@
 /**
- * Limits how much of a batch, and of all batches together, is processed in one turn of the event loop: about one or two milliseconds of work.
+ * Limits how much of a batch, and of all batches together, is processed in one turn of the event loop: about one or two
+ * milliseconds of work.
  *
  * Limits are given in bytes and records, so that the result for a batch does not depend on the load of the machine.
  */
@@ -16,15 +17,20 @@ export const ONE_TURN = {
 /** How many bytes batches may decompress to in one turn in addition to `ordinaryBytes`. */
 const EXTRAORDINARY_BYTES = 8 * 1024 * 1024;
 
-/** Returns the decompressed size that is normal for a compressed size. Only bytes beyond that size count towards the `ExpansionAllowance`. */
+/**
+ * Returns the decompressed size that is normal for a compressed size. Only bytes beyond that size count towards the
+ * `ExpansionAllowance`.
+ */
 function ordinaryBytes(compressedBytes: number): number {
   return 64 * 1024 + 16 * compressedBytes;
 }
 
 /**
- * A process-wide allowance for batches with extreme compression ratios. It limits their total decompressed size in one turn of the event loop.
+ * A process-wide allowance for batches with extreme compression ratios. It limits their total decompressed size in one
+ * turn of the event loop.
  *
- * Without it, a thousand connections that each send such a batch would block the event loop like one huge batch. Once the allowance is used up, such batches are validated piece by piece.
+ * Without it, a thousand connections that each send such a batch would block the event loop like one huge batch. Once
+ * the allowance is used up, such batches are validated piece by piece.
  */
 export class ExpansionAllowance {
   readonly #soon: (callback: () => void) => void;

@@ -1,7 +1,8 @@
 /**
  * Validates the format of a partition's records in a produce request: exactly one batch v2.
  *
- * Only sizes and the header are checked here; the log validates the batch when it appends it (`validateAndAssignOffsets`).
+ * Only sizes and the header are checked here; the log validates the batch when it appends it
+ * (`validateAndAssignOffsets`).
  * Source: org.apache.kafka.common.requests.ProduceRequest (validateRecords).
  */
 import { CorruptDataError } from '@skarab/base';
@@ -12,7 +13,9 @@ import { batchFailure, ValidationErrorCode, type ValidationFailure } from './val
 
 const FIRST_VERSION_WITH_ZSTD = 7;
 
-/** Validates the records of one partition in a produce request of version 3 or above. Returns null if they are valid. */
+/**
+ * Validates the records of one partition in a produce request of version 3 or above. Returns null if they are valid.
+ */
 export function validateProduceBatches(bytes: Uint8Array | null, version: number): ValidationFailure | null {
   const { INVALID_RECORD, CORRUPT_MESSAGE, UNSUPPORTED_COMPRESSION_TYPE } = ValidationErrorCode;
 

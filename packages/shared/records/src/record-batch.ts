@@ -1,8 +1,10 @@
 /**
- * A record batch v2 as a view of bytes. Fields are decoded on access; the setters write only the fields that a broker stamps.
+ * A record batch v2 as a view of bytes. Fields are decoded on access; the setters write only the fields that a broker
+ * stamps.
  *
- * Create instances for results of `iterateBatches`, or after checking that the header is complete. `isValidCrc` checks the rest. A view is
- * valid until its bytes are reused. Source: org.apache.kafka.common.record.internal.DefaultRecordBatch.
+ * Create instances for results of `iterateBatches`, or after checking that the header is complete. `isValidCrc` checks
+ * the rest. A view is valid until its bytes are reused. Source:
+ * org.apache.kafka.common.record.internal.DefaultRecordBatch.
  */
 import {
   CorruptDataError,

@@ -1,5 +1,6 @@
 /**
- * Thorough check of the records of a batch that `scanRecords` did not accept: finds the errors of each record, if there are any.
+ * Thorough check of the records of a batch that `scanRecords` did not accept: finds the errors of each record, if there
+ * are any.
  *
  * Source: org.apache.kafka.storage.internals.log.LogValidator (validateRecord).
  */

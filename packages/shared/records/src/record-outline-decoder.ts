@@ -1,6 +1,6 @@
 /**
- * Decodes the outlines of a batch's records from pieces of any size, without keeping their contents: a batch may decompress to more than fits into
- * memory.
+ * Decodes the outlines of a batch's records from pieces of any size, without keeping their contents: a batch may
+ * decompress to more than fits into memory.
  *
  * `record.ts` describes the shape of a record; its `readRecord` decodes whole records with keys and values.
  */
@@ -48,7 +48,10 @@ export class RecordOutlineDecoder {
   #toSkip = 0;
   #headerCount = 0;
 
-  /** The state of a partially read integer: the number of bytes read, the bits of an int32, and the sign and magnitude of an int64. */
+  /**
+   * The state of a partially read integer: the number of bytes read, the bits of an int32, and the sign and magnitude
+   * of an int64.
+   */
   #intBytes = 0;
   #int = 0;
   #isNegative = false;

@@ -1,5 +1,6 @@
 /**
- * Reads the records of a batch one after another, without creating objects: after `next`, the fields describe the current record.
+ * Reads the records of a batch one after another, without creating objects: after `next`, the fields describe the
+ * current record.
  *
  * Consumers use it to decode keys, values and headers only when an application reads them.
  * `record.ts` describes the shape of a record; its `readRecord` decodes whole records.

@@ -1,9 +1,10 @@
 /**
  * Fast check of the records of a batch, which skips over the fields and neither decodes nor allocates anything.
  *
- * The result is only "valid" or "check thoroughly". Anything unusual (inconsistent sizes, offsets that are not consecutive, a missing key, timestamps
- * that are weeks apart) is left to `checkRecords`, which can tell what is wrong. The scan takes about 15 ns per record, because integers
- * are decoded inline. Each branch has a constant integer width, which allows the processor to execute ahead. With a function that returns the width, a record takes 25 ns.
+ * The result is only "valid" or "check thoroughly". Anything unusual (inconsistent sizes, offsets that are not
+ * consecutive, a missing key, timestamps that are weeks apart) is left to `checkRecords`, which can tell what is wrong.
+ * The scan takes about 15 ns per record, because integers are decoded inline. Each branch has a constant integer width,
+ * which allows the processor to execute ahead. With a function that returns the width, a record takes 25 ns.
  */
 /** The minimum size of a record body: attributes, four one-byte integers for deltas and sizes, and the header count. */
 const MIN_BODY_SIZE = 6;
@@ -23,7 +24,10 @@ export interface ScanResult {
 
 let longEnd = 0;
 
-/** Reads an integer of one to five bytes and sets `longEnd` to the position after it, or to `INVALID_POSITION` if it is not a valid int32. */
+/**
+ * Reads an integer of one to five bytes and sets `longEnd` to the position after it, or to `INVALID_POSITION` if it is
+ * not a valid int32.
+ */
 function readLongInt(bytes: Uint8Array, position: number, end: number): number {
   let value = 0;
   for (let shift = 0; shift <= 28 && position < end; shift += 7) {
@@ -58,7 +62,8 @@ function skipHeaders(bytes: Uint8Array, position: number, end: number, count: nu
 }
 
 /**
- * Returns true if `[from, end)` consists of exactly `count` valid records with consecutive offset deltas; sets `result` to their timestamps.
+ * Returns true if `[from, end)` consists of exactly `count` valid records with consecutive offset deltas; sets `result`
+ * to their timestamps.
  */
 export function scanRecords(
   bytes: Uint8Array,

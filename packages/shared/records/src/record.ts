@@ -117,7 +117,10 @@ function writeText(target: Buffer, position: number, text: string): number {
   return writeSizeBefore(target, position, start, start + target.write(text, start));
 }
 
-/** Writes the size of the bytes from `start` to `end` at `position`, and closes the gap between them. Returns the new end. */
+/**
+ * Writes the size of the bytes from `start` to `end` at `position`, and closes the gap between them. Returns the new
+ * end.
+ */
 function writeSizeBefore(target: Buffer, position: number, start: number, end: number): number {
   const size = end - start;
   const shift = position + sizeOfVarint(size) - start;
@@ -135,7 +138,8 @@ export function writeRecord(
   timestampDelta: number,
 ): number {
   const { key, value, headers = noHeaders } = record;
-  // Guess how many bytes the record's length prefix takes. The guess is almost always right, and the record has to be moved only if it is wrong.
+  // Guess how many bytes the record's length prefix takes. The guess is almost always right, and the record has to be
+  // moved only if it is wrong.
   const start = position + sizeOfVarint((key?.length ?? 0) + (value?.length ?? 0) + 8);
   let at = start;
   target[at++] = 0;

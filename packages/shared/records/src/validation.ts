@@ -1,11 +1,15 @@
 /**
  * The types of validation results: the origin of an append, error codes and messages.
  *
- * Failures are returned as values, with the protocol's error codes and Kafka's messages. The codes are repeated here, because this package cannot import the protocol package, which is in the same layer.
+ * Failures are returned as values, with the protocol's error codes and Kafka's messages. The codes are repeated here,
+ * because this package cannot import the protocol package, which is in the same layer.
  * Source: org.apache.kafka.storage.internals.log.LogValidator, RecordValidationException, AppendOrigin.
  */
 
-/** The origin of an append. Batches from a `client` are validated completely. Batches of the other origins may also contain what only brokers are allowed to write. */
+/**
+ * The origin of an append. Batches from a `client` are validated completely. Batches of the other origins may also
+ * contain what only brokers are allowed to write.
+ */
 export type AppendOrigin = 'client' | 'coordinator' | 'raftLeader' | 'replication';
 
 /** The protocol's error codes for validation failures. */

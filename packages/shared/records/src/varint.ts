@@ -40,7 +40,8 @@ export function writeVarlong(bytes: Uint8Array, position: number, value: number)
   if (value === (value | 0)) return writeVarint(bytes, position, value);
   const sign = value < 0 ? 1 : 0;
   const magnitude = sign ? -(value + 1) : value;
-  // Compute the first group of seven bits separately, because doubling the magnitude for the zigzag encoding could exceed the safe integers.
+  // Compute the first group of seven bits separately, because doubling the magnitude for the zigzag encoding could
+  // exceed the safe integers.
   let group = (magnitude % 64) * 2 + sign;
   let rest = Math.floor(magnitude / 64);
   while (rest > 0) {

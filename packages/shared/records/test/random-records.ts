@@ -1,5 +1,6 @@
 /**
- * Random records for tests, with sizes of several magnitudes, nulls, headers, and compressible and incompressible payloads.
+ * Random records for tests, with sizes of several magnitudes, nulls, headers, and compressible and incompressible
+ * payloads.
  */
 import { Buffer } from 'node:buffer';
 import type { Random } from '@skarab/base';

@@ -9,9 +9,11 @@ const SCHEMAS = { AVRO: AvroSchema, JSON: JsonSchema, PROTOBUF: ProtobufSchema }
 >;
 
 /**
- * Parses the text of a schema. Each of `references` must come after the schemas that it uses, which is the order that `collectReferences` returns.
+ * Parses the text of a schema. Each of `references` must come after the schemas that it uses, which is the order that
+ * `collectReferences` returns.
  *
- * @throws SchemaError if a text cannot be parsed. Call `validate` on the result for the stricter checks that new schemas must pass.
+ * @throws SchemaError if a text cannot be parsed. Call `validate` on the result for the stricter checks that new
+ * schemas must pass.
  * @example
  * const schema = parseSchema('AVRO', '{"type": "enum", "name": "acme.Color", "symbols": ["RED"]}');
  * schema.name; // 'acme.Color'

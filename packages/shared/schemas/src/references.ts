@@ -16,8 +16,8 @@ const MAX_REFERENCED_SCHEMAS = 1000;
 const MAX_NAME_LENGTH = 2000;
 
 /**
- * Yields each reference that the caller must load; the caller passes the loaded schema to `next`. Returns every referenced schema once, after the schemas that
- * it uses.
+ * Yields each reference that the caller must load; the caller passes the loaded schema to `next`. Returns every
+ * referenced schema once, after the schemas that it uses.
  *
  * @throws SchemaError if there are more than 1000 references, or if a name in `references` is too long.
  */

@@ -6,7 +6,10 @@ import { KafkaError } from '@skarab/base';
 /** The schema language, as Confluent's Schema Registry names it. */
 export type SchemaType = 'AVRO' | 'JSON' | 'PROTOBUF';
 
-/** A reference to another schema in a registry. `name` is how the referring schema names it: an Avro type, the URI in a `$ref`, or the path of an import. */
+/**
+ * A reference to another schema in a registry. `name` is how the referring schema names it: an Avro type, the URI in a
+ * `$ref`, or the path of an import.
+ */
 export interface SchemaReference {
   readonly name: string;
   readonly subject: string;
@@ -22,11 +25,20 @@ export interface NamedSchema {
 /** The operations that parsed schemas of all three languages offer. */
 export interface ParsedSchema {
   readonly type: SchemaType;
-  /** The full name of the Avro type or first Protobuf message, or the title of a JSON Schema, if there is one. Subjects may be named after it. */
+  /**
+   * The full name of the Avro type or first Protobuf message, or the title of a JSON Schema, if there is one. Subjects
+   * may be named after it.
+   */
   readonly name: string | undefined;
-  /** Returns the text without comments and insignificant white space. Schemas with the same canonical text are the same schema. */
+  /**
+   * Returns the text without comments and insignificant white space. Schemas with the same canonical text are the same
+   * schema.
+   */
   canonicalText(): string;
-  /** Returns a canonical text that also does not depend on the order of attributes and imports, or on whether names are relative. */
+  /**
+   * Returns a canonical text that also does not depend on the order of attributes and imports, or on whether names are
+   * relative.
+   */
   normalizedText(): string;
   /**
    * Applies the checks for new schemas. Parsing skips them, so that old schemas stay readable.
@@ -36,7 +48,10 @@ export interface ParsedSchema {
   validate(): void;
 }
 
-/** The longest allowed full name of a type. The full name of each member repeats the type's name, so without a limit, a small schema with a long name could take gigabytes. */
+/**
+ * The longest allowed full name of a type. The full name of each member repeats the type's name, so without a limit, a
+ * small schema with a long name could take gigabytes.
+ */
 const MAX_NAME_LENGTH = 500;
 
 /**

@@ -1,7 +1,8 @@
 /**
  * Names of the enum values in ACLs, indexed by their protocol numbers.
  *
- * Source: org.apache.kafka.common.acl.AclOperation, AclPermissionType, org.apache.kafka.common.resource.ResourceType, PatternType.
+ * Source: org.apache.kafka.common.acl.AclOperation, AclPermissionType, org.apache.kafka.common.resource.ResourceType,
+ * PatternType.
  */
 
 export const RESOURCE_TYPES: readonly string[] = [

@@ -1,4 +1,7 @@
-/** The authorizer interface, which request handlers call before they act. Source: org.apache.kafka.server.authorizer.Authorizer (KIP-504). */
+/**
+ * The authorizer interface, which request handlers call before they act. Source:
+ * org.apache.kafka.server.authorizer.Authorizer (KIP-504).
+ */
 import type { Principal } from './principal.ts';
 
 export type AclOperation =
@@ -31,7 +34,10 @@ export const CLUSTER_NAME = 'kafka-cluster';
  */
 export type Audit = 'always' | 'if allowed' | 'never';
 
-/** The request in which a client performs an action. Some authorizers have policies that depend on the request, and not only on the client. */
+/**
+ * The request in which a client performs an action. Some authorizers have policies that depend on the request, and not
+ * only on the client.
+ */
 export interface RequestDetails {
   readonly apiKey: number;
   readonly apiVersion: number;

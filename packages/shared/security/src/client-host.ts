@@ -1,9 +1,15 @@
-/** Formats client addresses for comparisons and logs. The format is Java's, so that ACLs and quotas written for JVM Kafka apply. Source: java.net.InetAddress. */
+/**
+ * Formats client addresses for comparisons and logs. The format is Java's, so that ACLs and quotas written for JVM
+ * Kafka apply. Source: java.net.InetAddress.
+ */
 
 const IPV4_END = /(\d+)\.(\d+)\.(\d+)\.(\d+)$/;
 const MAPPED_PREFIX = '0:0:0:0:0:ffff:';
 
-/** Returns an address in the form `127.0.0.1` (also for an IPv4-mapped IPv6 address) or `0:0:0:0:0:0:0:1`, without brackets and zone. Any other string is returned unchanged. */
+/**
+ * Returns an address in the form `127.0.0.1` (also for an IPv4-mapped IPv6 address) or `0:0:0:0:0:0:0:1`, without
+ * brackets and zone. Any other string is returned unchanged.
+ */
 export function canonicalAddress(address: string): string {
   if (!address.includes(':')) return address;
   const hex = address

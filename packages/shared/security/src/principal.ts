@@ -16,7 +16,10 @@ export const USER_TYPE = 'User';
 /** The principal of unauthenticated clients. */
 export const ANONYMOUS: Principal = { type: USER_TYPE, name: 'ANONYMOUS' };
 
-/** Returns whether a principal is ANONYMOUS. It compares by value, because the principal may be a copy from another thread, from an Envelope request or from the metadata. */
+/**
+ * Returns whether a principal is ANONYMOUS. It compares by value, because the principal may be a copy from another
+ * thread, from an Envelope request or from the metadata.
+ */
 export function isAnonymous({ type, name }: Principal): boolean {
   return type === ANONYMOUS.type && name === ANONYMOUS.name;
 }

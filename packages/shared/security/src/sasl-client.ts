@@ -11,7 +11,8 @@ export interface SaslClient {
 /** One authentication on one connection. It computes the client's tokens from the broker's. */
 export interface SaslClientExchange {
   /**
-   * Returns the next token for the server, or undefined if nothing is left to send. `challenge` is the server's last token; empty at first.
+   * Returns the next token for the server, or undefined if nothing is left to send. `challenge` is the server's last
+   * token; empty at first.
    *
    * @throws KafkaError if there are no credentials, or if the server has not proved its identity.
    */

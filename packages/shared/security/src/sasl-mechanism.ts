@@ -10,7 +10,10 @@ export interface SaslMechanism {
 
 /** The tokens that one client and this server exchange until the client has authenticated. */
 export interface SaslExchange {
-  /** Evaluates the client's next token. Calls `onEvaluated` exactly once, synchronously or later; `token` is valid until then. */
+  /**
+   * Evaluates the client's next token. Calls `onEvaluated` exactly once, synchronously or later; `token` is valid until
+   * then.
+   */
   evaluate(token: Uint8Array, onEvaluated: (result: SaslResult) => void): void;
 }
 
@@ -26,5 +29,8 @@ export type SaslResult =
       /** Returns true once the credentials have been revoked. It is called for each request. */
       readonly isRevoked?: () => boolean;
     }
-  /** `message` is sent to the client, so it must not reveal whether the user exists. Default: Kafka's text for invalid credentials. */
+  /**
+   * `message` is sent to the client, so it must not reveal whether the user exists. Default: Kafka's text for invalid
+   * credentials.
+   */
   | { readonly state: 'failed'; readonly message?: string };

@@ -1,8 +1,8 @@
 /**
  * A range of a file that can be sent to a client without loading it into memory first.
  *
- * The descriptor stays open until `release`, so the bytes stay readable when the file is deleted or renamed. If the file is truncated
- * below the end of the slice, reading fails and the sender must close its connection.
+ * The descriptor stays open until `release`, so the bytes stay readable when the file is deleted or renamed. If the
+ * file is truncated below the end of the slice, reading fails and the sender must close its connection.
  */
 import { assert, type ByteSource, type FileRegion, StorageError } from '@skarab/base';
 import type { StorageFile } from './ports.ts';

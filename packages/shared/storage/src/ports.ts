@@ -1,8 +1,10 @@
 /**
  * The storage interface: the operations on directories and files that logs, snapshots and state stores need.
  *
- * Writes to and reads from the page cache are synchronous, because they cost less than a trip through the thread pool. Only calls that may wait for the device (`sync…`, `readAsync`, `writeAsync`) return a promise. Paths are plain strings with `/`.
- * Every failure is a `StorageError` with the platform's errno; a missing file is ENOENT. All implementations pass `storageContract`.
+ * Writes to and reads from the page cache are synchronous, because they cost less than a trip through the thread pool.
+ * Only calls that may wait for the device (`sync…`, `readAsync`, `writeAsync`) return a promise. Paths are plain
+ * strings with `/`. Every failure is a `StorageError` with the platform's errno; a missing file is ENOENT. All
+ * implementations pass `storageContract`.
  */
 import type { FileRegion } from '@skarab/base';
 
@@ -18,15 +20,18 @@ export interface FileStatus {
 }
 
 /**
- * A file by its path. Creating the object touches nothing: the first call that needs a descriptor opens it, and it may be closed between any
- * two calls unless the file is retained. The first `write` creates the file.
+ * A file by its path. Creating the object touches nothing: the first call that needs a descriptor opens it, and it may
+ * be closed between any two calls unless the file is retained. The first `write` creates the file.
  */
 export interface StorageFile {
   /** The current path; `rename` and `relocate` change it. */
   readonly path: string;
   /** Size in bytes; 0 when the file does not exist. */
   size(): number;
-  /** Writes all chunks in sequence from `position`, with one gathered write where possible. The caller can reuse the chunks afterwards. */
+  /**
+   * Writes all chunks in sequence from `position`, with one gathered write where possible. The caller can reuse the
+   * chunks afterwards.
+   */
   write(chunks: readonly Uint8Array[], position: number): void;
   /** Same as `write`, without blocking the event loop. The chunks must not change until the promise settles. */
   writeAsync(chunks: readonly Uint8Array[], position: number): Promise<void>;
@@ -38,7 +43,9 @@ export interface StorageFile {
   view(position: number, length: number): Uint8Array | undefined;
   /** Truncates the file to `size` bytes, or extends it with zeros. */
   truncate(size: number): void;
-  /** Resolves once everything written before the call survives a power loss. Does nothing if the file does not exist. */
+  /**
+   * Resolves once everything written before the call survives a power loss. Does nothing if the file does not exist.
+   */
   sync(): Promise<void>;
   /** Renames the file if it exists. Later calls use the new path in any case. */
   rename(path: string): void;
@@ -49,7 +56,10 @@ export interface StorageFile {
   /** Keeps the descriptor open until `release`; the bytes stay readable even if the file is deleted. */
   retain(): void;
   release(): void;
-  /** Returns where the operating system has these bytes, or undefined unless the file is retained and its descriptor can read them. */
+  /**
+   * Returns where the operating system has these bytes, or undefined unless the file is retained and its descriptor can
+   * read them.
+   */
   region(position: number, length: number): FileRegion | undefined;
   /** Closes the descriptor, after the last release if the file is retained. The file can still be used. */
   close(): void;
@@ -66,15 +76,21 @@ export interface Storage {
   /** True if other threads and processes find the same files at the same paths. */
   readonly isOnDisk?: boolean;
   /**
-   * Resolves once all changes made so far in the directory that contains `path` would survive a crash of the process. Returns undefined if they already would.
-   * Only a storage that applies changes later has this method.
+   * Resolves once all changes made so far in the directory that contains `path` would survive a crash of the process.
+   * Returns undefined if they already would. Only a storage that applies changes later has this method.
    *
    * @throws StorageError
    */
   whenWritten?(path: string): Promise<void> | undefined;
-  /** Returns the pending changes of the directory that contains `path`. Only a storage that applies changes later has this method. */
+  /**
+   * Returns the pending changes of the directory that contains `path`. Only a storage that applies changes later has
+   * this method.
+   */
   backlog?(path: string): WriteBacklog;
-  /** The size from which a synchronous write would currently block the event loop. It is Infinity unless a recent write had to wait for the disk. */
+  /**
+   * The size from which a synchronous write would currently block the event loop. It is Infinity unless a recent write
+   * had to wait for the disk.
+   */
   readonly blockingWriteBytes: number;
   /** Returns the file at a path without touching it. */
   file(path: string): StorageFile;
@@ -87,13 +103,22 @@ export interface Storage {
   rename(from: string, to: string): void;
   /** Deletes a file; returns whether it existed. */
   delete(path: string): boolean;
-  /** Deletes a file, or a directory with its content, without blocking the event loop. Does nothing if it does not exist. */
+  /**
+   * Deletes a file, or a directory with its content, without blocking the event loop. Does nothing if it does not
+   * exist.
+   */
   remove(path: string): Promise<void>;
   /** Returns all bytes of a file, or null if it does not exist. */
   readFile(path: string): Uint8Array | null;
-  /** Replaces a file atomically: readers see the old or the new bytes. Durable only after `syncDirectory` and a sync of the file. */
+  /**
+   * Replaces a file atomically: readers see the old or the new bytes. Durable only after `syncDirectory` and a sync of
+   * the file.
+   */
   replaceFile(path: string, bytes: Uint8Array): void;
-  /** Replaces a file atomically: after a power loss it has the old or the new bytes. Resolves once the new bytes are durable. */
+  /**
+   * Replaces a file atomically: after a power loss it has the old or the new bytes. Resolves once the new bytes are
+   * durable.
+   */
   replaceFileDurably(path: string, bytes: Uint8Array): Promise<void>;
   /** Makes creations, renames and deletions in a directory durable. Does nothing if the directory does not exist. */
   syncDirectory(directory: string): Promise<void>;
@@ -101,11 +126,14 @@ export interface Storage {
   /** Returns the size of the volume and how much of it this process can use. */
   space(path: string): { readonly totalBytes: number; readonly usableBytes: number };
   /**
-   * Returns when the machine was started, in milliseconds since the epoch. Everything written since then is in the files, even if the
-   * process that wrote it was killed before a sync.
+   * Returns when the machine was started, in milliseconds since the epoch. Everything written since then is in the
+   * files, even if the process that wrote it was killed before a sync.
    */
   upSinceMs(): number;
-  /** Locks a directory for this process by its file `name`. Returns the function that releases it, or null if another owner holds the lock. */
+  /**
+   * Locks a directory for this process by its file `name`. Returns the function that releases it, or null if another
+   * owner holds the lock.
+   */
   lock(directory: string, name: string): (() => void) | null;
   /** Closes all descriptors of files that are not retained. */
   close(): void;

@@ -43,7 +43,10 @@ const STATUS_ERROR = 2;
 const DELTA = 1;
 const CUMULATIVE = 2;
 
-/** Encodes a MetricsData message. `scope` names the library that has created the data. `isDelta` tells whether counters contain only what was added since `startMs`. */
+/**
+ * Encodes a MetricsData message. `scope` names the library that has created the data. `isDelta` tells whether counters
+ * contain only what was added since `startMs`.
+ */
 export function encodeMetrics(
   resource: Attributes,
   scope: string,

@@ -1,8 +1,8 @@
 /**
  * The metrics of one node: counters, gauges, histograms and summaries by name and labels.
  *
- * Callers look up a metric once and keep it, so that counting is a single addition. Rendering iterates over all metrics.
- * Names follow the conventions of Prometheus; the help text names the corresponding Kafka metric.
+ * Callers look up a metric once and keep it, so that counting is a single addition. Rendering iterates over all
+ * metrics. Names follow the conventions of Prometheus; the help text names the corresponding Kafka metric.
  */
 import { getOrInsert } from '@skarab/base';
 import { Summary } from './summary.ts';
@@ -29,7 +29,10 @@ export class Histogram {
   sum = 0;
   count = 0;
 
-  /** `bounds` are the upper bounds of the buckets, in ascending order. Larger values are counted in an additional, unbounded bucket. */
+  /**
+   * `bounds` are the upper bounds of the buckets, in ascending order. Larger values are counted in an additional,
+   * unbounded bucket.
+   */
   constructor(bounds: readonly number[]) {
     this.bounds = bounds;
     this.counts = new Array<number>(bounds.length + 1).fill(0);
@@ -63,7 +66,10 @@ export interface Family {
   readonly type: MetricType;
   readonly labelNames: readonly string[];
   readonly series: Map<string, { readonly labels: Labels; readonly metric: Metric }>;
-  /** Functions that return further series when the metrics are rendered. Other work may run on the event loop between two series. */
+  /**
+   * Functions that return further series when the metrics are rendered. Other work may run on the event loop between
+   * two series.
+   */
   readonly collectors: (() => Iterable<CollectedSeries>)[];
 }
 
@@ -72,7 +78,10 @@ const LATENCY_BOUNDS_SECONDS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05,
 export class MetricsRegistry {
   readonly #families = new Map<string, Family>();
   readonly #preparations: (() => Promise<void> | void)[] = [];
-  /** False until `prepare` is called for the first time. Metrics that cost time or memory to collect can wait until this is true. */
+  /**
+   * False until `prepare` is called for the first time. Metrics that cost time or memory to collect can wait until this
+   * is true.
+   */
   isScraped = false;
 
   /** Returns all metrics in the order of their registration. */
@@ -101,7 +110,10 @@ export class MetricsRegistry {
     series.set(key, { labels, metric: other === undefined ? read : () => other() + read() });
   }
 
-  /** Registers series that are determined when metrics are rendered. Several parts of a node may add series to the same metric. */
+  /**
+   * Registers series that are determined when metrics are rendered. Several parts of a node may add series to the same
+   * metric.
+   */
   collected(
     name: MetricName,
     help: string,
@@ -112,7 +124,10 @@ export class MetricsRegistry {
     this.#family(name, help, type, labelNames).collectors.push(collect);
   }
 
-  /** Calls `prepare` before each scrape: for values that must be read asynchronously, or once for several metrics. It must not reject. */
+  /**
+   * Calls `prepare` before each scrape: for values that must be read asynchronously, or once for several metrics. It
+   * must not reject.
+   */
   beforeScrape(prepare: () => Promise<void> | void): void {
     this.#preparations.push(prepare);
   }

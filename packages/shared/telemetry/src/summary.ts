@@ -1,8 +1,9 @@
 /**
  * Quantiles of recently observed values, like those of JVM Kafka's histograms.
  *
- * Values are counted in buckets whose bounds grow by a quarter of a power of two, so a quantile is at most 12 % off. Observing a value takes two additions. The time window
- * moves only when the quantiles are read, at most once a minute. The window therefore contains at least the last minute, and everything since the last read.
+ * Values are counted in buckets whose bounds grow by a quarter of a power of two, so a quantile is at most 12 % off.
+ * Observing a value takes two additions. The time window moves only when the quantiles are read, at most once a minute.
+ * The window therefore contains at least the last minute, and everything since the last read.
  */
 const BUCKETS_PER_OCTAVE = 4;
 /** The buckets cover values up to 2³² thousandths of the unit, which for milliseconds is more than an hour. */
@@ -46,7 +47,10 @@ export class Summary {
     return { mean, max: previous.max > recent.max || Number.isNaN(recent.max) ? previous.max : recent.max };
   }
 
-  /** Returns the given quantiles of the recent values, or 0 for each if there are no recent values. `quantiles` must be in ascending order. */
+  /**
+   * Returns the given quantiles of the recent values, or 0 for each if there are no recent values. `quantiles` must be
+   * in ascending order.
+   */
   quantiles(quantiles: readonly number[], nowMs: number): number[] {
     const [recent, previous] = this.#read(nowMs);
     const counts = recent === previous ? recent.counts : recent.counts.map((count, i) => count + previous.counts[i]!);

@@ -1,19 +1,25 @@
 /**
  * One end of the exchange between two threads: messages in both directions, each with optional bytes, in order.
  *
- * Waking a thread costs as much as handling a small request. So the messages of one turn of the event loop travel together, and their bytes are copied
- * through shared memory. A sender never waits for room in the shared memory: if it is full, the bytes travel with their message. Callers must therefore limit the bytes that they have in flight.
+ * Waking a thread costs as much as handling a small request. So the messages of one turn of the event loop travel
+ * together, and their bytes are copied through shared memory. A sender never waits for room in the shared memory: if it
+ * is full, the bytes travel with their message. Callers must therefore limit the bytes that they have in flight.
  */
 import { Buffer } from 'node:buffer';
 import type { MessagePort, Transferable, Worker } from 'node:worker_threads';
 import { copyBytes, systemClock } from '@skarab/base';
 import { SharedRing } from './core/shared-ring.ts';
 
-/** Once this many bytes are pending, they are sent without waiting for the end of the turn, so that both threads work at the same time. */
+/**
+ * Once this many bytes are pending, they are sent without waiting for the end of the turn, so that both threads work at
+ * the same time.
+ */
 const EAGER_BYTES = 256 * 1024;
 /** The longest time that a `postLater` message waits to be batched with another one. */
 const LATER_MS = 5;
-/** With SKARAB_OVERWRITE_RELEASED=1, which this repository's tests set, released memory is overwritten with this byte. */
+/**
+ * With SKARAB_OVERWRITE_RELEASED=1, which this repository's tests set, released memory is overwritten with this byte.
+ */
 const OVERWRITTEN = 0xdd;
 const NO_BYTES = Buffer.alloc(0);
 
@@ -43,7 +49,8 @@ export class Mailbox<Sent> {
 
   /**
    * Sends a message at the end of this turn, together with a copy of `chunks` joined into one piece.
-   * If the same message object is posted twice in a row, the two posts may be merged. The message then arrives once, with the bytes of both.
+   * If the same message object is posted twice in a row, the two posts may be merged. The message then arrives once,
+   * with the bytes of both.
    */
   post(message: Sent, chunks: readonly Uint8Array[] = []): void {
     let length = 0;
@@ -58,7 +65,10 @@ export class Mailbox<Sent> {
     }
   }
 
-  /** Sends a message with the next one, or after a few milliseconds. This is for messages that are not worth waking the other thread. */
+  /**
+   * Sends a message with the next one, or after a few milliseconds. This is for messages that are not worth waking the
+   * other thread.
+   */
   postLater(message: Sent): void {
     this.#envelopes.push([message]);
     if (this.#isDueLater) return;
@@ -69,7 +79,10 @@ export class Mailbox<Sent> {
     });
   }
 
-  /** Sends a message at once, and transfers `part` of it, such as a socket, to the other thread. It is sent alone, because Node silently drops the whole message if the transfer fails. */
+  /**
+   * Sends a message at once, and transfers `part` of it, such as a socket, to the other thread. It is sent alone,
+   * because Node silently drops the whole message if the transfer fails.
+   */
   move(message: Sent, part: Transferable): void {
     this.flush();
     this.#port.postMessage([[message]], [part]);

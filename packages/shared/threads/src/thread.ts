@@ -28,7 +28,8 @@ interface ThreadOptions<Received> {
   readonly onEnded: () => void;
   /**
    * Called after `onEnded` if the thread has failed.
-   * It is not called if the thread could not start because the process had no file descriptors left. Clients can cause that shortage, and a later thread may start normally.
+   * It is not called if the thread could not start because the process had no file descriptors left. Clients can cause
+   * that shortage, and a later thread may start normally.
    */
   readonly onFailed: (error: StateError) => void;
 }
@@ -84,9 +85,11 @@ export class Thread<Sent, Received> implements ThreadLoad {
 }
 
 /**
- * For the entry point of a `Thread`: returns the mailbox to the main thread. The main thread's messages go to `onMessage`.
+ * For the entry point of a `Thread`: returns the mailbox to the main thread. The main thread's messages go to
+ * `onMessage`.
  *
- * An error in `onMessage` or a broken invariant ends the thread. Any other uncaught error is rethrown in the main thread, which handles it like its own uncaught errors and keeps running.
+ * An error in `onMessage` or a broken invariant ends the thread. Any other uncaught error is rethrown in the main
+ * thread, which handles it like its own uncaught errors and keeps running.
  */
 export function mailboxOfThread<Sent, Received>(onMessage: Receiver<Received>): Mailbox<Sent> {
   const { parentPort, workerData } = process.getBuiltinModule('node:worker_threads');

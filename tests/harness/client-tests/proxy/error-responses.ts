@@ -1,4 +1,7 @@
-/** Creates error responses of any API and version, by sending the request to an in-process Skarab broker with a scripted fault. */
+/**
+ * Creates error responses of any API and version, by sending the request to an in-process Skarab broker with a scripted
+ * fault.
+ */
 import { apiCodecs, encodeResponseFrame, type RequestFrame } from '@skarab/protocol';
 import { type ErrorName, startBroker, type TestBroker } from '@skarab/testing';
 import { RawClient } from '../../raw-client/raw-client.ts';

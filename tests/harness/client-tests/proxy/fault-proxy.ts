@@ -1,7 +1,9 @@
 /**
- * Injects faults between the clients of one test and brokers that cannot inject faults themselves. Other clients of these brokers are not affected.
+ * Injects faults between the clients of one test and brokers that cannot inject faults themselves. Other clients of
+ * these brokers are not affected.
  *
- * The brokers get the bytes that the clients have sent. The clients get the bytes of the brokers, but with the ports of the proxy.
+ * The brokers get the bytes that the clients have sent. The clients get the bytes of the brokers, but with the ports of
+ * the proxy.
  */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server } from 'node:net';

@@ -43,7 +43,8 @@ export class ProxyConnection {
     this.#brokerId = brokerId;
     this.#parts = parts;
     this.#broker = RawClient.connect(port);
-    // End the socket only after the broker's last response, such as the error for a wrong password, has reached the client.
+    // End the socket only after the broker's last response, such as the error for a wrong password, has reached the
+    // client.
     const end = (): void => this.#enqueue(async () => void socket.end());
     this.#broker.then(({ closed }) => closed).then(end, end);
     const frames = new FrameAssembler(MAX_REQUEST_BYTES, MEMORY, (frame) => this.#enqueue(() => this.#handle(frame)));

@@ -136,7 +136,10 @@ const TYPES: Record<string, readonly [type: string, ...values: string[]]> = {
   domains: ['code[]', '{abc}'],
 };
 
-/** Debezium knows the types of PostGIS and pgvector by their names. These stand-ins print what they are given, so the extensions need not be installed. */
+/**
+ * Debezium knows the types of PostGIS and pgvector by their names. These stand-ins print what they are given, so the
+ * extensions need not be installed.
+ */
 const standIn = (name: string): string => `create type ${name};
   create function ${name}_in(cstring) returns ${name} language internal immutable strict as 'textin';
   create function ${name}_out(${name}) returns cstring language internal immutable strict as 'textout';

@@ -1,4 +1,7 @@
-/** Random statements while the worker, the database and the broker fail. Afterwards the replayed topic must equal the table. */
+/**
+ * Random statements while the worker, the database and the broker fail. Afterwards the replayed topic must equal the
+ * table.
+ */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { type Random, seededRandom } from '@skarab/base';

@@ -1,4 +1,7 @@
-/** Runs the same scripts on the JVM's worker with Debezium and on ours, and compares all topics: keys, values, schemas and headers. */
+/**
+ * Runs the same scripts on the JVM's worker with Debezium and on ours, and compares all topics: keys, values, schemas
+ * and headers.
+ */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { startBroker } from '@skarab/testing';

@@ -1,7 +1,9 @@
 /**
- * `npm run bench -- --connect`: runs each case in our worker and in the JVM's in turns, on one Skarab broker, and prints a table for each.
+ * `npm run bench -- --connect`: runs each case in our worker and in the JVM's in turns, on one Skarab broker, and
+ * prints a table for each.
  *
- * It takes the options `--scenario`, `--systems`, `--rounds` and `--quick` of the benchmark, and needs `npm run test:install`.
+ * It takes the options `--scenario`, `--systems`, `--rounds` and `--quick` of the benchmark, and needs
+ * `npm run test:install`.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -20,7 +22,10 @@ import { mirrorCases } from './mirror-cases.ts';
 import { sinkCases } from './sink-cases.ts';
 import { sourceCases } from './source-cases.ts';
 
-/** A JVM's CPU time for a record falls for about a minute. The cases share most of its code, so the later ones need less. */
+/**
+ * A JVM's CPU time for a record falls for about a minute. The cases share most of its code, so the later ones need
+ * less.
+ */
 const [FIRST_WARM_UP_MS, WARM_UP_MS] = [60_000, 20_000];
 /** The flags of Kafka's own script. */
 const JVM_FLAGS = { KAFKA_HEAP_OPTS: '-Xms256M -Xmx2G', KAFKA_JVM_PERFORMANCE_OPTS: '' };

@@ -33,8 +33,8 @@ export interface ConnectCase {
 const MAX_RUN_MS = 8000;
 
 /**
- * Measures until `total` is reached, or for 8 s. The rate counts from the first progress. CPU time counts from the moment at which the task runs,
- * because a worker does much of its work before anything arrives.
+ * Measures until `total` is reached, or for 8 s. The rate counts from the first progress. CPU time counts from the
+ * moment at which the task runs, because a worker does much of its work before anything arrives.
  */
 export async function throughput(
   worker: WorkerProcess,

@@ -1,4 +1,6 @@
-/** MirrorSourceConnector of both sides, with its default settings. It copies a topic to another name in the same broker. */
+/**
+ * MirrorSourceConnector of both sides, with its default settings. It copies a topic to another name in the same broker.
+ */
 import { randomBytes } from 'node:crypto';
 import { type ConnectCase, recordsIn, remove, throughput } from './measure.ts';
 

@@ -32,7 +32,10 @@ function start({ postgres }: Stage, worker: WorkerProcess, name: string, table: 
   });
 }
 
-/** Starts a connector for a new table, and resolves once the table's first row, which has the id 0 or less, is in the topic. */
+/**
+ * Starts a connector for a new table, and resolves once the table's first row, which has the id 0 or less, is in the
+ * topic.
+ */
 async function startStreaming(stage: Stage, worker: WorkerProcess, name: string): Promise<number> {
   await stage.postgres.query(`create table ${name} ${COLUMNS}`);
   await start(stage, worker, name, name);

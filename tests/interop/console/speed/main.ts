@@ -1,4 +1,7 @@
-/** `npm run bench -- --console`: measures the console in Chromium, against one Skarab broker. It takes `--scenario`, `--rounds` and `--quick`. */
+/**
+ * `npm run bench -- --console`: measures the console in Chromium, against one Skarab broker. It takes `--scenario`,
+ * `--rounds` and `--quick`.
+ */
 import { parseOptions, renderComparison, selectByName } from '@skarab/bench';
 import { Progress } from '@skarab/command-line';
 import { chromium } from 'playwright-core';

@@ -1,8 +1,9 @@
 /**
- * JVM Kafka in an image of the same kind as ours: the same base layers, then a JRE and Kafka's jars. It starts as apache/kafka does, with
- * KafkaDockerWrapper, the flags of Kafka's script, and archives of class data from a first run.
+ * JVM Kafka in an image of the same kind as ours: the same base layers, then a JRE and Kafka's jars. It starts as
+ * apache/kafka does, with KafkaDockerWrapper, the flags of Kafka's script, and archives of class data from a first run.
  *
- * The JRE is made by the jlink of $JAVA_HOME, and has only the modules that Kafka needs. It is therefore smaller than that of apache/kafka.
+ * The JRE is made by the jlink of $JAVA_HOME, and has only the modules that Kafka needs. It is therefore smaller than
+ * that of apache/kafka.
  */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, globSync, mkdirSync, readdirSync, statSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * `npm run bench -- --images`: size, time to the first acknowledged record, and memory of the executable, of the default image, and of JVM Kafka in an
- * image of the same kind. They take turns in one run.
+ * `npm run bench -- --images`: size, time to the first acknowledged record, and memory of the executable, of the
+ * default image, and of JVM Kafka in an image of the same kind. They take turns in one run.
  *
  * The program takes the option `--rounds` of the benchmark. It needs root and `npm run test:install`.
  */

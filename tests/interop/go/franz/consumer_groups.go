@@ -25,7 +25,8 @@ func poll(members ...*kgo.Client) {
 	check(ctx.Err(), "the time")
 }
 
-// waitForAssignment polls until all members have the group's epoch, each owns some partitions of a topic, and together they own all.
+// waitForAssignment polls until all members have the group's epoch, each owns some partitions of a topic, and together
+// they own all.
 func waitForAssignment(admin *kadm.Client, group, topic string, partitions int, members ...*kgo.Client) kadm.DescribedConsumerGroup {
 	for {
 		poll(members...)

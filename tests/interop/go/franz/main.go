@@ -1,5 +1,6 @@
-// Command franz tests a broker with franz-go: franz BOOTSTRAP [--STEP…], where the flags enable optional steps. It prints a line for each successful step and exits
-// at the first failure. The environment variable TLS_CA names a PEM file with the CA certificate of a broker with TLS.
+// Command franz tests a broker with franz-go: franz BOOTSTRAP [--STEP…], where the flags enable optional steps. It
+// prints a line for each successful step and exits at the first failure. The environment variable TLS_CA names a PEM
+// file with the CA certificate of a broker with TLS.
 package main
 
 import (
@@ -138,7 +139,8 @@ func groups(admin *kadm.Client) {
 	done("groups")
 }
 
-// waitForMembers polls two members until the group is stable with the given number of members and all partitions are assigned.
+// waitForMembers polls two members until the group is stable with the given number of members and all partitions are
+// assigned.
 func waitForMembers(admin *kadm.Client, a, b *kgo.Client, members int) {
 	for {
 		for _, c := range []*kgo.Client{a, b} {

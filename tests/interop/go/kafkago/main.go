@@ -1,4 +1,5 @@
-// Command kafkago tests a broker with segmentio's kafka-go: kafkago BOOTSTRAP. It prints a line for each successful step and exits at the first failure.
+// Command kafkago tests a broker with segmentio's kafka-go: kafkago BOOTSTRAP. It prints a line for each successful
+// step and exits at the first failure.
 package main
 
 import (

@@ -1,5 +1,6 @@
-// Command numbers is the franz-go client for `npm run chaos`: numbers BOOTSTRAP TOPIC PARTITION COUNT. tests/system/durability/chaos/program-client.ts describes its behaviour and
-// output. It uses franz-go's defaults: idempotence, acks=all, and no time limit for retries.
+// Command numbers is the franz-go client for `npm run chaos`: numbers BOOTSTRAP TOPIC PARTITION COUNT.
+// tests/system/durability/chaos/program-client.ts describes its behaviour and output. It uses franz-go's defaults:
+// idempotence, acks=all, and no time limit for retries.
 package main
 
 import (

@@ -1,4 +1,5 @@
-// Command sasl authenticates to a broker with franz-go: sasl BOOTSTRAP MECHANISM USER PASSWORD. It prints the number of brokers, or the error.
+// Command sasl authenticates to a broker with franz-go: sasl BOOTSTRAP MECHANISM USER PASSWORD. It prints the number of
+// brokers, or the error.
 package main
 
 import (

@@ -1,6 +1,7 @@
-// Command survive writes numbers to a cluster that loses nodes, and then checks the log: survive LIBRARY BOOTSTRAP TOPIC, with franz-go or kafka-go as the library. It
-// writes until its standard input ends, and prints "acked N" after every hundred acknowledgements. In the end, it prints its findings as a line of JSON.
-// With three more arguments USER PASSWORD CA_FILE, franz-go authenticates with SCRAM-SHA-512 over TLS; CA_FILE is a file in PEM format.
+// Command survive writes numbers to a cluster that loses nodes, and then checks the log: survive LIBRARY BOOTSTRAP
+// TOPIC, with franz-go or kafka-go as the library. It writes until its standard input ends, and prints "acked N" after
+// every hundred acknowledgements. In the end, it prints its findings as a line of JSON. With three more arguments USER
+// PASSWORD CA_FILE, franz-go authenticates with SCRAM-SHA-512 over TLS; CA_FILE is a file in PEM format.
 package main
 
 import (

@@ -35,8 +35,9 @@ export function* kilobytes(topic: string, count: number): Generator<InputRecord>
 }
 
 /**
- * The events of Nexmark's auction site as JSON, 10,000 for each second of their time. Half of the bids are for a hot auction, and three quarters are of a
- * hot bidder. Persons have about 200 bytes, auctions 500 and bids 100. It yields `count` events of the wanted kinds.
+ * The events of Nexmark's auction site as JSON, 10,000 for each second of their time. Half of the bids are for a hot
+ * auction, and three quarters are of a hot bidder. Persons have about 200 bytes, auctions 500 and bids 100. It yields
+ * `count` events of the wanted kinds.
  */
 export function* nexmark(
   prefix: string,

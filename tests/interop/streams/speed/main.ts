@@ -1,5 +1,6 @@
 /**
- * `npm run bench -- --streams`: runs each case with our library and with Java's, exactly once and on one Skarab broker, and prints a table for each.
+ * `npm run bench -- --streams`: runs each case with our library and with Java's, exactly once and on one Skarab broker,
+ * and prints a table for each.
  *
  * It takes the options `--scenario`, `--systems`, `--rounds` and `--quick` of the benchmark, and needs JVM Kafka.
  */

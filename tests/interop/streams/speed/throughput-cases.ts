@@ -39,7 +39,9 @@ async function prepare(stage: Stage, backlog: Backlog): Promise<void> {
   await load(kafka, admin, backlog.topics, backlog.records(countOf(stage, backlog)));
 }
 
-/** Measures until the last offset is committed. The CPU time includes the start, because some tasks work before all run. */
+/**
+ * Measures until the last offset is committed. The CPU time includes the start, because some tasks work before all run.
+ */
 async function drain(
   stage: Stage,
   system: string,

@@ -1,4 +1,6 @@
-/** The cases that compare the two systems. Each measured read has its own topic or segment, so no cache has its records. */
+/**
+ * The cases that compare the two systems. Each measured read has its own topic or segment, so no cache has its records.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';

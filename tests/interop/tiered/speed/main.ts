@@ -1,8 +1,10 @@
 /**
- * `npm run bench -- --tiered`: runs each case on Skarab and on JVM Kafka with Aiven's plugin, and prints a table for each.
+ * `npm run bench -- --tiered`: runs each case on Skarab and on JVM Kafka with Aiven's plugin, and prints a table for
+ * each.
  *
- * The store has 50 ms of delay and 80 MB/s for each request. It runs in this process, and needs 5 GiB of memory. The program takes the options
- * `--scenario`, `--systems`, `--rounds` and `--quick` of the benchmark, and needs `npm run test:install`.
+ * The store has 50 ms of delay and 80 MB/s for each request. It runs in this process, and needs 5 GiB of memory. The
+ * program takes the options `--scenario`, `--systems`, `--rounds` and `--quick` of the benchmark, and needs
+ * `npm run test:install`.
  */
 import assert from 'node:assert/strict';
 import { mkdtempDisposable } from 'node:fs/promises';

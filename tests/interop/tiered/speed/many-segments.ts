@@ -1,4 +1,7 @@
-/** The start of a Skarab node whose metadata has very many remote segments. They have no objects, because a start reads none. */
+/**
+ * The start of a Skarab node whose metadata has very many remote segments. They have no objects, because a start reads
+ * none.
+ */
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

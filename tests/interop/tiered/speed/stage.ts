@@ -1,4 +1,7 @@
-/** One system under test: a node that tiers to its own distant store, and a second broker that is started when it is needed. */
+/**
+ * One system under test: a node that tiers to its own distant store, and a second broker that is started when it is
+ * needed.
+ */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
@@ -133,7 +136,10 @@ export class Stage implements AsyncDisposable {
     return this.admin.alterConfigs(topics.map((name) => ({ type: 'TOPIC' as const, name, set })));
   }
 
-  /** Waits until an offset of a topic has passed the last closed segment, after which fewer than 4% of the records follow. */
+  /**
+   * Waits until an offset of a topic has passed the last closed segment, after which fewer than 4% of the records
+   * follow.
+   */
   async waitForEnd(topic: string, at: OffsetSpec): Promise<void> {
     const offset = async (at: OffsetSpec) => (await this.admin.listOffsets({ topic, partition: 0, at })).offset;
     const end = await offset('latest');

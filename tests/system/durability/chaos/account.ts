@@ -1,8 +1,8 @@
 /**
  * Records which records of a partition were acknowledged, and checks the log against this.
  *
- * Each acknowledged record must be in the log once, at its offset. An unacknowledged one may be there at most once. All are in the order of
- * their numbers.
+ * Each acknowledged record must be in the log once, at its offset. An unacknowledged one may be there at most once. All
+ * are in the order of their numbers.
  */
 import type { RecordBatch } from '@skarab/records';
 import { recordValue } from '../ledger.ts';

@@ -1,8 +1,9 @@
 /**
- * Kills, pauses and restarts the nodes of a cluster while clients produce. In the end, every acknowledged record must be in the log once, at its
- * offset and in order, and all replicas must be identical.
+ * Kills, pauses and restarts the nodes of a cluster while clients produce. In the end, every acknowledged record must
+ * be in the log once, at its offset and in order, and all replicas must be identical.
  *
- * The seed determines the faults, their victims and the records, but not the timing, so that a run is not exactly reproducible.
+ * The seed determines the faults, their victims and the records, but not the timing, so that a run is not exactly
+ * reproducible.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@skarab/base';
@@ -26,7 +27,10 @@ export interface ChaosOptions {
   readonly nodes: number;
   /** As in `ClusterPlan`. Only the clients of raw-client.ts can use TLS. */
   readonly hasThreads?: boolean;
-  /** A configuration from `drawShape`. It replaces `hasThreads` and `partitions`, and adds the faults of world-faults.ts. */
+  /**
+   * A configuration from `drawShape`. It replaces `hasThreads` and `partitions`, and adds the faults of
+   * world-faults.ts.
+   */
   readonly shape?: Shape | undefined;
   readonly clients: readonly Client[];
   /** Number of partitions per client. */

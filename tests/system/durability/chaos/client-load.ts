@@ -1,5 +1,6 @@
 /**
- * Runs one client on its partitions, and records its acknowledged records, its waits and the records that it stopped retrying.
+ * Runs one client on its partitions, and records its acknowledged records, its waits and the records that it stopped
+ * retrying.
  */
 import { PartitionAccount } from './account.ts';
 import { GapMeter } from './gap-meter.ts';

@@ -1,5 +1,6 @@
 /**
- * `npm run chaos`: kills, pauses and restarts real nodes under load, and checks that nothing is lost. options.ts describes the command line.
+ * `npm run chaos`: kills, pauses and restarts real nodes under load, and checks that nothing is lost. options.ts
+ * describes the command line.
  */
 import { exitOnSignals } from '../../../harness/cluster/exit-on-signals.ts';
 import { requireKafkaJvm } from '../../../harness/kafka-jvm/jvm.ts';

@@ -1,6 +1,6 @@
 /**
- * An idempotent producer with acks=all for one partition. After an error, it finds the current leader and retries all unacknowledged batches in
- * order, with their old sequence numbers, as Kafka's producer does.
+ * An idempotent producer with acks=all for one partition. After an error, it finds the current leader and retries all
+ * unacknowledged batches in order, with their old sequence numbers, as Kafka's producer does.
  *
  * The partition has no other producer, so that sequence numbers and offsets are equal, which the ledger checks.
  */
@@ -37,7 +37,10 @@ const MAX_BATCH_RECORDS = 10;
 const PRODUCE_TIMEOUT_MS = 1500;
 const REQUEST_TIMEOUT_MS = 2000;
 const PAUSE_BETWEEN_BATCHES_MS = 4;
-/** A new leader may not know the high watermark yet. After this time, a rejected sequence number means that records are lost. */
+/**
+ * A new leader may not know the high watermark yet. After this time, a rejected sequence number means that records are
+ * lost.
+ */
 const HIGH_WATERMARK_TIMEOUT_MS = 15_000;
 
 /** The batch must be retried, perhaps with another leader. */
@@ -106,8 +109,8 @@ export class PartitionProducer {
   }
 
   /**
-   * Handles OUT_OF_ORDER_SEQUENCE_NUMBER for the oldest pending batch. Either the batch is in the log and the leader no longer recognizes it as a
-   * duplicate, or earlier records are lost.
+   * Handles OUT_OF_ORDER_SEQUENCE_NUMBER for the oldest pending batch. Either the batch is in the log and the leader no
+   * longer recognizes it as a duplicate, or earlier records are lost.
    */
   async #handleOutOfOrder(client: RawClient, batch: SentBatch, sinceMs: number): Promise<void> {
     const { topic, partition } = this.#ledger;

@@ -4,7 +4,10 @@ import { ClusterWatch } from '../../../harness/cluster/cluster-watch.ts';
 import { programClient } from './program-client.ts';
 import type { Acknowledged } from './writer.ts';
 
-/** Runs a JavaScript program as a client and returns what it reported. It is stopped or abandoned after its first acknowledgement. */
+/**
+ * Runs a JavaScript program as a client and returns what it reported. It is stopped or abandoned after its first
+ * acknowledgement.
+ */
 async function run(
   program: string,
   how: 'stop' | 'abandon' = 'stop',

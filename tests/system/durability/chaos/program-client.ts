@@ -1,8 +1,8 @@
 /**
  * Runs a client in another language as a separate program.
  *
- * Its arguments are BOOTSTRAP TOPIC PARTITION COUNT, with the first partition and their number. It produces until its standard input ends, waits for
- * its pending records, and exits with code 0. It prints lines:
+ * Its arguments are BOOTSTRAP TOPIC PARTITION COUNT, with the first partition and their number. It produces until its
+ * standard input ends, waits for its pending records, and exits with code 0. It prints lines:
  *
  *   acked PARTITION NUMBER OFFSET    a record is acknowledged
  *   failed PARTITION NUMBER ERROR    the client has given up a record
@@ -21,7 +21,10 @@ export interface Program {
 
 const MAX_ERROR_LENGTH = 2000;
 
-/** Returns a client that runs the program. The program is killed when the task is abandoned, and when this process exits. */
+/**
+ * Returns a client that runs the program. The program is killed when the task is abandoned, and when this process
+ * exits.
+ */
 export function programClient(name: string, program: Program): Client {
   return { name, write: (task) => write(program, task) };
 }

@@ -1,4 +1,7 @@
-/** A short chaos run with threads: TLS to clients and between brokers, and batches of all codecs. The environment variable SEED is optional. */
+/**
+ * A short chaos run with threads: TLS to clients and between brokers, and batches of all codecs. The environment
+ * variable SEED is optional.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kindsOfThreads } from '../../../harness/cluster/threads.ts';

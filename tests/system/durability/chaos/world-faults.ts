@@ -16,7 +16,9 @@ interface World {
   readonly random: Random;
 }
 
-/** Each gets a node that has shut down, and one of its data disks. The node is started afterwards unless it is running. */
+/**
+ * Each gets a node that has shut down, and one of its data disks. The node is started afterwards unless it is running.
+ */
 const FAULTS = {
   async 'late metadata'(node: NodeProcess, _disk: string, { cluster, random }: World) {
     const others = cluster.nodes.filter((other) => other !== node);

@@ -1,12 +1,15 @@
 /**
  * The interface of the clients in chaos runs.
  *
- * A client numbers the records of each of its partitions from 0 on. It writes them in order with an idempotent producer and acks=all, retries
- * until they are acknowledged, and reports their offsets.
+ * A client numbers the records of each of its partitions from 0 on. It writes them in order with an idempotent producer
+ * and acks=all, retries until they are acknowledged, and reports their offsets.
  */
 import type { ClusterWatch } from '../../../harness/cluster/cluster-watch.ts';
 
-/** The records `number` to `number + count - 1` of a partition are acknowledged, at consecutive offsets from `offset` on. */
+/**
+ * The records `number` to `number + count - 1` of a partition are acknowledged, at consecutive offsets from `offset`
+ * on.
+ */
 export interface Acknowledged {
   readonly partition: number;
   readonly number: number;
@@ -32,7 +35,10 @@ export interface WriterTask extends LoadControl {
   readonly onAcknowledged: (records: Acknowledged) => void;
   /** Called for errors that the client retries. */
   readonly onError: (what: string) => void;
-  /** Called if the client stops retrying a record, which may or may not be in the log, or if the client fails as a whole. */
+  /**
+   * Called if the client stops retrying a record, which may or may not be in the log, or if the client fails as a
+   * whole.
+   */
   readonly onGivenUp: (what: string) => void;
 }
 

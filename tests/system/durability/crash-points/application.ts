@@ -78,7 +78,10 @@ export class Application {
     this.#workloads = [this.#numbers, trimmed, this.#keys, ...others, this.#moves];
   }
 
-  /** Runs all workloads, and some of them again while replicas move. A workload that fails is reported to `onError`; the others continue. */
+  /**
+   * Runs all workloads, and some of them again while replicas move. A workload that fails is reported to `onError`; the
+   * others continue.
+   */
   async work(port: number, onError: (name: string, error: unknown) => void): Promise<void> {
     for (const workload of [...this.#workloads, this.#keys, this.#numbers])
       await this.#with(port, (client) => workload.work(client, port)).catch((error) => onError(workload.name, error));

@@ -1,8 +1,8 @@
 /**
  * File-system calls and the faults that can happen at them.
  *
- * The processes of a node write a trace, with a line `number operation path` for each call. A line `fault …` follows the call at which the fault
- * happened.
+ * The processes of a node write a trace, with a line `number operation path` for each call. A line `fault …` follows
+ * the call at which the fault happened.
  */
 
 /** Calls that change something in a log directory. */

@@ -1,5 +1,6 @@
 /**
- * Writes and deletes keys in a compacted topic. The last value of each key must survive, and deleted keys must stay deleted.
+ * Writes and deletes keys in a compacted topic. The last value of each key must survive, and deleted keys must stay
+ * deleted.
  */
 import {
   ApiKey,
@@ -28,7 +29,10 @@ const configs = {
 
 export class KeyWorkload implements Workload {
   readonly name = TOPIC;
-  /** Possible values of each key: the last acknowledged one, followed by unacknowledged ones. Undefined stands for a deletion. */
+  /**
+   * Possible values of each key: the last acknowledged one, followed by unacknowledged ones. Undefined stands for a
+   * deletion.
+   */
   readonly #values = new Map<string, (string | undefined)[]>();
   readonly #waitForCleaner: () => Promise<void>;
   #count = 0;

@@ -1,5 +1,6 @@
 /**
- * Runs one node with at most one fault: formats it, and then starts it, runs the application and stops it, twice or until the fault.
+ * Runs one node with at most one fault: formats it, and then starts it, runs the application and stops it, twice or
+ * until the fault.
  *
  * Afterwards, the node must start without help, have kept every acknowledged change, and work normally.
  */
@@ -13,7 +14,10 @@ import { isAlive, wrapped } from '../limits.ts';
 import { Application } from './application.ts';
 import { type CountedCall, type FaultOrder, ORDER_VARIABLE, parseTrace, type Trace } from './fault.ts';
 
-/** `default`: Kafka's intervals, with which checkpoints are old after a crash. `short`: all periodic tasks run several times. */
+/**
+ * `default`: Kafka's intervals, with which checkpoints are old after a crash. `short`: all periodic tasks run several
+ * times.
+ */
 export const INTERVALS = ['default', 'short'] as const;
 export type Intervals = (typeof INTERVALS)[number];
 

@@ -1,6 +1,6 @@
 /**
- * Writes numbered records with an idempotent producer, and optionally deletes the first ones. Each remaining record must be in the log once, at
- * its offset.
+ * Writes numbered records with an idempotent producer, and optionally deletes the first ones. Each remaining record
+ * must be in the log once, at its offset.
  */
 import {
   ApiKey,
@@ -32,7 +32,9 @@ export class NumberWorkload implements Workload {
   readonly #producer: LoadingProducer;
   readonly #deletes: boolean;
   #isCreated = false;
-  /** Offsets before which the records of partition 0 are deleted: the last acknowledged one and the last requested one. */
+  /**
+   * Offsets before which the records of partition 0 are deleted: the last acknowledged one and the last requested one.
+   */
   #deletedBefore: readonly [acknowledged: number, attempted: number] = [0, 0];
 
   /** The topic has one partition per codec. */

@@ -1,9 +1,10 @@
 /**
- * Counts the calls of node:fs that modify a node's log directories, in all of its threads, and causes a fault at one of them. Loaded with
- * `--import`.
+ * Counts the calls of node:fs that modify a node's log directories, in all of its threads, and causes a fault at one of
+ * them. Loaded with `--import`.
  *
- * Calls that consist of several system calls, such as writing a whole file or removing a directory, are split, so that a fault can happen
- * between them. Modifying functions that are not counted yet throw an error, as a reminder to add them here.
+ * Calls that consist of several system calls, such as writing a whole file or removing a directory, are split, so that
+ * a fault can happen between them. Modifying functions that are not counted yet throw an error, as a reminder to add
+ * them here.
  */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';

@@ -12,7 +12,8 @@ export interface Workload {
    */
   work(client: RawClient, port: number): Promise<void>;
   /**
-   * Verifies on a restarted node that nothing acknowledged is lost. `hasFailed` is true if there was a fault in the previous process.
+   * Verifies on a restarted node that nothing acknowledged is lost. `hasFailed` is true if there was a fault in the
+   * previous process.
    *
    * @throws Error if an acknowledged change is lost.
    */

@@ -1,8 +1,9 @@
 /**
- * Measures how long producers wait when a leader is killed, when the active controller is killed, and during a rolling restart.
+ * Measures how long producers wait when a leader is killed, when the active controller is killed, and during a rolling
+ * restart.
  *
- * The cluster has three combined nodes with three replicas of each partition, and the producers use acks=all. A wait is the longest time without an
- * acknowledgement in any partition since the start of the fault.
+ * The cluster has three combined nodes with three replicas of each partition, and the producers use acks=all. A wait is
+ * the longest time without an acknowledgement in any partition since the start of the fault.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@skarab/base';

@@ -1,5 +1,6 @@
 /**
- * Prints the failover times of one cluster as a line of JSON; progress goes to stderr. Started by `npm run bench -- --scenario 'failover*'`.
+ * Prints the failover times of one cluster as a line of JSON; progress goes to stderr. Started by
+ * `npm run bench -- --scenario 'failover*'`.
  *
  * Usage: node tests/system/durability/failover/main.ts [--jvm-heap 1g] [--work DIR] [--property NAME=VALUE]...
  *   --jvm-heap  measure JVM Kafka with this heap size and the flags of its own start script

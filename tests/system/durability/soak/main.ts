@@ -1,8 +1,9 @@
 /**
- * `npm run soak -- [MINUTES]`: runs producers and consumers of @skarab/client in this process for an hour, and checks that they lose no record and do
- * not leak.
+ * `npm run soak -- [MINUTES]`: runs producers and consumers of @skarab/client in this process for an hour, and checks
+ * that they lose no record and do not leak.
  *
- * Meanwhile members join and leave, the broker is restarted or killed, and tokens expire. Memory is measured after a garbage collection.
+ * Meanwhile members join and leave, the broker is restarted or killed, and tokens expire. Memory is measured after a
+ * garbage collection.
  */
 import { exitOnSignals } from '../../../harness/cluster/exit-on-signals.ts';
 import { Soak } from './soak.ts';

@@ -1,4 +1,7 @@
-/** Checks the records that the members of one group process: each partition contains the numbers 0, 1, 2 …, which may repeat but not be skipped. */
+/**
+ * Checks the records that the members of one group process: each partition contains the numbers 0, 1, 2 …, which may
+ * repeat but not be skipped.
+ */
 export class ReceivedRecords {
   readonly gaps: string[] = [];
   repeated = 0;

@@ -1,4 +1,7 @@
-/** What each test does: starts a broker, and writes and reads records with one client. Returns the values that it has read. */
+/**
+ * What each test does: starts a broker, and writes and reads records with one client. Returns the values that it has
+ * read.
+ */
 
 const VALUES = ['one', 'two', 'three'];
 

@@ -1,5 +1,6 @@
 #!/bin/bash
-# Runs the one Java class that entry points for apache/kafka call: it writes server.properties, and formats the log directories.
+# Runs the one Java class that entry points for apache/kafka call: it writes server.properties, and formats the log
+# directories.
 #
 #   kafka-run-class.sh kafka.docker.KafkaDockerWrapper setup --mounted-configs-dir DIR --final-configs-dir DIR
 set -eu

@@ -65,7 +65,9 @@ export interface AclFilter {
 const { RESOURCE_TYPES, PATTERN_TYPES, OPERATIONS, PERMISSION_TYPES } = aclNames;
 const ANY = 'ANY';
 
-/** Decodes a bit set of authorized operations into their names. Returns undefined if the broker did not report the set. */
+/**
+ * Decodes a bit set of authorized operations into their names. Returns undefined if the broker did not report the set.
+ */
 export function authorizedOperations(bits: number): AuthorizedOperation[] | undefined {
   // Brokers send the lowest int32 when they omit the field.
   if (bits === -0x80000000) return undefined;
@@ -99,7 +101,10 @@ export async function createAcls(access: AdminCluster, acls: readonly Acl[]): Pr
   return new Map(acls.map((acl, i) => [textOf(acl), errorIn(results[i]!) ?? true]));
 }
 
-/** Deletes the ACLs that match each filter, and returns them. The key of each outcome is the filter as `aclText` formats it. */
+/**
+ * Deletes the ACLs that match each filter, and returns them. The key of each outcome is the filter as `aclText` formats
+ * it.
+ */
 export async function deleteAcls(access: AdminCluster, filters: readonly AclFilter[]): Promise<Outcomes<AclBinding[]>> {
   const request = { filters: filters.map(filterFields) };
   const { filterResults } = await access.send(deleteAclsApi, request);

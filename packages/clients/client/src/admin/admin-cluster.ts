@@ -1,5 +1,6 @@
 /**
- * Sends the requests of an admin client: to any broker, to the controller, or to a given node. Retries them until the call times out.
+ * Sends the requests of an admin client: to any broker, to the controller, or to a given node. Retries them until the
+ * call times out.
  *
  * Source: org.apache.kafka.clients.admin.KafkaAdminClient.
  */
@@ -35,13 +36,18 @@ export interface DescribeClusterOptions {
   readonly includeAuthorizedOperations?: boolean | undefined;
 }
 
-/** Sends and retries admin requests. Every function of `@skarab/client/admin` takes an instance as its first argument. */
+/**
+ * Sends and retries admin requests. Every function of `@skarab/client/admin` takes an instance as its first argument.
+ */
 export class AdminCluster {
   readonly cluster: ClusterClient;
   readonly usesControllers: boolean;
   readonly #options: AdminClusterOptions;
   readonly #endMs: number | undefined;
-  /** Whether brokers forward changes to the controller. Brokers in ZooKeeper mode don't; they respond with NOT_CONTROLLER. */
+  /**
+   * Whether brokers forward changes to the controller. Brokers in ZooKeeper mode don't; they respond with
+   * NOT_CONTROLLER.
+   */
   #forwards = true;
   /** The error of this call's latest attempt, or undefined if that attempt succeeded. */
   lastError: unknown;
@@ -54,7 +60,9 @@ export class AdminCluster {
     this.#endMs = endMs;
   }
 
-  /** Returns an instance for one call. It uses the same connections, and its requests share one deadline and one signal. */
+  /**
+   * Returns an instance for one call. It uses the same connections, and its requests share one deadline and one signal.
+   */
   limited({ timeoutMs = this.#options.timeoutMs, signal }: CallLimits): AdminCluster {
     const endMs = this.cluster.settings.clock.monotonicMs() + timeoutMs;
     return new AdminCluster({ ...this.#options, timeoutMs, signal }, endMs);

@@ -4,16 +4,21 @@ import { ClientError, clientError } from '../client-error.ts';
 import type { Outcomes } from './outcomes.ts';
 
 /**
- * The error of a call about several items, such as topics, when at least one item has failed. The changes to the other items have taken effect. `code` is the
- * code of the first failure.
+ * The error of a call about several items, such as topics, when at least one item has failed. The changes to the other
+ * items have taken effect. `code` is the code of the first failure.
  */
 export class AdminError extends ClientError {
-  /** The error of each failed item, keyed by the name of the topic, group or partition, such as `orders` or `orders-0`. */
+  /**
+   * The error of each failed item, keyed by the name of the topic, group or partition, such as `orders` or `orders-0`.
+   */
   readonly failures: ReadonlyMap<string, ClientError>;
   /** The results of the items that succeeded. */
   readonly results: readonly unknown[];
 
-  /** Takes the code and the cause from the first of `failures`, which must not be empty. The error is retriable if all failures are. */
+  /**
+   * Takes the code and the cause from the first of `failures`, which must not be empty. The error is retriable if all
+   * failures are.
+   */
   constructor(failures: ReadonlyMap<string, ClientError>, results: readonly unknown[]) {
     const [first] = failures.values() as Iterable<ClientError>;
     const { code, message, cause } = first!;

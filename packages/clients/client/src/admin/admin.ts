@@ -53,10 +53,15 @@ import type {
 } from './transactions.ts';
 
 type Requests = typeof import('./index.ts');
-/** Loads the request functions on the first call, because applications that only produce and consume never need them. */
+/**
+ * Loads the request functions on the first call, because applications that only produce and consume never need them.
+ */
 const loadRequests = (): Promise<Requests> => import('./index.ts');
 
-/** The names of the admin calls in `Requests`. The types below extract their arguments (without the cluster) and results. */
+/**
+ * The names of the admin calls in `Requests`. The types below extract their arguments (without the cluster) and
+ * results.
+ */
 type CallName = { [Name in keyof Requests]: Requests[Name] extends AnyCall ? Name : never }[keyof Requests];
 type AnyCall = (cluster: AdminCluster, ...args: never[]) => Promise<unknown>;
 type ArgumentsOf<Name extends CallName> = Requests[Name] extends (cluster: AdminCluster, ...args: infer Rest) => unknown
@@ -83,8 +88,9 @@ export interface AdminConfig {
 /**
  * Administers a cluster. Create an instance with `Kafka.admin()`.
  *
- * Most calls take one item or a list, and resolve with one result or a list accordingly. If any item fails, the call rejects with an `AdminError` that names
- * the failed items; the changes to the other items have taken effect. A call that fails as a whole rejects with a `ClientError`.
+ * Most calls take one item or a list, and resolve with one result or a list accordingly. If any item fails, the call
+ * rejects with an `AdminError` that names the failed items; the changes to the other items have taken effect. A call
+ * that fails as a whole rejects with a `ClientError`.
  *
  * @example
  * const admin = kafka.admin();
@@ -120,8 +126,9 @@ export class Admin implements AsyncDisposable {
   }
 
   /**
-   * Describes the topic, and creates it first if it is missing, as services do with the topics that hold their state. An existing topic is not changed.
-   * `replicationFactor` defaults to 3, or to the number of brokers if there are fewer.
+   * Describes the topic, and creates it first if it is missing, as services do with the topics that hold their state.
+   * An existing topic is not changed. `replicationFactor` defaults to 3, or to the number of brokers if there are
+   * fewer.
    */
   async ensureTopic(topic: NewTopic, options: CallLimits = {}): Promise<TopicDescription> {
     checkFields('ensureTopic', options, topic);
@@ -134,7 +141,10 @@ export class Admin implements AsyncDisposable {
     await this.#each('cannot delete topic', topics, options, 'deleteTopics');
   }
 
-  /** Returns the topics that the principal may describe. Internal topics such as `__consumer_offsets` are listed only with `includeInternal`. */
+  /**
+   * Returns the topics that the principal may describe. Internal topics such as `__consumer_offsets` are listed only
+   * with `includeInternal`.
+   */
   listTopics(options: { readonly includeInternal?: boolean | undefined } & CallLimits = {}): Promise<TopicListing[]> {
     return this.#one('cannot list topics', options, 'listTopics', options);
   }
@@ -153,7 +163,9 @@ export class Admin implements AsyncDisposable {
     await this.#each('cannot add partitions to', topics, options, 'createPartitions');
   }
 
-  /** Looks up an offset in each partition: the earliest, the latest, or the first at or after a time. See `OffsetSpec`. */
+  /**
+   * Looks up an offset in each partition: the earliest, the latest, or the first at or after a time. See `OffsetSpec`.
+   */
   listOffsets<Partitions extends OneOrMany<OffsetQuery>>(
     partitions: Partitions,
     options: IsolationOptions & CallLimits = {},
@@ -331,7 +343,10 @@ export class Admin implements AsyncDisposable {
     return this.#each('cannot fence producer', transactionalIds, options, 'fenceProducers');
   }
 
-  /** Aborts a hanging transaction: a transaction that is still open in one partition although its coordinator no longer knows it. */
+  /**
+   * Aborts a hanging transaction: a transaction that is still open in one partition although its coordinator no longer
+   * knows it.
+   */
   abortTransaction(transaction: HangingTransaction, options: CallLimits = {}): Promise<void> {
     return this.#one('cannot abort the transaction', options, 'abortTransaction', transaction);
   }
@@ -355,7 +370,10 @@ export class Admin implements AsyncDisposable {
     return (await this.#each('cannot delete ACLs', listOf(filters), options, 'deleteAcls')).flat();
   }
 
-  /** Returns the SCRAM mechanisms and iteration counts of the given users. Without `users`, describes every user who has credentials. */
+  /**
+   * Returns the SCRAM mechanisms and iteration counts of the given users. Without `users`, describes every user who has
+   * credentials.
+   */
   async describeScramCredentials(users?: OneOrMany<string>, options: CallLimits = {}): Promise<ScramUser[]> {
     const what = 'cannot describe the credentials of';
     return resultsOf(what, await this.#one(what, options, 'describeScramCredentials', listOrAll(users)));
@@ -372,7 +390,10 @@ export class Admin implements AsyncDisposable {
     return await this.#one('cannot create a delegation token', options, 'createDelegationToken', options);
   }
 
-  /** Renews a token for `periodMs` (default: the broker's setting). Returns the new expiry time, in milliseconds since the epoch. */
+  /**
+   * Renews a token for `periodMs` (default: the broker's setting). Returns the new expiry time, in milliseconds since
+   * the epoch.
+   */
   async renewDelegationToken(
     hmac: Uint8Array,
     options: { readonly periodMs?: number | undefined } & CallLimits = {},
@@ -387,7 +408,10 @@ export class Admin implements AsyncDisposable {
     );
   }
 
-  /** Makes a token expire after `periodMs` (default: immediately). Returns the new expiry time, in milliseconds since the epoch. */
+  /**
+   * Makes a token expire after `periodMs` (default: immediately). Returns the new expiry time, in milliseconds since
+   * the epoch.
+   */
   async expireDelegationToken(
     hmac: Uint8Array,
     options: { readonly periodMs?: number | undefined } & CallLimits = {},
@@ -402,7 +426,10 @@ export class Admin implements AsyncDisposable {
     );
   }
 
-  /** Returns the tokens that this client may describe. `owners`, such as `User:alice`, limits the result to their tokens. */
+  /**
+   * Returns the tokens that this client may describe. `owners`, such as `User:alice`, limits the result to their
+   * tokens.
+   */
   describeDelegationTokens(owners?: OneOrMany<string>, options: CallLimits = {}): Promise<DelegationToken[]> {
     return this.#one('cannot describe delegation tokens', options, 'describeDelegationTokens', listOrAll(owners));
   }
@@ -474,7 +501,10 @@ export class Admin implements AsyncDisposable {
     return this.#one('cannot list reassignments', options, 'listReassignments', listOrAll(partitions));
   }
 
-  /** Elects leaders for the given partitions, or for all that need an election. It is not an error if a partition already has the right leader. */
+  /**
+   * Elects leaders for the given partitions, or for all that need an election. It is not an error if a partition
+   * already has the right leader.
+   */
   async electLeaders(
     type: ElectionType,
     partitions?: OneOrMany<TopicPartition>,
@@ -484,7 +514,10 @@ export class Admin implements AsyncDisposable {
     resultsOf(what, await this.#one(what, options, 'electLeaders', type, listOrAll(partitions)));
   }
 
-  /** Returns the supported and finalized feature levels, as the node `nodeId` knows them. Without `nodeId`, any node responds. */
+  /**
+   * Returns the supported and finalized feature levels, as the node `nodeId` knows them. Without `nodeId`, any node
+   * responds.
+   */
   describeFeatures(options: { readonly nodeId?: number | undefined } & CallLimits = {}): Promise<FeatureSet> {
     return this.#one('cannot describe features', options, 'describeFeatures', options);
   }

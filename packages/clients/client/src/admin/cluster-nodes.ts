@@ -18,7 +18,10 @@ export interface DescribedNode extends ClusterNode {
 export interface ClusterDescription {
   /** The ID with which the cluster's directories were formatted. */
   readonly clusterId: string;
-  /** The active controller if the client connects to controllers. Otherwise, a KRaft cluster names an arbitrary broker, which forwards changes. */
+  /**
+   * The active controller if the client connects to controllers. Otherwise, a KRaft cluster names an arbitrary broker,
+   * which forwards changes.
+   */
   readonly controllerId: number;
   /** The brokers, or the controllers if the client uses `bootstrapControllers`. */
   readonly nodes: readonly DescribedNode[];

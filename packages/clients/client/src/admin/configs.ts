@@ -21,11 +21,17 @@ export type ConfigType = Exclude<keyof typeof ConfigResourceType, 'UNKNOWN'>;
 export interface ConfigResource {
   /** The kind of resource, which decides what `name` means. */
   readonly type: ConfigType;
-  /** The name of the resource. For a broker or its loggers, this is the broker ID; an empty name stands for the defaults of all brokers. */
+  /**
+   * The name of the resource. For a broker or its loggers, this is the broker ID; an empty name stands for the defaults
+   * of all brokers.
+   */
   readonly name: string;
 }
 
-/** The sources of a value, indexed by their number in the protocol. Source: org.apache.kafka.clients.admin.ConfigEntry.ConfigSource. */
+/**
+ * The sources of a value, indexed by their number in the protocol. Source:
+ * org.apache.kafka.clients.admin.ConfigEntry.ConfigSource.
+ */
 export const CONFIG_SOURCES = [
   'UNKNOWN',
   'DYNAMIC_TOPIC_CONFIG',
@@ -40,7 +46,10 @@ export const CONFIG_SOURCES = [
 /** Where the value of a configuration was set. */
 export type ConfigSource = (typeof CONFIG_SOURCES)[number];
 
-/** A value that one source sets for a configuration, possibly under another name, such as a broker's default for a topic. */
+/**
+ * A value that one source sets for a configuration, possibly under another name, such as a broker's default for a
+ * topic.
+ */
 export interface ConfigSynonym {
   /** Kafka's name of the configuration, such as `retention.ms`. */
   readonly name: string;
@@ -198,7 +207,8 @@ export async function listConfigResources(
 }
 
 /**
- * Calls `request` once for each broker that is named as a resource, because only a broker itself knows all of its configurations and loggers. All other resources share one more call of `request`.
+ * Calls `request` once for each broker that is named as a resource, because only a broker itself knows all of its
+ * configurations and loggers. All other resources share one more call of `request`.
  *
  * The outcomes are keyed by `resourceName`.
  */
@@ -213,7 +223,8 @@ export async function requestFromOwners<Resource extends ConfigResource, Result>
   const ownerOf = ({ type, name }: ConfigResource): number =>
     type === 'BROKER_LOGGER' || (type === 'BROKER' && name !== '') ? Number(name) : ANY_NODE;
   const hasOwners = resources.some((resource) => ownerOf(resource) !== ANY_NODE);
-  // Describe the cluster first, because that loads the controllers' addresses, which the requests to individual nodes need.
+  // Describe the cluster first, because that loads the controllers' addresses, which the requests to individual nodes
+  // need.
   if (access.usesControllers && hasOwners) await access.describeCluster();
   return requestFromNodes(access, resources, resourceName, ownerOf, async (nodeId, those) => {
     const send: AdminCluster['send'] = (api, message) =>

@@ -30,7 +30,9 @@ export interface ClusterNode extends Address {
 export interface DescribedGroup {
   /** The name under which the members have joined. */
   readonly groupId: string;
-  /** The broker that manages the group. Its host is empty and its port is -1 if the client does not know its address. */
+  /**
+   * The broker that manages the group. Its host is empty and its port is -1 if the client does not know its address.
+   */
   readonly coordinator: ClusterNode;
   /** The state of the group, such as `Stable` or `Empty`. */
   readonly state: string;
@@ -54,11 +56,17 @@ export interface ConsumerGroupMember extends DescribedMember {
   readonly instanceId: string | null;
   /** The partitions that the member owns now. */
   readonly assignment: readonly TopicPartition[];
-  /** The partitions that the member is meant to get. Only groups of the consumer protocol report this field and the fields below it. */
+  /**
+   * The partitions that the member is meant to get. Only groups of the consumer protocol report this field and the
+   * fields below it.
+   */
   readonly targetAssignment: readonly TopicPartition[];
   /** The member's `client.rack`, or null if it has none. */
   readonly rackId?: string | null;
-  /** The epoch of the assignment that the member has reached. It is below the group's `assignmentEpoch` during a rebalance. */
+  /**
+   * The epoch of the assignment that the member has reached. It is below the group's `assignmentEpoch` during a
+   * rebalance.
+   */
   readonly epoch?: number;
   /** Whether the member uses the consumer protocol. */
   readonly isUpgraded?: boolean;
@@ -82,7 +90,10 @@ export interface ConsumerGroupDescription extends DescribedGroup {
 export interface ClassicGroupMember extends DescribedMember {
   /** The `group.instance.id` of a static member, or null for a dynamic member. */
   readonly instanceId: string | null;
-  /** The metadata with which the member joined. The group's protocol type defines the format of these bytes and of `assignment`. */
+  /**
+   * The metadata with which the member joined. The group's protocol type defines the format of these bytes and of
+   * `assignment`.
+   */
   readonly metadata: Uint8Array;
   /** What the group's leader has assigned to the member. It is empty during a rebalance. */
   readonly assignment: Uint8Array;
@@ -106,7 +117,10 @@ export function coordinatorAt({ metadata }: ClusterClient, nodeId: number): Clus
   return { nodeId, ...(metadata.addressOf(nodeId) ?? { host: '', port: -1 }) };
 }
 
-/** Describes consumer groups of both protocols. The outcome of a group is a `StateError` if its members are not consumers. */
+/**
+ * Describes consumer groups of both protocols. The outcome of a group is a `StateError` if its members are not
+ * consumers.
+ */
 export async function describeConsumerGroups(
   access: AdminCluster,
   groupIds: readonly string[],
@@ -119,7 +133,8 @@ export async function describeConsumerGroups(
   if (others.length === 0) return outcomes;
   for (const [groupId, outcome] of await describeClassicGroups(access, others, options)) {
     const notFound = outcomes.get(groupId);
-    // If DescribeGroups and ConsumerGroupDescribe report the same error, keep the error of ConsumerGroupDescribe, whose message is more detailed.
+    // If DescribeGroups and ConsumerGroupDescribe report the same error, keep the error of ConsumerGroupDescribe, whose
+    // message is more detailed.
     const isUnknown = outcome instanceof KafkaError && notFound instanceof ApiError && outcome.code === notFound.code;
     outcomes.set(groupId, isUnknown ? notFound : outcome instanceof KafkaError ? outcome : ofConsumers(outcome));
   }

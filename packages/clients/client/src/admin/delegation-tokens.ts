@@ -15,7 +15,9 @@ import type { AdminCluster } from './admin-cluster.ts';
 
 /** A delegation token as the broker has issued it. Principals have the form `User:alice`. */
 export interface DelegationToken {
-  /** The ID of the token. To authenticate with the token, set `sasl: { mechanism: 'SCRAM-SHA-256', delegationToken }`. */
+  /**
+   * The ID of the token. To authenticate with the token, set `sasl: { mechanism: 'SCRAM-SHA-256', delegationToken }`.
+   */
   readonly tokenId: string;
   /** The secret of the token, which serves as its password. */
   readonly hmac: Buffer;
@@ -39,7 +41,10 @@ export interface NewDelegationToken {
   readonly owner?: string | undefined;
   /** Who may renew the token besides its owner. */
   readonly renewers?: readonly string[] | undefined;
-  /** The maximum lifetime of the token, counted from its creation. Renewals cannot extend the token beyond it. Default: the broker's `delegation.token.max.lifetime.ms`. */
+  /**
+   * The maximum lifetime of the token, counted from its creation. Renewals cannot extend the token beyond it. Default:
+   * the broker's `delegation.token.max.lifetime.ms`.
+   */
   readonly maxLifetimeMs?: number | undefined;
 }
 
@@ -72,7 +77,10 @@ export async function createDelegationToken(
   });
 }
 
-/** Renews a token and returns its new expiry time. Without `periodMs`, the broker's `delegation.token.expiry.time.ms` applies. */
+/**
+ * Renews a token and returns its new expiry time. Without `periodMs`, the broker's `delegation.token.expiry.time.ms`
+ * applies.
+ */
 export async function renewDelegationToken(access: AdminCluster, hmac: Uint8Array, periodMs = -1): Promise<number> {
   const request = { hmac, renewPeriodMs: BigInt(periodMs) };
   const { expiryTimestampMs } = await access.call(renewDelegationTokenApi, request);

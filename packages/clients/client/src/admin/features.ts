@@ -21,7 +21,9 @@ export interface FeatureDescription {
 
 /** The result of `Admin.describeFeatures`. */
 export interface FeatureSet {
-  /** The epoch of the finalized features, which increases with each change. Undefined if the node does not know it yet. */
+  /**
+   * The epoch of the finalized features, which increases with each change. Undefined if the node does not know it yet.
+   */
   readonly epoch: number | undefined;
   /** The features that the node supports, sorted by name. */
   readonly features: readonly FeatureDescription[];
@@ -46,7 +48,8 @@ export async function describeFeatures(
   { nodeId }: { readonly nodeId?: number | undefined } = {},
 ): Promise<FeatureSet> {
   const request = { clientSoftwareName: 'skarab', clientSoftwareVersion: '1' };
-  // Describe the cluster first, because that loads the controllers' addresses, which a request to a particular node needs.
+  // Describe the cluster first, because that loads the controllers' addresses, which a request to a particular node
+  // needs.
   if (nodeId !== undefined) await access.describeCluster();
   const response = await (nodeId === undefined
     ? access.send(apiVersionsApi, request)

@@ -51,7 +51,10 @@ export interface ListedGroupOffsets {
 const commitByName = withVersions(offsetCommitApi, { max: 9 });
 const fetchByName = withVersions(offsetFetchApi, { min: 8, max: 9 });
 
-/** Returns the committed offsets of each group. With `requireStable`, waits until open transactions that include offsets have ended. */
+/**
+ * Returns the committed offsets of each group. With `requireStable`, waits until open transactions that include offsets
+ * have ended.
+ */
 export function listGroupOffsets(
   access: AdminCluster,
   queries: readonly GroupOffsetsQuery[],

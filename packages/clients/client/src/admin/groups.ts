@@ -76,7 +76,9 @@ export function deleteGroups(access: AdminCluster, groupIds: readonly string[]):
   });
 }
 
-/** Removes members from a group. The key of each outcome is the instance ID of a static member, or else the member ID. */
+/**
+ * Removes members from a group. The key of each outcome is the instance ID of a static member, or else the member ID.
+ */
 export async function removeMembers(
   access: AdminCluster,
   groupId: string,

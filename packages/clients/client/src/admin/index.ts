@@ -1,4 +1,6 @@
-/** The request functions behind `Admin`, for tools that need the outcome of each item and the brokers' errors unwrapped. */
+/**
+ * The request functions behind `Admin`, for tools that need the outcome of each item and the brokers' errors unwrapped.
+ */
 export { createAcls, deleteAcls, describeAcls } from './acls.ts';
 export { AdminCluster, type AdminClusterOptions } from './admin-cluster.ts';
 export { describeCluster, unregisterBroker } from './cluster-nodes.ts';

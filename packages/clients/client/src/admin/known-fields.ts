@@ -1,4 +1,8 @@
-/** The valid fields of the calls that change a cluster. Without a check, a misspelled optional field in plain JavaScript would silently take its default. For example, a misspelled filter would delete all ACLs, and a call with a misspelled `validateOnly` would change the cluster. */
+/**
+ * The valid fields of the calls that change a cluster. Without a check, a misspelled optional field in plain JavaScript
+ * would silently take its default. For example, a misspelled filter would delete all ACLs, and a call with a misspelled
+ * `validateOnly` would change the cluster.
+ */
 import { checkNames } from '../settings/option-names.ts';
 
 interface Fields {

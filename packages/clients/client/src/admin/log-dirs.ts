@@ -15,7 +15,10 @@ import { requestFromNodes } from './routes.ts';
 export interface ReplicaSize extends TopicPartition {
   /** The size of the replica's log, in bytes. */
   readonly size: number;
-  /** How many offsets the replica is behind the high watermark. A future replica is compared with the current replica instead. */
+  /**
+   * How many offsets the replica is behind the high watermark. A future replica is compared with the current replica
+   * instead.
+   */
   readonly offsetLag: number;
   /** Whether the replica is being moved here from another directory. */
   readonly isFuture: boolean;
@@ -112,7 +115,10 @@ export function describeReplicaLogDirs(
   });
 }
 
-/** Starts to move replicas to other directories of their brokers. A replica that its broker does not have yet fails with REPLICA_NOT_AVAILABLE. */
+/**
+ * Starts to move replicas to other directories of their brokers. A replica that its broker does not have yet fails with
+ * REPLICA_NOT_AVAILABLE.
+ */
 export function alterReplicaLogDirs(access: AdminCluster, moves: readonly ReplicaMove[]): Promise<Outcomes<true>> {
   return requestFromNodes(access, moves, replicaName, brokerOf, async (brokerId, those) => {
     const dirs = [...Map.groupBy(those, ({ logDir }) => logDir)].map(([path, replicas]) => ({

@@ -45,7 +45,10 @@ export interface OffsetQuery extends TopicPartition {
 export interface ListedOffset extends TopicPartition {
   /** The offset that was found, or -1 if no record matches. */
   readonly offset: number;
-  /** The timestamp of the record, in milliseconds since the epoch. It is -1 for lookups such as `latest`, which don't search for a record. */
+  /**
+   * The timestamp of the record, in milliseconds since the epoch. It is -1 for lookups such as `latest`, which don't
+   * search for a record.
+   */
   readonly timestamp: number;
   /** The leader epoch at the offset, or -1 if it is unknown. */
   readonly leaderEpoch: number;
@@ -53,7 +56,10 @@ export interface ListedOffset extends TopicPartition {
 
 /** Says whether a lookup of offsets sees the records of open transactions. */
 export interface IsolationOptions {
-  /** With `read_committed`, `latest` is the last stable offset, where the first open transaction starts. Default: `read_uncommitted`. */
+  /**
+   * With `read_committed`, `latest` is the last stable offset, where the first open transaction starts. Default:
+   * `read_uncommitted`.
+   */
   readonly isolationLevel?: 'read_uncommitted' | 'read_committed' | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Requests about several items at once, such as topics, partitions or groups. Each item has its own result or error, and only items with a temporary error are
- * retried.
+ * Requests about several items at once, such as topics, partitions or groups. Each item has its own result or error,
+ * and only items with a temporary error are retried.
  *
  * Source: org.apache.kafka.clients.admin.internals.AdminApiDriver.
  */
@@ -22,14 +22,20 @@ export interface ItemRequests<Item, Result> {
   readonly isTemporary?: (error: KafkaError) => boolean;
 }
 
-/** Caches the name of an item. With thousands of items, building and hashing the names in each step would dominate the CPU time. */
+/**
+ * Caches the name of an item. With thousands of items, building and hashing the names in each step would dominate the
+ * CPU time.
+ */
 interface Entry<Item, Result> {
   readonly name: string;
   readonly item: Item;
   outcome: Result | KafkaError | undefined;
 }
 
-/** Sends each item to its node and collects the outcomes. `cluster.repeat` schedules the retries until the call times out. If an item fails, the error becomes the item's outcome, and the promise still resolves. */
+/**
+ * Sends each item to its node and collects the outcomes. `cluster.repeat` schedules the retries until the call times
+ * out. If an item fails, the error becomes the item's outcome, and the promise still resolves.
+ */
 export async function outcomesOf<Item, Result>(
   cluster: { repeat(attempt: () => Promise<void>): Promise<void> },
   given: readonly Item[],

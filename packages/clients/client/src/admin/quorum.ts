@@ -30,9 +30,14 @@ export interface QuorumReplica {
   readonly directoryId: Uuid;
   /** The offset after the last record that the replica has, as far as the leader knows. It is -1 if unknown. */
   readonly logEndOffset: number;
-  /** When the replica last fetched from the leader. Both timestamps are in milliseconds since the epoch, and undefined if unknown. */
+  /**
+   * When the replica last fetched from the leader. Both timestamps are in milliseconds since the epoch, and undefined
+   * if unknown.
+   */
   readonly lastFetchTimestamp: number | undefined;
-  /** When the replica last had all records of the leader, in milliseconds since the epoch. It is undefined if unknown. */
+  /**
+   * When the replica last had all records of the leader, in milliseconds since the epoch. It is undefined if unknown.
+   */
   readonly lastCaughtUpTimestamp: number | undefined;
 }
 

@@ -7,13 +7,19 @@ import type { AdminCluster } from './admin-cluster.ts';
 import type { Outcomes } from './outcomes.ts';
 import { errorIn } from './response-errors.ts';
 
-/** What a quota applies to: a user, a client ID, both together, or an IP address. Null selects the default, which applies to names without a quota. */
+/**
+ * What a quota applies to: a user, a client ID, both together, or an IP address. Null selects the default, which
+ * applies to names without a quota.
+ */
 export interface QuotaEntity {
   /** The name of a principal, without `User:`. Null stands for every user without a quota of their own. */
   readonly user?: string | null | undefined;
   /** A `client.id`. Null stands for every client ID without a quota of its own. */
   readonly clientId?: string | null | undefined;
-  /** An IP address, which cannot be combined with the other fields. Null stands for every address without a quota of its own. */
+  /**
+   * An IP address, which cannot be combined with the other fields. Null stands for every address without a quota of its
+   * own.
+   */
   readonly ip?: string | null | undefined;
 }
 
@@ -42,7 +48,10 @@ export interface QuotaFilter {
   readonly entity?: QuotaEntity | undefined;
   /** The fields (`user`, `clientId` or `ip`) that an entity must have, whatever their values. */
   readonly anyOf?: readonly (keyof QuotaEntity)[] | undefined;
-  /** If true, an entity matches only if the filter mentions all of the entity's fields (`user`, `clientId` or `ip`). Default: false. */
+  /**
+   * If true, an entity matches only if the filter mentions all of the entity's fields (`user`, `clientId` or `ip`).
+   * Default: false.
+   */
   readonly isStrict?: boolean | undefined;
 }
 

@@ -21,7 +21,10 @@ export interface Reassignment extends TopicPartition {
 
 /** A reassignment that is in progress. */
 export interface OngoingReassignment extends TopicPartition {
-  /** All replicas while the reassignment runs. The list includes the replicas that are being added and the replicas that are being removed. */
+  /**
+   * All replicas while the reassignment runs. The list includes the replicas that are being added and the replicas that
+   * are being removed.
+   */
   readonly replicas: readonly number[];
   /** The IDs of the brokers that get a replica. */
   readonly addingReplicas: readonly number[];
@@ -75,7 +78,10 @@ export async function listReassignments(
   );
 }
 
-/** Elects leaders, and returns whether each partition's leader has changed. Without `partitions`, covers all partitions that need an election. */
+/**
+ * Elects leaders, and returns whether each partition's leader has changed. Without `partitions`, covers all partitions
+ * that need an election.
+ */
 export async function electLeaders(
   access: AdminCluster,
   type: ElectionType,

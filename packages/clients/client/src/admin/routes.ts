@@ -1,6 +1,6 @@
 /**
- * Requests about items that certain nodes are responsible for: the leaders of partitions, the coordinators of groups and transactional IDs, and the
- * controller.
+ * Requests about items that certain nodes are responsible for: the leaders of partitions, the coordinators of groups
+ * and transactional IDs, and the controller.
  *
  * Source: org.apache.kafka.clients.admin.internals.PartitionLeaderStrategy, CoordinatorStrategy.
  */
@@ -42,7 +42,10 @@ export async function requestFromLeaders<Partition extends TopicPartition, Resul
   });
 }
 
-/** Calls `send` for each coordinator with its groups or transactional IDs, and again for those whose coordinator has moved. */
+/**
+ * Calls `send` for each coordinator with its groups or transactional IDs, and again for those whose coordinator has
+ * moved.
+ */
 export async function requestFromCoordinators<Result>(
   access: AdminCluster,
   type: CoordinatorType,
@@ -109,7 +112,10 @@ export function sendToGroup<Request, Response extends PossibleFailure>(
   });
 }
 
-/** Calls `send` for each broker. After a retriable error, it lists the brokers again, because the broker that failed may have left the cluster. */
+/**
+ * Calls `send` for each broker. After a retriable error, it lists the brokers again, because the broker that failed may
+ * have left the cluster.
+ */
 export function requestFromAllBrokers<Result>(
   access: AdminCluster,
   send: (nodeId: number) => Promise<Result>,
@@ -122,7 +128,9 @@ export function requestFromAllBrokers<Result>(
 
 /** Options of calls that count against the controller's quota for partition mutations. */
 export interface QuotaOptions {
-  /** Whether to retry a change that exceeds the quota, instead of failing with THROTTLING_QUOTA_EXCEEDED. Default: true. */
+  /**
+   * Whether to retry a change that exceeds the quota, instead of failing with THROTTLING_QUOTA_EXCEEDED. Default: true.
+   */
   readonly retryOnQuotaViolation?: boolean | undefined;
 }
 
@@ -149,7 +157,10 @@ export async function requestFromController<Item, Result>(
 
 const THROTTLED = 'THROTTLING_QUOTA_EXCEEDED';
 
-/** Whether the code says that the coordinator is loading, unavailable or has moved, so that the whole request must be retried. */
+/**
+ * Whether the code says that the coordinator is loading, unavailable or has moved, so that the whole request must be
+ * retried.
+ */
 export function isCoordinatorError(errorCode: ErrorCode): boolean {
   return errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS || isCoordinatorGone(errorCode);
 }

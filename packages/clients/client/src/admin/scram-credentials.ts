@@ -37,7 +37,10 @@ export interface ScramChange {
   readonly password: string | null;
   /** The iteration count of the hash. Default: 4096, the lowest that Kafka accepts. */
   readonly iterations?: number | undefined;
-  /** The salt of the hash. Default: 16 random bytes. A new salt makes authentications in progress fail, even if the password stays the same. */
+  /**
+   * The salt of the hash. Default: 16 random bytes. A new salt makes authentications in progress fail, even if the
+   * password stays the same.
+   */
   readonly salt?: Uint8Array | undefined;
 }
 

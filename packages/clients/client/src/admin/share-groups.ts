@@ -43,7 +43,10 @@ export interface ShareGroupDescription extends DescribedGroup {
   readonly members: readonly ShareGroupMember[];
 }
 
-/** The progress of a share group in one partition. `startOffset`, `leaderEpoch` and `lag` are null if the group has no offset there. */
+/**
+ * The progress of a share group in one partition. `startOffset`, `leaderEpoch` and `lag` are null if the group has no
+ * offset there.
+ */
 export interface SharePartitionOffset extends TopicPartition {
   /** The first offset that may still be delivered to the group. */
   readonly startOffset: number | null;

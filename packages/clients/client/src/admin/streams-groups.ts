@@ -83,7 +83,10 @@ export interface StreamsGroupMember extends DescribedMember {
   readonly rackId: string | null;
   /** The epoch of the assignment that the member has reached. */
   readonly epoch: number;
-  /** The epoch of the topology that the member runs. It is below the group's topology epoch if the member runs an outdated topology. */
+  /**
+   * The epoch of the topology that the member runs. It is below the group's topology epoch if the member runs an
+   * outdated topology.
+   */
   readonly topologyEpoch: number;
   /** The ID of the application instance. Members of the same instance share their state stores. */
   readonly processId: string;
@@ -117,7 +120,10 @@ export interface StreamsGroupDescription extends DescribedGroup {
   readonly members: readonly StreamsGroupMember[];
 }
 
-/** Returns the state, topology and members of each streams group. The outcome of a group without a topology is a `StateError`. */
+/**
+ * Returns the state, topology and members of each streams group. The outcome of a group without a topology is a
+ * `StateError`.
+ */
 export function describeStreamsGroups(
   access: AdminCluster,
   groupIds: readonly string[],

@@ -35,7 +35,10 @@ export interface NewTopic {
   readonly partitions?: number | undefined;
   /** The number of replicas of each partition. Default: the broker's `default.replication.factor`. */
   readonly replicationFactor?: number | undefined;
-  /** The broker IDs of each partition, with the preferred leader first. Use this instead of `partitions` and `replicationFactor`. */
+  /**
+   * The broker IDs of each partition, with the preferred leader first. Use this instead of `partitions` and
+   * `replicationFactor`.
+   */
   readonly assignment?: readonly (readonly number[])[] | undefined;
   /** The configurations of the topic, such as `{ 'retention.ms': 86_400_000 }`. */
   readonly configs?: ConfigValues | undefined;
@@ -47,7 +50,10 @@ export interface CreatedTopic {
   readonly name: string;
   /** The ID that the cluster has given the topic. A later topic with the same name gets another ID. */
   readonly topicId: Uuid;
-  /** The number of partitions. This field and the two below are undefined if the principal may not describe the topic's configurations. */
+  /**
+   * The number of partitions. This field and the two below are undefined if the principal may not describe the topic's
+   * configurations.
+   */
   readonly partitions: number | undefined;
   /** The number of replicas of each partition. */
   readonly replicationFactor: number | undefined;
@@ -96,7 +102,10 @@ export interface PartitionDescription {
   readonly inSyncReplicas: readonly number[];
   /** Replicas that may become leader though they are not in sync. Undefined if the broker does not report them. */
   readonly eligibleLeaderReplicas: readonly number[] | undefined;
-  /** Replicas that were eligible until their brokers shut down uncleanly (KIP-966). Undefined if the broker does not report them. */
+  /**
+   * Replicas that were eligible until their brokers shut down uncleanly (KIP-966). Undefined if the broker does not
+   * report them.
+   */
   readonly lastKnownEligibleLeaderReplicas: readonly number[] | undefined;
 }
 
@@ -254,7 +263,8 @@ async function describeByName(
       if (known === undefined) described.set(topic.name!, topic);
       else known.partitions.push(...topic.partitions);
     }
-    // The cursor says where the response stopped. The next request covers the rest of that topic and the topics after it.
+    // The cursor says where the response stopped. The next request covers the rest of that topic and the topics after
+    // it.
     cursor = response.nextCursor;
     const next = cursor?.topicName;
     remaining = next === undefined ? [] : remaining.filter((name) => name >= next);

@@ -91,7 +91,10 @@ export interface FencedProducer {
   readonly producerEpoch: number;
 }
 
-/** A transaction that is still open in one partition, though its coordinator has ended or forgotten it. See `describeProducers`. */
+/**
+ * A transaction that is still open in one partition, though its coordinator has ended or forgotten it. See
+ * `describeProducers`.
+ */
 export interface HangingTransaction extends TopicPartition {
   /** The `producerId` that `describeProducers` has returned for the open transaction. */
   readonly producerId: number;

@@ -14,14 +14,18 @@ export interface FetchedBatches extends TopicPartition {
   readonly kind: 'batches';
   /** The zero ID if the broker is too old to report one. */
   readonly topicId: Uuid;
-  /** The position before these batches. The first batch may begin with records below this offset, which the caller must skip. */
+  /**
+   * The position before these batches. The first batch may begin with records below this offset, which the caller must
+   * skip.
+   */
   readonly offset: number;
   /** The position after these batches, and after the markers and aborted batches that follow them. */
   readonly nextOffset: number;
   /** The high watermark, or the last stable offset with read_committed. */
   readonly endOffset: number;
   /**
-   * The batches, as views of the response. Control batches and empty batches are left out. With read_committed, aborted batches are left out too.
+   * The batches, as views of the response. Control batches and empty batches are left out. With read_committed, aborted
+   * batches are left out too.
    *
    * Iterate only once, because each step verifies a checksum.
    *
@@ -30,7 +34,10 @@ export interface FetchedBatches extends TopicPartition {
   readonly batches: Iterable<RecordBatch>;
 }
 
-/** Reports that the reader's position is no longer in the partition's log. The partition is not fetched until the caller seeks. */
+/**
+ * Reports that the reader's position is no longer in the partition's log. The partition is not fetched until the caller
+ * seeks.
+ */
 export interface Discontinuity extends TopicPartition {
   /** `truncated` means that the log has lost the records from `truncatedTo` on, in an unclean election. */
   readonly kind: 'outOfRange' | 'recreated' | 'truncated';
@@ -40,7 +47,8 @@ export interface Discontinuity extends TopicPartition {
 }
 
 /**
- * Reads batches without decompressing them. It fetches the next response of each partition while the caller works on the last one.
+ * Reads batches without decompressing them. It fetches the next response of each partition while the caller works on
+ * the last one.
  *
  * @example
  * await using reader = new BatchReader(kafka, { isolationLevel: 'read_committed' });
@@ -77,12 +85,18 @@ export class BatchReader implements AsyncDisposable {
     });
   }
 
-  /** Starts reading a partition at an offset. If you pass the topic ID that belongs to the offset, the reader notices when the topic has been recreated. */
+  /**
+   * Starts reading a partition at an offset. If you pass the topic ID that belongs to the offset, the reader notices
+   * when the topic has been recreated.
+   */
   seek(partition: TopicPartition, offset: number, topicId?: Uuid): void {
     this.#reader.seek(partition, offset, topicId);
   }
 
-  /** Sets the default of `fetchMaxBytes` and `maxPartitionFetchBytes` for later requests. Values in the reader's options take precedence. */
+  /**
+   * Sets the default of `fetchMaxBytes` and `maxPartitionFetchBytes` for later requests. Values in the reader's options
+   * take precedence.
+   */
   setDefaultFetchBytes(size: number): void {
     const { fetchMaxBytes, maxPartitionFetchBytes } = this.#given;
     const { sizes } = this.#reader;

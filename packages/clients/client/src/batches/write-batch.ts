@@ -9,7 +9,8 @@ import type { RecordDelivery } from '../producer/record-entry.ts';
 /**
  * Receives the outcome of a batch, once. `onWritten` gets the offset of the first record.
  *
- * The other records normally have consecutive offsets. The exception is a batch that had to be split, because another producer may write between its parts.
+ * The other records normally have consecutive offsets. The exception is a batch that had to be split, because another
+ * producer may write between its parts.
  */
 export type BatchDelivery = RecordDelivery;
 
@@ -17,15 +18,19 @@ const NO_MEMORY = Buffer.alloc(0);
 /** Spare capacity, so that the builder need not grow its buffer for the last record. */
 const MARGIN_BYTES = 64;
 
-/** Returns whether a stored batch can be copied unchanged. A broker must accept its records, keep their timestamps, and give them consecutive offsets. */
+/**
+ * Returns whether a stored batch can be copied unchanged. A broker must accept its records, keep their timestamps, and
+ * give them consecutive offsets.
+ */
 export function isCopyable(batch: RecordBatch): boolean {
   if (batch.magic !== MAGIC_V2 || batch.isControlBatch || batch.timestampType !== 'CreateTime') return false;
   return batch.deleteHorizonMs === null && batch.recordCount === batch.lastOffsetDelta + 1;
 }
 
 /**
- * Writes one encoded batch, in order with the producer's other records and as part of its open transaction. The producer owns the bytes from now on, and
- * changes their header. A batch keeps its codec; only an uncompressed one gets the producer's. If the broker refuses its size, it is split.
+ * Writes one encoded batch, in order with the producer's other records and as part of its open transaction. The
+ * producer owns the bytes from now on, and changes their header. A batch keeps its codec; only an uncompressed one gets
+ * the producer's. If the broker refuses its size, it is split.
  *
  * Returns false if the caller should await `producer.drained()`.
  *
@@ -80,7 +85,10 @@ class CopiedBatch extends ProducerBatch {
     this.deliveries.push(delivery);
   }
 
-  /** Splits the batch. Each record first gets a delivery of its own, so that the caller is notified only when all parts have been written. */
+  /**
+   * Splits the batch. Each record first gets a delivery of its own, so that the caller is notified only when all parts
+   * have been written.
+   */
   override split(): BatchHalves | undefined {
     const whole = this.deliveries.pop()!;
     let missing = this.recordCount;
@@ -99,6 +107,9 @@ class CopiedBatch extends ProducerBatch {
     return super.split();
   }
 
-  /** Never removes single records. The caller gets one outcome for the whole batch, so the batch fails as a whole if the broker refuses one of its records. */
+  /**
+   * Never removes single records. The caller gets one outcome for the whole batch, so the batch fails as a whole if the
+   * broker refuses one of its records.
+   */
   override without(): undefined {}
 }

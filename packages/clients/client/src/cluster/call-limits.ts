@@ -1,4 +1,7 @@
-/** Enforces the timeout and the abort signal of a call, whatever its requests are waiting for. Opening a connection alone can outlast the timeout. */
+/**
+ * Enforces the timeout and the abort signal of a call, whatever its requests are waiting for. Opening a connection
+ * alone can outlast the timeout.
+ */
 import { type Clock, keepingAlive, systemClock, TransportError } from '@skarab/base';
 import { clientError } from '../client-error.ts';
 

@@ -1,5 +1,6 @@
 /**
- * The dependencies of a producer, consumer or admin client: its connections to the cluster, a clock, a random generator and a logger.
+ * The dependencies of a producer, consumer or admin client: its connections to the cluster, a clock, a random generator
+ * and a logger.
  *
  * Each client has its own connections, so that the long fetches of a consumer never delay the requests of a producer.
  */
@@ -33,7 +34,10 @@ export interface Endpoint {
   readonly sasl: SaslClient | undefined;
 }
 
-/** The dependencies that clients get from outside. Tests and simulations replace the dialer, the clock and the randomness. */
+/**
+ * The dependencies that clients get from outside. Tests and simulations replace the dialer, the clock and the
+ * randomness.
+ */
 export interface ClientEnvironment {
   /** Opens connections. If this is set, `tls` is ignored. */
   readonly dialer?: Dialer | undefined;
@@ -133,7 +137,8 @@ export function parseBootstrapServers(
   if (servers == null) throw new ConfigError('bootstrapServers', null, '', 'bootstrapServers is missing');
   const list = typeof servers === 'string' ? servers.split(',') : servers;
   return list.map((server) => {
-    // Convert the server to a string first. A JavaScript caller may pass undefined, for example from an environment variable that is not set.
+    // Convert the server to a string first. A JavaScript caller may pass undefined, for example from an environment
+    // variable that is not set.
     const text = String(server);
     const [, host, port] = /^(?:\w+:\/\/)?\[?([^\]]+?)\]?:(\d+)$/.exec(text.trim()) ?? [];
     if (host !== undefined && Number(port) <= MAX_PORT) return { host, port: Number(port) };

@@ -1,4 +1,7 @@
-/** The lifecycle of a client. A client starts as `open`. The first call of `close` makes it `closing`, and it ends as `closed`. docs/client/states.md says what calls do in each state. */
+/**
+ * The lifecycle of a client. A client starts as `open`. The first call of `close` makes it `closing`, and it ends as
+ * `closed`. docs/client/states.md says what calls do in each state.
+ */
 import { type Clock, StateError } from '@skarab/base';
 
 export interface ClosingSteps {
@@ -42,7 +45,10 @@ export class ClientLifecycle {
     if (this.#state === 'closed') throw this.#error();
   }
 
-  /** Closes the client, or joins a close in progress. If there are several calls, the earliest deadline applies. A timeout of 0 closes at once. */
+  /**
+   * Closes the client, or joins a close in progress. If there are several calls, the earliest deadline applies. A
+   * timeout of 0 closes at once.
+   */
   async close(timeoutMs: number, steps: ClosingSteps): Promise<void> {
     const end = (): void => {
       if (this.#state === 'closed') return;

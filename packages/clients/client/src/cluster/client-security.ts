@@ -27,7 +27,10 @@ export interface TlsOptions {
   readonly key?: string | Uint8Array | undefined;
   /** The password of an encrypted private key. */
   readonly passphrase?: string | undefined;
-  /** The client's keys and certificate chains, instead of `cert` and `key`. Set `passphrase` if the keys have a different password than the store. */
+  /**
+   * The client's keys and certificate chains, instead of `cert` and `key`. Set `passphrase` if the keys have a
+   * different password than the store.
+   */
   readonly keyStore?: StoreOptions | undefined;
   /** Trusted certificate authorities, in place of `ca`. */
   readonly trustStore?: StoreOptions | undefined;
@@ -61,7 +64,10 @@ export interface OAuthTokenAuth {
   readonly token: () => Promise<string>;
 }
 
-/** Authenticates with OAuth client credentials. The client requests tokens from the identity provider, and replaces them before they expire. */
+/**
+ * Authenticates with OAuth client credentials. The client requests tokens from the identity provider, and replaces them
+ * before they expire.
+ */
 export interface ClientCredentialsAuth {
   /** Sends the token itself, so use it only with TLS. */
   readonly mechanism: 'OAUTHBEARER';
@@ -75,7 +81,10 @@ export interface ClientCredentialsAuth {
   readonly scope?: string | undefined;
 }
 
-/** Authenticates with Kerberos and a keytab. The realm is configured in /etc/krb5.conf. To use another file, name it in the environment variable KRB5_CONFIG, or in `java.security.krb5.conf` in `KAFKA_OPTS`. */
+/**
+ * Authenticates with Kerberos and a keytab. The realm is configured in /etc/krb5.conf. To use another file, name it in
+ * the environment variable KRB5_CONFIG, or in `java.security.krb5.conf` in `KAFKA_OPTS`.
+ */
 export interface KerberosOptions {
   /** SASL's name for Kerberos. */
   readonly mechanism: 'GSSAPI';

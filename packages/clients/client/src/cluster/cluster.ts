@@ -23,14 +23,20 @@ import { createDialer, createSaslClient, type SaslOptions, type TlsOptions } fro
 
 type Servers = string | readonly string[];
 
-/** The options of `new Kafka()`: where the cluster is, how to authenticate, and the connection settings that all its clients share. */
+/**
+ * The options of `new Kafka()`: where the cluster is, how to authenticate, and the connection settings that all its
+ * clients share.
+ */
 export interface KafkaOptions extends ConnectionOptions, ClientEnvironment {
   /**
-   * Some brokers as HOST:PORT, in a list or separated by commas. The client finds the others. A function is called before a client's first connection,
-   * and again whenever no broker can be reached.
+   * Some brokers as HOST:PORT, in a list or separated by commas. The client finds the others. A function is called
+   * before a client's first connection, and again whenever no broker can be reached.
    */
   readonly bootstrapServers: Servers | (() => Servers | Promise<Servers>);
-  /** Whether and how to encrypt connections. `true` uses TLS with the default options. By default, connections are not encrypted. */
+  /**
+   * Whether and how to encrypt connections. `true` uses TLS with the default options. By default, connections are not
+   * encrypted.
+   */
   readonly tls?: TlsOptions | boolean | undefined;
   /** How to authenticate. By default, connections do not use SASL. */
   readonly sasl?: SaslOptions | undefined;
@@ -42,8 +48,8 @@ const OWN_OPTIONS = ['bootstrapServers', 'tls', 'sasl', ...ENVIRONMENT_OPTIONS];
 const TABLES = [connectionSettings, producerSettings, consumerSettings];
 
 /**
- * The address, security settings and client defaults of a cluster. It holds no connections. Most applications use the subclass `Kafka`; pass a `Cluster` to
- * `createProducer` and its siblings to keep the other clients out of a bundle.
+ * The address, security settings and client defaults of a cluster. It holds no connections. Most applications use the
+ * subclass `Kafka`; pass a `Cluster` to `createProducer` and its siblings to keep the other clients out of a bundle.
  */
 export class Cluster {
   #endpoint: Endpoint;
@@ -84,9 +90,8 @@ export class Cluster {
   }
 
   /**
-   * Creates an instance from the properties of Java clients, given as an object or as the text of a file such as `client.properties`. Settings of producers and
-   * consumers
-   * become the defaults of these clients.
+   * Creates an instance from the properties of Java clients, given as an object or as the text of a file such as
+   * `client.properties`. Settings of producers and consumers become the defaults of these clients.
    *
    * @throws ConfigError
    */
@@ -146,8 +151,8 @@ export class Cluster {
   }
 
   /**
-   * Like `fromProperties`, but keeps this object's logger, tracing, clock and randomness. If the bootstrap servers are the same, the clients of both objects
-   * share the list of brokers that they have seen.
+   * Like `fromProperties`, but keeps this object's logger, tracing, clock and randomness. If the bootstrap servers are
+   * the same, the clients of both objects share the list of brokers that they have seen.
    *
    * @throws ConfigError
    */
@@ -160,7 +165,8 @@ export class Cluster {
   }
 
   /**
-   * Makes all clients that are created from now on share the broker list `seen`. Each client adds the brokers that it discovers, and uses the brokers that other clients have added.
+   * Makes all clients that are created from now on share the broker list `seen`. Each client adds the brokers that it
+   * discovers, and uses the brokers that other clients have added.
    * @internal
    */
   shareBrokers(seen: SeenBrokers): this {
@@ -168,7 +174,10 @@ export class Cluster {
     return this;
   }
 
-  /** Binds a topic name to the serializers of its keys and values. Pass the result to `send` and `write` instead of the name. */
+  /**
+   * Binds a topic name to the serializers of its keys and values. Pass the result to `send` and `write` instead of the
+   * name.
+   */
   topic<Key, Value>(name: string, serdes: Omit<Topic<Key, Value>, 'name'>): Topic<Key, Value> {
     return { name, ...serdes };
   }
@@ -179,8 +188,9 @@ export class Cluster {
   }
 
   /**
-   * Creates the context of a new client. Its `options` override those of this object. `createsTopics` allows brokers to create the topics that the client
-   * requests. `kind` becomes part of its metric names. `controllers` replace the bootstrap servers.
+   * Creates the context of a new client. Its `options` override those of this object. `createsTopics` allows brokers to
+   * create the topics that the client requests. `kind` becomes part of its metric names. `controllers` replace the
+   * bootstrap servers.
    * @internal
    */
   open(

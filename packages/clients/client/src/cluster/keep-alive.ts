@@ -1,4 +1,7 @@
-/** Keeps the process alive while a client has work to do. Without this, the process could exit too early: the timers of the system clock don't keep it alive, and the client may have no open connection. */
+/**
+ * Keeps the process alive while a client has work to do. Without this, the process could exit too early: the timers of
+ * the system clock don't keep it alive, and the client may have no open connection.
+ */
 import { type Clock, realTimers, systemClock } from '@skarab/base';
 
 const CHECK_MS = 500;

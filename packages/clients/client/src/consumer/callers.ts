@@ -1,12 +1,16 @@
 /**
- * Identifies the callers of a function from the stack trace, because the iterator protocol does not reveal them. The consumer needs the callers to detect two mistakes:
+ * Identifies the callers of a function from the stack trace, because the iterator protocol does not reveal them. The
+ * consumer needs the callers to detect two mistakes:
  *
  * - A Node.js stream reads records before the earlier ones have been processed.
  * - A loop awaits `close`, while `close` waits for the same loop.
  */
 import { StateError } from '@skarab/base';
 
-/** How many stack frames (calls and awaits) are searched. The search looks for the loop that has called `close`, or for a stream that reads from a loop. */
+/**
+ * How many stack frames (calls and awaits) are searched. The search looks for the loop that has called `close`, or for
+ * a stream that reads from a loop.
+ */
 const MAX_DEPTH = 16;
 
 /** The stack depth that is enough to find a loop that reads through two generators. */
@@ -15,10 +19,16 @@ const GENERATOR_DEPTH = 5;
 /** Matches the modules of Node.js that convert an iterable into a stream. */
 const STREAMS = /^node:internal\/(?:streams\/(?:from|pipeline|readable)|webstreams\/)/;
 
-/** Matches the functions in Node's stream modules that fill a stream's buffer. The other functions in those modules only pass items or a whole source to the application, and do not read ahead. */
+/**
+ * Matches the functions in Node's stream modules that fill a stream's buffer. The other functions in those modules only
+ * pass items or a whole source to the application, and do not read ahead.
+ */
 const FILLERS = /^(?:next|pumpTo|read$|pullAlgorithm)|CallPullIfNeeded$/;
 
-/** Matches the Node.js internals that only forward a call. Event loop frames may lie between a function and the functions that await it. */
+/**
+ * Matches the Node.js internals that only forward a call. Event loop frames may lie between a function and the
+ * functions that await it.
+ */
 const PASSAGES = /^node:internal\/(?:process\/|timers|webstreams\/util)/;
 
 type AnyFunction = (...args: never[]) => unknown;
@@ -32,22 +42,25 @@ interface Caller {
 }
 
 /**
- * Returns the functions that have called `callee` or await its caller, nearest first. Each is identified by the file, line and column where it begins. The list
- * is empty in runtimes without V8's stack traces.
+ * Returns the functions that have called `callee` or await its caller, nearest first. Each is identified by the file,
+ * line and column where it begins. The list is empty in runtimes without V8's stack traces.
  */
 export function callersOf(callee: AnyFunction): string[] {
   return stackOf(callee, MAX_DEPTH).map(({ place }) => place);
 }
 
 /**
- * Returns the function that has called `callee`, in the format of `callersOf`. If the caller is a generator, the result also has the functions that read from the generator.
+ * Returns the function that has called `callee`, in the format of `callersOf`. If the caller is a generator, the result
+ * also has the functions that read from the generator.
  *
- * The reader must not be a stream or `Array.fromAsync`, not even through generators. This is checked only if `streamAdvice` is set.
+ * The reader must not be a stream or `Array.fromAsync`, not even through generators. This is checked only if
+ * `streamAdvice` is set.
  *
  * @throws StateError with the message `streamAdvice`, if the check fails.
  */
 export function readerOf(callee: AnyFunction, streamAdvice?: string): string[] {
-  // Capture only a short trace if possible: the kafkajs adapter begins a loop for each batch, and long traces would slow it down.
+  // Capture only a short trace if possible: the kafkajs adapter begins a loop for each batch, and long traces would
+  // slow it down.
   const stack = stackOf(callee, streamAdvice === undefined ? GENERATOR_DEPTH : MAX_DEPTH);
   const collector = streamAdvice === undefined ? undefined : collectorIn(stack);
   if (collector !== undefined)
@@ -59,7 +72,10 @@ export function readerOf(callee: AnyFunction, streamAdvice?: string): string[] {
   return stack.filter(({ file }, i) => i <= last && file !== '').map(({ place }) => place);
 }
 
-/** Returns the name of the caller that collects items without processing them, such as a stream. Returns undefined if there is none. */
+/**
+ * Returns the name of the caller that collects items without processing them, such as a stream. Returns undefined if
+ * there is none.
+ */
 function collectorIn(stack: readonly Caller[]): string | undefined {
   for (const [depth, { file, name }] of stack.entries()) {
     if (file === '' && name === 'fromAsync') return 'Array.fromAsync';

@@ -1,7 +1,8 @@
 import { ConfigError } from '@skarab/base';
 
 /**
- * Checks that an argument is an integer in range. Call it as soon as the application passes the argument. The value is used later in the background, where no caller could receive an error.
+ * Checks that an argument is an integer in range. Call it as soon as the application passes the argument. The value is
+ * used later in the background, where no caller could receive an error.
  *
  * @throws ConfigError
  */

@@ -75,7 +75,8 @@ export class Commits {
   /**
    * Commits the finished records of these partitions, unless they have been committed.
    *
-   * Code path: client-consume, step 8 — collects the offsets of done records: periodically, before a revocation, on close, or for `commit`.
+   * Code path: client-consume, step 8 — collects the offsets of done records: periodically, before a revocation, on
+   * close, or for `commit`.
    *
    * @throws ClientError
    */
@@ -88,7 +89,8 @@ export class Commits {
   }
 
   /**
-   * Commits the offsets. `reader` is given if the offsets come from a record or a batch. It identifies the period of partition ownership in which the record or batch was read.
+   * Commits the offsets. `reader` is given if the offsets come from a record or a batch. It identifies the period of
+   * partition ownership in which the record or batch was read.
    *
    * @throws ClientError
    */

@@ -1,5 +1,6 @@
 /**
- * Drives the state machines of a consumer: calls `step` after every change and when its timer is due, and sends their requests.
+ * Drives the state machines of a consumer: calls `step` after every change and when its timer is due, and sends their
+ * requests.
  *
  * All changes in one turn of the event loop lead to one step at its end.
  */
@@ -16,7 +17,10 @@ export class ConsumeLoop {
   readonly #contactTimeoutMs: number;
   /** Runs one step. Returns the time for the next one, or Infinity if only an event can cause more work. */
   readonly #step: (nowMs: number) => number;
-  /** Whether a coordinator or a leader has ever responded. Before the first response, a failure suggests wrong settings. Afterwards, it counts as an outage. */
+  /**
+   * Whether a coordinator or a leader has ever responded. Before the first response, a failure suggests wrong settings.
+   * Afterwards, it counts as an outage.
+   */
   hasContact = false;
   /** When the wait for the first response began. `#failure` is the latest error. */
   #startedMs: number | undefined;
@@ -34,7 +38,10 @@ export class ConsumeLoop {
     this.#step = step;
   }
 
-  /** @throws ClientError if no coordinator or leader has ever responded and the contact timeout has passed. The timeout then restarts for the next loop. */
+  /**
+   * @throws ClientError if no coordinator or leader has ever responded and the contact timeout has passed. The timeout
+   * then restarts for the next loop.
+   */
   checkContact(): void {
     const nowMs = this.#context.clock.monotonicMs();
     this.#startedMs ??= nowMs;
@@ -109,7 +116,10 @@ export class ConsumeLoop {
     this.#arm(this.#step(nowMs), nowMs);
   }
 
-  /** Sets the timer for the next step. A running timer is replaced only by an earlier deadline. A timer that fires too early is harmless, because the step then finds nothing to do. */
+  /**
+   * Sets the timer for the next step. A running timer is replaced only by an earlier deadline. A timer that fires too
+   * early is harmless, because the step then finds nothing to do.
+   */
   #arm(atMs: number, nowMs: number): void {
     if (atMs >= this.#timerAtMs || this.#isClosed) return;
     this.#timer?.cancel();

@@ -9,7 +9,10 @@ import type { RecordSupply } from './record-supply.ts';
 
 /** Consecutive records of one partition, as `Consumer.batches` returns them. A batch contains at least one record. */
 export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<ConsumerRecord<Key, Value>> {
-  /** The records. The array belongs to the application: removing or sorting its elements does not change which records are committed or delivered again. */
+  /**
+   * The records. The array belongs to the application: removing or sorting its elements does not change which records
+   * are committed or delivered again.
+   */
   readonly records: readonly ConsumerRecord<Key, Value>[];
   readonly #records: readonly ConsumerRecord<Key, Value>[];
   readonly #supply: RecordSupply;
@@ -28,10 +31,11 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
   }
 
   /**
-   * Marks the records up to and including this offset as done, before the whole batch is done. They can then be committed. If the loop ends with `break` or an
-   * error, only the remaining records are returned again.
+   * Marks the records up to and including this offset as done, before the whole batch is done. They can then be
+   * committed. If the loop ends with `break` or an error, only the remaining records are returned again.
    *
-   * @throws StateError if the loop has already left the batch and given these records back. ConfigError unless `offset` is an integer.
+   * @throws StateError if the loop has already left the batch and given these records back. ConfigError unless `offset`
+   * is an integer.
    */
   markDone(offset: number): void {
     checkInteger('offset', offset);

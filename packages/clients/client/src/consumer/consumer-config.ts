@@ -22,16 +22,27 @@ export type PartitionsListener = (partitions: readonly TopicPartition[]) => void
 
 /** The callbacks through which a consumer reports rebalances and stalls. */
 export interface ConsumerEvents {
-  /** Called with the partitions that the consumer has gained. The callback may `seek` in these partitions before their first record is delivered. The list is empty if a rebalance brings no new partitions, even if it is the member's first rebalance. */
+  /**
+   * Called with the partitions that the consumer has gained. The callback may `seek` in these partitions before their
+   * first record is delivered. The list is empty if a rebalance brings no new partitions, even if it is the member's
+   * first rebalance.
+   */
   readonly onAssigned?: PartitionsListener | undefined;
-  /** Called before partitions go to other members. With `autoCommit`, their finished records have already been committed. */
+  /**
+   * Called before partitions go to other members. With `autoCommit`, their finished records have already been
+   * committed.
+   */
   readonly onRevoked?: PartitionsListener | undefined;
-  /** Called when partitions already belong to other members, because the group has removed this member. Their offsets can no longer be committed. */
+  /**
+   * Called when partitions already belong to other members, because the group has removed this member. Their offsets
+   * can no longer be committed.
+   */
   readonly onLost?: PartitionsListener | undefined;
   /** Called once per stall, when the application, the heartbeats or the fetches have stopped making progress. */
   readonly onStalled?: ((stall: Stall) => void) | undefined;
   /**
-   * Called when the consumer has skipped offsets that contain no record for the application. The callback must not call the consumer, except to read its state.
+   * Called when the consumer has skipped offsets that contain no record for the application. The callback must not call
+   * the consumer, except to read its state.
    * @internal
    */
   readonly onSkipped?: ((skipped: SkippedOffsets) => void) | undefined;
@@ -71,7 +82,10 @@ export interface ConsumerConfig {
   readonly fetcher: FetcherSettings;
   readonly events: ConsumerEvents;
   readonly topics: Topics;
-  /** The first group protocol to try. If it is `consumer` and the group cannot use that protocol, the consumer falls back to `classic`. */
+  /**
+   * The first group protocol to try. If it is `consumer` and the group cannot use that protocol, the consumer falls
+   * back to `classic`.
+   */
   readonly firstProtocol: 'consumer' | 'classic';
   readonly key: Deserializer<unknown>;
   readonly value: Deserializer<unknown>;
@@ -81,7 +95,8 @@ export interface ConsumerConfig {
 const asItIs: Deserializer<Uint8Array> = { deserialize: (bytes) => bytes };
 
 /**
- * Validates the options and derives the settings of the consumer's components. `options` may include connection settings.
+ * Validates the options and derives the settings of the consumer's components. `options` may include connection
+ * settings.
  *
  * @throws ConfigError
  */
@@ -110,7 +125,10 @@ export function consumerConfig(
   };
 }
 
-/** Returns the group protocol to try first. With the protocol `auto`, this depends on `partitionAssignmentStrategy`. If that setting is given, the consumer starts with the classic protocol, because only the classic protocol uses it. */
+/**
+ * Returns the group protocol to try first. With the protocol `auto`, this depends on `partitionAssignmentStrategy`. If
+ * that setting is given, the consumer starts with the classic protocol, because only the classic protocol uses it.
+ */
 function firstProtocolOf(
   { groupProtocol }: ConsumerSettings,
   options: Readonly<Record<string, unknown>>,
@@ -139,7 +157,8 @@ export function topicNames(topics: string | readonly string[]): string[] {
 }
 
 /**
- * Rejects an invalid topic name. In plain JavaScript it may be undefined, for example from an environment variable that is not set.
+ * Rejects an invalid topic name. In plain JavaScript it may be undefined, for example from an environment variable that
+ * is not set.
  *
  * @throws ConfigError
  */

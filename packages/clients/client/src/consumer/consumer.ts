@@ -36,8 +36,8 @@ const CLOSE_TIMEOUT_MS = 30_000;
 /**
  * Reads records, alone or as a member of a group. Create an instance with `Kafka.consumer()`.
  *
- * Asking for the next record marks the previous one as done, and only done records are committed. Heartbeats, fetches, commits and rebalances run in the
- * background.
+ * Asking for the next record marks the previous one as done, and only done records are committed. Heartbeats, fetches,
+ * commits and rebalances run in the background.
  *
  * @example
  * const consumer = kafka.consumer({ groupId: 'billing', topics: 'orders', value: json<Order>() });
@@ -62,7 +62,8 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Iterates over the records, one at a time. `break` and errors leave the current record undone: it is returned again by the next loop.
+   * Iterates over the records, one at a time. `break` and errors leave the current record undone: it is returned again
+   * by the next loop.
    *
    * @throws StateError if a Node.js stream calls this while commits are automatic, because streams read ahead.
    */
@@ -71,16 +72,20 @@ export class Consumer<Key = Buffer, Value = Buffer>
     return new RecordIterator(this.#supply, this.#config.settings.maxPollRecords, callers);
   }
 
-  /** Iterates over batches of up to `maxPollRecords` records. Asking for the next batch marks all records of the previous batch as done. This does not happen if the previous batch's `isCurrent` was false. */
+  /**
+   * Iterates over batches of up to `maxPollRecords` records. Asking for the next batch marks all records of the
+   * previous batch as done. This does not happen if the previous batch's `isCurrent` was false.
+   */
   batches(): AsyncGenerator<ConsumerBatch<Key, Value>, void, undefined> {
     return new BatchIterator(this.#supply, this.#config.settings.maxPollRecords, readerOf(Consumer.prototype.batches));
   }
 
   /**
-   * Calls `handler` for each record, several at a time, and keeps the order within each partition or key. Resolves when `signal` aborts or the consumer is
-   * closed.
+   * Calls `handler` for each record, several at a time, and keeps the order within each partition or key. Resolves when
+   * `signal` aborts or the consumer is closed.
    *
-   * @throws the first error that `handler` throws, once the other calls in progress have ended. The next loop gets the unfinished records again.
+   * @throws the first error that `handler` throws, once the other calls in progress have ended. The next loop gets the
+   * unfinished records again.
    */
   async forEach(handler: (record: ConsumerRecord<Key, Value>) => unknown, options: HandlerOptions = {}): Promise<void> {
     checkHandler(handler);
@@ -107,7 +112,10 @@ export class Consumer<Key = Buffer, Value = Buffer>
     this.#supply.subscribe(topicsOf(topics));
   }
 
-  /** Reads exactly these partitions, without a group's assignment. Partitions that were assigned before keep their positions. */
+  /**
+   * Reads exactly these partitions, without a group's assignment. Partitions that were assigned before keep their
+   * positions.
+   */
   assign(partitions: readonly (TopicPartition & { readonly offset?: number })[]): void {
     for (const { topic, partition, offset = 0 } of partitions) {
       checkTopic(topic);
@@ -127,13 +135,15 @@ export class Consumer<Key = Buffer, Value = Buffer>
   /**
    * Moves the position in the given partitions, or in all. After the call, no record from the old position is returned.
    *
-   * @throws ClientError if the offset is not found in time, although the consumer keeps looking for it. StateError if the consumer does not have the partitions, as with a group member before its first loop.
+   * @throws ClientError if the offset is not found in time, although the consumer keeps looking for it. StateError if
+   * the consumer does not have the partitions, as with a group member before its first loop.
    */
   async seek(place: SeekTarget, partitions?: readonly TopicPartition[], limits?: CallLimits): Promise<void> {
     if (typeof place === 'number') checkInteger('offset', place);
     else timestampOf(place);
     const chosen = this.#chosen(partitions);
-    // Having no partitions is an error, except inside a rebalance listener, because a rebalance may leave a member without partitions.
+    // Having no partitions is an error, except inside a rebalance listener, because a rebalance may leave a member
+    // without partitions.
     if (partitions === undefined && chosen.length === 0 && !this.#supply.listeners.isCaller)
       throw new StateError('the consumer has no partitions to seek in: call seek() in onAssigned, or after assign()');
     if (typeof place === 'number') {
@@ -143,9 +153,11 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Stops returning records of these partitions until they are resumed or revoked. The consumer stays a member of its group.
+   * Stops returning records of these partitions until they are resumed or revoked. The consumer stays a member of its
+   * group.
    *
-   * Without an argument, the call pauses all partitions. Partitions that are assigned later are then paused too, until the next `resume`.
+   * Without an argument, the call pauses all partitions. Partitions that are assigned later are then paused too, until
+   * the next `resume`.
    */
   pause(partitions?: readonly TopicPartition[]): void {
     for (const partition of this.#chosen(partitions)) partition.isPaused = true;
@@ -169,7 +181,8 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Looks up offsets without moving the position. You can ask for the offsets at a time, or for the start or the end of the log. By default, it looks in all assigned partitions.
+   * Looks up offsets without moving the position. You can ask for the offsets at a time, or for the start or the end of
+   * the log. By default, it looks in all assigned partitions.
    *
    * @throws ClientError
    */
@@ -218,7 +231,10 @@ export class Consumer<Key = Buffer, Value = Buffer>
     await commits.commit(what, time);
   }
 
-  /** The current group membership, for offsets that a transaction commits. Prefer a batch's `group`, which is the membership when the batch was read. */
+  /**
+   * The current group membership, for offsets that a transaction commits. Prefer a batch's `group`, which is the
+   * membership when the batch was read.
+   */
   get groupMetadata(): GroupMetadata | undefined {
     return this.#supply.subscription.groupMetadata;
   }
@@ -258,7 +274,8 @@ export class Consumer<Key = Buffer, Value = Buffer>
    * 2. Commits the done records, if `autoCommit` is on.
    * 3. Leaves the group and closes the connections.
    *
-   * If a loop or handler calls `close`, the consumer does not wait for its current record. That record is delivered again.
+   * If a loop or handler calls `close`, the consumer does not wait for its current record. That record is delivered
+   * again.
    *
    * Further calls wait for the first call. `timeoutMs` defaults to 30 seconds.
    */
@@ -304,7 +321,8 @@ function checkOffsets(offsets: readonly OffsetToCommit[]): void {
   if (!Array.isArray(offsets))
     throw new ConfigError('offsets', null, '', 'commit() takes a record, a batch, or an array of offsets');
   for (const one of offsets) {
-    // Reject a record in the list of offsets. A record also has a field `offset`, but its value is one less than the offset to commit.
+    // Reject a record in the list of offsets. A record also has a field `offset`, but its value is one less than the
+    // offset to commit.
     if (one instanceof ConsumerRecord)
       throw new ConfigError('offsets', null, '', 'commit() takes no array of records: pass the `next` of each');
     const { topic, partition, offset } = one;

@@ -1,7 +1,8 @@
 /**
  * Commits and fetches the offsets of a group.
  *
- * Commits that are made together share a request. Only one request is in flight at a time, so a retried commit never replaces a later one.
+ * Commits that are made together share a request. Only one request is in flight at a time, so a retried commit never
+ * replaces a later one.
  * Source: org.apache.kafka.clients.consumer.internals.CommitRequestManager.
  */
 import { TransportError, type Uuid, ZERO_UUID } from '@skarab/base';
@@ -27,9 +28,15 @@ import type { Lifetime } from '../core/consumer/lifetime.ts';
 import type { OffsetToCommit } from '../producer/transaction.ts';
 
 export interface OwnedOffset extends OffsetToCommit {
-  /** The period in which this consumer owns the partition. It ends when the consumer loses the partition, and a later assignment does not revive it. Undefined if the consumer did not have the partition. */
+  /**
+   * The period in which this consumer owns the partition. It ends when the consumer loses the partition, and a later
+   * assignment does not revive it. Undefined if the consumer did not have the partition.
+   */
   readonly lifetime: Lifetime | undefined;
-  /** The ID of the topic that was read, so that the offset is not committed to a recreated topic of the same name. `ZERO_UUID` matches any topic. */
+  /**
+   * The ID of the topic that was read, so that the offset is not committed to a recreated topic of the same name.
+   * `ZERO_UUID` matches any topic.
+   */
   readonly topicId: Uuid;
 }
 
@@ -59,7 +66,10 @@ const STALE_IDENTITY: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.REBALANCE_IN_PROGRESS,
 ]);
 
-/** The errors after which fetching offsets is retried. A removed member may fetch again once it has rejoined, but must not retry its commits. */
+/**
+ * The errors after which fetching offsets is retried. A removed member may fetch again once it has rejoined, but must
+ * not retry its commits.
+ */
 const STALE_READER: ReadonlySet<ErrorCode> = new Set([...STALE_IDENTITY, ErrorCode.UNKNOWN_MEMBER_ID]);
 
 export class GroupOffsets {
@@ -86,10 +96,12 @@ export class GroupOffsets {
   }
 
   /**
-   * Commits the offsets. An automatic commit does not retry partitions that the broker does not know: they were deleted, and a rebalance may be waiting.
+   * Commits the offsets. An automatic commit does not retry partitions that the broker does not know: they were
+   * deleted, and a rebalance may be waiting.
    *
    * @throws ClientError
-   * @throws the signal's abort reason. PARTITION_LOST if other members now own some of the partitions. After TIMEOUT, the offsets may still be committed, but never after later commits.
+   * @throws the signal's abort reason. PARTITION_LOST if other members now own some of the partitions. After TIMEOUT,
+   * the offsets may still be committed, but never after later commits.
    */
   async commit(offsets: readonly OwnedOffset[], limits: CallTime, isAutomatic = false): Promise<void> {
     if (offsets.length === 0) return;
@@ -120,7 +132,10 @@ export class GroupOffsets {
     );
   }
 
-  /** Code path: client-consume, step 9 — merges the pending commits into one OffsetCommit request, without partitions that were lost. */
+  /**
+   * Code path: client-consume, step 9 — merges the pending commits into one OffsetCommit request, without partitions
+   * that were lost.
+   */
   async #commitPending(): Promise<void> {
     this.#isCommitting = true;
     // Wait for a microtask, so that commits made by the same synchronous code share the request.
@@ -213,7 +228,10 @@ export class GroupOffsets {
     );
   }
 
-  /** Throws the most serious error among `codes`, if there is one. `epoch` is the member epoch that was sent in the request. The errors in `stale` are thrown as retriable, because a retry with a newer member epoch resolves them. */
+  /**
+   * Throws the most serious error among `codes`, if there is one. `epoch` is the member epoch that was sent in the
+   * request. The errors in `stale` are thrown as retriable, because a retry with a newer member epoch resolves them.
+   */
   #throwFirst(codes: readonly ErrorCode[], epoch: number, stale: ReadonlySet<ErrorCode>): void {
     const code = codes.find((one) => one !== ErrorCode.NONE && !isRetriable(one)) ?? codes.find((one) => one !== 0);
     if (code === undefined) return;

@@ -55,7 +55,10 @@ export class HandlerPool {
     this.#order = order;
   }
 
-  /** Handles records until the consumer stops or the handler fails. `max` is the largest number of records in a delivery. */
+  /**
+   * Handles records until the consumer stops or the handler fails. `max` is the largest number of records in a
+   * delivery.
+   */
   async run(max: number): Promise<void> {
     if (this.#concurrency !== Number.POSITIVE_INFINITY) checkInteger('concurrency', this.#concurrency, 1);
     if (!['partition', 'key', 'none'].includes(this.#order))
@@ -122,7 +125,8 @@ export class HandlerPool {
         await this.#handler(delivery.records[index]!);
         finished[index] = true;
         while (finished[delivery.done] === true) delivery.done++;
-        // Tell the stall detection that the handler has made progress, even if an earlier record is still waiting for its lane to start.
+        // Tell the stall detection that the handler has made progress, even if an earlier record is still waiting for
+        // its lane to start.
         delivery.checkedDone = -1;
       } catch (cause) {
         // A handler that was aborted by `record.signal` has not failed: another member gets the record.

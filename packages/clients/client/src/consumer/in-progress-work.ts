@@ -1,4 +1,7 @@
-/** Tracks the loops and handlers that are working on a record, so that a closing consumer can wait for them. The consumer does not wait for a loop or handler that has itself called `close`. */
+/**
+ * Tracks the loops and handlers that are working on a record, so that a closing consumer can wait for them. The
+ * consumer does not wait for a loop or handler that has itself called `close`.
+ */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Clock } from '@skarab/base';
 
@@ -33,14 +36,20 @@ export class InProgressWork {
     if (this.#busy.size === 0) this.#onIdle?.();
   }
 
-  /** Stops waiting for the workers that are themselves waiting for `close`, because they cannot finish their records until it resolves. */
+  /**
+   * Stops waiting for the workers that are themselves waiting for `close`, because they cannot finish their records
+   * until it resolves.
+   */
   exempt(callers: readonly string[]): void {
     const handler = handlers.getStore();
     for (const worker of this.#busy)
       if (worker === handler || worker.callers?.some((caller) => callers.includes(caller))) this.end(worker);
   }
 
-  /** Resolves when no worker is busy. It resolves earlier if the consumer must start leaving, so that it is closed within `timeoutMs`. Call it only once. */
+  /**
+   * Resolves when no worker is busy. It resolves earlier if the consumer must start leaving, so that it is closed
+   * within `timeoutMs`. Call it only once.
+   */
   async finished(clock: Clock, timeoutMs: number): Promise<void> {
     if (this.#busy.size === 0) return;
     const { promise, resolve } = Promise.withResolvers<void>();

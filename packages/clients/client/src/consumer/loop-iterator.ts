@@ -1,7 +1,9 @@
 /**
- * The base of the consumers' iterators. An iterator starts as `new`. It then alternates between `waiting` for an item and `holding` an item, until it is `ended`.
+ * The base of the consumers' iterators. An iterator starts as `new`. It then alternates between `waiting` for an item
+ * and `holding` an item, until it is `ended`.
  *
- * Asking for the next item marks the previous item as done. After `break` or an error, the item stays undone and is delivered again.
+ * Asking for the next item marks the previous item as done. After `break` or an error, the item stays undone and is
+ * delivered again.
  *
  * This is not a generator, because a generator's `return` would be queued behind a `next` that is waiting for records.
  */
@@ -16,7 +18,10 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
   readonly #streamAdvice: string | undefined;
   #state: 'new' | 'waiting' | 'holding' | 'ended' = 'new';
 
-  /** `streamAdvice` says what to do instead of reading with a stream; undefined if streams are safe. `callers` are the functions that have created the iterator. */
+  /**
+   * `streamAdvice` says what to do instead of reading with a stream; undefined if streams are safe. `callers` are the
+   * functions that have created the iterator.
+   */
   constructor(streamAdvice: string | undefined, callers: readonly string[]) {
     this.worker = { isOver: false, callers };
     this.#streamAdvice = streamAdvice;
@@ -25,13 +30,15 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
   /** @throws StateError if the iterator has ended, and for code that reads ahead. */
   [Symbol.asyncIterator](): this {
     if (this.#state === 'ended') throw new StateError('this iterator has ended: get a new one for each loop');
-    // Record the callers again, because the loop may run in a different function than the one that created the iterator.
+    // Record the callers again, because the loop may run in a different function than the one that created the
+    // iterator.
     this.worker.callers = readerOf(this[Symbol.asyncIterator], this.#streamAdvice);
     return this;
   }
 
   /**
-   * Code path: client-consume, step 7 — hands the record to the application's loop, and marks it as done when the loop asks for the next one.
+   * Code path: client-consume, step 7 — hands the record to the application's loop, and marks it as done when the loop
+   * asks for the next one.
    *
    * @throws ClientError
    * @throws StateError while the last call has not settled, and if the consumer was closed before the first call.

@@ -8,7 +8,9 @@ import type { GroupMember, Rebalance } from '../core/consumer/group-member.ts';
 import { Membership, type MembershipDependencies } from './membership.ts';
 import { PartitionListeners } from './partition-listeners.ts';
 
-/** Closes a consumer, which the group removes while `slow` waits. Returns the events and what is left of the assignment. */
+/**
+ * Closes a consumer, which the group removes while `slow` waits. Returns the events and what is left of the assignment.
+ */
 async function loseWhileClosing(slow: 'commit' | 'onRevoked'): Promise<[events: string[], assigned: number]> {
   const assignment = new Assignment();
   assignment.add(new AssignedPartition({ topic: 'orders', partition: 0 } as AssignedPartition['source']));

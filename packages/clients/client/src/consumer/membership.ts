@@ -40,7 +40,10 @@ export class Membership {
   #current: Rebalance | undefined;
   /** Partitions whose `onRevoked` is running. */
   readonly #returning = new Set<AssignedPartition>();
-  /** Set as soon as the consumer starts to leave. It then takes no new partitions, but still sends the requests that the group is waiting for. */
+  /**
+   * Set as soon as the consumer starts to leave. It then takes no new partitions, but still sends the requests that the
+   * group is waiting for.
+   */
   #isLeaving = false;
   #hasLeft = false;
   /** Resolves once the last request to join the group has its response. */
@@ -88,7 +91,10 @@ export class Membership {
     if (call !== undefined) await this.#send({ ...call, timeoutMs: LEAVE_TIMEOUT_MS });
   }
 
-  /** Waits for the member ID that the coordinator gives a new member. The member needs this ID to leave the group. If the member did not leave, the coordinator would keep the whole group waiting for it. */
+  /**
+   * Waits for the member ID that the coordinator gives a new member. The member needs this ID to leave the group. If
+   * the member did not leave, the coordinator would keep the whole group waiting for it.
+   */
   async #identified(): Promise<void> {
     const timeout = Promise.withResolvers<void>();
     const timer = this.#deps.context.clock.after(LEAVE_TIMEOUT_MS, timeout.resolve);
@@ -118,7 +124,8 @@ export class Membership {
     const leaving = [...assignment].filter((partition) => !wanted.has(nameOf(partition)));
     if (!rebalance.isLost) await this.#finishRecords(leaving, rebalance);
 
-    // Check that the rebalance is still current, because the group may have removed this member while the member waited for the application.
+    // Check that the rebalance is still current, because the group may have removed this member while the member waited
+    // for the application.
     const isCurrent = this.member.rebalance === rebalance && this.#accepts(rebalance);
 
     if (isCurrent) {
@@ -160,7 +167,8 @@ export class Membership {
     const { assignment, commit } = this.#deps;
     for (const partition of partitions) partition.isSuspended = true;
     if (isLost) {
-      // A closing consumer may be removed from the group while `onRevoked` is running. Don't report those partitions a second time as lost.
+      // A closing consumer may be removed from the group while `onRevoked` is running. Don't report those partitions a
+      // second time as lost.
       const lost = partitions.filter((partition) => !this.#returning.has(partition));
       for (const partition of lost) assignment.remove(partition);
       if (lost.length > 0) await this.#notify('lost', lost);

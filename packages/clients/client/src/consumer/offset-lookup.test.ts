@@ -8,7 +8,10 @@ import { OffsetLookup } from './offset-lookup.ts';
 
 const OLD_RECORDS = 7;
 
-/** Returns where a recent time is found in a partition of old records, to which a new one is appended after this many requests. */
+/**
+ * Returns where a recent time is found in a partition of old records, to which a new one is appended after this many
+ * requests.
+ */
 async function offsetFound(appendedAfter: number): Promise<number | undefined> {
   let requests = 0;
   const sendUrgent = async (_nodeId: number, _api: unknown, { topics }: ListOffsetsRequest): Promise<object> => {

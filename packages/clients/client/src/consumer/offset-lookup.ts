@@ -32,9 +32,11 @@ export class OffsetLookup {
   }
 
   /**
-   * Returns the offset of the first record at or after `timestamp` in each partition, keyed by `nameOf`. A partition without such a record gets its end offset. The timestamp -1 means the end, and -2 means the start.
+   * Returns the offset of the first record at or after `timestamp` in each partition, keyed by `nameOf`. A partition
+   * without such a record gets its end offset. The timestamp -1 means the end, and -2 means the start.
    *
-   * `onFound` is called as soon as a partition's offset is known, because other partitions may lack a leader for a long time.
+   * `onFound` is called as soon as a partition's offset is known, because other partitions may lack a leader for a long
+   * time.
    *
    * @throws ClientError, after `timeoutMs` if it is retriable.
    * @throws the signal's abort reason.
@@ -77,7 +79,8 @@ export class OffsetLookup {
     const targets = await Promise.allSettled(
       partitions.map(async (partition) => ({
         partition,
-        // Don't wait for a leader here. The next attempt looks for it again, and a timeout can then report why this attempt failed.
+        // Don't wait for a leader here. The next attempt looks for it again, and a timeout can then report why this
+        // attempt failed.
         leader: await cluster.leaderOf(partition.topic, partition.partition, 0),
       })),
     );
@@ -102,7 +105,8 @@ export class OffsetLookup {
     timestamp: number,
     onFound: (partition: Partition, position: Position) => void,
   ): Promise<void> {
-    // Look up the end offsets before the timestamps. The end offset is the result if no record is recent enough. In the opposite order, records that are written between the two requests would be skipped.
+    // Look up the end offsets before the timestamps. The end offset is the result if no record is recent enough. In the
+    // opposite order, records that are written between the two requests would be skipped.
     const ends = await this.#list(nodeId, targets, timestamp < 0 ? timestamp : LATEST);
     const asked = [...ends.positions.keys()];
     const found = timestamp < 0 || asked.length === 0 ? ends : await this.#list(nodeId, asked, timestamp);
@@ -112,7 +116,10 @@ export class OffsetLookup {
     if (failure !== undefined) throw failure;
   }
 
-  /** Returns the broker's offsets, which are -1 where no record is recent enough, and the error of a partition that failed. */
+  /**
+   * Returns the broker's offsets, which are -1 where no record is recent enough, and the error of a partition that
+   * failed.
+   */
   async #list<Partition extends TopicPartition>(
     nodeId: number,
     targets: readonly Target<Partition>[],

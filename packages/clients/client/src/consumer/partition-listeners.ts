@@ -46,7 +46,10 @@ export class PartitionListeners {
     return call.promise;
   }
 
-  /** Stops waiting for the listener that has called the current code. `close` uses this. Otherwise, a listener that closes its consumer would wait for itself. */
+  /**
+   * Stops waiting for the listener that has called the current code. `close` uses this. Otherwise, a listener that
+   * closes its consumer would wait for itself.
+   */
   exemptCaller(): void {
     if (this.isCaller) current.getStore()!.resolve();
   }

@@ -1,4 +1,7 @@
-/** Runs the consumer's `Fetcher` for a caller that seeks and takes the records itself. It has no group, and never resets a position. */
+/**
+ * Runs the consumer's `Fetcher` for a caller that seeks and takes the records itself. It has no group, and never resets
+ * a position.
+ */
 import type { Uuid } from '@skarab/base';
 import type { CallLimits } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
@@ -47,7 +50,10 @@ export class PartitionReader {
     this.#fetcher = new Fetcher(fetcher, context.cluster.metadata, this.assignment, context.random, events);
   }
 
-  /** Starts reading a partition at an offset. If you pass the topic ID that belongs to the offset, the reader notices when the topic has been recreated. */
+  /**
+   * Starts reading a partition at an offset. If you pass the topic ID that belongs to the offset, the reader notices
+   * when the topic has been recreated.
+   */
   seek({ topic, partition }: TopicPartition, offset: number, topicId?: Uuid): AssignedPartition {
     const context = { topic, isKey: false };
     const source = { topic, partition, key: bytes, value: bytes, keyContext: context, valueContext: context };

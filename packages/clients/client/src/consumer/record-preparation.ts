@@ -1,7 +1,9 @@
 import type { AnyRecord } from '../core/consumer/assigned-partition.ts';
 import type { RecordSource } from '../core/consumer/consumer-record.ts';
 
-/** Lets the deserializers load what they need for the records of a partition; undefined if there is nothing to wait for. */
+/**
+ * Lets the deserializers load what they need for the records of a partition; undefined if there is nothing to wait for.
+ */
 export function prepare(
   records: readonly AnyRecord[],
   { key, value, keyContext, valueContext }: RecordSource,
@@ -18,7 +20,8 @@ export function prepare(
       if (forValue !== undefined) promises.push(forValue);
     }
   } catch (error) {
-    // Return the error as a rejected promise instead of throwing it, because the promises collected so far may reject too and need a handler.
+    // Return the error as a rejected promise instead of throwing it, because the promises collected so far may reject
+    // too and need a handler.
     promises.push(Promise.reject(error));
   }
 

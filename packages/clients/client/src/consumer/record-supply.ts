@@ -30,7 +30,9 @@ import { prepare } from './record-preparation.ts';
 import { StartingPositions } from './starting-positions.ts';
 import { Subscription } from './subscription.ts';
 
-/** How long the application may work on fetched records before heartbeats and responses get a turn of the event loop. */
+/**
+ * How long the application may work on fetched records before heartbeats and responses get a turn of the event loop.
+ */
 const SLICE_MS = 20;
 
 export class RecordSupply {
@@ -101,7 +103,8 @@ export class RecordSupply {
       timeoutMs,
       onError: (partition, error) => this.#onPositionError(partition, error),
       onFound: () => loop.schedule(),
-      // Commit a reset position soon. Otherwise, a consumer that crashes before its first commit would skip the records that have arrived meanwhile.
+      // Commit a reset position soon. Otherwise, a consumer that crashes before its first commit would skip the records
+      // that have arrived meanwhile.
       onReset: () => this.commits.commitSoon(),
     });
 
@@ -114,7 +117,10 @@ export class RecordSupply {
     });
   }
 
-  /** The advice for an application that reads this consumer with a stream. A stream reads ahead, so records would be committed before they are processed. Undefined if the consumer never commits automatically. */
+  /**
+   * The advice for an application that reads this consumer with a stream. A stream reads ahead, so records would be
+   * committed before they are processed. Undefined if the consumer never commits automatically.
+   */
   get streamAdvice(): string | undefined {
     if (!this.commits.isAutomatic) return undefined;
     return 'use forEach(), or a loop that awaits each write to the stream';
@@ -123,7 +129,8 @@ export class RecordSupply {
   /**
    * Call this when a loop begins.
    *
-   * @throws StateError once `close` has been called. After the consumer's signal has aborted, it does not throw, and loops simply end without records.
+   * @throws StateError once `close` has been called. After the consumer's signal has aborted, it does not throw, and
+   * loops simply end without records.
    */
   checkReadable(): void {
     if (this.#config.signal?.aborted !== true) this.lifecycle.checkOpen();
@@ -168,7 +175,8 @@ export class RecordSupply {
   /**
    * Resolves with the next records; undefined once the consumer stops or the worker is over.
    *
-   * Code path: client-consume, step 5 — waits for a partition with records, and lets the deserializers load their schemas.
+   * Code path: client-consume, step 5 — waits for a partition with records, and lets the deserializers load their
+   * schemas.
    *
    * @throws ClientError
    */
@@ -217,7 +225,8 @@ export class RecordSupply {
   /** Ends a delivery. Its records that are not done are handed out again. */
   finish(delivery: Delivery): void {
     this.assignment.finish(delivery);
-    // The consumer may have left its group because this delivery took too long. If another loop is already waiting for records, join the group again.
+    // The consumer may have left its group because this delivery took too long. If another loop is already waiting for
+    // records, join the group again.
     if (this.#waiting.length > 0 && !this.#isStopped) this.subscription.join();
     // A revocation, a fetch or another loop may be waiting for this delivery to end.
     this.#loop.schedule();
@@ -241,7 +250,10 @@ export class RecordSupply {
     this.wake();
   }
 
-  /** Waits for the records in progress, commits, leaves the group and closes the connections. `callers` are the functions awaiting this. */
+  /**
+   * Waits for the records in progress, commits, leaves the group and closes the connections. `callers` are the
+   * functions awaiting this.
+   */
   close(timeoutMs: number, callers: readonly string[]): Promise<void> {
     this.stop();
     this.inHand.exempt(callers);

@@ -15,7 +15,10 @@ export interface PositionSources {
   /** The group's committed offsets, or undefined if the consumer has no group. */
   readonly offsets: GroupOffsets | undefined;
   readonly lookup: OffsetLookup;
-  /** Returns the ListOffsets timestamp at which a partition without a committed offset starts. Returns undefined if a missing offset is an error. */
+  /**
+   * Returns the ListOffsets timestamp at which a partition without a committed offset starts. Returns undefined if a
+   * missing offset is an error.
+   */
   readonly resetTimestamp: () => number | undefined;
   readonly timeoutMs: number;
   /** Called when a lookup fails. Unless the callback marks the partition as failed, its position is looked up again. */
@@ -54,7 +57,9 @@ export class StartingPositions {
     for (const [from, those] of Map.groupBy(wanted, ({ start }) => start.from)) void this.#find(from, those);
   }
 
-  /** Code path: client-consume, step 2 — finds each position, from the committed offset or else by `autoOffsetReset`. */
+  /**
+   * Code path: client-consume, step 2 — finds each position, from the committed offset or else by `autoOffsetReset`.
+   */
   async #find(from: Start['from'], wanted: readonly Wanted[]): Promise<void> {
     for (const { start } of wanted) this.#inProgress.add(start);
     try {
@@ -78,7 +83,8 @@ export class StartingPositions {
       return lookup.find(partitions, from, {}, (partition, position) => {
         if (partition.start !== starts.get(partition)) return;
         partition.seek(position);
-        // After a restart, `earliest` would resolve to the same offset, but `latest` would resolve to a later offset and skip records. So only positions other than `earliest` must be committed soon.
+        // After a restart, `earliest` would resolve to the same offset, but `latest` would resolve to a later offset
+        // and skip records. So only positions other than `earliest` must be committed soon.
         if (from !== EARLIEST) onReset();
         onFound();
       });

@@ -1,4 +1,7 @@
-/** Manages the topics of a consumer and its membership in the group. It joins the group, falls back to the classic protocol if necessary, leaves, and joins again. */
+/**
+ * Manages the topics of a consumer and its membership in the group. It joins the group, falls back to the classic
+ * protocol if necessary, leaves, and joins again.
+ */
 
 import { ExponentialBackoff } from '@skarab/base';
 import type { CoordinatorChannel } from '@skarab/connections';
@@ -73,7 +76,8 @@ export class Subscription {
 
   setTopics(topics: Topics): void {
     this.#topics = topics;
-    // Only topics that are subscribed by name may be auto-created. Otherwise, a metadata request for a pattern's matches could recreate a deleted topic.
+    // Only topics that are subscribed by name may be auto-created. Otherwise, a metadata request for a pattern's
+    // matches could recreate a deleted topic.
     const mayCreate = this.#config.settings.allowAutoTopicCreation && areNames(topics);
     this.#deps.context.cluster.createsTopics = mayCreate;
     this.#membership?.member.subscribe(topics);

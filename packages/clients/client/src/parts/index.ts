@@ -1,4 +1,7 @@
-/** The consumer and producer internals from which `@skarab/streams` builds its own group member and loop. This entry point is not published. */
+/**
+ * The consumer and producer internals from which `@skarab/streams` builds its own group member and loop. This entry
+ * point is not published.
+ */
 export type { ClientContext } from '../cluster/client-context.ts';
 export { KeepAlive } from '../cluster/keep-alive.ts';
 export { ConsumeLoop } from '../consumer/consume-loop.ts';

@@ -6,7 +6,10 @@ interface Sends {
   readonly onAbort: () => void;
 }
 
-/** Rejects pending sends when their signals abort. All records with the same signal share one abort listener, because adding a listener to a signal scans its existing listeners. */
+/**
+ * Rejects pending sends when their signals abort. All records with the same signal share one abort listener, because
+ * adding a listener to a signal scans its existing listeners.
+ */
 export class AbortableSends {
   readonly #onAborted: () => void;
   readonly #sends = new Map<AbortSignal, Sends>();

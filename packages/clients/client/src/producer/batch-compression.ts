@@ -8,7 +8,10 @@ import type { ProducerBatch } from '../core/producer/producer-batch.ts';
 /** How much is compressed in one turn of the event loop. With gzip, this takes a few milliseconds. */
 const MAX_BYTES_PER_TURN = 128 * 1024;
 
-/** Compresses large batches in the background. Returns undefined if they are small enough for the request to be built immediately. */
+/**
+ * Compresses large batches in the background. Returns undefined if they are small enough for the request to be built
+ * immediately.
+ */
 export function compressBatches(
   batches: readonly { readonly batch: ProducerBatch }[],
   clock: Pick<Clock, 'soon'>,

@@ -1,4 +1,7 @@
-/** The deliveries of `Producer.sendTogether`. The records of one partition are tied together (`Delivery.isTied`), so that they stay in one batch. */
+/**
+ * The deliveries of `Producer.sendTogether`. The records of one partition are tied together (`Delivery.isTied`), so
+ * that they stay in one batch.
+ */
 import type { KafkaError } from '@skarab/base';
 import type { Delivery } from '../core/producer/producer-batch.ts';
 import type { ProducerRecord, WrittenRecords } from './producer-record.ts';

@@ -1,7 +1,8 @@
 /**
  * Runs the `Sender` core: sends its requests, wakes it up in time and notifies the callers of finished batches.
  *
- * All changes of one turn of the event loop lead to one step at its end, so that records that are written together are sent together.
+ * All changes of one turn of the event loop lead to one step at its end, so that records that are written together are
+ * sent together.
  */
 import type { KafkaError, Timer } from '@skarab/base';
 import type { ProduceResponse } from '@skarab/protocol';
@@ -15,7 +16,10 @@ import { compressBatches } from './batch-compression.ts';
 export interface ProduceLoopEvents {
   /** Called for each batch with its outcome. */
   onSettled(settled: SettledBatch): void;
-  /** Called at the start of each step, to append records that had to wait. Returns the earliest deadline of the records that still wait. */
+  /**
+   * Called at the start of each step, to append records that had to wait. Returns the earliest deadline of the records
+   * that still wait.
+   */
   beforeStep(nowMs: number): number;
   /** Returns whether callers wait for anything. */
   isBusy(): boolean;
@@ -23,7 +27,10 @@ export interface ProduceLoopEvents {
   needsIdentity(): void;
   /** Called after a metadata request. `error` is undefined if it succeeded. */
   onMetadata(error: KafkaError | undefined): void;
-  /** Called after the batches of a response were settled. Records that callers write in reaction are included in the next step. */
+  /**
+   * Called after the batches of a response were settled. Records that callers write in reaction are included in the
+   * next step.
+   */
   onResponded(): void;
   onStepped(): void;
 }
@@ -34,7 +41,10 @@ export class ProduceLoop {
   readonly #events: ProduceLoopEvents;
   readonly #telemetry: ProducerTelemetry;
   readonly #keepAlive: KeepAlive;
-  /** Keeps the requests to each broker in order while batches are being compressed. A broker's promise resolves when the latest request to that broker may be sent. */
+  /**
+   * Keeps the requests to each broker in order while batches are being compressed. A broker's promise resolves when the
+   * latest request to that broker may be sent.
+   */
   readonly #leaving = new Map<number, Promise<void>>();
   #isScheduled = false;
   #isRefreshing = false;
@@ -82,7 +92,9 @@ export class ProduceLoop {
     this.#keepAlive.stop();
   }
 
-  /** Code path: client-produce, step 5 — runs one step for all records that were written in this turn of the event loop. */
+  /**
+   * Code path: client-produce, step 5 — runs one step for all records that were written in this turn of the event loop.
+   */
   #run(): void {
     const nowMs = this.#context.clock.monotonicMs();
     const heldUntilMs = this.#events.beforeStep(nowMs);
@@ -99,7 +111,10 @@ export class ProduceLoop {
     this.#arm(Math.min(wakeAtMs, heldUntilMs), nowMs);
   }
 
-  /** Code path: client-produce, step 8 — compresses the batches, in the background if they are large, and sends the request. */
+  /**
+   * Code path: client-produce, step 8 — compresses the batches, in the background if they are large, and sends the
+   * request.
+   */
   async #send(call: ProduceCall): Promise<void> {
     const { nodeId } = call;
     const { cluster, clock, logger } = this.#context;
@@ -130,7 +145,10 @@ export class ProduceLoop {
     this.schedule();
   }
 
-  /** Resolves once the request can be built and earlier requests to the same broker have been sent. Returns undefined if there is nothing to wait for. */
+  /**
+   * Resolves once the request can be built and earlier requests to the same broker have been sent. Returns undefined if
+   * there is nothing to wait for.
+   */
   #compress({ nodeId, batches }: ProduceCall): Promise<void> | undefined {
     const earlier = this.#leaving.get(nodeId);
     const compression = compressBatches(batches, this.#context.clock);
@@ -153,7 +171,10 @@ export class ProduceLoop {
     }
   }
 
-  /** Sets the timer for the next step. A running timer is replaced only by an earlier deadline. A timer that fires too early is harmless, because the step then finds nothing to do. */
+  /**
+   * Sets the timer for the next step. A running timer is replaced only by an earlier deadline. A timer that fires too
+   * early is harmless, because the step then finds nothing to do.
+   */
   #arm(atMs: number, nowMs: number): void {
     if (atMs >= this.#timerAtMs) return;
     this.#timer?.cancel();

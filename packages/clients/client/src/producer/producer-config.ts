@@ -25,9 +25,15 @@ export interface ProducerOptions<Key = string | Uint8Array, Value = string | Uin
   readonly key?: Serializer<Key> | undefined;
   /** The serializer for values. By default, strings and bytes are written as they are. */
   readonly value?: Serializer<Value> | undefined;
-  /** Called for records of `write` that were not written. Without this callback, `flush` and `close` reject with a `WriteError`. */
+  /**
+   * Called for records of `write` that were not written. Without this callback, `flush` and `close` reject with a
+   * `WriteError`.
+   */
   readonly onError?: ((failed: FailedWrites) => void) | undefined;
-  /** Aborting this signal closes the producer at once and fails its pending records. Failures of `write` go to `onError`, or else `close` throws them. */
+  /**
+   * Aborting this signal closes the producer at once and fails its pending records. Failures of `write` go to
+   * `onError`, or else `close` throws them.
+   */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -41,12 +47,16 @@ export interface ProducerConfig {
 }
 
 const MAX_IN_FLIGHT_IF_IDEMPOTENT = 5;
-/** The maximum batch size unless `batchSize` is set. It is large, because each request costs as much CPU time as hundreds of records. */
+/**
+ * The maximum batch size unless `batchSize` is set. It is large, because each request costs as much CPU time as
+ * hundreds of records.
+ */
 const MAX_BATCH_BYTES = 256 * 1024;
 const asItIs: Serializer<unknown> = { serialize: (value) => value as string | Uint8Array };
 
 /**
- * Validates the options and derives the settings of the producer's components. `options` may include connection settings.
+ * Validates the options and derives the settings of the producer's components. `options` may include connection
+ * settings.
  *
  * @throws ConfigError
  */
@@ -90,7 +100,10 @@ export function producerConfig(
   };
 }
 
-/** Returns the size to which batches may grow. Only idempotent producers let batches grow beyond `batchSize`. The broker may reject a large batch, which must then be split. Without sequence numbers, splitting would reorder the records. */
+/**
+ * Returns the size to which batches may grow. Only idempotent producers let batches grow beyond `batchSize`. The broker
+ * may reject a large batch, which must then be split. Without sequence numbers, splitting would reorder the records.
+ */
 function maxBatchSizeOf(
   { batchSize, maxRequestSize }: ProducerSettings,
   options: Readonly<Record<string, unknown>>,
@@ -104,7 +117,10 @@ function levelsOf({ gzipLevel, lz4Level, zstdLevel }: ProducerSettings): Record<
   return { gzip: gzipLevel, lz4: lz4Level, zstd: zstdLevel };
 }
 
-/** Returns whether the producer is idempotent. Conflicting settings switch idempotence off, or are an error if it was requested explicitly. */
+/**
+ * Returns whether the producer is idempotent. Conflicting settings switch idempotence off, or are an error if it was
+ * requested explicitly.
+ */
 function checkIdempotence(settings: ProducerSettings, options: Readonly<Record<string, unknown>>): boolean {
   const { acks, retries, maxInFlightRequests, idempotence, transactionalId } = settings;
   const isPossible = (acks === 'all' || acks === -1) && retries > 0;

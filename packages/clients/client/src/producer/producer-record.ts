@@ -29,7 +29,10 @@ interface RecordFields<Key, Value> {
   readonly value: Value | null;
   /** Metadata that travels with the record, such as the ID of a trace. Default: none. */
   readonly headers?: RecordHeaders | undefined;
-  /** The partition to write to. By default, the hash of the key selects it; records without a key are spread over all partitions. */
+  /**
+   * The partition to write to. By default, the hash of the key selects it; records without a key are spread over all
+   * partitions.
+   */
   readonly partition?: number | undefined;
   /** The record's timestamp, in milliseconds since the epoch. Default: now. */
   readonly timestamp?: number | undefined;
@@ -52,8 +55,8 @@ export type AnyRecord = ProducerRecord<unknown, unknown> | TopicRecord<unknown, 
 /** The options of `Producer.send`. */
 export interface SendOptions {
   /**
-   * Rejects the call with the reason of the signal. A record that is still waiting for metadata, its serializer or free memory is then not written. A record
-   * that has already joined a batch may still be written.
+   * Rejects the call with the reason of the signal. A record that is still waiting for metadata, its serializer or free
+   * memory is then not written. A record that has already joined a batch may still be written.
    */
   readonly signal?: AbortSignal | undefined;
 }
@@ -66,12 +69,15 @@ export interface RecordMetadata {
   readonly partition: number;
   /** The record's offset. It is -1 with acks=0, and for a duplicate whose offset the broker no longer remembers. */
   readonly offset: number;
-  /** The record's timestamp, in milliseconds since the epoch. It is the broker's time if the topic uses LogAppendTime. */
+  /**
+   * The record's timestamp, in milliseconds since the epoch. It is the broker's time if the topic uses LogAppendTime.
+   */
   readonly timestamp: number;
 }
 
 /**
- * Where the records of one call were written in one partition. Offsets and times are -1 if the broker has not returned them.
+ * Where the records of one call were written in one partition. Offsets and times are -1 if the broker has not returned
+ * them.
  * @internal
  */
 export interface WrittenRecords {
@@ -97,7 +103,8 @@ export function headersOf(headers: RecordHeaders | undefined): HeaderList {
 const FIELDS = ['topic', 'key', 'value', 'headers', 'partition', 'timestamp'];
 
 /**
- * Checks the fields of a record, because callers in plain JavaScript have no type checks. Without this check, a record without a value would become a tombstone and delete its key.
+ * Checks the fields of a record, because callers in plain JavaScript have no type checks. Without this check, a record
+ * without a value would become a tombstone and delete its key.
  *
  * @throws ClientError INVALID_RECORD.
  */
@@ -112,7 +119,9 @@ export function checkRecord(record: AnyRecord): void {
     throw invalid('headers must be a plain object, or an array of pairs [name, value]');
 }
 
-/** Returns whether a name is a field of a record. It compares with literals, which is faster than a search in `FIELDS`. */
+/**
+ * Returns whether a name is a field of a record. It compares with literals, which is faster than a search in `FIELDS`.
+ */
 function isField(name: string): boolean {
   return (
     name === 'topic' ||
@@ -124,7 +133,10 @@ function isField(name: string): boolean {
   );
 }
 
-/** Returns whether a value is a valid form of headers. It rejects iterables such as `Map`, which have no properties and would silently be written as no headers. */
+/**
+ * Returns whether a value is a valid form of headers. It rejects iterables such as `Map`, which have no properties and
+ * would silently be written as no headers.
+ */
 function areHeaders(headers: unknown): boolean {
   if (Array.isArray(headers)) return headers.every((pair) => Array.isArray(pair));
   return typeof headers === 'object' && !(Symbol.iterator in headers!);

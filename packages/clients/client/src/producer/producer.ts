@@ -31,21 +31,27 @@ import { FailedWrites } from './write-error.ts';
 import { WriteFailures } from './write-failures.ts';
 
 interface Flush {
-  /** Marks the last waiting record that the flush covers. `order` marks the last batch that it covers. The flush ends once all covered records and batches have an outcome. */
+  /**
+   * Marks the last waiting record that the flush covers. `order` marks the last batch that it covers. The flush ends
+   * once all covered records and batches have an outcome.
+   */
   readonly ticket: number;
   order: number | undefined;
   readonly resolve: () => void;
   readonly reject: (error: StateError) => void;
 }
 
-/** `write` returns false after this many bytes in one turn of the event loop, so that the caller yields and the records can be sent. */
+/**
+ * `write` returns false after this many bytes in one turn of the event loop, so that the caller yields and the records
+ * can be sent.
+ */
 const BYTES_PER_TURN = 256 * 1024;
 
 /**
  * Writes records to topics. Create an instance with `Kafka.producer()`.
  *
- * `send` returns a promise for each record. `write` is for many records: it returns whether there is room for more, and `flush` reports failures. The records
- * of both calls share the same batches.
+ * `send` returns a promise for each record. `write` is for many records: it returns whether there is room for more, and
+ * `flush` reports failures. The records of both calls share the same batches.
  *
  * @example
  * const producer = kafka.producer({ key: text, value: json<Order>() });
@@ -139,8 +145,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   }
 
   /**
-   * Writes records whose partitions are set, and whose serializers are synchronous. Each partition stores all of its records or none. `timeoutMs` is how
-   * long brokers may wait for replicas.
+   * Writes records whose partitions are set, and whose serializers are synchronous. Each partition stores all of its
+   * records or none. `timeoutMs` is how long brokers may wait for replicas.
    *
    * @internal
    * @throws the first ClientError, once all records have their outcome.
@@ -158,17 +164,27 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   /**
    * Writes one record without a promise. Returns false if the caller should await `drained()` before it writes more.
    *
-   * @throws ClientError if the record is invalid, or if `bufferMemory` is full because the caller kept writing after `write` returned false.
+   * @throws ClientError if the record is invalid, or if `bufferMemory` is full because the caller kept writing after
+   * `write` returned false.
    */
   write(record: ProducerRecord<Key, Value>): boolean;
-  /** Writes one record with the serializers of a topic from `Kafka.topic`, without a promise. Result and errors are the same as with a topic name. */
+  /**
+   * Writes one record with the serializers of a topic from `Kafka.topic`, without a promise. Result and errors are the
+   * same as with a topic name.
+   */
   write<K, V>(record: TopicRecord<K, V>): boolean;
-  /** Writes one record with the serializers of a topic from `Kafka.topic`, without a promise. Result and errors are the same as with a topic name. */
+  /**
+   * Writes one record with the serializers of a topic from `Kafka.topic`, without a promise. Result and errors are the
+   * same as with a topic name.
+   */
   write(record: ProducerRecord<Key, Value> | TopicRecord<unknown, unknown>): boolean {
     return this.#write(record, undefined);
   }
 
-  /** Like `write`, but passes the record's outcome to `delivery`, whose methods must not throw. It costs less than a promise. @internal */
+  /**
+   * Like `write`, but passes the record's outcome to `delivery`, whose methods must not throw. It costs less than a
+   * promise. @internal
+   */
   writeTracked(record: ProducerRecord<Key, Value>, delivery: RecordDelivery): boolean {
     return this.#write(record, delivery);
   }
@@ -185,7 +201,9 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     return this.#buffered() < this.#fullAtBytes;
   }
 
-  /** @internal Like `write` for an entry that the caller has serialized and checked, such as a batch of `writeBatch`. */
+  /**
+   * @internal Like `write` for an entry that the caller has serialized and checked, such as a batch of `writeBatch`.
+   */
   writeEntry(topic: string, entry: Entry): boolean {
     this.#intake.addEntry(topic, entry, this.#beginRecord());
     return this.#buffered() < this.#fullAtBytes;
@@ -198,7 +216,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   }
 
   /**
-   * Sends all incomplete batches, and resolves when all records so far have been written or have failed. In a transaction, the commit reports failures.
+   * Sends all incomplete batches, and resolves when all records so far have been written or have failed. In a
+   * transaction, the commit reports failures.
    *
    * @throws WriteError if records of `write` have failed since the last call, unless there is an `onError`.
    * @throws StateError if the producer closes first.
@@ -212,7 +231,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   /**
    * Runs `work` in a transaction and commits it, or aborts it if `work` throws.
    *
-   * If the coordinator is unavailable, the call waits for the outcome without a time limit, so that the caller never repeats work that was committed. Only closing the producer ends this wait.
+   * If the coordinator is unavailable, the call waits for the outcome without a time limit, so that the caller never
+   * repeats work that was committed. Only closing the producer ends this wait.
    *
    * @throws the errors of `work`.
    * @throws ClientError if the transaction was aborted (`abortable`) or the producer has become unusable (`fatal`).
@@ -241,7 +261,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   }
 
   /**
-   * Writes all records, aborts an open transaction, and closes the connections. After `timeoutMs`, the remaining records fail. Further calls wait for the first call.
+   * Writes all records, aborts an open transaction, and closes the connections. After `timeoutMs`, the remaining
+   * records fail. Further calls wait for the first call.
    *
    * @throws WriteError if records of `write` have failed and no call has reported them, unless there is an `onError`.
    */
@@ -321,7 +342,10 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     return error;
   }
 
-  /** Code path: client-produce, step 1 — takes the record from `send` or `write`, checks that the producer and its transaction are open, and schedules a step. */
+  /**
+   * Code path: client-produce, step 1 — takes the record from `send` or `write`, checks that the producer and its
+   * transaction are open, and schedules a step.
+   */
   #add(record: AnyRecord, delivery: RecordDelivery | undefined): void {
     const turn = this.#beginRecord();
     const { topic } = record;
@@ -341,7 +365,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     this.#transactions?.checkOpen();
     const { clock } = this.#context;
     this.#turn ??= { timestamp: clock.nowMs(), nowMs: clock.monotonicMs() };
-    // Schedule a step even if the record is rejected, because the step clears the time that is cached for this turn of the event loop.
+    // Schedule a step even if the record is rejected, because the step clears the time that is cached for this turn of
+    // the event loop.
     this.#loop.schedule();
     return this.#turn;
   }
@@ -393,7 +418,10 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     this.#sender.isFlushing = this.#flushes.length > 0;
   }
 
-  /** Code path: client-produce, step 10 — releases the batch's memory, settles the promises of `send`, and reports the failures of `write`. */
+  /**
+   * Code path: client-produce, step 10 — releases the batch's memory, settles the promises of `send`, and reports the
+   * failures of `write`.
+   */
   #onSettled(settled: SettledBatch): void {
     const { batch, recordErrors, baseOffset, logAppendTimeMs } = settled;
     this.#intake.release(batch, settled.error === undefined);

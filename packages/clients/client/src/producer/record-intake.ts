@@ -1,5 +1,6 @@
 /**
- * Takes records from the application: serializes them, selects their partition and appends them to that partition's open batch.
+ * Takes records from the application: serializes them, selects their partition and appends them to that partition's
+ * open batch.
  *
  * A record has to wait in these cases:
  *
@@ -7,7 +8,8 @@
  * - A serializer returns a promise.
  * - The memory is full.
  *
- * Later records of the topic wait behind it, so that their order is kept. They may pass it only if it is for a partition that the topic does not have.
+ * Later records of the topic wait behind it, so that their order is kept. They may pass it only if it is for a
+ * partition that the topic does not have.
  */
 import { type KafkaError, type Random, StateError, TransportError } from '@skarab/base';
 import type { ClusterClient } from '@skarab/connections';
@@ -193,7 +195,8 @@ export class RecordIntake {
     try {
       valueField = record.value == null ? null : serializers.value.serialize(record.value, topic.valueContext);
     } catch (error) {
-      // The value's serializer has failed, and the caller receives that error. If the key's serializer rejects too, that must not become an unhandled rejection.
+      // The value's serializer has failed, and the caller receives that error. If the key's serializer rejects too,
+      // that must not become an unhandled rejection.
       if (keyField instanceof Promise) keyField.catch(() => {});
       throw error;
     }
@@ -213,14 +216,19 @@ export class RecordIntake {
     return { partition, key, value, headers: allHeaders, size, timestamp, delivery };
   }
 
-  /** Code path: client-produce, step 3 — queues the record if it lacks metadata or memory, or if earlier records of its topic are waiting. */
+  /**
+   * Code path: client-produce, step 3 — queues the record if it lacks metadata or memory, or if earlier records of its
+   * topic are waiting.
+   */
   #place(topic: TopicIntake, entry: Entry, nowMs: number): void {
     const canAppend = topic.waiting.length === 0 && hasPartition(topic.queues, entry) && this.#hasMemoryFor(entry);
     if (canAppend) this.#append(topic, entry, nowMs);
     else this.#wait(topic, entry, true, nowMs);
   }
 
-  /** Appends the waiting records that can be appended now. Returns the earliest deadline of the records that still wait. */
+  /**
+   * Appends the waiting records that can be appended now. Returns the earliest deadline of the records that still wait.
+   */
   advance(nowMs: number): number {
     let deadlineMs = Number.POSITIVE_INFINITY;
 
@@ -260,7 +268,8 @@ export class RecordIntake {
   /** Call this when the callers of a batch have been notified. */
   release(batch: ProducerBatch, isWritten: boolean): void {
     this.bufferedBytes -= batch.countedBytes;
-    // Reuse the batch's buffer only if the first attempt succeeded. After a retry, the socket of an earlier attempt may still hold the buffer.
+    // Reuse the batch's buffer only if the first attempt succeeded. After a retry, the socket of an earlier attempt may
+    // still hold the buffer.
     if (isWritten && batch.attempts === 1) this.#memory.release(batch.memory);
   }
 
@@ -284,7 +293,8 @@ export class RecordIntake {
   /**
    * Returns whether `bufferMemory` has room for a record.
    *
-   * A record that is tied to the previous record is always admitted, because both must be in the same batch. If the record waited for memory, that batch could be sent without it.
+   * A record that is tied to the previous record is always admitted, because both must be in the same batch. If the
+   * record waited for memory, that batch could be sent without it.
    */
   #hasMemoryFor({ delivery }: Entry): boolean {
     return this.bufferedBytes < this.#settings.bufferMemory || delivery?.isTied === true;
@@ -314,7 +324,9 @@ export class RecordIntake {
     queues.resize(this.#cluster.metadata.partitionCountOf(queues.name));
   }
 
-  /** Code path: client-produce, step 4 — selects the partition and encodes the record into that partition's open batch. */
+  /**
+   * Code path: client-produce, step 4 — selects the partition and encodes the record into that partition's open batch.
+   */
   #append({ queues, isAvailable }: TopicIntake, entry: Entry, nowMs: number): void {
     const { key, size, timestamp, delivery } = entry;
     const partition = entry.partition ?? queues.select(entry.partitionKey ?? key, size, isAvailable);

@@ -1,4 +1,7 @@
-/** The application's handle for one transaction. Once the transaction has ended, every call fails, so that a slow task cannot write into the next one. */
+/**
+ * The application's handle for one transaction. Once the transaction has ended, every call fails, so that a slow task
+ * cannot write into the next one.
+ */
 import { StateError } from '@skarab/base';
 import type { AnyRecord, SendOptions } from './producer-record.ts';
 import type { OpenTransaction, Transaction } from './transaction.ts';
@@ -53,7 +56,10 @@ export function handleOfCurrent<Key, Value>(
   return { transaction, check };
 }
 
-/** Returns the handle for the callback of `Producer.transaction`, which must not end the transaction. If the callback could commit and then throw, the caller would repeat work that was already committed. */
+/**
+ * Returns the handle for the callback of `Producer.transaction`, which must not end the transaction. If the callback
+ * could commit and then throw, the caller would repeat work that was already committed.
+ */
 export function withoutEnd<Key, Value>(transaction: OpenTransaction<Key, Value>): OpenTransaction<Key, Value> {
   const refuse = async (): Promise<void> => {
     throw new StateError('this transaction ends with its function: return to commit it, or throw to abort it');

@@ -3,7 +3,10 @@
  */
 import type { ProducerRecord, RecordMetadata, SendOptions, TopicRecord, WrittenRecords } from './producer-record.ts';
 
-/** The member of a consumer group that has read the input of a transaction. Brokers refuse the offsets of members that were replaced. */
+/**
+ * The member of a consumer group that has read the input of a transaction. Brokers refuse the offsets of members that
+ * were replaced.
+ */
 export interface GroupMetadata {
   /** The group for which the offsets are committed. */
   readonly groupId: string;
@@ -35,12 +38,16 @@ export interface ConsumedBatch {
   readonly group: GroupMetadata | undefined;
 }
 
-/** A transaction from `Producer.beginTransaction`, which the caller ends with `commit` or `abort`. After that, every call fails with a StateError. */
+/**
+ * A transaction from `Producer.beginTransaction`, which the caller ends with `commit` or `abort`. After that, every
+ * call fails with a StateError.
+ */
 export interface OpenTransaction<Key, Value> extends Transaction<Key, Value> {
   /**
    * Waits for the transaction's records and commits it.
    *
-   * @throws ClientError, which is `abortable` or `fatal`. After TIMEOUT the outcome is unknown, and the call may be repeated.
+   * @throws ClientError, which is `abortable` or `fatal`. After TIMEOUT the outcome is unknown, and the call may be
+   * repeated.
    */
   commit(): Promise<void>;
   /**
@@ -59,13 +66,19 @@ export interface Transaction<Key, Value> {
   send<K, V>(record: TopicRecord<K, V>, options?: SendOptions): Promise<RecordMetadata>;
   /** Writes one record as part of the transaction, without a promise; see `Producer.write`. */
   write(record: ProducerRecord<Key, Value>): boolean;
-  /** Writes one record as part of the transaction, without a promise, and with the serializers of a topic from `Kafka.topic`. */
+  /**
+   * Writes one record as part of the transaction, without a promise, and with the serializers of a topic from
+   * `Kafka.topic`.
+   */
   write<K, V>(record: TopicRecord<K, V>): boolean;
   /** @internal See `Producer.sendTogether`. */
   sendTogether(records: readonly ProducerRecord<Key, Value>[], timeoutMs?: number): Promise<WrittenRecords[]>;
   /** Resolves when there is room for more records; see `Producer.drained`. */
   drained(): Promise<void>;
-  /** Commits the position after a batch of a consumer with the transaction, so that its records are processed exactly once. */
+  /**
+   * Commits the position after a batch of a consumer with the transaction, so that its records are processed exactly
+   * once.
+   */
   consumed(batch: ConsumedBatch): Promise<void>;
   /** Commits the offsets of a consumer group with the transaction. */
   sendOffsets(offsets: readonly OffsetToCommit[], group: GroupMetadata): Promise<void>;

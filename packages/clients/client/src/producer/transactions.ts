@@ -1,7 +1,8 @@
 /**
  * Runs the transactions of a producer, one after the other.
  *
- * The first request fences earlier producers with the same transactional ID, and ends their open transactions. This must happen before the application reads committed offsets, so the request is sent when the producer is created.
+ * The first request fences earlier producers with the same transactional ID, and ends their open transactions. This
+ * must happen before the application reads committed offsets, so the request is sent when the producer is created.
  */
 import { type KafkaError, StateError } from '@skarab/base';
 import { ApiError, ErrorCode } from '@skarab/protocol';
@@ -78,7 +79,10 @@ export class Transactions {
     this.#state.begin();
   }
 
-  /** @throws ClientError, which is `abortable` or `fatal`; with TIMEOUT, the outcome is unknown, and the call may be repeated. */
+  /**
+   * @throws ClientError, which is `abortable` or `fatal`; with TIMEOUT, the outcome is unknown, and the call may be
+   * repeated.
+   */
   commit(): Promise<void> {
     return this.#finish(true);
   }
@@ -138,7 +142,10 @@ export class Transactions {
     return failure;
   }
 
-  /** Call this when a record or an offset was refused before it joined a batch. The rest of its transaction must not be committed. */
+  /**
+   * Call this when a record or an offset was refused before it joined a batch. The rest of its transaction must not be
+   * committed.
+   */
   onRefused(cause: unknown): void {
     if (this.#state.phase !== 'open') return;
     const { code, message } = clientError('a call has failed', cause);
@@ -238,7 +245,8 @@ export class Transactions {
       const identity = this.#sender.identity!;
       const next = isStarted ? await this.#requests.end(identity, isCommit, usesV2) : undefined;
       const isUpgrade = this.#selectVersion();
-      // Also raise the epoch if a request of this transaction got no response. Otherwise, offsets in that request could reach the coordinator late and count for the next transaction.
+      // Also raise the epoch if a request of this transaction got no response. Otherwise, offsets in that request could
+      // reach the coordinator late and count for the next transaction.
       const mustRaise = next === undefined && (needsNewEpoch || isUpgrade || this.#requests.hasUnanswered);
       this.#sender.identity = mustRaise ? await this.#raiseEpoch(identity) : (next ?? identity);
       this.#state.onEnded();
@@ -247,7 +255,8 @@ export class Transactions {
       const error = clientError(`cannot ${isCommit ? 'commit' : 'abort'} the transaction`, withFencing(cause));
       const fault = faultOf(cause);
       const isUnknown = fault === 'retry' || fault === 'find';
-      // If authentication has failed, this producer cannot ask whether the transaction was committed. Only its successor can learn that, so the error is fatal.
+      // If authentication has failed, this producer cannot ask whether the transaction was committed. Only its
+      // successor can learn that, so the error is fatal.
       const isFatal = fault === 'fatal' || (isUnknown && isCommit && !error.retriable);
       if (isUnknown && !isFatal) throw error;
       throw this.#state.fail(error, isFatal);
@@ -282,7 +291,10 @@ function isFatalCode({ errorCode }: ApiError): boolean {
   return transactionFault(errorCode) === 'fatal' && errorCode !== ErrorCode.INVALID_TXN_STATE;
 }
 
-/** Translates INVALID_PRODUCER_EPOCH into a fencing error, because coordinators of old Kafka versions return that code for fenced producers. */
+/**
+ * Translates INVALID_PRODUCER_EPOCH into a fencing error, because coordinators of old Kafka versions return that code
+ * for fenced producers.
+ */
 function withFencing(error: unknown): unknown {
   const isFenced = error instanceof ApiError && error.errorCode === ErrorCode.INVALID_PRODUCER_EPOCH;
   return isFenced ? new ApiError(ErrorCode.PRODUCER_FENCED) : error;

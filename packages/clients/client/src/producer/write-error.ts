@@ -28,8 +28,8 @@ export class FailedWrites {
   }
 
   /**
-   * Decodes the failed records of `write`. Records of `send` are left out, because their promises have been rejected. Records whose serializer failed or did
-   * not finish in time are left out too.
+   * Decodes the failed records of `write`. Records of `send` are left out, because their promises have been rejected.
+   * Records whose serializer failed or did not finish in time are left out too.
    */
   records(): DecodedRecord[] {
     const { batch } = this.#settled;
@@ -39,11 +39,17 @@ export class FailedWrites {
   }
 }
 
-/** The error with which `flush` and `close` report records of `write` that were not written. `code` is the code of the first failure. */
+/**
+ * The error with which `flush` and `close` report records of `write` that were not written. `code` is the code of the
+ * first failure.
+ */
 export class WriteError extends ClientError {
   readonly #failures: readonly FailedWrites[];
 
-  /** Takes the code from the first of `failures`, which must not be empty. `unlisted` counts the failed records of further batches. */
+  /**
+   * Takes the code from the first of `failures`, which must not be empty. `unlisted` counts the failed records of
+   * further batches.
+   */
   constructor(failures: readonly FailedWrites[], unlisted: number) {
     const [{ error }] = failures as [FailedWrites];
     const count = failures.reduce((sum, failure) => sum + failure.count, unlisted);
@@ -53,7 +59,10 @@ export class WriteError extends ClientError {
     this.#failures = failures;
   }
 
-  /** The failed batches, at most 100. This is a getter, because Node.js prints all properties of an uncaught error in full. */
+  /**
+   * The failed batches, at most 100. This is a getter, because Node.js prints all properties of an uncaught error in
+   * full.
+   */
   get failures(): readonly FailedWrites[] {
     return this.#failures;
   }

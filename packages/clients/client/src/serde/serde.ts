@@ -1,7 +1,8 @@
 /**
  * The interfaces that convert between the values of an application and the bytes of a record.
  *
- * Null keys and values are never passed to a serde: they stay null, because a null value deletes a key from a compacted topic.
+ * Null keys and values are never passed to a serde: they stay null, because a null value deletes a key from a compacted
+ * topic.
  */
 
 /** Tells a serde the topic of the record, and whether it is handling the key or the value. */
@@ -25,7 +26,10 @@ export interface SerializedWithHeaders {
 
 /** Converts keys or values to bytes for a producer. It is never called with null. */
 export interface Serializer<T> {
-  /** Serializes one key or value. Returning a promise delays this record and the later records of its topic, so that their order is kept. */
+  /**
+   * Serializes one key or value. Returning a promise delays this record and the later records of its topic, so that
+   * their order is kept.
+   */
   serialize(
     value: T,
     context: SerdeContext,
@@ -41,18 +45,22 @@ export interface HeaderSource {
 /** Converts the bytes of keys or values for a consumer. It is never called with null. */
 export interface Deserializer<T> {
   /**
-   * Loads what `deserialize` needs for these bytes, such as a schema. Called before a record is handed out, which waits for a returned promise.
-   * Return undefined if everything is there already.
+   * Loads what `deserialize` needs for these bytes, such as a schema. Called before a record is handed out, which waits
+   * for a returned promise. Return undefined if everything is there already.
    */
   prepare?(bytes: Uint8Array, context: SerdeContext, record: HeaderSource): Promise<void> | undefined;
-  /** Deserializes one key or value. `bytes` is a view of the fetch response; copy it if you keep it, or the whole response stays in memory. */
+  /**
+   * Deserializes one key or value. `bytes` is a view of the fetch response; copy it if you keep it, or the whole
+   * response stays in memory.
+   */
   deserialize(bytes: Uint8Array, context: SerdeContext, record: HeaderSource): T;
 }
 
 /** A serializer and a deserializer for the same type. */
 export interface Serde<T> extends Serializer<T>, Deserializer<T> {
   /**
-   * Preloads what the serde needs for a topic, so that state stores can use the serde synchronously. The effect depends on `use`:
+   * Preloads what the serde needs for a topic, so that state stores can use the serde synchronously. The effect depends
+   * on `use`:
    *
    * - `write`: afterwards, `serialize` returns no promise for this topic.
    * - `read`: afterwards, `deserialize` needs no `prepare` for the records written so far.

@@ -70,7 +70,10 @@ export const float64: Serde<number> = fixed(
 const integer = (value: number): number => (Number.isInteger(value) ? value : refuse(value, 'an integer'));
 const number = (value: number): number => (typeof value === 'number' ? value : refuse(value, 'a number'));
 
-/** Throws for a value of the wrong type. A caller in plain JavaScript could otherwise have the value written as 0, or as null, which deletes the record's key from a compacted topic. */
+/**
+ * Throws for a value of the wrong type. A caller in plain JavaScript could otherwise have the value written as 0, or as
+ * null, which deletes the record's key from a compacted topic.
+ */
 function refuse(value: unknown, kind: string): never {
   const given = typeof value === 'number' ? value : `this ${typeof value}`;
   throw new ClientError('INVALID_RECORD', `cannot write ${given} as ${kind}`);

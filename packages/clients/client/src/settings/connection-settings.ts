@@ -21,13 +21,17 @@ export const connectionSettings = {
   connectionSetupTimeoutMs: integer('socket.connection.setup.timeout.ms', 10_000),
   /** The longest time that opening a connection may take. */
   connectionSetupTimeoutMaxMs: integer('socket.connection.setup.timeout.max.ms', 30_000),
-  /** A connection that was idle for longer is replaced before it is used again, because brokers close idle connections. */
+  /**
+   * A connection that was idle for longer is replaced before it is used again, because brokers close idle connections.
+   */
   connectionsMaxIdleMs: integer('connections.max.idle.ms', 540_000),
   /** Metadata is requested again after this time, so that new partitions are found even without errors. */
   metadataMaxAgeMs: integer('metadata.max.age.ms', 300_000),
   /** What to do when no known broker can be reached: connect to the bootstrap servers again, or keep trying. */
   metadataRecoveryStrategy: choice('metadata.recovery.strategy', 'rebootstrap', ['rebootstrap', 'none']),
-  /** With `rebootstrap`, how long metadata requests may fail before the client starts again with the bootstrap servers. */
+  /**
+   * With `rebootstrap`, how long metadata requests may fail before the client starts again with the bootstrap servers.
+   */
   metadataRecoveryRebootstrapTriggerMs: integer('metadata.recovery.rebootstrap.trigger.ms', 300_000),
   /** Whether the client sends its metrics to brokers that ask for them. */
   metricsPush: flag('enable.metrics.push', true),

@@ -6,7 +6,10 @@ import { choice, flag, integer, type OptionsOf, type Setting, type SettingsOf, t
 import type { CustomAssignor } from '../core/consumer/assignors/partition-assignor.ts';
 import { durationMs } from './duration.ts';
 
-/** Where a consumer starts without a valid offset. `by_duration:` is followed by a duration in ISO 8601, such as `by_duration:PT24H`. */
+/**
+ * Where a consumer starts without a valid offset. `by_duration:` is followed by a duration in ISO 8601, such as
+ * `by_duration:PT24H`.
+ */
 export type AutoOffsetReset = 'earliest' | 'latest' | 'none' | `by_duration:${string}`;
 
 const RESETS = ['earliest', 'latest', 'none'];
@@ -47,22 +50,32 @@ export const consumerSettings = {
   groupId: text('group.id', undefined),
   /** Makes the consumer a static member: it keeps its partitions if it returns within the session timeout. */
   groupInstanceId: text('group.instance.id', undefined),
-  /** How partitions are distributed: by the broker (`consumer`, KIP-848), by a member (`classic`), or as the broker allows (`auto`). */
+  /**
+   * How partitions are distributed: by the broker (`consumer`, KIP-848), by a member (`classic`), or as the broker
+   * allows (`auto`).
+   */
   groupProtocol: choice('group.protocol', 'auto', ['auto', 'consumer', 'classic']),
   /** The broker's assignor for the protocol `consumer`: `uniform` or `range`. Default: the broker's choice. */
   groupRemoteAssignor: text('group.remote.assignor', undefined),
-  /** The assignors for the protocol `classic`, by preference. Partitions move without a pause only if `cooperative-sticky` is the only one. */
+  /**
+   * The assignors for the protocol `classic`, by preference. Partitions move without a pause only if
+   * `cooperative-sticky` is the only one.
+   */
   partitionAssignmentStrategy: assignors,
   /**
    * The meaning depends on the group protocol:
    *
    * - `classic`: how long the group waits for a heartbeat before it removes this member.
-   * - `consumer`: how long a static member keeps trying to rejoin after a crash. Its previous process may still hold the instance ID.
+   * - `consumer`: how long a static member keeps trying to rejoin after a crash. Its previous process may still hold
+   *   the instance ID.
    */
   sessionTimeoutMs: integer('session.timeout.ms', 45_000),
   /** With the protocol `classic`, the time between heartbeats. */
   heartbeatIntervalMs: integer('heartbeat.interval.ms', 3000),
-  /** How long the application may work on the same records before the consumer leaves its group. Share consumers only report a stall. */
+  /**
+   * How long the application may work on the same records before the consumer leaves its group. Share consumers only
+   * report a stall.
+   */
   maxPollIntervalMs: integer('max.poll.interval.ms', 300_000, 1),
   /** The largest number of records in a batch. */
   maxPollRecords: integer('max.poll.records', 500, 1),
@@ -76,7 +89,9 @@ export const consumerSettings = {
   isolationLevel: choice('isolation.level', 'read_uncommitted', ['read_uncommitted', 'read_committed']),
   /** How many bytes a broker waits for before it responds, up to `fetchMaxWaitMs`. */
   fetchMinBytes: integer('fetch.min.bytes', 1),
-  /** The maximum size of a fetch response. The consumer also stops fetching while its unread records reach this size. */
+  /**
+   * The maximum size of a fetch response. The consumer also stops fetching while its unread records reach this size.
+   */
   fetchMaxBytes: integer('fetch.max.bytes', 52_428_800),
   /** How long a broker waits for `fetchMinBytes`. */
   fetchMaxWaitMs: integer('fetch.max.wait.ms', 500),

@@ -1,4 +1,7 @@
-/** Translates the properties of Kafka's Java clients into options, so that an existing `client.properties` works unchanged. */
+/**
+ * Translates the properties of Kafka's Java clients into options, so that an existing `client.properties` works
+ * unchanged.
+ */
 import { ConfigError } from '@skarab/base';
 import { kafkaProviders, parseProperties, resolveConfigVariables, SECURITY_PROPERTIES } from '@skarab/config';
 import { readSetting, type SettingTable } from '@skarab/config/settings';
@@ -24,7 +27,10 @@ const JAVA_ONLY = new Set([
 ]);
 /** The properties of config providers, which only serve to replace variables in other values. */
 const PROVIDERS = /^config\.providers(\.|$)/;
-/** Properties of Confluent's serializers, which share the file with those of Java's clients. `SchemaRegistry` of @skarab/serde has its own options. */
+/**
+ * Properties of Confluent's serializers, which share the file with those of Java's clients. `SchemaRegistry`
+ * of @skarab/serde has its own options.
+ */
 const SERIALIZERS =
   /^(schema\.registry|basic\.auth|bearer\.auth)\.|^(auto\.register\.schemas|use\.latest\.version|specific\.avro\.reader|(key|value)\.subject\.name\.strategy)$/;
 /** Properties of which these clients support only one value, which is Java's default. */

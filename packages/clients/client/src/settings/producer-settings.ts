@@ -6,20 +6,24 @@ import { choice, flag, integer, type OptionsOf, type SettingsOf, text } from '@s
 /** Producers. */
 export const producerSettings = {
   /**
-   * When a record counts as written: once all in-sync replicas have it (`all`), once the leader has it (1), or immediately (0). Anything but `all`
-   * can lose records.
+   * When a record counts as written: once all in-sync replicas have it (`all`), once the leader has it (1), or
+   * immediately (0). Anything but `all` can lose records.
    */
   acks: choice('acks', 'all', ['all', -1, 1, 0]),
-  /** Whether brokers detect retried batches, so that no record is written twice and the order is kept. Requires `acks: 'all'`. */
+  /**
+   * Whether brokers detect retried batches, so that no record is written twice and the order is kept. Requires
+   * `acks: 'all'`.
+   */
   idempotence: flag('enable.idempotence', true),
   /**
-   * A batch of this size does not wait for more records. By default, a batch of an idempotent producer keeps taking records, up to 256 KiB, until it can be sent.
-   * If you set this option, it is also the maximum batch size, and a record that is larger gets a batch of its own.
+   * A batch of this size does not wait for more records. By default, a batch of an idempotent producer keeps taking
+   * records, up to 256 KiB, until it can be sent. If you set this option, it is also the maximum batch size, and a
+   * record that is larger gets a batch of its own.
    */
   batchSize: integer('batch.size', 16_384),
   /**
-   * How long an incomplete batch waits for more records. By default, it waits only while an earlier request to the same broker has no response. If you
-   * set this, every incomplete batch waits.
+   * How long an incomplete batch waits for more records. By default, it waits only while an earlier request to the same
+   * broker has no response. If you set this, every incomplete batch waits.
    */
   lingerMs: integer('linger.ms', 5),
   /** The codec of the batches. */
@@ -34,7 +38,10 @@ export const producerSettings = {
   bufferMemory: integer('buffer.memory', 33_554_432, 0, Number.MAX_SAFE_INTEGER),
   /** How long `send` waits for memory, and records wait for the metadata of their topic. */
   maxBlockMs: integer('max.block.ms', 60_000),
-  /** How long the producer keeps requesting a topic's metadata after its last record for the topic. These requests can cause a deleted topic to be auto-created again. */
+  /**
+   * How long the producer keeps requesting a topic's metadata after its last record for the topic. These requests can
+   * cause a deleted topic to be auto-created again.
+   */
   metadataMaxIdleMs: integer('metadata.max.idle.ms', 300_000, 5000),
   /** How long a record may take from `send` to the response, including all retries. */
   deliveryTimeoutMs: integer('delivery.timeout.ms', 120_000),

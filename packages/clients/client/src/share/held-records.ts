@@ -27,7 +27,10 @@ interface Held {
   lockedAtMs: number;
 }
 
-/** The acknowledgement types that the application chooses. The other two types, GAP and RENEW, are sent by the client itself. */
+/**
+ * The acknowledgement types that the application chooses. The other two types, GAP and RENEW, are sent by the client
+ * itself.
+ */
 const OUTCOMES: ReadonlySet<AcknowledgeType> = new Set([
   AcknowledgeType.ACCEPT,
   AcknowledgeType.RELEASE,
@@ -60,7 +63,10 @@ export class HeldRecords {
     this.#held.delete(record);
   }
 
-  /** Call this before `acknowledge`. Resolves with true once the broker has stored the outcome, and with false if that failed or is unknown. */
+  /**
+   * Call this before `acknowledge`. Resolves with true once the broker has stored the outcome, and with false if that
+   * failed or is unknown.
+   */
   confirmation(record: AnyShareRecord): Promise<boolean> {
     const session = this.#held.get(record)?.session;
     if (session === undefined) return Promise.resolve(false);

@@ -35,7 +35,9 @@ export interface ShareConsumerOptions<Key = Buffer, Value = Buffer> extends Sett
   readonly onStalled?: ((stall: Stall) => void) | undefined;
 }
 
-/** The outcome of a record: `accept` marks it as processed, `release` has it delivered again, and `reject` discards it. */
+/**
+ * The outcome of a record: `accept` marks it as processed, `release` has it delivered again, and `reject` discards it.
+ */
 export type ShareOutcome = 'accept' | 'release' | 'reject';
 
 /** The options of `ShareConsumer.acquire`. */
@@ -57,10 +59,11 @@ const ACQUIRE_TIMEOUT_MS = 30_000;
 const CLOSE_TIMEOUT_MS = 30_000;
 
 /**
- * Reads records as a member of a share group (KIP-932). Like workers at a queue, any number of members get records from the same partition.
+ * Reads records as a member of a share group (KIP-932). Like workers at a queue, any number of members get records from
+ * the same partition.
  *
- * Asking for the next record accepts the previous one. `break` and errors release the current record, so that it is delivered again, to any member. The
- * consumer extends the lock of a record while the application works on it.
+ * Asking for the next record accepts the previous one. `break` and errors release the current record, so that it is
+ * delivered again, to any member. The consumer extends the lock of a record while the application works on it.
  *
  * @example
  * const consumer = kafka.shareConsumer({ groupId: 'mailers', topics: 'emails', value: text });
@@ -95,7 +98,8 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Calls `handler` for each record, several at a time and in any order. Resolves when `signal` aborts or the consumer is closed.
+   * Calls `handler` for each record, several at a time and in any order. Resolves when `signal` aborts or the consumer
+   * is closed.
    *
    * @throws the first error that `handler` throws, once the other calls in progress have ended.
    */
@@ -119,8 +123,8 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Resolves with up to `max` records, or with none if nothing arrives within `timeoutMs`. Call `settle` for each record. Unlike a loop, this call fetches
-   * nothing ahead.
+   * Resolves with up to `max` records, or with none if nothing arrives within `timeoutMs`. Call `settle` for each
+   * record. Unlike a loop, this call fetches nothing ahead.
    *
    * @throws ClientError
    * @throws StateError once `close` has been called.
@@ -133,8 +137,8 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Sends the outcome of a record that `acquire` has returned. Resolves with true once the broker has stored the outcome. Resolves with false if the record
-   * will be delivered again, or if that is unknown.
+   * Sends the outcome of a record that `acquire` has returned. Resolves with true once the broker has stored the
+   * outcome. Resolves with false if the record will be delivered again, or if that is unknown.
    */
   async settle(record: ShareRecord<Key, Value>, outcome: ShareOutcome): Promise<boolean> {
     if (!Object.hasOwn(OUTCOMES, outcome))
@@ -169,7 +173,8 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
    * 2. Acknowledges the finished records, and releases all others.
    * 3. Leaves the group and closes the connections.
    *
-   * If a loop or handler calls `close`, the consumer does not wait for it. Further calls wait for the first call. `timeoutMs` defaults to 30 seconds.
+   * If a loop or handler calls `close`, the consumer does not wait for it. Further calls wait for the first call.
+   * `timeoutMs` defaults to 30 seconds.
    */
   close({ timeoutMs = CLOSE_TIMEOUT_MS }: { readonly timeoutMs?: number } = {}): Promise<void> {
     this.#signal?.removeEventListener('abort', this.#onAbort);

@@ -1,5 +1,6 @@
 /**
- * Iterates over the records of a share consumer: asking for the next one accepts the last one, and ending the loop releases it.
+ * Iterates over the records of a share consumer: asking for the next one accepts the last one, and ending the loop
+ * releases it.
  */
 
 import { runAs } from '../consumer/in-progress-work.ts';
@@ -14,7 +15,10 @@ export class ShareIterator<Key, Value> extends LoopIterator<ShareRecord<Key, Val
   #record: ShareRecord<Key, Value> | undefined;
   #isReading = false;
 
-  /** `callers` is omitted for the iterator that `handleAll` uses. That iterator does not read ahead, so it need not check who is calling. */
+  /**
+   * `callers` is omitted for the iterator that `handleAll` uses. That iterator does not read ahead, so it need not
+   * check who is calling.
+   */
   constructor(supply: ShareSupply, callers?: readonly string[]) {
     super(callers && STREAM_ADVICE, callers ?? []);
     this.#supply = supply;
@@ -24,7 +28,8 @@ export class ShareIterator<Key, Value> extends LoopIterator<ShareRecord<Key, Val
   handleAll(handler: (record: ShareRecord<Key, Value>) => unknown): Promise<void> {
     return runAs(this.worker, async () => {
       for await (const record of this) {
-        // Clear the callers. All handlers run inside this one function, so the stack trace cannot tell which handler has called `close`.
+        // Clear the callers. All handlers run inside this one function, so the stack trace cannot tell which handler
+        // has called `close`.
         this.worker.callers = [];
         await handler(record);
       }

@@ -25,7 +25,9 @@ import type { ShareConsumerSettings } from '../settings/share-consumer-settings.
 import { type AcknowledgedRecords, HeldRecords } from './held-records.ts';
 import { type ShareStallConfig, ShareStalls } from './share-stalls.ts';
 
-/** How long the application may work on fetched records before heartbeats and responses get a turn of the event loop. */
+/**
+ * How long the application may work on fetched records before heartbeats and responses get a turn of the event loop.
+ */
 const SLICE_MS = 20;
 
 export interface ShareConfig extends ShareConsumerSettings, ShareStallConfig {
@@ -69,7 +71,10 @@ export class ShareSupply {
   #fetchError: ClientError | undefined;
   #isStarted = false;
   #isStopped = false;
-  /** Set once the consumer is closing and no longer waits for the application. Until then, heartbeats continue and locks are extended. */
+  /**
+   * Set once the consumer is closing and no longer waits for the application. Until then, heartbeats continue and locks
+   * are extended.
+   */
   #isLeaving = false;
 
   constructor(context: ClientContext, config: ShareConfig, signal: AbortSignal | undefined) {
@@ -89,7 +94,10 @@ export class ShareSupply {
     this.stalls = new ShareStalls(context, config);
   }
 
-  /** Call this when a loop starts. Between `endLoop` and the next `beginLoop`, this consumer acquires no records, so other members get them. */
+  /**
+   * Call this when a loop starts. Between `endLoop` and the next `beginLoop`, this consumer acquires no records, so
+   * other members get them.
+   */
   beginLoop(): void {
     this.#checkReadable();
     this.#readers++;
@@ -122,7 +130,8 @@ export class ShareSupply {
   }
 
   /**
-   * Resolves with up to `max` records, or with none after `timeoutMs`. Fetches nothing ahead, so that the remaining records go to other members.
+   * Resolves with up to `max` records, or with none after `timeoutMs`. Fetches nothing ahead, so that the remaining
+   * records go to other members.
    *
    * @throws ClientError
    */
@@ -168,7 +177,10 @@ export class ShareSupply {
     }
   }
 
-  /** Like `finish`, but reports the result. Resolves with true once the broker has the outcome. Resolves with false if the record will be delivered again, or if the result is unknown. */
+  /**
+   * Like `finish`, but reports the result. Resolves with true once the broker has the outcome. Resolves with false if
+   * the record will be delivered again, or if the result is unknown.
+   */
   settle(record: AnyShareRecord, type: AcknowledgeType): Promise<boolean> {
     const confirmation = this.#held.confirmation(record);
     this.finish(record, type);
@@ -215,7 +227,10 @@ export class ShareSupply {
     for (const resolve of this.#waiting.splice(0)) resolve();
   }
 
-  /** Waits for the records in progress, releases all others, leaves the group and closes the connections. `callers` are the functions awaiting this. */
+  /**
+   * Waits for the records in progress, releases all others, leaves the group and closes the connections. `callers` are
+   * the functions awaiting this.
+   */
   close(timeoutMs: number, callers: readonly string[]): Promise<void> {
     this.stop();
     this.inHand.exempt(callers);
@@ -229,7 +244,9 @@ export class ShareSupply {
     return this.#context.close();
   }
 
-  /** @throws StateError once `close` has been called, unless the signal has aborted: reads then just return no records. */
+  /**
+   * @throws StateError once `close` has been called, unless the signal has aborted: reads then just return no records.
+   */
   #checkReadable(): void {
     if (this.#signal?.aborted !== true) this.lifecycle.checkOpen();
   }

@@ -9,7 +9,10 @@ interface ClientEvent {
   readonly clientId: string;
 }
 
-/** An event of a consumer. Of these events, share consumers publish only `skarab:consumer:records` and `skarab:consumer:stalled`. */
+/**
+ * An event of a consumer. Of these events, share consumers publish only `skarab:consumer:records` and
+ * `skarab:consumer:stalled`.
+ */
 interface ConsumerEvent extends ClientEvent {
   readonly groupId: string | undefined;
 }

@@ -109,7 +109,10 @@ export class ClientMetrics {
   }
 }
 
-/** Reads a metric. A metric whose `read` throws counts as having no value, because a push has no caller that could receive the error. */
+/**
+ * Reads a metric. A metric whose `read` throws counts as having no value, because a push has no caller that could
+ * receive the error.
+ */
 function currentValue(metric: Pick<ApplicationMetric, 'read'>): number {
   try {
     return metric.read();

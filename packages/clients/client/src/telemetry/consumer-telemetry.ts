@@ -1,7 +1,8 @@
 /**
  * Measures how a consumer reads, commits and gets its partitions.
  *
- * Source: org.apache.kafka.clients.consumer.internals (FetchMetricsManager, ConsumerCoordinatorMetrics, KafkaConsumerMetrics), for the names.
+ * Source: org.apache.kafka.clients.consumer.internals (FetchMetricsManager, ConsumerCoordinatorMetrics,
+ * KafkaConsumerMetrics), for the names.
  */
 import { type Counter, recentRate, type Summary } from '@skarab/telemetry';
 import type { ClientContext } from '../cluster/client-context.ts';
@@ -40,7 +41,10 @@ export class ConsumerTelemetry {
     this.stalls = new StallTelemetry(context, groupId);
   }
 
-  /** Records a delivery to the application. `idleSinceMs` is when the application began to wait, or undefined if it did not have to wait. */
+  /**
+   * Records a delivery to the application. `idleSinceMs` is when the application began to wait, or undefined if it did
+   * not have to wait.
+   */
   onDelivered({ partition: { topic, partition }, records }: Delivery, idleSinceMs: number | undefined): void {
     const { length: recordCount } = records;
     const { clock, tracing } = this.#context;

@@ -1,5 +1,6 @@
 /**
- * Pushes the metrics of a client to the brokers if they want them. It uses connections that are open already, and never opens one.
+ * Pushes the metrics of a client to the brokers if they want them. It uses connections that are open already, and never
+ * opens one.
  */
 import { type Clock, type Random, StateError, type Timer, type Uuid, ZERO_UUID } from '@skarab/base';
 import { Attempts, type Call, type ClusterClient } from '@skarab/connections';
@@ -63,7 +64,8 @@ export class MetricsReporter {
         const error = await cluster.refreshMetadata();
         if (error !== undefined) throw error;
       }, limits.timeoutMs);
-      // Closing the client does not end an attempt to connect. So also wait for `identified`, which rejects when the client is closed.
+      // Closing the client does not end an attempt to connect. So also wait for `identified`, which rejects when the
+      // client is closed.
       await Promise.race([connected, identified]);
       return identified;
     });
@@ -76,7 +78,10 @@ export class MetricsReporter {
     this.#arm();
   }
 
-  /** Pushes for the last time. Resolves once a broker has the metrics, or after a second; returns undefined if there is nothing to wait for. */
+  /**
+   * Pushes for the last time. Resolves once a broker has the metrics, or after a second; returns undefined if there is
+   * nothing to wait for.
+   */
   end(): Promise<void> | undefined {
     this.#isEnded = true;
     this.#timer?.cancel();

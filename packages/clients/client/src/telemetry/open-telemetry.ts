@@ -1,7 +1,8 @@
 /**
  * Creates traces with OpenTelemetry, following its semantic conventions for messaging.
  *
- * The application passes `@opentelemetry/api`, so that this package does not depend on it and both use the same version.
+ * The application passes `@opentelemetry/api`, so that this package does not depend on it and both use the same
+ * version.
  * Source: https://opentelemetry.io/docs/specs/semconv/messaging/kafka/
  */
 import type { ConsumerRecord } from '../core/consumer/consumer-record.ts';

@@ -1,4 +1,7 @@
-/** What consumers do on any broker while their handlers are busy or their partitions move. The tests run these cases on JVM Kafka too. */
+/**
+ * What consumers do on any broker while their handlers are busy or their partitions move. The tests run these cases on
+ * JVM Kafka too.
+ */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { text } from '../index.ts';

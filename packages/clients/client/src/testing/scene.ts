@@ -8,7 +8,9 @@ import {
   text,
 } from '../index.ts';
 
-/** Configures brokers so that the members of a group learn of changes in time for a test, and record locks may be short. */
+/**
+ * Configures brokers so that the members of a group learn of changes in time for a test, and record locks may be short.
+ */
 export const FAST_GROUPS = {
   'group.consumer.assignment.interval.ms': '0',
   'group.consumer.min.heartbeat.interval.ms': '50',

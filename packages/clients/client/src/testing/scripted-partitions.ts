@@ -1,5 +1,6 @@
 /**
- * Partitions that accept batches by the rules of a broker's producer state, for tests of the `Sender` core without a network.
+ * Partitions that accept batches by the rules of a broker's producer state, for tests of the `Sender` core without a
+ * network.
  *
  * Source: org.apache.kafka.storage.internals.log.ProducerAppendInfo.
  */

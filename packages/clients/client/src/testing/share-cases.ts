@@ -7,7 +7,8 @@ import { type Case, type Scene, take } from './scene.ts';
 /** Creates a topic with these values, and returns the options of a share group that reads it from the start. */
 async function queue(scene: Scene, name: string, values: readonly string[], { partitions = 1, lockMs = 30_000 } = {}) {
   await using admin = scene.kafka.admin();
-  // Record locks should be long. On a busy machine, short locks would expire, and the broker would correctly hand the records out again.
+  // Record locks should be long. On a busy machine, short locks would expire, and the broker would correctly hand the
+  // records out again.
   const set = { 'share.auto.offset.reset': 'earliest', 'share.record.lock.duration.ms': lockMs };
   await admin.alterConfigs({ type: 'GROUP', name, set });
   await scene.write(

@@ -1,4 +1,7 @@
-/** What transactional producers do on any broker. The tests run these cases with both versions of transactions, and on JVM Kafka. */
+/**
+ * What transactional producers do on any broker. The tests run these cases with both versions of transactions, and on
+ * JVM Kafka.
+ */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClientError, type Kafka, text } from '../index.ts';

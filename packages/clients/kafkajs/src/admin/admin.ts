@@ -43,9 +43,15 @@ const CALLS = {
   deleteTopics,
   /** Returns the first offset (`low`) and the end offset (`high` and `offset`) of each partition of a topic. */
   fetchTopicOffsets,
-  /** Returns the first offset at or after the timestamp in each partition, or the end offset if there is no such message. */
+  /**
+   * Returns the first offset at or after the timestamp in each partition, or the end offset if there is no such
+   * message.
+   */
   fetchTopicOffsetsByTimestamp,
-  /** Returns the offsets that a group has committed, or '-1' where it has none. Without `topics`, it lists all topics with offsets. */
+  /**
+   * Returns the offsets that a group has committed, or '-1' where it has none. Without `topics`, it lists all topics
+   * with offsets.
+   */
   fetchOffsets,
   /**
    * Commits offsets for a group.
@@ -169,7 +175,9 @@ export function createAdmin({ cluster, retry, logger: rootLogger }: AdminDepende
   };
 }
 
-/** Normalizes only `timeout`. Other fields stay as they are, because error messages quote them, even if they are null. */
+/**
+ * Normalizes only `timeout`. Other fields stay as they are, because error messages quote them, even if they are null.
+ */
 function loosely(argument: unknown): unknown {
   if (typeof argument !== 'object' || argument === null || !('timeout' in argument)) return argument;
   return { ...argument, timeout: lenient({ timeout: argument.timeout }).timeout || undefined };

@@ -122,7 +122,10 @@ export async function describeConfigs(
 
 const sourceOf = (name: SourceName): ConfigSource => CONFIG_SOURCES.indexOf(name) as ConfigSource;
 
-/** Replaces all configurations of the resources, with the legacy AlterConfigs request. Java's admin client no longer has such a call. */
+/**
+ * Replaces all configurations of the resources, with the legacy AlterConfigs request. Java's admin client no longer has
+ * such a call.
+ */
 export async function alterConfigs(
   access: AdminAccess,
   { resources, validateOnly = false }: { readonly resources: IResourceConfig[]; readonly validateOnly?: boolean },

@@ -41,7 +41,10 @@ export interface GroupDescription {
   state: ConsumerGroupState;
 }
 
-/** The error that newer brokers return for a group that does not exist. Older brokers describe such a group as `Dead` instead. */
+/**
+ * The error that newer brokers return for a group that does not exist. Older brokers describe such a group as `Dead`
+ * instead.
+ */
 const NOT_FOUND = 'GROUP_ID_NOT_FOUND';
 
 export async function describeGroups(access: AdminAccess, groupIds: readonly string[]): Promise<GroupDescription[]> {
@@ -71,7 +74,10 @@ export async function describeGroups(access: AdminAccess, groupIds: readonly str
   }));
 }
 
-/** Describes a group of the protocol `consumer` in the terms of kafkajs. A member's topics are derived from its assigned partitions. */
+/**
+ * Describes a group of the protocol `consumer` in the terms of kafkajs. A member's topics are derived from its assigned
+ * partitions.
+ */
 function asClassic(group: ConsumerGroupDescription): ClassicGroupDescription {
   const members = group.members.map((member) => {
     const byTopic = [...Map.groupBy(member.assignment, ({ topic }) => topic)];
@@ -117,7 +123,8 @@ export interface DeleteGroupsResult {
  */
 export async function deleteGroups(access: AdminAccess, groupIds: string[]): Promise<DeleteGroupsResult[]> {
   ensure(Array.isArray(groupIds), `Invalid groupIds array ${groupIds}`);
-  // For compatibility, this message copies a quirk of kafkajs: it prints whether there is an invalid name, instead of the name.
+  // For compatibility, this message copies a quirk of kafkajs: it prints whether there is an invalid name, instead of
+  // the name.
   ensure(
     groupIds.every((groupId) => typeof groupId === 'string'),
     'Invalid groupId name: true',

@@ -66,7 +66,9 @@ export async function fetchTopicOffsets(access: AdminAccess, topic: string): Pro
   });
 }
 
-/** Returns the first offset at or after the timestamp in each partition, or the end offset if there is no such message. */
+/**
+ * Returns the first offset at or after the timestamp in each partition, or the end offset if there is no such message.
+ */
 export async function fetchTopicOffsetsByTimestamp(
   access: AdminAccess,
   topic: string,
@@ -77,7 +79,8 @@ export async function fetchTopicOffsetsByTimestamp(
   const timestampMs = Number(timestamp ?? LATEST);
   ensure(Number.isInteger(timestampMs), `Invalid timestamp ${timestamp}`);
   return access.repeat('UNKNOWN_TOPIC_OR_PARTITION', async () => {
-    // Look up the end offsets first. The end offset is the result if no message is recent enough. In the opposite order, messages that are written between the two lookups would be skipped.
+    // Look up the end offsets first. The end offset is the result if no message is recent enough. In the opposite
+    // order, messages that are written between the two lookups would be skipped.
     const high = await lookUp(access, topic, LATEST);
     const found = await lookUp(access, topic, timestampMs);
     return [...found].map(([partition, offset]) => ({
@@ -91,7 +94,10 @@ export interface FetchOffsetsOptions {
   groupId: string;
   /** The topics whose offsets are returned. Default: all topics with committed offsets. */
   topics?: string[];
-  /** Whether to replace the offsets -1 and -2, which `resetOffsets` commits, with the actual end and start of the log, and to commit those. */
+  /**
+   * Whether to replace the offsets -1 and -2, which `resetOffsets` commits, with the actual end and start of the log,
+   * and to commit those.
+   */
   resolveOffsets?: boolean;
 }
 

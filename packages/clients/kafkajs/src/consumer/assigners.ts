@@ -24,7 +24,10 @@ export interface GroupState {
   metadata: Buffer;
 }
 
-/** Distributes partitions among the members of a group. Every member calls `protocol`, and the group's leader calls `assign`. */
+/**
+ * Distributes partitions among the members of a group. Every member calls `protocol`, and the group's leader calls
+ * `assign`.
+ */
 export interface Assigner {
   name: string;
   version: number;
@@ -39,7 +42,9 @@ export type PartitionAssigner = (config: { cluster: AssignerCluster; groupId: st
 
 const VERSION = 0;
 
-/** Has the same name and results as the assigner of kafkajs, so that members that use either library can share a group. */
+/**
+ * Has the same name and results as the assigner of kafkajs, so that members that use either library can share a group.
+ */
 export const roundRobin: PartitionAssigner = ({ cluster }) => ({
   name: 'RoundRobinAssigner',
   version: VERSION,
@@ -75,7 +80,10 @@ export const roundRobin: PartitionAssigner = ({ cluster }) => ({
 /** The assigners that @skarab/client offers in addition to the round-robin assigner of kafkajs. */
 export type ClientAssigner = 'range' | 'cooperative-sticky';
 
-/** The built-in assigners. If `cooperativeSticky` is the only one, a rebalance does not interrupt the partitions that stay with their member. */
+/**
+ * The built-in assigners. If `cooperativeSticky` is the only one, a rebalance does not interrupt the partitions that
+ * stay with their member.
+ */
 export const PartitionAssigners = {
   roundRobin,
   range: 'range',

@@ -17,7 +17,10 @@ interface MessageFields {
   offset: string;
 }
 
-/** A consumed message. At run time, it always has `headers`. The type's variant with `size` exists only because kafkajs declares that variant, and test doubles may imitate it. */
+/**
+ * A consumed message. At run time, it always has `headers`. The type's variant with `size` exists only because kafkajs
+ * declares that variant, and test doubles may imitate it.
+ */
 export type KafkaMessage = MessageFields &
   ({ headers: ReceivedHeaders; size?: never } | { size: number; headers?: never });
 

@@ -9,22 +9,33 @@ import type { Batch, KafkaMessage } from './batch.ts';
 
 /** The options of `kafka.consumer()`. */
 export interface ConsumerConfig {
-  /** The consumer group to join. Its members divide the partitions among themselves, and share the committed offsets. */
+  /**
+   * The consumer group to join. Its members divide the partitions among themselves, and share the committed offsets.
+   */
   groupId: string;
   /**
-   * The group protocol. With `consumer`, the broker assigns the partitions, and a rebalance interrupts only those that move (KIP-848); this needs Kafka 4.0 or
-   * later. Default: `classic`. kafkajs does not have this option.
+   * The group protocol. With `consumer`, the broker assigns the partitions, and a rebalance interrupts only those that
+   * move (KIP-848); this needs Kafka 4.0 or later. Default: `classic`. kafkajs does not have this option.
    */
   groupProtocol?: 'classic' | 'consumer' | undefined;
   /** The assigners, in order of preference. Only for the protocol `classic`. Default: round robin. */
   partitionAssigners?: (PartitionAssigner | ClientAssigner)[] | undefined;
   /** How long metadata is cached, in milliseconds. Default: 300000. */
   metadataMaxAge?: number | undefined;
-  /** How many milliseconds the group waits for a heartbeat. Default: 30000. Only for the protocol `classic`; otherwise the broker decides. */
+  /**
+   * How many milliseconds the group waits for a heartbeat. Default: 30000. Only for the protocol `classic`; otherwise
+   * the broker decides.
+   */
   sessionTimeout?: number | undefined;
-  /** How many milliseconds the group waits for this member in a rebalance. Values below 5 minutes are raised to 5 minutes. */
+  /**
+   * How many milliseconds the group waits for this member in a rebalance. Values below 5 minutes are raised to 5
+   * minutes.
+   */
   rebalanceTimeout?: number | undefined;
-  /** The time between heartbeats, in milliseconds. Default: 3000. Only for the protocol `classic`; otherwise the broker decides. */
+  /**
+   * The time between heartbeats, in milliseconds. Default: 3000. Only for the protocol `classic`; otherwise the broker
+   * decides.
+   */
   heartbeatInterval?: number | undefined;
   /** How many bytes a fetch returns for one partition, unless the first batch is larger. Default: 1 MiB. */
   maxBytesPerPartition?: number | undefined;
@@ -51,7 +62,10 @@ export interface EachMessagePayload {
   topic: string;
   partition: number;
   message: KafkaMessage;
-  /** Reports that the handler is alive; heartbeats themselves are sent in the background. Rejects if the partition is going to another member. */
+  /**
+   * Reports that the handler is alive; heartbeats themselves are sent in the background. Rejects if the partition is
+   * going to another member.
+   */
   heartbeat(): Promise<void>;
   /** Pauses the partition; returns a function that resumes it. */
   pause(): () => void;
@@ -67,11 +81,17 @@ export interface EachBatchPayload {
   batch: Batch;
   /** Marks the messages up to and including this offset as processed. */
   resolveOffset(offset: string): void;
-  /** Reports that the handler is alive; heartbeats themselves are sent in the background. Rejects if the partition is going to another member. */
+  /**
+   * Reports that the handler is alive; heartbeats themselves are sent in the background. Rejects if the partition is
+   * going to another member.
+   */
   heartbeat(): Promise<void>;
   /** Pauses the batch's partition, and returns a function that resumes it. */
   pause(): () => void;
-  /** Commits the given offsets. Without them, commits the resolved offsets if `autoCommitInterval` or `autoCommitThreshold` is reached. */
+  /**
+   * Commits the given offsets. Without them, commits the resolved offsets if `autoCommitInterval` or
+   * `autoCommitThreshold` is reached.
+   */
   commitOffsetsIfNecessary(offsets?: Offsets): Promise<void>;
   /** Returns the offsets that are resolved but not committed yet. */
   uncommittedOffsets(): OffsetsByTopicPartition;
@@ -96,9 +116,11 @@ export interface ConsumerRunConfig {
   /** Whether processed messages are committed after each batch. Default: true. */
   autoCommit?: boolean;
   /**
-   * Applies when a group starts at the end of a partition. If true, the consumer commits this position at once, so that a restart skips nothing. It does so even with `autoCommit: false`.
+   * Applies when a group starts at the end of a partition. If true, the consumer commits this position at once, so that
+   * a restart skips nothing. It does so even with `autoCommit: false`.
    *
-   * Set this to false if the application never commits, and wants each new process to start at the end. kafkajs has no such option. Default: true.
+   * Set this to false if the application never commits, and wants each new process to start at the end. kafkajs has no
+   * such option. Default: true.
    */
   commitFirstOffsets?: boolean;
   /** The time between commits within a batch, in milliseconds. */

@@ -1,12 +1,17 @@
 /**
  * Decides where a consumer starts in partitions without a committed offset.
  *
- * Until it has committed an offset, kafkajs looks up the end offset again after each restart, and so skips the messages that arrived in between. This consumer instead commits the first end offset that it finds. It also remembers that offset, because the commit may fail or be disabled.
+ * Until it has committed an offset, kafkajs looks up the end offset again after each restart, and so skips the messages
+ * that arrived in between. This consumer instead commits the first end offset that it finds. It also remembers that
+ * offset, because the commit may fail or be disabled.
  */
 import type { Consumer, OffsetToCommit, TopicPartition } from '@skarab/client';
 import type { Subscriptions } from './subscriptions.ts';
 
-/** The time limit for requests about new partitions. It is short, because the other partitions and the group wait for these requests. */
+/**
+ * The time limit for requests about new partitions. It is short, because the other partitions and the group wait for
+ * these requests.
+ */
 export const POSITION_LIMITS = { timeoutMs: 5000 };
 
 const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;

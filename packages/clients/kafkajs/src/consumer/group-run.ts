@@ -1,5 +1,6 @@
 /**
- * One run of a consumer, from joining the group until it stops or crashes: the client, its handlers, commits and pauses.
+ * One run of a consumer, from joining the group until it stops or crashes: the client, its handlers, commits and
+ * pauses.
  */
 import { sleep } from '@skarab/base';
 import type { Consumer, ConsumerOptions, GroupMetadata, OffsetToCommit, TopicPartition } from '@skarab/client';
@@ -41,7 +42,10 @@ export const SESSION_TIMEOUT_MS = 30_000;
 /** If a handler takes longer than this for one message, the consumer loses its partitions. */
 const MAX_POLL_INTERVAL_MS = 300_000;
 const MAX_FETCH_BYTES = 10_485_760;
-/** The default for `maxWaitTimeInMs`. After an assignment, a resume or a seek, a partition must wait for the fetch in flight. The default of kafkajs, 5 s, would make that wait too long. */
+/**
+ * The default for `maxWaitTimeInMs`. After an assignment, a resume or a seek, a partition must wait for the fetch in
+ * flight. The default of kafkajs, 5 s, would make that wait too long.
+ */
 const MAX_FETCH_WAIT_MS = 500;
 const MAX_INT = 0x7fffffff;
 
@@ -62,7 +66,10 @@ export class GroupRun implements LocalMember {
   readonly #joined = Promise.withResolvers<void>();
   /** Positions that the application has set before the group assigned their partitions. */
   readonly #seeks = new Map<string, TopicPartitionOffset>();
-  /** The new partitions whose first offsets are being looked up. A seek must wait for that, or the lookup would overwrite it. */
+  /**
+   * The new partitions whose first offsets are being looked up. A seek must wait for that, or the lookup would
+   * overwrite it.
+   */
   readonly #positioning = new Set<string>();
 
   /** Throws if the options are invalid. */
@@ -121,7 +128,10 @@ export class GroupRun implements LocalMember {
     this.commits.onStored(offsets);
   }
 
-  /** Pauses or resumes partitions. Pauses end with their run, so a timer that resumes a partition after the run has no effect. */
+  /**
+   * Pauses or resumes partitions. Pauses end with their run, so a timer that resumes a partition after the run has no
+   * effect.
+   */
   setPaused(selection: readonly TopicSelection[], isPaused: boolean): void {
     if (this.#isClosed) return;
     this.#paused.set(selection, isPaused);
@@ -147,7 +157,10 @@ export class GroupRun implements LocalMember {
     if (this.#deps.config.autoCommit !== false) await this.commits.commit();
   }
 
-  /** Pauses a partition, and returns a function that resumes it. That function has no effect on a later pause of the same partition. */
+  /**
+   * Pauses a partition, and returns a function that resumes it. That function has no effect on a later pause of the
+   * same partition.
+   */
   #pause({ topic, partition }: TopicPartition): () => void {
     const selection = [{ topic, partitions: [partition] }];
     this.setPaused(selection, true);
@@ -193,7 +206,9 @@ export class GroupRun implements LocalMember {
     }
   }
 
-  /** Moves new partitions to their first offsets, and then applies any seek that the application has requested for them. */
+  /**
+   * Moves new partitions to their first offsets, and then applies any seek that the application has requested for them.
+   */
   async #position(partitions: readonly TopicPartition[]): Promise<void> {
     const { firstOffsets, config, logger } = this.#deps;
     const warn = ({ message }: Error): void => logger.warn(`Cannot commit the first offsets: ${message}`);
@@ -289,7 +304,10 @@ export class GroupRun implements LocalMember {
     logger.info('Consumer has joined the group', payload);
   }
 
-  /** Handles assigned topics that this member has not subscribed to, which happens if the group's leader has other subscriptions. Their partitions stay paused. */
+  /**
+   * Handles assigned topics that this member has not subscribed to, which happens if the group's leader has other
+   * subscriptions. Their partitions stay paused.
+   */
   #onUnwanted(assigned: readonly TopicPartitions[]): void {
     const { subscriptions, logger, emit } = this.#deps;
     const { groupId, memberId, generationId } = this.membership!;

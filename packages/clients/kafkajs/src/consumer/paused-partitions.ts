@@ -1,5 +1,6 @@
 /**
- * The partitions that the application has paused. They stay paused when the group assigns them again, until the run ends.
+ * The partitions that the application has paused. They stay paused when the group assigns them again, until the run
+ * ends.
  */
 import { getOrInsert } from '@skarab/base';
 
@@ -15,7 +16,10 @@ export interface TopicPartitions {
   partitions: number[];
 }
 
-/** The partitions to pause or resume. Without `partitions`, it selects the whole topic, including partitions that are assigned later. */
+/**
+ * The partitions to pause or resume. Without `partitions`, it selects the whole topic, including partitions that are
+ * assigned later.
+ */
 export interface TopicSelection {
   topic: string;
   partitions?: number[];

@@ -1,4 +1,7 @@
-/** Starts, stops and restarts the runs of a consumer. The states are `idle`, `running`, `restarting` (after a crash) and `stopping` (while a run waits for its handlers). */
+/**
+ * Starts, stops and restarts the runs of a consumer. The states are `idle`, `running`, `restarting` (after a crash) and
+ * `stopping` (while a run waits for its handlers).
+ */
 import type { Timer } from '@skarab/base';
 import type { LocalMembers } from '../local-members.ts';
 import { resolvedRetry } from '../retry.ts';
@@ -32,12 +35,18 @@ export class RunSupervisor {
     return this.#order !== undefined;
   }
 
-  /** The current run, or undefined between runs. A run may still be ending when the next run has already been requested. Only the ending run's own handlers then get the ending run. */
+  /**
+   * The current run, or undefined between runs. A run may still be ending when the next run has already been requested.
+   * Only the ending run's own handlers then get the ending run.
+   */
   get current(): GroupRun | undefined {
     return this.#isQueued && this.#run?.isCaller !== true ? undefined : this.#run;
   }
 
-  /** Starts a run. The run is created synchronously, unless the previous run is still ending. Resolves when the consumer has joined its group, or has stopped. */
+  /**
+   * Starts a run. The run is created synchronously, unless the previous run is still ending. Resolves when the consumer
+   * has joined its group, or has stopped.
+   */
   async run(config: ConsumerRunConfig): Promise<void> {
     const order = { config };
     const isCaller = this.#run?.isCaller === true;
@@ -48,7 +57,10 @@ export class RunSupervisor {
     if (!isCaller) await started;
   }
 
-  /** Stops the run, and resolves when it has ended. If a handler calls this, the call resolves at once, because the run ends only after that handler has returned. */
+  /**
+   * Stops the run, and resolves when it has ended. If a handler calls this, the call resolves at once, because the run
+   * ends only after that handler has returned.
+   */
   async stop(): Promise<void> {
     const isCaller = this.#run?.isCaller === true;
     this.#order = undefined;

@@ -1,4 +1,7 @@
-/** Passes batches to the application's handler: takes them from the client, marks messages as done, commits, and retries after errors. */
+/**
+ * Passes batches to the application's handler: takes them from the client, marks messages as done, commits, and retries
+ * after errors.
+ */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Clock } from '@skarab/base';
@@ -47,7 +50,10 @@ interface BatchState {
   call?: HandlerCall | undefined;
 }
 
-/** Identifies one call of a handler. Timers that the handler sets keep this object in their async context even after the handler has returned. */
+/**
+ * Identifies one call of a handler. Timers that the handler sets keep this object in their async context even after the
+ * handler has returned.
+ */
 type HandlerCall = object;
 
 const handled = new AsyncLocalStorage<HandlerCall>();
@@ -93,7 +99,8 @@ export class Runner {
     const { commits, onBatch } = this.#deps;
     const payload = progressOf(new FetchedBatch(range, [], this.#endOf(range)));
     commits.onResolved(range, 0);
-    // Emit the events in a microtask, because the underlying client is in the middle of a step, and a listener might call back into that client.
+    // Emit the events in a microtask, because the underlying client is in the middle of a step, and a listener might
+    // call back into that client.
     queueMicrotask(() => {
       onBatch('START_BATCH_PROCESS', payload);
       onBatch('END_BATCH_PROCESS', { ...payload, duration: 0 });
@@ -219,7 +226,10 @@ export class Runner {
     if (config.eachBatchAutoResolve !== false) resolveOffset(batch.lastOffset());
   }
 
-  /** Resolves an offset after `eachBatch` has returned, for handlers that pause the partition and finish later. Returns false if it is too late. */
+  /**
+   * Resolves an offset after `eachBatch` has returned, for handlers that pause the partition and finish later. Returns
+   * false if it is too late.
+   */
   #resolveLate(received: ConsumerBatch, state: BatchState, offset: number): boolean {
     const { client, config, commits, logger } = this.#deps;
     const { topic, partition, nextOffset } = received;

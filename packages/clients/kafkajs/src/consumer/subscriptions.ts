@@ -3,7 +3,10 @@
  */
 import { KafkaJSNonRetriableError } from '../errors.ts';
 
-/** The argument of `subscribe`: topics by name or by pattern. `fromBeginning` applies to partitions without a committed offset. */
+/**
+ * The argument of `subscribe`: topics by name or by pattern. `fromBeginning` applies to partitions without a committed
+ * offset.
+ */
 export interface ConsumerSubscribeTopics {
   topics: (string | RegExp)[];
   fromBeginning?: boolean;
@@ -44,7 +47,10 @@ export class Subscriptions {
         });
   }
 
-  /** The topic names, or one pattern for all subscriptions if any of them is a pattern. Without subscriptions, the pattern matches nothing. */
+  /**
+   * The topic names, or one pattern for all subscriptions if any of them is a pattern. Without subscriptions, the
+   * pattern matches nothing.
+   */
   get topics(): string[] | RegExp {
     if (this.#patterns.length === 0 && this.#names.size > 0) return this.names;
     return new TopicPattern(this);
@@ -77,7 +83,10 @@ export class Subscriptions {
   }
 }
 
-/** Matches the topics of all subscriptions. The client calls `test`, and sends `source` to brokers that match patterns themselves. */
+/**
+ * Matches the topics of all subscriptions. The client calls `test`, and sends `source` to brokers that match patterns
+ * themselves.
+ */
 class TopicPattern extends RegExp {
   readonly #subscriptions: Subscriptions;
 

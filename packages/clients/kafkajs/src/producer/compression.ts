@@ -10,5 +10,8 @@ export type CompressionTypes = (typeof CompressionTypes)[keyof typeof Compressio
 /** The client's names for the codecs, indexed by `CompressionTypes`. */
 export const CODEC_NAMES = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 
-/** The table in which applications register codecs for kafkajs. This package ignores it, because all codecs are built in. */
+/**
+ * The table in which applications register codecs for kafkajs. This package ignores it, because all codecs are built
+ * in.
+ */
 export const CompressionCodecs: Record<number, unknown> = {};

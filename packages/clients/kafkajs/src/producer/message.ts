@@ -21,7 +21,8 @@ export interface Message {
 /** Returns a copy that is not affected by later changes to the message. The bytes of its buffers are still shared. */
 export function copyOf(message: Message): Message {
   const { key, value, partition, timestamp, headers } = message;
-  // Read the known fields explicitly, because they may be getters of a class. Keep other fields too, because partitioners may read them.
+  // Read the known fields explicitly, because they may be getters of a class. Keep other fields too, because
+  // partitioners may read them.
   return { ...message, key, value, partition, timestamp, headers: headers && { ...headers } } as Message;
 }
 

@@ -11,7 +11,10 @@ export interface PartitionerArgs {
   message: Message;
 }
 
-/** Creates a partitioner, which returns the partition for a message. Pass it as the producer's option `createPartitioner`. */
+/**
+ * Creates a partitioner, which returns the partition for a message. Pass it as the producer's option
+ * `createPartitioner`.
+ */
 export type ICustomPartitioner = () => (args: PartitionerArgs) => number;
 
 /** The type of `Partitioners.DefaultPartitioner`. */
@@ -41,7 +44,10 @@ const javaPartitioner = partitionerWith((key) => murmur2(key));
 /** Hashes keys as kafkajs did before 2.0. */
 const legacyPartitioner = partitionerWith(legacyHash);
 
-/** The built-in partitioners. The default hashes keys as the Java client does, and `LegacyPartitioner` as kafkajs did before 2.0. */
+/**
+ * The built-in partitioners. The default hashes keys as the Java client does, and `LegacyPartitioner` as kafkajs did
+ * before 2.0.
+ */
 export const Partitioners = {
   DefaultPartitioner: javaPartitioner,
   LegacyPartitioner: legacyPartitioner,
@@ -57,7 +63,8 @@ function bytesOf(key: Buffer | string): Buffer {
 }
 
 /**
- * Murmur2 with the deviations of kafkajs 1.x: products are not reduced to 32 bits, and an incomplete last word is mixed in twice.
+ * Murmur2 with the deviations of kafkajs 1.x: products are not reduced to 32 bits, and an incomplete last word is mixed
+ * in twice.
  * Source: kafkajs, src/producer/partitioners/legacy/murmur2.js.
  */
 function legacyHash(key: Buffer): number {

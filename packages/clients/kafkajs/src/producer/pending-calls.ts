@@ -1,4 +1,7 @@
-/** Tracks producer calls that the application may not have awaited. Each call first looks up its topic's partitions. During the lookup, the underlying client does not know of the call, and so cannot track it. */
+/**
+ * Tracks producer calls that the application may not have awaited. Each call first looks up its topic's partitions.
+ * During the lookup, the underlying client does not know of the call, and so cannot track it.
+ */
 export class PendingCalls {
   readonly #calls = new Set<Promise<unknown>>();
 

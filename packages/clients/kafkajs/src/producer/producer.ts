@@ -1,6 +1,6 @@
 /**
- * The producer of kafkajs. kafkajs sets `acks` and `compression` per call, but @skarab/client sets them per producer, so there is one underlying producer for
- * each combination.
+ * The producer of kafkajs. kafkajs sets `acks` and `compression` per call, but @skarab/client sets them per producer,
+ * so there is one underlying producer for each combination.
  */
 import type { ProducerOptions, Producer as RecordProducer } from '@skarab/client';
 import { ensure } from '../checks.ts';
@@ -37,7 +37,9 @@ export interface ProducerConfig {
   metadataMaxAge?: number | undefined;
   /** Whether brokers may create a missing topic when the producer sends to it. Default: true. */
   allowAutoTopicCreation?: boolean | undefined;
-  /** If true, sends must have `acks: -1`. Such sends are idempotent anyway, so retries never duplicate their messages. */
+  /**
+   * If true, sends must have `acks: -1`. Such sends are idempotent anyway, so retries never duplicate their messages.
+   */
   idempotent?: boolean | undefined;
   /** Enables `transaction()`. A producer with this ID fences all earlier ones with the same ID. */
   transactionalId?: string | undefined;

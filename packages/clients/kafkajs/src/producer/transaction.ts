@@ -1,7 +1,8 @@
 /**
  * The transaction of kafkajs. It starts as `open`, is `ending` while `commit` or `abort` runs, and is then `ended`.
  *
- * It contains all calls made before `commit`, even calls that were not awaited. If one of these calls has failed, the transaction cannot be committed.
+ * It contains all calls made before `commit`, even calls that were not awaited. If one of these calls has failed, the
+ * transaction cannot be committed.
  */
 import type { ClientError, OffsetToCommit, OpenTransaction } from '@skarab/client';
 import { ensure, offsetOf } from '../checks.ts';
@@ -28,7 +29,10 @@ export interface Offsets {
   topics: TopicOffsets[];
 }
 
-/** An open transaction. It includes all calls made before `commit`, even those that were not awaited, and cannot be committed if one of them has failed. */
+/**
+ * An open transaction. It includes all calls made before `commit`, even those that were not awaited, and cannot be
+ * committed if one of them has failed.
+ */
 export interface Transaction extends Sender {
   /** Adds a consumer group's offsets to the transaction, so that they are committed with it. */
   sendOffsets(offsets: Offsets & { consumerGroupId: string }): Promise<void>;

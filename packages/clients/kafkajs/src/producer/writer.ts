@@ -1,5 +1,6 @@
 /**
- * Writes the messages of one call, each to the partition that was selected for it once. A partition stores all of them or none.
+ * Writes the messages of one call, each to the partition that was selected for it once. A partition stores all of them
+ * or none.
  */
 import { KafkaError } from '@skarab/base';
 import type { Producer } from '@skarab/client';
@@ -94,7 +95,8 @@ export class MessageWriter {
       })),
     );
 
-    // A slow send may mean that its partition is gone or has no leader. Refresh the metadata, so that later messages avoid that partition.
+    // A slow send may mean that its partition is gone or has no leader. Refresh the metadata, so that later messages
+    // avoid that partition.
     const late = cluster.clock.after(LATE_MS, () => {
       for (const { topic } of topicMessages) void cluster.refresh(topic);
     });

@@ -13,7 +13,8 @@ import {
 } from '@skarab/base/json';
 
 /**
- * Like `JSON.parse`, but a number that a double would round becomes a `JSON.rawJSON` object, which keeps all its digits.
+ * Like `JSON.parse`, but a number that a double would round becomes a `JSON.rawJSON` object, which keeps all its
+ * digits.
  *
  * @throws SyntaxError
  */
@@ -45,7 +46,10 @@ function parseWith(text: string, longNumber: (source: string) => unknown): unkno
   return parseLongNumbers(boundedJson(text), longNumber);
 }
 
-/** Converts a `RawJson` to a bigint if it is an integer, or else to the nearest number. Returns any other value unchanged. */
+/**
+ * Converts a `RawJson` to a bigint if it is an integer, or else to the nearest number. Returns any other value
+ * unchanged.
+ */
 export function integerOf(value: unknown): unknown {
   return isRawJSON(value) ? toBigintOrDouble(value.rawJSON) : value;
 }

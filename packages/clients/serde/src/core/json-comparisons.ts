@@ -1,6 +1,12 @@
-/** The JSON Schema checks that compare values. They replace Ajv's own checks, which have two faults. Ajv divides in binary floating point. It also calls `valueOf` on objects, although the data may have its own property of that name. */
+/**
+ * The JSON Schema checks that compare values. They replace Ajv's own checks, which have two faults. Ajv divides in
+ * binary floating point. It also calls `valueOf` on objects, although the data may have its own property of that name.
+ */
 
-/** Returns whether `value` is a multiple of `factor`. It compares the decimal digits that JSON has, so 19.99 is a multiple of 0.01. */
+/**
+ * Returns whether `value` is a multiple of `factor`. It compares the decimal digits that JSON has, so 19.99 is a
+ * multiple of 0.01.
+ */
 export function isMultiple(value: number, factor: number): boolean {
   if (factor <= 0 || !Number.isFinite(factor)) return true;
   if (Number.isSafeInteger(value) && Number.isSafeInteger(factor)) return value % factor === 0;

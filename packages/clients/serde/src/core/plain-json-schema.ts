@@ -1,8 +1,9 @@
 /**
- * Rewrites a JSON Schema of any draft as one document of draft 2020-12 that has only the keywords that decide on validity.
+ * Rewrites a JSON Schema of any draft as one document of draft 2020-12 that has only the keywords that decide on
+ * validity.
  *
- * The validator thus never sees IDs, references to other documents, or keywords that it would mistake for its own extensions, such as `$async` and `nullable`.
- * References are resolved by the same code as in the schema registry.
+ * The validator thus never sees IDs, references to other documents, or keywords that it would mistake for its own
+ * extensions, such as `$async` and `nullable`. References are resolved by the same code as in the schema registry.
  */
 import {
   isJsonArray,
@@ -62,7 +63,10 @@ const SINGLES = [
   'unevaluatedProperties',
 ];
 
-/** Keywords with a value of the wrong form are left out. A reference to a document that is not in the registry allows any value. */
+/**
+ * Keywords with a value of the wrong form are left out. A reference to a document that is not in the registry allows
+ * any value.
+ */
 export function plainJsonSchema(schema: JsonSchema): PlainSchema {
   return new Rewriter(schema).document();
 }
@@ -116,7 +120,10 @@ class Rewriter {
     return { $ref: `#/$defs/${name}` };
   }
 
-  /** Resolves a dynamic reference. Only the root schema and its definitions are considered as replacements for its target. */
+  /**
+   * Resolves a dynamic reference. Only the root schema and its definitions are considered as replacements for its
+   * target.
+   */
   #dynamicTarget(schema: JsonObject): JsonNode | undefined {
     const isRecursive = schema.has('$recursiveRef');
     const target = this.#references.targetOf(schema, isRecursive ? '$recursiveRef' : '$dynamicRef')?.target;
@@ -146,7 +153,10 @@ class Rewriter {
     return plain;
   }
 
-  /** Rewrites the array keywords. Before 2020-12, `items` could be a tuple, and `additionalItems` described the remaining elements. */
+  /**
+   * Rewrites the array keywords. Before 2020-12, `items` could be a tuple, and `additionalItems` described the
+   * remaining elements.
+   */
   #elements(schema: JsonObject): Keywords {
     const items = schema.get('items');
     const [tuple, rest] = isJsonArray(items)

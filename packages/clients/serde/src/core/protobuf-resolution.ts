@@ -1,13 +1,16 @@
 /**
- * Finds values that change when a record is read with another Protobuf schema. Protobuf silently truncates an int64 to an int32, and skips a field of another
- * wire type.
+ * Finds values that change when a record is read with another Protobuf schema. Protobuf silently truncates an int64 to
+ * an int32, and skips a field of another wire type.
  */
 import { Buffer } from 'node:buffer';
 import type { DescField, DescMessage, Message } from '@bufbuild/protobuf';
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** Returns whether a field that both messages have differs in its type, label or oneof. The fields of nested messages are compared too. */
+/**
+ * Returns whether a field that both messages have differs in its type, label or oneof. The fields of nested messages
+ * are compared too.
+ */
 export function hasChangedFields(written: DescMessage, own: DescMessage, seen = new Set<string>()): boolean {
   const key = `${written.typeName} ${own.typeName}`;
   if (seen.has(key)) return false;
@@ -19,7 +22,10 @@ export function hasChangedFields(written: DescMessage, own: DescMessage, seen = 
   );
 }
 
-/** Compares one record as read with each of the two schemas. Returns the path of a field whose value differs, or undefined if there is none. */
+/**
+ * Compares one record as read with each of the two schemas. Returns the path of a field whose value differs, or
+ * undefined if there is none.
+ */
 export function changedPart(
   written: DescMessage,
   own: DescMessage,
@@ -74,7 +80,10 @@ function isZero(value: unknown): boolean {
   return !isMessage(value) && ['', '0'].includes(textOf(value));
 }
 
-/** Converts a value to a string for comparisons across types: 1, 1n and true are equal, and so are a string and its bytes. */
+/**
+ * Converts a value to a string for comparisons across types: 1, 1n and true are equal, and so are a string and its
+ * bytes.
+ */
 function textOf(value: unknown): string {
   if (value instanceof Uint8Array) return Buffer.from(value).toString('latin1');
   if (typeof value === 'string') return Buffer.from(value).toString('latin1');

@@ -1,6 +1,7 @@
 /**
- * Finds the parts of an object that @bufbuild/protobuf would silently drop or change when it writes the object as a message: unknown fields, Dates, Maps, and values of
- * the wrong type. For example, it writes the string 'false' in a boolean field as true.
+ * Finds the parts of an object that @bufbuild/protobuf would silently drop or change when it writes the object as a
+ * message: unknown fields, Dates, Maps, and values of the wrong type. For example, it writes the string 'false' in a
+ * boolean field as true.
  */
 
 import type { DescField, DescMessage, DescOneof } from '@bufbuild/protobuf';
@@ -19,7 +20,10 @@ const INTEGER = /^-?\d+$/;
 
 const membersByMessage = new WeakMap<DescMessage, Members>();
 
-/** Returns the path in the value and the reason, such as `.sensor_id is not a field of acme.Sample`; undefined if the value is valid. */
+/**
+ * Returns the path in the value and the reason, such as `.sensor_id is not a field of acme.Sample`; undefined if the
+ * value is valid.
+ */
 export function invalidPart(message: DescMessage, value: unknown): string | undefined {
   if (!isFields(value)) return ` is not ${message.typeName}${adviceFor(message, value)}`;
   const members = membersOf(message);

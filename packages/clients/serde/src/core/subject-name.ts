@@ -1,6 +1,9 @@
 import type { SerdeContext } from '@skarab/client';
 
-/** Returns the subject for a key or value. `name` is the full name of the Avro record or Protobuf message, or the title of the JSON schema. */
+/**
+ * Returns the subject for a key or value. `name` is the full name of the Avro record or Protobuf message, or the title
+ * of the JSON schema.
+ */
 export type SubjectNameStrategy = (context: SerdeContext, name: string | undefined) => string;
 
 /**

@@ -1,7 +1,8 @@
 /**
  * Values that are loaded when they are first needed, once for all callers that wait for them.
  *
- * Failures are not kept, nor are values that were deleted while they were loading. When the cache is full, the oldest value is evicted.
+ * Failures are not kept, nor are values that were deleted while they were loading. When the cache is full, the oldest
+ * value is evicted.
  */
 export class LoadingCache<Key, Value> {
   readonly #values = new Map<Key, Value>();

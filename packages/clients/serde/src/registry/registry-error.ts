@@ -22,7 +22,10 @@ const ADVICE: Readonly<Record<string, string>> = {
   REGISTRY_UNAVAILABLE: 'check the option url, and whether the registry runs',
 };
 
-/** A call to a schema registry has failed. `code` says why, such as SUBJECT_NOT_FOUND, INCOMPATIBLE_SCHEMA or REGISTRY_UNAVAILABLE. */
+/**
+ * A call to a schema registry has failed. `code` says why, such as SUBJECT_NOT_FOUND, INCOMPATIBLE_SCHEMA or
+ * REGISTRY_UNAVAILABLE.
+ */
 export class RegistryError extends KafkaError {
   /** Identifies the class in logs. Use `code` to distinguish failures. */
   override readonly name = 'RegistryError';
@@ -31,7 +34,10 @@ export class RegistryError extends KafkaError {
   /** The registry's own number for the error, such as 40401. */
   readonly errorCode: number | undefined;
 
-  /** Derives `code` from the registry's `errorCode` or the HTTP status, unless `details` name one. `call` and `reason` form the message. */
+  /**
+   * Derives `code` from the registry's `errorCode` or the HTTP status, unless `details` name one. `call` and `reason`
+   * form the message.
+   */
   constructor(
     call: string,
     reason: string,
@@ -51,7 +57,10 @@ export class RegistryError extends KafkaError {
     this.errorCode = errorCode;
   }
 
-  /** Whether the error concerns only the requested schema. This is false if the registry is unreachable or denies access, or if the response came from a server that is not a registry. */
+  /**
+   * Whether the error concerns only the requested schema. This is false if the registry is unreachable or denies
+   * access, or if the response came from a server that is not a registry.
+   */
   get isAboutSchema(): boolean {
     return !this.retriable && this.errorCode !== undefined && this.code !== 'UNAUTHORIZED' && this.code !== 'FORBIDDEN';
   }

@@ -1,4 +1,6 @@
-/** Sends requests to one of several schema registry nodes, and retries those that may succeed on another node or later. */
+/**
+ * Sends requests to one of several schema registry nodes, and retries those that may succeed on another node or later.
+ */
 
 import { backoffMs, foregroundClock, sleep } from '@skarab/base';
 import { HttpClient, type TlsFiles } from '@skarab/http-client';
@@ -182,7 +184,10 @@ function parse(text: string): unknown {
   }
 }
 
-/** Returns why a request has failed. `fetch` puts the reason in the error's cause, which may contain one error for each address of a host. */
+/**
+ * Returns why a request has failed. `fetch` puts the reason in the error's cause, which may contain one error for each
+ * address of a host.
+ */
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (error.name === 'TimeoutError') return 'no response in time';

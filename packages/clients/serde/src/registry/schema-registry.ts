@@ -27,7 +27,9 @@ export interface SchemaDefinition {
   readonly schemaType?: SchemaType | undefined;
   /** The registered schemas that this one imports, each with its name in this schema, its subject and its version. */
   readonly references?: readonly SchemaReference[] | undefined;
-  /** The subject whose context applies to references that name no context. By default, they are in the default context. */
+  /**
+   * The subject whose context applies to references that name no context. By default, they are in the default context.
+   */
   readonly subject?: string | undefined;
 }
 
@@ -41,7 +43,10 @@ export interface RegisteredSchema extends SchemaDefinition {
   readonly version?: number | undefined;
 }
 
-/** The rule by which the registry compares a new version with the latest version of its subject, or with all versions if the level is transitive. */
+/**
+ * The rule by which the registry compares a new version with the latest version of its subject, or with all versions if
+ * the level is transitive.
+ */
 export type CompatibilityLevel =
   | 'NONE'
   | 'BACKWARD'
@@ -60,7 +65,8 @@ export interface Compatibility {
 }
 
 /**
- * The client of a schema registry with Confluent's REST API. It caches schemas, so share one instance between serdes. Calls reject with a `RegistryError`.
+ * The client of a schema registry with Confluent's REST API. It caches schemas, so share one instance between serdes.
+ * Calls reject with a `RegistryError`.
  *
  * @example
  * const registry = new SchemaRegistry({ url: 'http://localhost:8081' });
@@ -113,7 +119,8 @@ export class SchemaRegistry {
   /**
    * Returns the schema with this ID. Pass the record's subject, because each context of a registry has its own IDs.
    *
-   * If the subject names a context, the ID is looked up there. Otherwise, the registry prefers a context that has a subject of this name with this ID.
+   * If the subject names a context, the ID is looked up there. Otherwise, the registry prefers a context that has a
+   * subject of this name with this ID.
    *
    * @throws RegistryError SCHEMA_NOT_FOUND.
    */
@@ -129,7 +136,8 @@ export class SchemaRegistry {
   /**
    * Returns the schema with this GUID. The result may lack the numeric ID, because IDs depend on the registry context.
    *
-   * Pass the record's subject, which determines the context. A GUID covers only the names of a schema's references, and the same name may mean a different schema in each context.
+   * Pass the record's subject, which determines the context. A GUID covers only the names of a schema's references, and
+   * the same name may mean a different schema in each context.
    *
    * @throws RegistryError SCHEMA_NOT_FOUND.
    * @throws SchemaError if it is unclear which context is meant.
@@ -196,7 +204,10 @@ export class SchemaRegistry {
     return this.#get(`/subjects/${encodeURIComponent(subject)}/versions`);
   }
 
-  /** Deletes a subject, and returns the numbers of its versions. A subject must be soft-deleted before it can be deleted with `permanent`. */
+  /**
+   * Deletes a subject, and returns the numbers of its versions. A subject must be soft-deleted before it can be deleted
+   * with `permanent`.
+   */
   async deleteSubject(subject: string, { permanent = false } = {}): Promise<number[]> {
     const path = `/subjects/${encodeURIComponent(subject)}`;
     const versions = await this.call('DELETE', path, { query: { permanent } });
@@ -234,7 +245,9 @@ export class SchemaRegistry {
     await this.call('PUT', path, { body: { compatibility } });
   }
 
-  /** Loads all schemas that a schema refers to, directly or indirectly. Each schema comes after its own dependencies. */
+  /**
+   * Loads all schemas that a schema refers to, directly or indirectly. Each schema comes after its own dependencies.
+   */
   async references(schema: SchemaDefinition): Promise<NamedSchema[]> {
     const search = collectReferences(qualifiedReferences(schema));
     let step = search.next();

@@ -1,5 +1,6 @@
 /**
- * A schema registry in memory for tests, with the calls that serializers use. It accepts every schema that it can parse.
+ * A schema registry in memory for tests, with the calls that serializers use. It accepts every schema that it can
+ * parse.
  */
 import { createHash } from 'node:crypto';
 import { collectReferences, ProtobufSchema, parseSchema, SchemaError } from '@skarab/schemas';
@@ -18,7 +19,10 @@ type Version = RegisteredSchema & { readonly subject: string; readonly version: 
 const NO_SUBJECT = { status: 404, body: { error_code: 40401, message: 'Subject not found.' } };
 const NO_SCHEMA = { status: 404, body: { error_code: 40403, message: 'Schema not found' } };
 
-/** An in-memory schema registry for tests. It serves the calls that serializers make, and accepts every schema that it can parse. */
+/**
+ * An in-memory schema registry for tests. It serves the calls that serializers make, and accepts every schema that it
+ * can parse.
+ */
 export class RegistryStub {
   /** The requests so far, such as `GET /schemas/ids/1`. */
   readonly calls: string[] = [];

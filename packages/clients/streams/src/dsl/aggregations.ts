@@ -32,7 +32,10 @@ import { storedTable, TABLE_OPTIONS, type TableFlow, tableStore } from './table-
 /** A grouped stream or table, which is the input of an aggregation. */
 export interface Grouping {
   readonly flow: Flow;
-  /** The name of the repartition topic that all aggregations of this grouping share. Without it, each aggregation has its own topic, named after its store. */
+  /**
+   * The name of the repartition topic that all aggregations of this grouping share. Without it, each aggregation has
+   * its own topic, named after its store.
+   */
   readonly name: string | undefined;
   repartitioned?: Flow;
 }
@@ -222,7 +225,8 @@ function partitioned(grouping: Grouping, storeName: string): Flow {
   const { flow, name, repartitioned } = grouping;
   if (!flow.repartitionRequired) return flow;
   if (name === undefined) return repartition(flow, storeName, 'the grouping');
-  // Java allocates three node names for each repartition, even when it reuses the topic. Skip them, so later generated names match.
+  // Java allocates three node names for each repartition, even when it reuses the topic. Skip them, so later generated
+  // names match.
   if (repartitioned !== undefined) for (let count = 0; count < 3; count++) flow.graph.name('');
   grouping.repartitioned ??= repartition(flow, name, 'the grouping');
   return grouping.repartitioned;

@@ -5,7 +5,10 @@ import { requireSyncFunction } from './flow.ts';
 import type { Aggregator, ResultKey, Windows } from './options.ts';
 import { type GroupedStream, Table } from './stream.ts';
 
-/** An aggregation of several grouped streams into one table, like Java's `CogroupedKStream`. `K` is unknown until the first stream is added. */
+/**
+ * An aggregation of several grouped streams into one table, like Java's `CogroupedKStream`. `K` is unknown until the
+ * first stream is added.
+ */
 export class Cogroup<K, Result, W extends Windows | undefined> {
   readonly #options: { readonly windows?: W };
   readonly #members: readonly (readonly [Grouping, Adder])[];
@@ -17,7 +20,8 @@ export class Cogroup<K, Result, W extends Windows | undefined> {
   }
 
   /**
-   * Adds a grouped stream, with the aggregator for its values. The stream is repartitioned if its key was changed. In Java, this is `cogroup`.
+   * Adds a grouped stream, with the aggregator for its values. The stream is repartitioned if its key was changed. In
+   * Java, this is `cogroup`.
    *
    * @example
    * app
@@ -35,7 +39,8 @@ export class Cogroup<K, Result, W extends Windows | undefined> {
   }
 
   /**
-   * Finishes the cogroup, and returns the table of aggregates. At least one stream must have been added. In Java, this is `aggregate`.
+   * Finishes the cogroup, and returns the table of aggregates. At least one stream must have been added. In Java, this
+   * is `aggregate`.
    *
    * @example
    * const balances = app

@@ -14,7 +14,10 @@ import type { Named, Serdes } from './options.ts';
 export type AnySerde = Serde<unknown>;
 export type AnySerdes = Serdes<unknown, unknown>;
 
-/** The records that leave one node of the topology, with what the DSL knows about their serdes and partitioning. `Stream` is a typed wrapper around it. */
+/**
+ * The records that leave one node of the topology, with what the DSL knows about their serdes and partitioning.
+ * `Stream` is a typed wrapper around it.
+ */
 export interface Flow {
   readonly graph: Graph;
   readonly node: GraphNode;
@@ -105,7 +108,10 @@ export function addInternalSource(graph: Graph, name: string, writer: GraphNode,
   return { graph, node, key, value, sources: [node], repartitionRequired: false };
 }
 
-/** Sends the records through the internal topic `PREFIX-repartition`, so that all records with the same key reach the same task. */
+/**
+ * Sends the records through the internal topic `PREFIX-repartition`, so that all records with the same key reach the
+ * same task.
+ */
 export function repartition(
   flow: Flow,
   prefix: string,
@@ -151,7 +157,10 @@ export function copartition(...flows: readonly Flow[]): GraphNode[] {
   return sources;
 }
 
-/** Returns a per-task factory for a codec that belongs to no store. Its bytes go to an internal topic, or are only hashed or compared. */
+/**
+ * Returns a per-task factory for a codec that belongs to no store. Its bytes go to an internal topic, or are only
+ * hashed or compared.
+ */
 export function codecFor(serde: AnySerde, name: string, isKey: boolean): (task: TaskContext) => Codec {
   return (task) => {
     const topic = `${task.applicationId}-${name}`;
@@ -193,7 +202,10 @@ export function checkOptions(options: object, operation: string, known: readonly
   }
 }
 
-/** Checks that a user callback is a synchronous function, and casts it to `F`. In plain JavaScript, an async function would send promises downstream. */
+/**
+ * Checks that a user callback is a synchronous function, and casts it to `F`. In plain JavaScript, an async function
+ * would send promises downstream.
+ */
 export function requireSyncFunction<F>(fn: unknown): F {
   if (typeof fn !== 'function')
     throwTopologyError(`this operation needs a function, but got ${fn === null ? 'null' : typeof fn}`);

@@ -1,10 +1,16 @@
-/** The options of the DSL operations. A duration is a number of milliseconds, or a string such as '500ms', '30s', '5m', '2h' or '7d'. */
+/**
+ * The options of the DSL operations. A duration is a number of milliseconds, or a string such as '500ms', '30s', '5m',
+ * '2h' or '7d'.
+ */
 import type { Duration } from '@skarab/base';
 import type { Serde, SerdeContext } from '@skarab/client';
 import type { Windowed } from '../core/formats/serdes.ts';
 import type { KeyValueReader, Store, WindowReader } from '../core/state/store-types.ts';
 
-/** The return type of a function that must be synchronous. A promise maps to a string literal type, which the compiler shows as the error message. */
+/**
+ * The return type of a function that must be synchronous. A promise maps to a string literal type, which the compiler
+ * shows as the error message.
+ */
 export type Sync<Result> =
   Result extends PromiseLike<unknown> ? 'This function must be synchronous. Use mapAsync.' : Result;
 
@@ -31,25 +37,37 @@ export type SerdeOf<T> = Serde<T | null> & (unknown extends T ? unknown : Output
 
 /** The option that every operation has. */
 export interface Named {
-  /** Names the processor, and its state store or internal topic. Operations that have either require a name. Changing the name later abandons the existing state. */
+  /**
+   * Names the processor, and its state store or internal topic. Operations that have either require a name. Changing
+   * the name later abandons the existing state.
+   */
   readonly name?: string | undefined;
 }
 
 /** The options for reading a topic as a stream or table. */
 export interface SourceOptions<Key, Value> extends Named {
-  /** The timestamp extractor. It returns the event time in milliseconds since the epoch, and a negative result drops the record. Default: the record's Kafka timestamp, which is the third argument. */
+  /**
+   * The timestamp extractor. It returns the event time in milliseconds since the epoch, and a negative result drops the
+   * record. Default: the record's Kafka timestamp, which is the third argument.
+   */
   readonly timestamp?: ((value: Value, key: Key, timestamp: number) => number) | undefined;
 }
 
 /** The options of `to`. */
 export interface SinkOptions<Key, Value> extends Named {
-  /** Chooses the output topic for each record. The serdes and schema registry subjects remain those of the topic passed to `to`. */
+  /**
+   * Chooses the output topic for each record. The serdes and schema registry subjects remain those of the topic passed
+   * to `to`.
+   */
   readonly route?: ((value: Value, key: Key) => string) | undefined;
   /** Chooses the partition for each record. Default: the partition that the key hashes to. */
   readonly partition?: ((value: Value, key: Key) => number | undefined) | undefined;
 }
 
-/** Serdes for an operation that stores or repartitions records. Each is needed only if an upstream operation has changed that type. */
+/**
+ * Serdes for an operation that stores or repartitions records. Each is needed only if an upstream operation has changed
+ * that type.
+ */
 export interface Serdes<Key, Value> extends Named {
   /** The serde of the keys. */
   readonly key?: SerdeOf<Key> | undefined;
@@ -59,25 +77,39 @@ export interface Serdes<Key, Value> extends Named {
 
 /** The options of `repartition`. */
 export interface RepartitionOptions<Key, Value> extends Serdes<Key, Value> {
-  /** The partition count of the repartition topic. Default: that of the upstream topics, or of the other side of a join. */
+  /**
+   * The partition count of the repartition topic. Default: that of the upstream topics, or of the other side of a join.
+   */
   readonly partitions?: number | undefined;
 }
 
 /** The options of every store. */
 export interface StoreOptions {
-  /** Topic configuration for the changelog, such as `{ 'min.insync.replicas': '2' }`. `false` disables the changelog, so the state is lost whenever its task moves or the process exits. */
+  /**
+   * Topic configuration for the changelog, such as `{ 'min.insync.replicas': '2' }`. `false` disables the changelog, so
+   * the state is lost whenever its task moves or the process exits.
+   */
   readonly changelog?: Readonly<Record<string, string>> | false | undefined;
 }
 
 /** The store options of a non-windowed table. */
 export interface TableOptions extends Named, StoreOptions {
-  /** The time to live (TTL). A key is deleted when the stream time is this far past its last update, and downstream processors see a tombstone. */
+  /**
+   * The time to live (TTL). A key is deleted when the stream time is this far past its last update, and downstream
+   * processors see a tombstone.
+   */
   readonly ttl?: Duration | undefined;
-  /** Makes the table versioned, with this history retention. Joins then use the value that was valid at each record's timestamp. */
+  /**
+   * Makes the table versioned, with this history retention. Joins then use the value that was valid at each record's
+   * timestamp.
+   */
   readonly history?: Duration | undefined;
 }
 
-/** The options of a table that is derived from other tables. With a `name`, the table is materialized in a store and can be queried. */
+/**
+ * The options of a table that is derived from other tables. With a `name`, the table is materialized in a store and can
+ * be queried.
+ */
 export interface ResultOptions<Value> extends TableOptions {
   /** The serde of the result values, for the store and for downstream operations. */
   readonly value?: SerdeOf<Value> | undefined;
@@ -87,7 +119,11 @@ export interface ResultOptions<Value> extends TableOptions {
 export interface GraceOptions {
   /** The grace period: how long after its end a window still accepts records, in stream time. Default: 0. */
   readonly grace?: Duration | undefined;
-  /** Lets windows close without new records. An input is idle if it has no records and no lag. Once all inputs of the task have been idle for this long, stream time advances with the wall clock. Default: only records advance stream time. */
+  /**
+   * Lets windows close without new records. An input is idle if it has no records and no lag. Once all inputs of the
+   * task have been idle for this long, stream time advances with the wall clock. Default: only records advance stream
+   * time.
+   */
   readonly closeIdleAfter?: Duration | undefined;
 }
 
@@ -116,9 +152,14 @@ export type Windows = TimeWindows | SlidingWindows | SessionWindows;
 
 /** The store options of a windowed table. */
 export interface WindowedOptions extends Named, StoreOptions {
-  /** `updates` sends each change of a window. `final` sends one result when the window has closed. Default: `updates`. */
+  /**
+   * `updates` sends each change of a window. `final` sends one result when the window has closed. Default: `updates`.
+   */
   readonly emit?: 'updates' | 'final' | undefined;
-  /** How long windows remain queryable, measured from a window's start or a session's end. It must be at least as long as the window accepts records, which is also the default. */
+  /**
+   * How long windows remain queryable, measured from a window's start or a session's end. It must be at least as long
+   * as the window accepts records, which is also the default.
+   */
   readonly retention?: Duration | undefined;
 }
 
@@ -148,7 +189,10 @@ export type SessionMergeOptions<Key, Result, W> = W extends SessionWindows
 export interface AsyncOptions extends Named {
   /** The maximum number of concurrent calls per task. Default: 16. */
   readonly concurrency?: number | undefined;
-  /** A call that takes longer is aborted and goes to the error handler. The timeout is capped at half of the transaction timeout. Default: 30 s. */
+  /**
+   * A call that takes longer is aborted and goes to the error handler. The timeout is capped at half of the transaction
+   * timeout. Default: 30 s.
+   */
   readonly timeout?: Duration | undefined;
 }
 
@@ -157,14 +201,18 @@ export interface StreamJoinOptions<Key, Left, Right> extends Serdes<Key, Left>, 
   /**
    * The join window, which is the maximum time difference between two matching records.
    *
-   * With `{ before, after }`, the window is asymmetric. The other stream's record may be up to `before` earlier than this stream's record, or up to `after` later.
+   * With `{ before, after }`, the window is asymmetric. The other stream's record may be up to `before` earlier than
+   * this stream's record, or up to `after` later.
    */
   readonly within: Duration | { readonly before: Duration; readonly after: Duration };
   /** The value serde of the other stream. It is needed only if an upstream operation has changed that type. */
   readonly otherValue?: SerdeOf<Right> | undefined;
 }
 
-/** The options of a stream-table join. With `grace`, stream records are buffered that long to wait for late table updates. The table must then be versioned (`history`). */
+/**
+ * The options of a stream-table join. With `grace`, stream records are buffered that long to wait for late table
+ * updates. The table must then be versioned (`history`).
+ */
 export interface LookupOptions<Key, Value> extends Serdes<Key, Value>, GraceOptions {}
 
 /** The options of a join with a global table. */
@@ -173,7 +221,10 @@ export interface GlobalJoinOptions<Key, Value, ForeignKey> extends Named {
   readonly foreignKey: (value: Value, key: Key) => ForeignKey | null | undefined;
 }
 
-/** The options of a foreign-key join of two tables. `name` is the prefix of its two internal topics and its subscription store. */
+/**
+ * The options of a foreign-key join of two tables. `name` is the prefix of its two internal topics and its subscription
+ * store.
+ */
 export interface ForeignKeyOptions<Key, Value, ForeignKey, Result>
   extends GlobalJoinOptions<Key, Value, ForeignKey>,
     ResultOptions<Result> {
@@ -183,9 +234,15 @@ export interface ForeignKeyOptions<Key, Value, ForeignKey, Result>
 
 /** The options of `suppress`. */
 export interface SuppressOptions<Key> extends Named, StoreOptions, Pick<GraceOptions, 'closeIdleAfter'> {
-  /** How long to buffer the updates of a key, in stream time, counted from its first update. With `window-closes`, only the final result of a window is sent. */
+  /**
+   * How long to buffer the updates of a key, in stream time, counted from its first update. With `window-closes`, only
+   * the final result of a window is sent.
+   */
   readonly until: Duration | (Key extends Windowed<unknown> ? 'window-closes' : never);
-  /** The maximum number of buffered keys per task. Above it, the oldest are emitted early. It cannot be combined with `window-closes`. Default: no limit, because the buffer spills to disk. */
+  /**
+   * The maximum number of buffered keys per task. Above it, the oldest are emitted early. It cannot be combined with
+   * `window-closes`. Default: no limit, because the buffer spills to disk.
+   */
   readonly maxKeys?: number | undefined;
 }
 

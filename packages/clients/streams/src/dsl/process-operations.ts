@@ -1,4 +1,6 @@
-/** Builds the nodes for `process`, `processValues` and `transformValues`, which run a user function with state stores. */
+/**
+ * Builds the nodes for `process`, `processValues` and `transformValues`, which run a user function with state stores.
+ */
 import { type ProcessorSpec, processor } from '../core/operators/processor.ts';
 import { type TableState, tableSource } from '../core/operators/tables.ts';
 import { throwTopologyError } from '../core/streams-error.ts';
@@ -33,7 +35,10 @@ export function processFlow(
   return append(flow, name, operator, keepsKey ? 'value' : 'both', specsOf(stores));
 }
 
-/** Builds `transformValues`. The result is always materialized, because recomputing a value would repeat the function's side effects. */
+/**
+ * Builds `transformValues`. The result is always materialized, because recomputing a value would repeat the function's
+ * side effects.
+ */
 export function transformTable(
   parent: TableFlow,
   handles: Stores,

@@ -48,7 +48,10 @@ export type Results<T> = (Iterable<T> & object) | void;
 export interface ProcessTimer<S extends Stores, Key, Value> {
   /** The interval. If several intervals were missed, the timer fires only once. */
   readonly every: Duration;
-  /** The time that drives the timer. `stream-time` advances only with records. `clock` is wall-clock time, and also fires without input. */
+  /**
+   * The time that drives the timer. `stream-time` advances only with records. `clock` is wall-clock time, and also
+   * fires without input.
+   */
   readonly by: 'stream-time' | 'clock';
   /** The callback. It may use the processor's stores, and may emit records. */
   readonly run: (context: TimerContext & OpenStores<S>) => Results<OutputRecord<Key, Value>>;

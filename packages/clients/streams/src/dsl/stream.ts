@@ -1,4 +1,7 @@
-/** The typed classes of the DSL. They share one file because their methods return each other. The files beside this one build the nodes. */
+/**
+ * The typed classes of the DSL. They share one file because their methods return each other. The files beside this one
+ * build the nodes.
+ */
 import type { CallContext } from '../core/operators/async-calls.ts';
 import type { Mapper } from '../core/operators/stateless.ts';
 import * as stateless from '../core/operators/stateless.ts';
@@ -26,7 +29,10 @@ import { joinTables } from './table-joins.ts';
 
 type Some<T> = NonNullable<T>;
 
-/** A stream of records, like Java's `KStream`. Each method adds an operation to the topology, and a stream may feed any number of operations. Unlike in Java, functions receive the value first and the key second. */
+/**
+ * A stream of records, like Java's `KStream`. Each method adds an operation to the topology, and a stream may feed any
+ * number of operations. Unlike in Java, functions receive the value first and the key second.
+ */
 export class Stream<K, V> {
   readonly #flow: Flow;
 
@@ -72,7 +78,8 @@ export class Stream<K, V> {
   }
 
   /**
-   * Transforms the value of each record, and keeps its key. Prefer it to `map`, because it does not cause repartitioning.
+   * Transforms the value of each record, and keeps its key. Prefer it to `map`, because it does not cause
+   * repartitioning.
    *
    * @example
    * orders.mapValues((order) => order.cents / 100);
@@ -90,7 +97,8 @@ export class Stream<K, V> {
   }
 
   /**
-   * Turns each record into zero or more records with the same key. The mapper returns an array or is a generator. It does not cause repartitioning.
+   * Turns each record into zero or more records with the same key. The mapper returns an array or is a generator. It
+   * does not cause repartitioning.
    *
    * @example
    * lines.flatMapValues((line) => line.split(' '));
@@ -120,7 +128,8 @@ export class Stream<K, V> {
   }
 
   /**
-   * Turns each record into zero or more records with new keys and values. A later join or aggregation repartitions the stream.
+   * Turns each record into zero or more records with new keys and values. A later join or aggregation repartitions the
+   * stream.
    *
    * @example
    * orders.flatMap((order) => order.tags.map((tag) => ({ key: tag, value: order.cents })));
@@ -150,7 +159,9 @@ export class Stream<K, V> {
   }
 
   /**
-   * Transforms each value with an asynchronous function, such as an HTTP request. Calls run concurrently, and results keep the order of their input records. After a crash or an aborted transaction, a call may run again. It does not cause repartitioning. Java has no equivalent.
+   * Transforms each value with an asynchronous function, such as an HTTP request. Calls run concurrently, and results
+   * keep the order of their input records. After a crash or an aborted transaction, a call may run again. It does not
+   * cause repartitioning. Java has no equivalent.
    *
    * @example
    * orders.mapAsync(
@@ -166,7 +177,8 @@ export class Stream<K, V> {
   }
 
   /**
-   * Calls a function for its side effects, and passes each record on. After a crash or an aborted transaction, it may see a record again. It does not cause repartitioning.
+   * Calls a function for its side effects, and passes each record on. After a crash or an aborted transaction, it may
+   * see a record again. It does not cause repartitioning.
    *
    * @example
    * orders.peek((order, key) => console.log(key, order.cents)).to(ordersCopyTopic);
@@ -178,7 +190,8 @@ export class Stream<K, V> {
   }
 
   /**
-   * Calls a function for each record, as a terminal operation. After a crash or an aborted transaction, it may see a record again. In Java, this is `foreach`.
+   * Calls a function for each record, as a terminal operation. After a crash or an aborted transaction, it may see a
+   * record again. In Java, this is `foreach`.
    *
    * @example
    * orders.forEach((order, key) => console.log(key, order.cents));
@@ -188,7 +201,8 @@ export class Stream<K, V> {
   }
 
   /**
-   * Splits the stream into named branches. Each record goes to the first branch whose predicate returns true, or else to the branch `otherwise`. It does not cause repartitioning. In Java, this is `split().branch(…)`.
+   * Splits the stream into named branches. Each record goes to the first branch whose predicate returns true, or else
+   * to the branch `otherwise`. It does not cause repartitioning. In Java, this is `split().branch(…)`.
    *
    * @example
    * const { large, free, otherwise } = orders.split({
@@ -204,7 +218,8 @@ export class Stream<K, V> {
   }
 
   /**
-   * Merges two streams into one. The records of each stream keep their relative order. A later join or aggregation repartitions the result if the key of either stream was changed.
+   * Merges two streams into one. The records of each stream keep their relative order. A later join or aggregation
+   * repartitions the result if the key of either stream was changed.
    *
    * @example
    * const activity = orders.merge(payments);
@@ -214,7 +229,8 @@ export class Stream<K, V> {
   }
 
   /**
-   * Repartitions the stream by its current key, through an internal topic. Joins and aggregations do this automatically when needed. Call it to change the partition count, or before `process` after a key change.
+   * Repartitions the stream by its current key, through an internal topic. Joins and aggregations do this automatically
+   * when needed. Call it to change the partition count, or before `process` after a key change.
    *
    * @example
    * orders.selectKey((order) => order.customerId).repartition({ name: 'by-customer', key: text, partitions: 12 });
@@ -224,7 +240,9 @@ export class Stream<K, V> {
   }
 
   /**
-   * Runs a function with state stores and timers, like Java's Processor API. The function emits whole records, so it can change keys, timestamps and headers. The input is not repartitioned, but a later join or aggregation repartitions the output.
+   * Runs a function with state stores and timers, like Java's Processor API. The function emits whole records, so it
+   * can change keys, timestamps and headers. The input is not repartitioned, but a later join or aggregation
+   * repartitions the output.
    *
    * @example
    * const totals = app.store('totals', { key: text, value: long });
@@ -243,7 +261,8 @@ export class Stream<K, V> {
   }
 
   /**
-   * Like `process`, but the function emits only values, and each keeps the input record's key. It does not cause repartitioning, so its timers must emit only keys that belong to their own task, such as keys from its stores.
+   * Like `process`, but the function emits only values, and each keeps the input record's key. It does not cause
+   * repartitioning, so its timers must emit only keys that belong to their own task, such as keys from its stores.
    *
    * @example
    * const seen = app.store('seen', { key: text, value: long, ttl: '1h' });
@@ -261,7 +280,8 @@ export class Stream<K, V> {
   }
 
   /**
-   * Groups the records by their current key, for an aggregation. The aggregation repartitions the stream only if an upstream operation has changed the key.
+   * Groups the records by their current key, for an aggregation. The aggregation repartitions the stream only if an
+   * upstream operation has changed the key.
    *
    * @example
    * orders.groupByKey().count({ name: 'order-updates' });
@@ -271,7 +291,8 @@ export class Stream<K, V> {
   }
 
   /**
-   * Groups the records by a new key, for an aggregation. The aggregation always repartitions the stream. Records whose new key is null are dropped.
+   * Groups the records by a new key, for an aggregation. The aggregation always repartitions the stream. Records whose
+   * new key is null are dropped.
    *
    * @example
    * orders.groupBy((order) => order.customerId, { key: text }).count({ name: 'orders-per-customer' });
@@ -284,7 +305,9 @@ export class Stream<K, V> {
   }
 
   /**
-   * Inner stream-table join: joins each record with the table's value for the same key, and drops records without a match. Table updates produce no output. The stream is repartitioned if its key was changed, and the join then needs a `name`.
+   * Inner stream-table join: joins each record with the table's value for the same key, and drops records without a
+   * match. Table updates produce no output. The stream is repartitioned if its key was changed, and the join then needs
+   * a `name`.
    *
    * @example
    * orders
@@ -297,7 +320,8 @@ export class Stream<K, V> {
     options?: O.LookupOptions<K, V>,
   ): Stream<Some<K>, R>;
   /**
-   * Inner join with a global table: joins each record with the table's value for the key that `foreignKey` returns, and drops records without a match. It never repartitions.
+   * Inner join with a global table: joins each record with the table's value for the key that `foreignKey` returns, and
+   * drops records without a match. It never repartitions.
    *
    * @example
    * orders.join(products, (order, product) => ({ ...order, title: product.title }), {
@@ -310,7 +334,8 @@ export class Stream<K, V> {
     options: O.GlobalJoinOptions<K, Some<V>, NoInfer<FK>>,
   ): Stream<K, R>;
   /**
-   * Inner stream-stream join: emits a result for each pair of records that have the same key and whose timestamps differ by at most `within`. Each side is repartitioned if its key was changed.
+   * Inner stream-stream join: emits a result for each pair of records that have the same key and whose timestamps
+   * differ by at most `within`. Each side is repartitioned if its key was changed.
    *
    * @example
    * orders.join(payments, (order, payment) => order.cents - payment.cents, { name: 'paid-orders', within: '10m' });
@@ -325,7 +350,8 @@ export class Stream<K, V> {
   }
 
   /**
-   * Left stream-table join: like `join` with a table, but a record without a match is joined with null. The stream is repartitioned if its key was changed.
+   * Left stream-table join: like `join` with a table, but a record without a match is joined with null. The stream is
+   * repartitioned if its key was changed.
    *
    * @example
    * orders
@@ -338,7 +364,8 @@ export class Stream<K, V> {
     options?: O.LookupOptions<K, V>,
   ): Stream<K, R>;
   /**
-   * Left join with a global table: like `join` with a global table, but a record without a match is joined with null. It never repartitions.
+   * Left join with a global table: like `join` with a global table, but a record without a match is joined with null.
+   * It never repartitions.
    *
    * @example
    * orders.leftJoin(products, (order, product) => ({ ...order, title: product?.title ?? 'unknown' }), {
@@ -351,7 +378,8 @@ export class Stream<K, V> {
     options: O.GlobalJoinOptions<K, Some<V>, NoInfer<FK>>,
   ): Stream<K, R>;
   /**
-   * Left stream-stream join: like `join` with a stream, but a record of this stream without a match is joined with null after its join window and grace period have ended. Each side is repartitioned if its key was changed.
+   * Left stream-stream join: like `join` with a stream, but a record of this stream without a match is joined with null
+   * after its join window and grace period have ended. Each side is repartitioned if its key was changed.
    *
    * @example
    * orders.leftJoin(payments, (order, payment) => ({ ...order, isPaid: payment !== null }), {
@@ -370,7 +398,8 @@ export class Stream<K, V> {
   }
 
   /**
-   * Outer stream-stream join: like `leftJoin` with a stream, but unmatched records of both streams are joined with null. Each side is repartitioned if its key was changed.
+   * Outer stream-stream join: like `leftJoin` with a stream, but unmatched records of both streams are joined with
+   * null. Each side is repartitioned if its key was changed.
    *
    * @example
    * orders.outerJoin(payments, (order, payment) => ({ order, payment }), { name: 'reconciliation', within: '1h' });
@@ -384,7 +413,8 @@ export class Stream<K, V> {
   }
 
   /**
-   * Converts the stream to a table. Each record sets the value of its key, and a null value deletes the key. The stream is repartitioned if its key was changed.
+   * Converts the stream to a table. Each record sets the value of its key, and a null value deletes the key. The stream
+   * is repartitioned if its key was changed.
    *
    * @example
    * const latestOrders = orders.toTable({ name: 'latest-orders' });
@@ -420,7 +450,10 @@ export class Stream<K, V> {
   }
 }
 
-/** A table with the latest value of each key, like Java's `KTable`. A tombstone deletes its key and is passed downstream; mappers and predicates are not called for it. */
+/**
+ * A table with the latest value of each key, like Java's `KTable`. A tombstone deletes its key and is passed
+ * downstream; mappers and predicates are not called for it.
+ */
 export class Table<K, V> {
   /** @internal */
   readonly flow: TableFlow;
@@ -431,7 +464,8 @@ export class Table<K, V> {
   }
 
   /**
-   * The table's state store, for interactive queries and for reading in `process`. Access it before the application starts, because that may materialize the table.
+   * The table's state store, for interactive queries and for reading in `process`. Access it before the application
+   * starts, because that may materialize the table.
    *
    * @throws StreamsError for a derived table that was given no `name`.
    * @example
@@ -444,14 +478,16 @@ export class Table<K, V> {
   }
 
   /**
-   * Keeps the keys whose value passes a type guard, and narrows the value type. Other keys are deleted from the result. It never repartitions.
+   * Keeps the keys whose value passes a type guard, and narrows the value type. Other keys are deleted from the result.
+   * It never repartitions.
    *
    * @example
    * customers.filter((customer): customer is Customer & { email: string } => customer.email !== undefined);
    */
   filter<Kept extends V>(predicate: (value: V, key: K) => value is Kept, options?: O.ResultOptions<V>): Table<K, Kept>;
   /**
-   * Keeps the keys for which the predicate returns true. An update that fails the predicate deletes its key from the result. It never repartitions.
+   * Keeps the keys for which the predicate returns true. An update that fails the predicate deletes its key from the
+   * result. It never repartitions.
    *
    * @example
    * customers.filter((customer) => customer.country === 'NL');
@@ -462,7 +498,8 @@ export class Table<K, V> {
   }
 
   /**
-   * Keeps the keys for which the predicate returns false. Other keys are deleted from the result. It never repartitions.
+   * Keeps the keys for which the predicate returns false. Other keys are deleted from the result. It never
+   * repartitions.
    *
    * @example
    * customers.filterNot((customer) => customer.email === undefined);
@@ -472,7 +509,8 @@ export class Table<K, V> {
   }
 
   /**
-   * Transforms each value. A null result deletes the key. The mapper must be deterministic, because it may be called more than once for the same value. It never repartitions.
+   * Transforms each value. A null result deletes the key. The mapper must be deterministic, because it may be called
+   * more than once for the same value. It never repartitions.
    *
    * @example
    * customers.mapValues((customer) => customer.country, { name: 'countries', value: text });
@@ -482,7 +520,8 @@ export class Table<K, V> {
   }
 
   /**
-   * Like `mapValues`, but with access to state stores. The function runs once for each update, receives null for a tombstone, and returns null to delete the key. The result is always materialized. It never repartitions.
+   * Like `mapValues`, but with access to state stores. The function runs once for each update, receives null for a
+   * tombstone, and returns null to delete the key. The result is always materialized. It never repartitions.
    *
    * @example
    * const versions = app.store('versions', { key: text, value: long });
@@ -505,7 +544,8 @@ export class Table<K, V> {
   }
 
   /**
-   * Groups the table by a new key, for an aggregation, which always repartitions. Each update subtracts the old value from its group, and adds the new value to its group.
+   * Groups the table by a new key, for an aggregation, which always repartitions. Each update subtracts the old value
+   * from its group, and adds the new value to its group.
    *
    * @example
    * customers
@@ -520,7 +560,9 @@ export class Table<K, V> {
   }
 
   /**
-   * Inner foreign-key join: joins each value with the other table's value for the key that `foreignKey` returns. An update on either side updates the result. The tables need not be co-partitioned, because the join uses two internal topics.
+   * Inner foreign-key join: joins each value with the other table's value for the key that `foreignKey` returns. An
+   * update on either side updates the result. The tables need not be co-partitioned, because the join uses two internal
+   * topics.
    *
    * @example
    * openOrders.join(customers, (order, customer) => ({ ...order, country: customer.country }), {
@@ -534,7 +576,8 @@ export class Table<K, V> {
     options: O.ForeignKeyOptions<K, V, NoInfer<FK>, NoInfer<R>>,
   ): Table<K, Some<R>>;
   /**
-   * Inner primary-key join: joins the values that have the same key in both tables. An update on either side updates the result. It never repartitions, so the tables must be co-partitioned.
+   * Inner primary-key join: joins the values that have the same key in both tables. An update on either side updates
+   * the result. It never repartitions, so the tables must be co-partitioned.
    *
    * @example
    * customers.join(balances, (customer, balance) => ({ ...customer, balance }));
@@ -545,7 +588,8 @@ export class Table<K, V> {
   }
 
   /**
-   * Left foreign-key join: like `join` with `foreignKey`, but a value without a match is joined with null. It uses two internal topics.
+   * Left foreign-key join: like `join` with `foreignKey`, but a value without a match is joined with null. It uses two
+   * internal topics.
    *
    * @example
    * openOrders.leftJoin(customers, (order, customer) => ({ ...order, country: customer?.country }), {
@@ -559,7 +603,8 @@ export class Table<K, V> {
     options: O.ForeignKeyOptions<K, V, NoInfer<FK>, NoInfer<R>>,
   ): Table<K, Some<R>>;
   /**
-   * Left primary-key join: the result has every key of this table, joined with the other table's value or with null. It never repartitions, so the tables must be co-partitioned.
+   * Left primary-key join: the result has every key of this table, joined with the other table's value or with null. It
+   * never repartitions, so the tables must be co-partitioned.
    *
    * @example
    * customers.leftJoin(balances, (customer, balance) => ({ ...customer, balance: balance ?? 0 }));
@@ -574,7 +619,8 @@ export class Table<K, V> {
   }
 
   /**
-   * Outer primary-key join: the result has every key of either table, and the joiner receives null for a missing side. It never repartitions, so the tables must be co-partitioned.
+   * Outer primary-key join: the result has every key of either table, and the joiner receives null for a missing side.
+   * It never repartitions, so the tables must be co-partitioned.
    *
    * @example
    * customers.outerJoin(balances, (customer, balance) => ({ name: customer?.name, balance: balance ?? 0 }));
@@ -588,7 +634,8 @@ export class Table<K, V> {
   }
 
   /**
-   * Buffers updates, and emits only the latest one for each key: after a time limit, or when its window closes. It never repartitions. `until` corresponds to Java's `Suppressed.untilTimeLimit` and `untilWindowCloses`.
+   * Buffers updates, and emits only the latest one for each key: after a time limit, or when its window closes. It
+   * never repartitions. `until` corresponds to Java's `Suppressed.untilTimeLimit` and `untilWindowCloses`.
    *
    * @example
    * balances.suppress({ name: 'throttled', until: '30s' });
@@ -604,7 +651,8 @@ export class Table<K, V> {
   }
 
   /**
-   * Converts the table to a stream of its updates. A deletion becomes a record with a null value. It does not cause repartitioning.
+   * Converts the table to a stream of its updates. A deletion becomes a record with a null value. It does not cause
+   * repartitioning.
    *
    * @example
    * customers.toStream().forEach((customer, id) => console.log(id, customer === null ? 'deleted' : customer.name));
@@ -631,9 +679,11 @@ export class Table<K, V> {
 }
 
 /**
- * A stream that is grouped by key, and also by window after `windowedBy`. It covers Java's `KGroupedStream`, `TimeWindowedKStream` and `SessionWindowedKStream`.
+ * A stream that is grouped by key, and also by window after `windowedBy`. It covers Java's `KGroupedStream`,
+ * `TimeWindowedKStream` and `SessionWindowedKStream`.
  *
- * Aggregations drop records with a null key. Non-windowed and sliding-window aggregations also drop records with a null value.
+ * Aggregations drop records with a null key. Non-windowed and sliding-window aggregations also drop records with a null
+ * value.
  */
 export class GroupedStream<K, V, W extends O.Windows | undefined = undefined> {
   /** @internal */
@@ -647,14 +697,16 @@ export class GroupedStream<K, V, W extends O.Windows | undefined = undefined> {
   }
 
   /**
-   * Groups the records of each key into session windows. A session ends after more than `gap` without a record. It adds no repartitioning.
+   * Groups the records of each key into session windows. A session ends after more than `gap` without a record. It adds
+   * no repartitioning.
    *
    * @example
    * orders.groupByKey().windowedBy({ gap: '30m' }).count({ name: 'sessions' });
    */
   windowedBy(windows: O.SessionWindows): GroupedStream<K, V, O.SessionWindows>;
   /**
-   * Groups the records of each key into time windows: `{ size }` for tumbling windows, `{ size, advance }` for hopping windows, and `{ sliding }` for sliding windows. It adds no repartitioning.
+   * Groups the records of each key into time windows: `{ size }` for tumbling windows, `{ size, advance }` for hopping
+   * windows, and `{ sliding }` for sliding windows. It adds no repartitioning.
    *
    * @example
    * orders.groupByKey().windowedBy({ size: '1h', advance: '10m', grace: '1m' }).count({ name: 'last-hour' });
@@ -665,7 +717,8 @@ export class GroupedStream<K, V, W extends O.Windows | undefined = undefined> {
   }
 
   /**
-   * Counts the records of each key, or of each key and window. The stream is repartitioned first if its key was changed.
+   * Counts the records of each key, or of each key and window. The stream is repartitioned first if its key was
+   * changed.
    *
    * @example
    * orders.groupBy((order) => order.productId, { key: text }).count({ name: 'orders-per-product' });
@@ -675,7 +728,8 @@ export class GroupedStream<K, V, W extends O.Windows | undefined = undefined> {
   }
 
   /**
-   * Combines the values of each key, or of each key and window, into one value of the same type. The first value becomes the initial result. The stream is repartitioned first if its key was changed.
+   * Combines the values of each key, or of each key and window, into one value of the same type. The first value
+   * becomes the initial result. The stream is repartitioned first if its key was changed.
    *
    * @example
    * orders.groupByKey().reduce((largest, order) => (order.cents > largest.cents ? order : largest), { name: 'largest' });
@@ -690,7 +744,8 @@ export class GroupedStream<K, V, W extends O.Windows | undefined = undefined> {
   }
 
   /**
-   * Aggregates the values of each key, or of each key and window, into a result of any type. The serde in `value` determines that type. Session windows also need `merge`. The stream is repartitioned first if its key was changed.
+   * Aggregates the values of each key, or of each key and window, into a result of any type. The serde in `value`
+   * determines that type. Session windows also need `merge`. The stream is repartitioned first if its key was changed.
    *
    * @example
    * orders
@@ -717,7 +772,8 @@ export class GroupedTable<K, V> {
   }
 
   /**
-   * Counts the table entries in each group. The count decreases when an entry is deleted or moves to another group. It repartitions.
+   * Counts the table entries in each group. The count decreases when an entry is deleted or moves to another group. It
+   * repartitions.
    *
    * @example
    * customers
@@ -729,7 +785,8 @@ export class GroupedTable<K, V> {
   }
 
   /**
-   * Combines the values of each group into one value of the same type. For each update, `subtract` removes the old value and `add` adds the new one. It repartitions.
+   * Combines the values of each group into one value of the same type. For each update, `subtract` removes the old
+   * value and `add` adds the new one. It repartitions.
    *
    * @example
    * openOrders
@@ -742,7 +799,8 @@ export class GroupedTable<K, V> {
   }
 
   /**
-   * Aggregates the values of each group into a result of any type. The serde in `value` determines that type. For each update, `subtract` removes the old value and `add` adds the new one. It repartitions.
+   * Aggregates the values of each group into a result of any type. The serde in `value` determines that type. For each
+   * update, `subtract` removes the old value and `add` adds the new one. It repartitions.
    *
    * @example
    * customers

@@ -1,4 +1,7 @@
-/** The untyped form of a table. As in Java, a table is materialized, and sends old values, only if its options or a downstream operation require it. */
+/**
+ * The untyped form of a table. As in Java, a table is materialized, and sends old values, only if its options or a
+ * downstream operation require it.
+ */
 import type { Mapper } from '../core/operators/stateless.ts';
 import { suppress, suppressValueGetter } from '../core/operators/suppress.ts';
 import { computedTable, type TableState, tableSource } from '../core/operators/tables.ts';
@@ -21,11 +24,16 @@ import type { ResultOptions, SuppressOptions, TableOptions } from './options.ts'
 
 export interface TableFlow extends Flow {
   readonly isVersioned: boolean;
-  /** The window settings of the upstream aggregation, which `suppress` needs. It is undefined for a non-windowed table. */
+  /**
+   * The window settings of the upstream aggregation, which `suppress` needs. It is undefined for a non-windowed table.
+   */
   readonly windows: { readonly graceMs: number; readonly idleMs: number | undefined } | undefined;
   /** Returns the table's queryable store, or undefined if it has none. */
   store(): StoreSpec | undefined;
-  /** Asks the table to send the old value with each update, and returns whether it will. Only with `force` is a table materialized for this purpose. */
+  /**
+   * Asks the table to send the old value with each update, and returns whether it will. Only with `force` is a table
+   * materialized for this purpose.
+   */
   enableSendingOldValues(force: boolean): boolean;
   valueGetter(): ValueGetterSupplier;
 }
@@ -78,7 +86,10 @@ export function storedTable(
   };
 }
 
-/** Adds the processor that turns a stream into a table. The store is created immediately if `isEager` is set, and otherwise when an operation first needs it. */
+/**
+ * Adds the processor that turns a stream into a table. The store is created immediately if `isEager` is set, and
+ * otherwise when an operation first needs it.
+ */
 export function sourceTable(flow: Flow, name: string, makeStore: () => StoreSpec, isEager: boolean): TableFlow {
   const state: TableState = { store: undefined, sendsOldValues: false };
   const table = append(flow, name, tableSource(state), 'nothing');
@@ -226,7 +237,9 @@ export function suppressTable(
   };
 }
 
-/** Returns the serdes of a table, for operations that have no serde options of their own. It throws if one is unknown. */
+/**
+ * Returns the serdes of a table, for operations that have no serde options of their own. It throws if one is unknown.
+ */
 export function requireTableSerdes({ key, value, node }: Flow, operation: string): Pick<StoreSpec, 'key' | 'value'> {
   const lack = (option: string) =>
     throwTopologyError(

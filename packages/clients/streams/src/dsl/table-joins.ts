@@ -114,7 +114,10 @@ type Options = ForeignKeyOptions<unknown, unknown, unknown, unknown>;
 const OPERATION = 'a join by foreign key';
 const GENERATED = 'KTABLE-FK-JOIN-SUBSCRIPTION';
 
-/** Names a node, topic or store of a foreign-key join: the join's name plus `suffix`, or else a generated name that starts with `prefix`. */
+/**
+ * Names a node, topic or store of a foreign-key join: the join's name plus `suffix`, or else a generated name that
+ * starts with `prefix`.
+ */
 type Namer = (prefix: string, suffix: string) => string;
 
 function joinByForeignKey(

@@ -4,7 +4,8 @@ import { nullable } from '../core/formats/serdes.ts';
 const ANY_KEY = nullable(bytes);
 
 /**
- * Binds the name of a topic to its serdes, as `kafka.topic` does. Without `key`, keys are passed on as bytes, and may be null.
+ * Binds the name of a topic to its serdes, as `kafka.topic` does. Without `key`, keys are passed on as bytes, and may
+ * be null.
  *
  * @example
  * const orders = topic('orders', { key: text, value: json<Order>() });

@@ -19,13 +19,19 @@ import { sourceTable, TABLE_OPTIONS, tableStore, wantsStore } from './table-flow
 
 /** The options of a topology. */
 export interface TopologyOptions {
-  /** With `java`, stores and topics that you do not name get the numbered names of Java's library. Use it to take over the state of such an application. */
+  /**
+   * With `java`, stores and topics that you do not name get the numbered names of Java's library. Use it to take over
+   * the state of such an application.
+   */
   readonly names?: 'java' | undefined;
 }
 
 /** The options of `Topology.table`. */
 export interface TableSourceOptions<Key, Value> extends O.SourceOptions<Key, Value>, Omit<O.TableOptions, 'changelog'> {
-  /** The changelog's topic configuration, or `false`, as for other stores. `source` restores the table from its input topic, which must be compacted, like Java's `reuse.ktable.source.topics`. */
+  /**
+   * The changelog's topic configuration, or `false`, as for other stores. `source` restores the table from its input
+   * topic, which must be compacted, like Java's `reuse.ktable.source.topics`.
+   */
   readonly changelog?: O.StoreOptions['changelog'] | 'source';
 }
 
@@ -36,9 +42,11 @@ type AnyTopic = Topic<unknown, unknown>;
 type Some<T> = NonNullable<T>;
 
 /**
- * The processing graph of an application, from its input topics to its outputs. It combines Java's `StreamsBuilder` and `Topology`. It is only a description: run it with `startStreams` or a `TestDriver`.
+ * The processing graph of an application, from its input topics to its outputs. It combines Java's `StreamsBuilder` and
+ * `Topology`. It is only a description: run it with `startStreams` or a `TestDriver`.
  *
- * @throws a method throws a `StreamsError` with the code TOPOLOGY if an operation lacks a name or a serde, or has an invalid option.
+ * @throws a method throws a `StreamsError` with the code TOPOLOGY if an operation lacks a name or a serde, or has an
+ * invalid option.
  * @example
  * const app = new Topology();
  * app
@@ -78,7 +86,8 @@ export class Topology {
   }
 
   /**
-   * Reads a topic as a table: each record sets the value of its key, and a null value deletes the key. The store is named `TOPIC-table`, unless you pass a `name`.
+   * Reads a topic as a table: each record sets the value of its key, and a null value deletes the key. The store is
+   * named `TOPIC-table`, unless you pass a `name`.
    *
    * @example
    * const customers = app.table(topic('customers', { key: text, value: json<Customer>() }));
@@ -102,7 +111,8 @@ export class Topology {
   }
 
   /**
-   * Reads all partitions of a topic into a table on every instance. Use it for small reference data that streams join without repartitioning.
+   * Reads all partitions of a topic into a table on every instance. Use it for small reference data that streams join
+   * without repartitioning.
    *
    * @example
    * const products = app.globalTable(topic('products', { key: text, value: json<Product>() }));
@@ -118,7 +128,8 @@ export class Topology {
   }
 
   /**
-   * Starts an aggregation of several grouped streams into one table, optionally by `windows`. It needs one state store, whereas joining separate aggregations needs one per stream. In Java, this starts with `KGroupedStream.cogroup`.
+   * Starts an aggregation of several grouped streams into one table, optionally by `windows`. It needs one state store,
+   * whereas joining separate aggregations needs one per stream. In Java, this starts with `KGroupedStream.cogroup`.
    *
    * @example
    * const balances = app
@@ -141,7 +152,8 @@ export class Topology {
   }
 
   /**
-   * Declares a key-value store for `process`. With `ttl`, a key is deleted when the stream time is that far past its last `set`. In Java, this is `addStateStore` with `Stores.keyValueStoreBuilder`.
+   * Declares a key-value store for `process`. With `ttl`, a key is deleted when the stream time is that far past its
+   * last `set`. In Java, this is `addStateStore` with `Stores.keyValueStoreBuilder`.
    *
    * @example
    * const lastSeen = app.store('last-seen', { key: text, value: long, ttl: '7d' });
@@ -155,7 +167,8 @@ export class Topology {
   }
 
   /**
-   * Declares a window store for `process`. A window expires when the store gets a window that starts `retention` later. In Java, this is `addStateStore` with `Stores.windowStoreBuilder`.
+   * Declares a window store for `process`. A window expires when the store gets a window that starts `retention` later.
+   * In Java, this is `addStateStore` with `Stores.windowStoreBuilder`.
    *
    * @example
    * const hourly = app.windowStore('hourly', { key: text, value: long, size: '1h', retention: '1d' });
@@ -180,7 +193,8 @@ export class Topology {
   }
 
   /**
-   * Declares a session store for `process`. A session expires when the store gets a session that ends `retention` later. In Java, this is `addStateStore` with `Stores.sessionStoreBuilder`.
+   * Declares a session store for `process`. A session expires when the store gets a session that ends `retention`
+   * later. In Java, this is `addStateStore` with `Stores.sessionStoreBuilder`.
    *
    * @example
    * const visits = app.sessionStore('visits', { key: text, value: long, retention: '1d' });
@@ -199,7 +213,8 @@ export class Topology {
   }
 
   /**
-   * Declares a versioned store for `process`, which keeps the earlier values of each key for the duration `history`. In Java, this is `addStateStore` with `Stores.versionedKeyValueStoreBuilder`.
+   * Declares a versioned store for `process`, which keeps the earlier values of each key for the duration `history`. In
+   * Java, this is `addStateStore` with `Stores.versionedKeyValueStoreBuilder`.
    *
    * @example
    * const amounts = app.versionedStore('amounts', { key: text, value: long, history: '1d' });
@@ -268,7 +283,10 @@ export class Topology {
     );
   }
 
-  /** Adds a source node. A topic can have only one, so streams that read it with the same serdes and timestamp extractor share the node. */
+  /**
+   * Adds a source node. A topic can have only one, so streams that read it with the same serdes and timestamp extractor
+   * share the node.
+   */
   #source(name: string, topics: readonly AnyTopic[], role: Source['role'], timestamp: unknown): Flow {
     const graph = this.#graph;
     const first = topics[0] ?? throwTopologyError('stream needs at least one topic');

@@ -2,7 +2,10 @@
 import { KafkaError } from '@skarab/base';
 import type { Changes, Table } from '../core/runtime/cached-store.ts';
 
-/** The IDs that a process inherits from the previous process in its state directory. With these IDs, the new process aborts the open transaction of the previous process, and takes over its tasks without waiting for a timeout. */
+/**
+ * The IDs that a process inherits from the previous process in its state directory. With these IDs, the new process
+ * aborts the open transaction of the previous process, and takes over its tasks without waiting for a timeout.
+ */
 export interface ProcessIdentity {
   readonly processId: string;
   readonly memberId: string;

@@ -1,4 +1,7 @@
-/** A storage engine that keeps all state in memory, without a size limit. The simulator reuses one engine across restarts of a process, as that process's disk. */
+/**
+ * A storage engine that keeps all state in memory, without a size limit. The simulator reuses one engine across
+ * restarts of a process, as that process's disk.
+ */
 import { getOrInsert, type Random, randomUuid } from '@skarab/base';
 import type { Changes, Table, TableRow } from '../core/runtime/cached-store.ts';
 import { SortedKeys } from '../core/runtime/sorted-keys.ts';

@@ -2,7 +2,10 @@ import type { DatabaseSync } from 'node:sqlite';
 
 let sqlite: typeof import('node:sqlite') | undefined;
 
-/** Loads `node:sqlite` without the "experimental" warning of Node.js 22 and 24, which the application's author could not act on. */
+/**
+ * Loads `node:sqlite` without the "experimental" warning of Node.js 22 and 24, which the application's author could not
+ * act on.
+ */
 function load(): typeof import('node:sqlite') {
   const { emitWarning } = process;
   process.emitWarning = () => {};

@@ -22,7 +22,10 @@ export class SqliteEngine implements Engine {
   readonly #directory: StateDirectory;
   readonly #clock: Clock;
   readonly #thread = new SqliteThread();
-  /** Runs one write at a time. Otherwise, tasks that are revoked together would all encode their changes in one turn of the event loop. */
+  /**
+   * Runs one write at a time. Otherwise, tasks that are revoked together would all encode their changes in one turn of
+   * the event loop.
+   */
   readonly #writes = new ConcurrencyLimit(1);
 
   /** @throws StorageError if it cannot lock a directory in `parent`. */

@@ -1,4 +1,7 @@
-/** Reads and encodes the SQLite rows of a store, in the format that sqlite-thread.ts describes. Values carry a CRC, because SQLite has no checksums. */
+/**
+ * Reads and encodes the SQLite rows of a store, in the format that sqlite-thread.ts describes. Values carry a CRC,
+ * because SQLite has no checksums.
+ */
 import { Buffer } from 'node:buffer';
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { crc32 } from 'node:zlib';
@@ -10,12 +13,21 @@ import { CorruptedStateError } from './engine.ts';
 
 const CRC_BYTES = 4;
 const CHUNK_BYTES = 256 * 1024;
-/** The SQLite result codes that mean corruption: SQLITE_ERROR (a missing table), SQLITE_CORRUPT, SQLITE_CANTOPEN and SQLITE_NOTADB. */
+/**
+ * The SQLite result codes that mean corruption: SQLITE_ERROR (a missing table), SQLITE_CORRUPT, SQLITE_CANTOPEN and
+ * SQLITE_NOTADB.
+ */
 const CORRUPTION_CODES = [1, 11, 14, 26];
-/** The extended result codes that mean corruption: SQLITE_IOERR_SHORT_READ (a truncated file) and SQLITE_READONLY_DBMOVED (a deleted file). */
+/**
+ * The extended result codes that mean corruption: SQLITE_IOERR_SHORT_READ (a truncated file) and
+ * SQLITE_READONLY_DBMOVED (a deleted file).
+ */
 const EXTENDED_CORRUPTION_CODES = [522, 1032];
 
-/** Converts an SQLite error to `CorruptedStateError` if restoring the state would fix it, and otherwise (a full disk, for example) to `StorageError`. */
+/**
+ * Converts an SQLite error to `CorruptedStateError` if restoring the state would fix it, and otherwise (a full disk,
+ * for example) to `StorageError`.
+ */
 export function sqliteError(path: string, error: unknown): Error {
   const { message, errcode = 0 } = error as Error & { errcode?: number };
   if (error instanceof CorruptedStateError) return error;

@@ -1,5 +1,6 @@
 /**
- * The thread that does all slow SQLite work: recovery, changes, checkpoints and syncs. It opens the database anew for each job, so it holds no memory between jobs.
+ * The thread that does all slow SQLite work: recovery, changes, checkpoints and syncs. It opens the database for
+ * each job, so it holds no memory between jobs.
  *
  * Layout of each change in a chunk:
  *
@@ -30,7 +31,10 @@ interface Outcome {
   readonly error?: { readonly message: string; readonly errcode: number | undefined };
 }
 
-/** The code of the worker thread. It is passed as source text, so it works with any bundler. Its methods must therefore refer to nothing outside this object. */
+/**
+ * The code of the worker thread. It is passed as source text, so it works with any bundler. Its methods must therefore
+ * refer to nothing outside this object.
+ */
 const threadCode = {
   main(): void {
     const port = process.getBuiltinModule('node:worker_threads').parentPort as MessagePort;
@@ -42,7 +46,8 @@ const threadCode = {
 
       try {
         database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(job.path);
-        // Twice the default page size makes restoration about 20% cheaper and the file smaller. Random updates cost about 20% more.
+        // Twice the default page size makes restoration about 20% cheaper and the file smaller. Random updates cost
+        // about 20% more.
         database.exec('PRAGMA page_size = 8192');
         database.exec('PRAGMA busy_timeout = 10000; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL');
         database.exec('PRAGMA wal_autocheckpoint = 0; PRAGMA journal_size_limit = 16777216; PRAGMA cache_size = -8192');
@@ -65,7 +70,8 @@ const threadCode = {
     const rows = database.prepare('SELECT * FROM checkpoints').all() as { name: string; checkpoint: string }[];
     for (const { name } of rows)
       if (!tables.includes(name)) database.exec(`DROP TABLE ${name}; DELETE FROM checkpoints WHERE name = '${name}'`);
-    // Use a rowid table (not WITHOUT ROWID): new values are then appended regardless of key order, and large values do not spread the key index over many pages.
+    // Use a rowid table (not WITHOUT ROWID): new values are then appended regardless of key order, and large values do
+    // not spread the key index over many pages.
     for (const name of tables)
       if (!rows.some((row) => row.name === name))
         database.exec(`CREATE TABLE ${name} (k BLOB UNIQUE, v BLOB); INSERT INTO checkpoints VALUES ('${name}', '')`);
@@ -138,7 +144,8 @@ export class SqliteThread {
       {
         eval: true,
         name: 'streams-state',
-        // Keep the application's NODE_OPTIONS and loaders out of the thread, and suppress the warning that SQLite is experimental.
+        // Keep the application's NODE_OPTIONS and loaders out of the thread, and suppress the warning that SQLite is
+        // experimental.
         env: {},
         execArgv: ['--no-warnings'],
         resourceLimits: { maxYoungGenerationSizeMb: 4 },

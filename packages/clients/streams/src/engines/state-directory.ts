@@ -1,7 +1,8 @@
 /**
  * Locks a state directory that no other process uses, and reads the process identity stored in it.
  *
- * Members on the same machine take the subdirectories 0, 1, 2 and so on. The lock is an SQLite file lock, which the operating system releases when the process dies.
+ * Members on the same machine take the subdirectories 0, 1, 2 and so on. The lock is an SQLite file lock, which the
+ * operating system releases when the process dies.
  */
 import { mkdirSync, rmSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -75,7 +76,10 @@ function tryLock(path: string, random: Random, mayRepair: boolean): StateDirecto
   }
 }
 
-/** Reads or creates the directory's identity. `place` consists of the host name and the lock file's inode. A copy of the directory therefore gets a new identity, which is necessary because the original may still be in use. */
+/**
+ * Reads or creates the directory's identity. `place` consists of the host name and the lock file's inode. A copy of the
+ * directory therefore gets a new identity, which is necessary because the original may still be in use.
+ */
 function identityIn(lock: DatabaseSync, place: string, random: Random): ProcessIdentity {
   lock.exec('CREATE TABLE IF NOT EXISTS identity (place TEXT, processId TEXT, memberId TEXT)');
   const known = lock.prepare('SELECT processId, memberId FROM identity WHERE place = ?').get(place);

@@ -1,7 +1,9 @@
 /**
  * Restores state stores from their changelogs, for active tasks, standby tasks and global tables.
  *
- * Each local store has a checkpoint: the changelog's topic ID and the offset that the store has reached. Restoration reads from there to the end. Choosing that end is the hard part. Suppose that the checkpoint is 100, and the changelog has:
+ * Each local store has a checkpoint: the changelog's topic ID and the offset that the store has reached. Restoration
+ * reads from there to the end. Choosing that end is the hard part. Suppose that the checkpoint is 100, and the
+ * changelog has:
  *
  * ```text
  * offsets 100-119   committed
@@ -9,11 +11,14 @@
  * offsets 130-149   committed by a later owner                high watermark:     150
  * ```
  *
- * A `read_committed` consumer sees the end at 120. A task that started there would miss 20 committed changes. So an active task restores to the high watermark, 150, and waits until the open transaction is aborted.
+ * A `read_committed` consumer sees the end at 120. A task that started there would miss 20 committed changes. So an
+ * active task restores to the high watermark, 150, and waits until the open transaction is aborted.
  *
- * If the topic ID has changed, or the checkpoint is outside the log, the local state does not belong to this changelog. It is then deleted and restored from the beginning.
+ * If the topic ID has changed, or the checkpoint is outside the log, the local state does not belong to this changelog.
+ * It is then deleted and restored from the beginning.
  *
- * The reader has its own connections and works in short time slices, so restoration and running tasks do not block each other.
+ * The reader has its own connections and works in short time slices, so restoration and running tasks do not block each
+ * other.
  */
 import { TimeSlice } from '@skarab/base';
 import type { Cluster, ConsumerOptions } from '@skarab/client';
@@ -91,7 +96,10 @@ export class ChangelogReader {
     });
   }
 
-  /** The progress of all running restorations. For a standby or a global table, `endOffset` is the changelog's current end. */
+  /**
+   * The progress of all running restorations. For a standby or a global table, `endOffset` is the changelog's current
+   * end.
+   */
   get progress(): RestoreProgress[] {
     return [...this.#restores].map(([assigned, restore]) => progressOf(assigned, restore));
   }
@@ -188,7 +196,10 @@ export class ChangelogReader {
     return promise;
   }
 
-  /** Applies fetched records for one time slice. Restorations take turns: each one that makes progress moves to the end of the map. */
+  /**
+   * Applies fetched records for one time slice. Restorations take turns: each one that makes progress moves to the end
+   * of the map.
+   */
   #step(): void {
     const slice = new TimeSlice(this.#reader.context.clock);
     for (const [assigned, restore] of this.#restores) {
@@ -227,7 +238,10 @@ export class ChangelogReader {
         .catch(restore.end);
   }
 
-  /** Applies records and advances the checkpoint to `position`. The fetch position also moves past transaction markers and aborted records, so restoration finishes even if the log ends with those. */
+  /**
+   * Applies records and advances the checkpoint to `position`. The fetch position also moves past transaction markers
+   * and aborted records, so restoration finishes even if the log ends with those.
+   */
   #apply(assigned: AssignedPartition, restore: Restore, records: readonly InputRecord[], position: number): void {
     const { state, checkpoint, endOffset, apply } = restore;
     try {
@@ -255,7 +269,10 @@ export class ChangelogReader {
   }
 }
 
-/** Starts loading the schemas for records of a source topic, where other producers may introduce a new schema at any time. They must be loaded before the records reach the store, because lookups are synchronous. */
+/**
+ * Starts loading the schemas for records of a source topic, where other producers may introduce a new schema at any
+ * time. They must be loaded before the records reach the store, because lookups are synchronous.
+ */
 function loadSchemas(
   { key, value, serdeTopic: topic, changelogConfigs }: StorePlan,
   records: readonly InputRecord[],

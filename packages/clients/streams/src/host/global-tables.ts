@@ -43,7 +43,8 @@ export class GlobalTables {
   }
 
   /**
-   * Checks that the topics of the global tables exist. Other errors are ignored here, because loading the tables handles them.
+   * Checks that the topics of the global tables exist. Other errors are ignored here, because loading the tables
+   * handles them.
    *
    * @throws KafkaError if a topic is missing.
    */

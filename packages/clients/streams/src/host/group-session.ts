@@ -1,4 +1,7 @@
-/** Does the network I/O for a `StreamsMember`, independently of record processing. It also fetches and commits the group's offsets. */
+/**
+ * Does the network I/O for a `StreamsMember`, independently of record processing. It also fetches and commits the
+ * group's offsets.
+ */
 import { ExponentialBackoff, ZERO_UUID } from '@skarab/base';
 import type { GroupMetadata, OffsetToCommit, TopicPartition } from '@skarab/client';
 import { type ClientContext, type CommittedPosition, ConsumeLoop, GroupOffsets } from '@skarab/client/parts';
@@ -64,7 +67,8 @@ export class GroupSession {
   }
 
   /**
-   * Fetches the committed offsets, keyed by `nameOf(partition)`. It waits until no open transaction has pending offsets for these partitions.
+   * Fetches the committed offsets, keyed by `nameOf(partition)`. It waits until no open transaction has pending offsets
+   * for these partitions.
    *
    * @throws ClientError
    * @throws the signal's abort reason.

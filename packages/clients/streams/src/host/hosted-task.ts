@@ -1,13 +1,16 @@
 /**
  * The life cycle of an active or standby task on this member, including the restoration of its state.
  *
- * A task's stores must match its committed input offsets exactly. Otherwise records are counted twice or lost. The danger is a previous owner whose commit is still in progress. For example:
+ * A task's stores must match its committed input offsets exactly. Otherwise records are counted twice or lost. The
+ * danger is a previous owner whose commit is still in progress. For example:
  *
  * 1. Member A processes input offsets 100 to 149, and writes changelog offsets 40 to 59. It starts to commit.
  * 2. The task moves to member B. If B read the changelog end first, it could get 40.
  * 3. A's commit completes. B then reads the committed input offset 150, and runs without the state of 50 records.
  *
- * So B fetches the committed offsets first. That request waits until A's transaction has committed or aborted. Only then does B read the changelog's high watermark and restore up to it. It gets either input offset 150 with the changelog records 40 to 59, or input offset 100 without them.
+ * So B fetches the committed offsets first. That request waits until A's transaction has committed or aborted. Only
+ * then does B read the changelog's high watermark and restore up to it. It gets either input offset 150 with the
+ * changelog records 40 to 59, or input offset 100 without them.
  *
  * A task that changes between active and standby is closed and reopened, which drops its caches.
  */
@@ -23,7 +26,10 @@ import type { TaskPhase } from './streams-events.ts';
 import { type RunDependencies, TaskRun, type TaskStart } from './task-run.ts';
 import type { StoreState, TaskState } from './task-state.ts';
 
-/** How often a standby checks the committed offset of a source topic that serves as a changelog. It may restore only up to that offset. */
+/**
+ * How often a standby checks the committed offset of a source topic that serves as a changelog. It may restore only up
+ * to that offset.
+ */
 const SOURCE_CHECK_MS = 2000;
 
 export class HostedTask {
@@ -51,7 +57,10 @@ export class HostedTask {
     return this.#start !== undefined;
   }
 
-  /** Starts restoring the task, unless it is already restoring or running. This member's previous transaction must have ended. */
+  /**
+   * Starts restoring the task, unless it is already restoring or running. This member's previous transaction must have
+   * ended.
+   */
   restore(): void {
     if (this.#restoring !== undefined) return;
     const isActive = this.id.role === 'active';
@@ -81,7 +90,10 @@ export class HostedTask {
     this.#enter('running');
   }
 
-  /** Discards the work since the last commit. The state stays open, so that `restore` only reads what the last commit may have added. */
+  /**
+   * Discards the work since the last commit. The state stays open, so that `restore` only reads what the last commit
+   * may have added.
+   */
   suspend(): void {
     this.#restoring?.abort();
     this.#restoring = undefined;
@@ -97,7 +109,10 @@ export class HostedTask {
     this.#enter('closed');
   }
 
-  /** Restores an active task. The committed offsets must be fetched before the changelog end offsets; the top of this file explains why. */
+  /**
+   * Restores an active task. The committed offsets must be fetched before the changelog end offsets; the top of this
+   * file explains why.
+   */
   async #prepare(state: TaskState | undefined, signal: AbortSignal): Promise<void> {
     const { changelogReader, inputs, config, wake } = this.#dependencies;
     const { sourceTopics, repartitionSources } = this.#subtopology;
@@ -153,7 +168,10 @@ export class HostedTask {
     });
   }
 
-  /** Returns a topic's partition count. It refreshes the metadata if the task's partition seems to be missing, because partitions may have been added. */
+  /**
+   * Returns a topic's partition count. It refreshes the metadata if the task's partition seems to be missing, because
+   * partitions may have been added.
+   */
   async #partitionCountOf(topic: string): Promise<number> {
     const { cluster } = this.#dependencies.inputs.reader.context;
     cluster.useTopic(topic);

@@ -28,7 +28,10 @@ const MAX_SILENCE_MS = 1000;
 
 export class InputReader {
   readonly reader: PartitionReader;
-  /** The offsets at which to restart partitions whose topic was recreated or whose log was truncated. They override a higher committed offset. */
+  /**
+   * The offsets at which to restart partitions whose topic was recreated or whose log was truncated. They override a
+   * higher committed offset.
+   */
   readonly #restarts = new Map<string, number>();
 
   constructor(cluster: Cluster, options: ConsumerOptions<never, never>, { wake, interrupt, fail }: InputEvents) {
@@ -50,7 +53,8 @@ export class InputReader {
   }
 
   /**
-   * Finds the start offset of each input. This is the committed offset if that is valid. Otherwise, the reset policy selects the offset.
+   * Finds the start offset of each input. This is the committed offset if that is valid. Otherwise, the reset policy
+   * selects the offset.
    *
    * @throws ClientError, with the code NO_OFFSET if a reset is needed and the policy is `none`.
    * @throws the signal's abort reason.
@@ -85,7 +89,10 @@ export class InputReader {
     });
   }
 
-  /** Starts fetching an input. The initial end offset comes from `find`, because an incremental fetch session reports it only when it changes. */
+  /**
+   * Starts fetching an input. The initial end offset comes from `find`, because an incremental fetch session reports it
+   * only when it changes.
+   */
   start(input: InputStart): AssignedPartition {
     const assigned = this.reader.seek(input, input.offset);
     this.#restarts.delete(nameOf(input));
@@ -97,7 +104,8 @@ export class InputReader {
   /**
    * Returns the number of offsets that the task has not received yet.
    *
-   * If the number is 0 but the broker has not responded recently, this returns undefined. The broker may have new records in that case.
+   * If the number is 0 but the broker has not responded recently, this returns undefined. The broker may have new
+   * records in that case.
    */
   lagOf(assigned: AssignedPartition, monotonicMs: number): number | undefined {
     const lag = Math.max(assigned.endOffset, assigned.fetchPosition.offset) - assigned.position!.offset;

@@ -23,7 +23,10 @@ const DEFAULT_TIMEOUT_MS = 10_000;
 const POLL_MS = 20;
 const GLOBAL = -1;
 
-/** Implements the query methods for all kinds of stores. The overloads of `Streams.query` expose only those that fit the store. */
+/**
+ * Implements the query methods for all kinds of stores. The overloads of `Streams.query` expose only those that fit the
+ * store.
+ */
 export class MemberQuery {
   readonly #member: Member;
   readonly #plan: StorePlan;
@@ -158,7 +161,10 @@ export class MemberQuery {
     return isReadable ? task?.state?.stores.get(name)?.bytes : undefined;
   }
 
-  /** Returns a reader of a partition's committed state. Each read looks the store up again, because the task may move during a long scan. */
+  /**
+   * Returns a reader of a partition's committed state. Each read looks the store up again, because the task may move
+   * during a long scan.
+   */
   #createReader(partition: number): Reader {
     const current = (): CachedStore => {
       const store = this.#member.isClosing ? undefined : this.#storeOf(partition);

@@ -1,4 +1,6 @@
-/** One instance of a streams application. It creates and starts the components, and shuts them down in the right order. */
+/**
+ * One instance of a streams application. It creates and starts the components, and shuts them down in the right order.
+ */
 import { join } from 'node:path';
 import { KafkaError, StorageError, withDeadline } from '@skarab/base';
 import type { ClientMetric, Cluster, ConsumerOptions, ProducerOptions } from '@skarab/client';
@@ -25,7 +27,10 @@ import { parseAddress } from './streams-settings.ts';
 import { StreamsTelemetry } from './streams-telemetry.ts';
 import { TaskLoop } from './task-loop.ts';
 
-/** About a third of the consumer's default. The restore consumer buffers the same amount again, and this is enough to keep the tasks busy. */
+/**
+ * About a third of the consumer's default. The restore consumer buffers the same amount again, and this is enough to
+ * keep the tasks busy.
+ */
 const FETCH_MAX_BYTES = 16 * 1024 * 1024;
 /** Kept short, because a newly started task gets no records until the fetch request already in flight returns. */
 const FETCH_MAX_WAIT_MS = 200;
@@ -107,7 +112,10 @@ export class Member {
     ];
   }
 
-  /** Tells the task loop to commit and stop. If that takes longer than `timeoutMs`, the uncommitted work is aborted, and the tasks' next owners repeat it. */
+  /**
+   * Tells the task loop to commit and stop. If that takes longer than `timeoutMs`, the uncommitted work is aborted, and
+   * the tasks' next owners repeat it.
+   */
   close(timeoutMs: number): void {
     const giveUp = (): void => this.#fail(new KafkaError('TIMEOUT', `cannot commit and close within ${timeoutMs} ms`));
     const timer = this.dependencies.context.clock.after(timeoutMs, giveUp);
@@ -194,7 +202,10 @@ export class Member {
     if (this.#lateFailure !== undefined) throw this.#lateFailure.error;
   }
 
-  /** Shuts the components down. The member leaves the group without waiting for its state to be written, so other members get its tasks sooner. */
+  /**
+   * Shuts the components down. The member leaves the group without waiting for its state to be written, so other
+   * members get its tasks sooner.
+   */
   async #end(isClean: boolean): Promise<void> {
     const { context, group, inputs, changelogReader, stateManager } = this.dependencies;
     this.isClosing = true;
@@ -226,7 +237,10 @@ export class Member {
   }
 }
 
-/** Opens the configured storage engine. If the state directory is unusable, a stateless application falls back to memory. Such an application needs the directory only to get its tasks back quickly after a crash. */
+/**
+ * Opens the configured storage engine. If the state directory is unusable, a stateless application falls back to
+ * memory. Such an application needs the directory only to get its tasks back quickly after a crash.
+ */
 function openEngine(plan: Plan, config: StreamsConfig, context: ClientContext): Engine {
   const { engine, applicationId, stateDirectory } = config;
   try {

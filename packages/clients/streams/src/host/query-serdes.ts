@@ -1,10 +1,15 @@
 import type { Clock } from '@skarab/base';
 import type { StorePlan } from '../core/topology/plan.ts';
 
-/** How often the schemas are reloaded. A standby holds values written by other members, which may use a newer schema. */
+/**
+ * How often the schemas are reloaded. A standby holds values written by other members, which may use a newer schema.
+ */
 const REFRESH_MS = 5000;
 
-/** Loads the schemas that interactive queries need. Only the first query of a store waits for the schemas. Later queries therefore work even while the schema registry is unavailable. */
+/**
+ * Loads the schemas that interactive queries need. Only the first query of a store waits for the schemas. Later queries
+ * therefore work even while the schema registry is unavailable.
+ */
 export class QuerySerdes {
   readonly #clock: Clock;
   readonly #known = new Map<StorePlan, { readonly ready: Promise<void>; refreshAtMs: number }>();

@@ -11,7 +11,10 @@ export interface QueryOptions {
   readonly timeoutMs?: number | undefined;
 }
 
-/** The members that host a key's partition. Only members with an `applicationServer` have an address, and addresses may be one heartbeat out of date. */
+/**
+ * The members that host a key's partition. Only members with an `applicationServer` have an address, and addresses may
+ * be one heartbeat out of date.
+ */
 export interface KeyOwner {
   /** The partition of the key, which is also that of its task. It is -1 for a global table. */
   readonly partition: number;
@@ -43,8 +46,8 @@ export class NotOwnerError extends KafkaError {
 }
 
 /**
- * Reads the committed state of a store. Errors of all methods: `NotOwnerError`; `KafkaError` with the code STORE_NOT_READY after the timeout, which is
- * retriable; `StateError` once the application is closed.
+ * Reads the committed state of a store. Errors of all methods: `NotOwnerError`; `KafkaError` with the code
+ * STORE_NOT_READY after the timeout, which is retriable; `StateError` once the application is closed.
  */
 export interface StoreQuery<Key> {
   /** Returns the members that host a key. It assumes the default partitioner. */
@@ -57,7 +60,10 @@ export interface StoreQuery<Key> {
 export interface KeyValueQuery<Key, Value> extends StoreQuery<Key> {
   /** Returns the value of a key, or undefined if it has none. */
   get(key: Key): Promise<Value | undefined>;
-  /** Yields the entries that this member has, one partition after the other. Each partition is in the order of the keys' bytes. */
+  /**
+   * Yields the entries that this member has, one partition after the other. Each partition is in the order of the keys'
+   * bytes.
+   */
   entries(range?: KeyRange<Key>): AsyncIterable<[Key, Value]>;
 }
 
@@ -69,6 +75,9 @@ export interface VersionedQuery<Key, Value> extends StoreQuery<Key> {
 
 /** Queries windows or sessions. */
 export interface WindowQuery<Key, Value> extends StoreQuery<Key> {
-  /** Returns the windows that start from `from` to `to`, or the sessions that overlap that time, oldest first. Both bounds are included. Default: all. */
+  /**
+   * Returns the windows that start from `from` to `to`, or the sessions that overlap that time, oldest first. Both
+   * bounds are included. Default: all.
+   */
   windows(key: Key, from?: number, to?: number): Promise<WindowEntry<Value>[]>;
 }

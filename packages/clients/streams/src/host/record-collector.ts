@@ -1,7 +1,9 @@
 /**
- * Produces the records of all tasks, and commits them together with the input offsets. After any failure, it is replaced by a new collector.
+ * Produces the records of all tasks, and commits them together with the input offsets. After any failure, it is
+ * replaced by a new collector.
  *
- * The new collector uses the same transactional ID, so initializing it completes or aborts the previous transaction, even if that transaction's outcome was unknown.
+ * The new collector uses the same transactional ID, so initializing it completes or aborts the previous transaction,
+ * even if that transaction's outcome was unknown.
  */
 import { KafkaError } from '@skarab/base';
 import {

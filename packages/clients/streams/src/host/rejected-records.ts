@@ -1,7 +1,8 @@
 /**
  * Routes a record that the broker rejected to the error handler, together with the input record that caused it.
  *
- * The rejection arrives long after the task sent the record, and it aborts the transaction. Tracking every record all the time would be slow, so this takes three attempts:
+ * The rejection arrives long after the task sent the record, and it aborts the transaction. Tracking every record all
+ * the time would be slow, so this takes three attempts:
  *
  * 1. The first attempt fails without knowing the record. Per-record tracking is switched on.
  * 2. The second attempt fails again, and remembers the fingerprint of the rejected record.
@@ -17,7 +18,10 @@ const TOO_LARGE = ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE'];
 /** With these errors, the broker's response says which records of the batch are invalid. */
 const INVALID = ['INVALID_RECORD', 'INVALID_TIMESTAMP'];
 const MAX_KNOWN = 10_000;
-/** The limit on retries that recognize no rejected record. A record that differs in each attempt, for example by a random ID, is never recognized. */
+/**
+ * The limit on retries that recognize no rejected record. A record that differs in each attempt, for example by a
+ * random ID, is never recognized.
+ */
 const MAX_ATTEMPTS_WITHOUT_PROGRESS = 4;
 
 export function isRejection(error: unknown): error is KafkaError {
@@ -68,7 +72,10 @@ export class RejectedRecords {
     this.#unmatched.delete(oldest!);
   }
 
-  /** Call this after a rejection. It enables per-record tracking, and returns false once too many retries have made no progress. */
+  /**
+   * Call this after a rejection. It enables per-record tracking, and returns false once too many retries have made no
+   * progress.
+   */
   mayRetry(): boolean {
     this.isTracking = true;
     return ++this.#attemptsWithoutProgress < MAX_ATTEMPTS_WITHOUT_PROGRESS;

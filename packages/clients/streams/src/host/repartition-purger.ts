@@ -1,4 +1,7 @@
-/** Deletes records from repartition topics once they are processed and committed. These topics cannot use time-based retention, because their records may have arbitrarily old timestamps. */
+/**
+ * Deletes records from repartition topics once they are processed and committed. These topics cannot use time-based
+ * retention, because their records may have arbitrarily old timestamps.
+ */
 import type { Clock, Timer } from '@skarab/base';
 import { type Admin, type Cluster, createAdmin, type OffsetToCommit } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
@@ -37,7 +40,10 @@ export class RepartitionPurger {
     await this.#admin?.close();
   }
 
-  /** Deletes the records below the committed offsets. A failure is only reported, because a later purge also covers these records. */
+  /**
+   * Deletes the records below the committed offsets. A failure is only reported, because a later purge also covers
+   * these records.
+   */
   #purge(): Promise<void> {
     this.#timer = undefined;
     this.#purged = this.#purged.then(async () => {

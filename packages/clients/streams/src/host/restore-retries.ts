@@ -1,4 +1,7 @@
-/** Retries a restoration until it succeeds. After a retriable error it continues with the same local state, and after corruption it starts from an empty one. */
+/**
+ * Retries a restoration until it succeeds. After a retriable error it continues with the same local state, and after
+ * corruption it starts from an empty one.
+ */
 import { setMaxListeners } from 'node:events';
 import { backoffMs, KafkaError, sleep } from '@skarab/base';
 import type { StorePlan } from '../core/topology/plan.ts';
@@ -9,7 +12,10 @@ import type { TaskState } from './task-state.ts';
 export interface StateWork {
   readonly name: string;
   readonly plans: readonly StorePlan[];
-  /** Runs one attempt. `state` is undefined for a task without stores. `signal` also aborts if the attempt fails, which cancels the restoration of the other stores. */
+  /**
+   * Runs one attempt. `state` is undefined for a task without stores. `signal` also aborts if the attempt fails, which
+   * cancels the restoration of the other stores.
+   */
   readonly attempt: (state: TaskState | undefined, signal: AbortSignal) => Promise<void>;
   /** Called before a corrupted state is closed. */
   readonly onCorrupted?: (error: CorruptedStateError) => void;

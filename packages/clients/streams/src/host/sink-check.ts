@@ -7,7 +7,8 @@ import type { StreamsConfig } from './streams-options.ts';
 const TIMEOUT_MS = 3000;
 
 /**
- * Checks at startup that the output topics exist or get auto-created, because the producer would take a minute to report a missing topic. Connection errors are ignored here; the heartbeats report them.
+ * Checks at startup that the output topics exist or get auto-created, because the producer would take a minute to
+ * report a missing topic. Connection errors are ignored here; the heartbeats report them.
  *
  * @throws KafkaError with the code MISSING_SINK_TOPICS or TOPIC_AUTHORIZATION_FAILED.
  */

@@ -1,4 +1,7 @@
-/** Opens and closes the local state of tasks, schedules its writes to disk, and deletes the state of tasks that are no longer assigned. */
+/**
+ * Opens and closes the local state of tasks, schedules its writes to disk, and deletes the state of tasks that are no
+ * longer assigned.
+ */
 import { type Clock, type Random, randomUuid, type Timer } from '@skarab/base';
 import { StateCache } from '../core/runtime/state-cache.ts';
 import type { StorePlan } from '../core/topology/plan.ts';
@@ -66,7 +69,10 @@ export class StateManager {
     });
   }
 
-  /** Marks a state's uncommitted changes as committed, and schedules a disk write. Update its checkpoints first, with no `await` in between. */
+  /**
+   * Marks a state's uncommitted changes as committed, and schedules a disk write. Update its checkpoints first, with no
+   * `await` in between.
+   */
   commit(state: TaskState): void {
     state.commit(this.#dependencies.clock.monotonicMs());
     this.#maybeWrite();
@@ -117,7 +123,8 @@ export class StateManager {
   /**
    * Starts the next disk write. Only one write runs at a time.
    *
-   * If memory is short, the state with the most unwritten bytes is written. Otherwise, the state with the oldest change is written once `checkpointIntervalMs` has passed.
+   * If memory is short, the state with the most unwritten bytes is written. Otherwise, the state with the oldest change
+   * is written once `checkpointIntervalMs` has passed.
    */
   #maybeWrite(): void {
     if (this.#isWriting || this.#isClosed || (this.#writeTimer !== undefined && !this.cache.needsWrite)) return;

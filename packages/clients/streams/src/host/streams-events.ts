@@ -1,4 +1,7 @@
-/** What a running application reports to `onEvent`, to its logger, and on the channel `skarab:streams:event` of `node:diagnostics_channel`. */
+/**
+ * What a running application reports to `onEvent`, to its logger, and on the channel `skarab:streams:event` of
+ * `node:diagnostics_channel`.
+ */
 import type { TaskRole } from '../core/runtime/assignment.ts';
 import type { TaskEvent } from '../core/task/task-ports.ts';
 

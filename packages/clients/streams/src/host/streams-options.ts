@@ -33,9 +33,15 @@ const CONSUMER_OPTIONS = [
 export interface StreamsOptions extends StreamsSettingOptions {
   /** The application's group ID, and the prefix of its internal topics. All processes with this ID share the work. */
   readonly applicationId: string;
-  /** Decides about a record that could not be decoded, processed or written. Default: `skip` if there is `deadLetters`, and otherwise `fail`. */
+  /**
+   * Decides about a record that could not be decoded, processed or written. Default: `skip` if there is `deadLetters`,
+   * and otherwise `fail`.
+   */
   readonly onError?: ErrorHandler | undefined;
-  /** Called when a record is dropped, a task changes state, restoration makes progress, or a transaction is aborted. If it throws or rejects, the application stops. */
+  /**
+   * Called when a record is dropped, a task changes state, restoration makes progress, or a transaction is aborted. If
+   * it throws or rejects, the application stops.
+   */
   readonly onEvent?: ((event: StreamsEvent) => void) | undefined;
   /** Aborting this signal closes the application. */
   readonly signal?: AbortSignal | undefined;

@@ -5,39 +5,73 @@ const MAX_BYTES = Number.MAX_SAFE_INTEGER;
 
 /** The settings of a Streams application. */
 export const streamsSettings = {
-  /** The processing guarantee. With `exactly-once`, outputs, changelogs and offsets are committed in one transaction, so a crash changes no result. With `at-least-once`, outputs are visible before the commit. After a crash, the records since the last commit then count twice. */
+  /**
+   * The processing guarantee. With `exactly-once`, outputs, changelogs and offsets are committed in one transaction, so
+   * a crash changes no result. With `at-least-once`, outputs are visible before the commit. After a crash, the records
+   * since the last commit then count twice.
+   */
   guarantee: choice('processing.guarantee', 'exactly-once', ['exactly-once', 'at-least-once']),
-  /** The time between commits. Updates in the record cache wait for the next commit. With `exactly-once`, outputs also become visible only then. */
+  /**
+   * The time between commits. Updates in the record cache wait for the next commit. With `exactly-once`, outputs also
+   * become visible only then.
+   */
   commitIntervalMs: integer('commit.interval.ms', 100),
-  /** How long a transaction may stay open. If a member crashes, its tasks wait at most this long for its last transaction to end. */
+  /**
+   * How long a transaction may stay open. If a member crashes, its tasks wait at most this long for its last
+   * transaction to end.
+   */
   transactionTimeoutMs: integer('transaction.timeout.ms', 10_000, 100),
   /** How long the group waits for this member to give up a task, before it removes the member. */
   rebalanceTimeoutMs: integer('max.poll.interval.ms', 300_000, 1),
-  /** Where an input starts if it has no committed offset, or if the committed offset is no longer in the log. With `none`, the application fails instead. */
+  /**
+   * Where an input starts if it has no committed offset, or if the committed offset is no longer in the log. With
+   * `none`, the application fails instead.
+   */
   autoOffsetReset: choice('auto.offset.reset', 'earliest', ['earliest', 'latest', 'none']),
   /** The replication factor of the internal topics. Default: that of the brokers. */
   replicationFactor: integer('replication.factor', undefined, 1, 0x7fff),
-  /** Where state is kept: in files below `stateDirectory` (`sqlite`), or in the memory of the process, without a limit (`memory`). */
+  /**
+   * Where state is kept: in files below `stateDirectory` (`sqlite`), or in the memory of the process, without a limit
+   * (`memory`).
+   */
   engine: choice('default.dsl.store', 'sqlite', ['sqlite', 'memory']),
-  /** The directory for local state, which several applications and members may share. Default: `skarab-streams-USER` in the system's temporary directory. */
+  /**
+   * The directory for local state, which several applications and members may share. Default: `skarab-streams-USER` in
+   * the system's temporary directory.
+   */
   stateDirectory: text('state.dir', undefined),
   /** The memory limit for cached entries of all state stores, including changes that are not on disk yet. */
   stateCacheBytes: integer('', 67_108_864, 0, MAX_BYTES),
-  /** The total size of the record caches, which keep only the latest update of each key until the next commit. With 0, every update is forwarded. */
+  /**
+   * The total size of the record caches, which keep only the latest update of each key until the next commit. With 0,
+   * every update is forwarded.
+   */
   recordCacheBytes: integer('statestore.cache.max.bytes', 10_485_760, 0, MAX_BYTES),
-  /** How long committed changes may stay in memory before they are written to disk. After a crash, the unwritten changes are restored from the changelogs. */
+  /**
+   * How long committed changes may stay in memory before they are written to disk. After a crash, the unwritten changes
+   * are restored from the changelogs.
+   */
   checkpointIntervalMs: integer('', 10_000),
   /** How long a member keeps the state of a task that it no longer has, in case the task comes back. */
   stateCleanupDelayMs: integer('state.cleanup.delay.ms', 600_000, 1),
   /** How often processed records are deleted from the repartition topics. */
   purgeIntervalMs: integer('repartition.purge.interval.ms', 30_000),
-  /** How long a task with several inputs waits for new records on an input that has no lag. With -1, it does not even wait for an input that has lag. */
+  /**
+   * How long a task with several inputs waits for new records on an input that has no lag. With -1, it does not even
+   * wait for an input that has lag.
+   */
   maxTaskIdleMs: integer('max.task.idle.ms', 0, -1),
   /** The maximum number of records that a task buffers for each input partition. */
   maxQueuedRecords: integer('buffered.records.per.partition', 1000, 1),
-  /** The address at which this member serves interactive queries, as HOST:PORT. Other members report it in `ownerOf` and `NotOwnerError`. */
+  /**
+   * The address at which this member serves interactive queries, as HOST:PORT. Other members report it in `ownerOf` and
+   * `NotOwnerError`.
+   */
   applicationServer: checkedText('application.server', 'HOST:PORT', (value) => parseAddress(value) !== undefined),
-  /** The dead letter queue (DLQ) topic for records that could not be deserialized, processed or produced. If it is set, such records are skipped unless `onError` decides otherwise. */
+  /**
+   * The dead letter queue (DLQ) topic for records that could not be deserialized, processed or produced. If it is set,
+   * such records are skipped unless `onError` decides otherwise.
+   */
   deadLetters: text('errors.dead.letter.queue.topic.name', undefined),
 };
 

@@ -1,4 +1,7 @@
-/** The metrics and events of a member. Where Java has the same metric, it uses the name under which Java pushes it to brokers (KIP-1076). */
+/**
+ * The metrics and events of a member. Where Java has the same metric, it uses the name under which Java pushes it to
+ * brokers (KIP-1076).
+ */
 import { channel } from 'node:diagnostics_channel';
 import type { Logger } from '@skarab/base';
 import type { ClientContext } from '@skarab/client/parts';

@@ -19,15 +19,18 @@ export interface TaskStatus {
   readonly role: TaskRole;
   /** Whether the task is restoring its state or running. */
   readonly phase: TaskPhase;
-  /** The number of offsets left to fetch: from the input topics for a running active task, and otherwise from the changelogs. */
+  /**
+   * The number of offsets left to fetch: from the input topics for a running active task, and otherwise from the
+   * changelogs.
+   */
   readonly lag: number;
 }
 
 /** One member of a running application; see `startStreams`. It keeps the process alive until it is closed. */
 export class Streams implements AsyncDisposable {
   /**
-   * Resolves when the application has been closed, and rejects with the error that has ended it. If nothing awaits it, such an error ends the process as
-   * an unhandled rejection.
+   * Resolves when the application has been closed, and rejects with the error that has ended it. If nothing awaits it,
+   * such an error ends the process as an unhandled rejection.
    */
   readonly closed: Promise<void>;
   readonly #member: Member;
@@ -95,7 +98,8 @@ export class Streams implements AsyncDisposable {
    * Commits, leaves the group, and writes the state to the disk.
    *
    * @throws the error that has ended the application.
-   * @throws KafkaError with the code TIMEOUT if the commit takes longer than `timeoutMs`, by default 30 seconds. The next owners of the tasks then do that work again.
+   * @throws KafkaError with the code TIMEOUT if the commit takes longer than `timeoutMs`, by default 30 seconds. The
+   * next owners of the tasks then do that work again.
    */
   close({ timeoutMs = CLOSE_TIMEOUT_MS }: { readonly timeoutMs?: number } = {}): Promise<void> {
     this.#member.close(timeoutMs);
@@ -109,12 +113,14 @@ export class Streams implements AsyncDisposable {
 }
 
 /**
- * Runs a topology as one member of an application. Start more processes with the same `applicationId` to share the work.
+ * Runs a topology as one member of an application. Start more processes with the same `applicationId` to share the
+ * work.
  *
  * Resolves once the group has accepted the member and has all its topics; the tasks may still be restoring.
  *
  * @throws ConfigError
- * @throws KafkaError if a topic is missing, joined inputs have unequal partition counts, or the brokers cannot be reached or have no streams groups.
+ * @throws KafkaError if a topic is missing, joined inputs have unequal partition counts, or the brokers cannot be
+ * reached or have no streams groups.
  * @throws the signal's abort reason.
  * @example
  * const streams = await startStreams(kafka, app, { applicationId: 'word-count' });

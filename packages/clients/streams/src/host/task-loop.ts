@@ -1,7 +1,10 @@
 /**
- * The main loop of a member, comparable to Java's `StreamThread`. It follows the assignment, runs the tasks, and commits.
+ * The main loop of a member, comparable to Java's `StreamThread`. It follows the assignment, runs the tasks, and
+ * commits.
  *
- * A commit must keep four things consistent: output records, changelog records, input offsets and local stores. With exactly-once, the first three go into one Kafka transaction. Changes to the local stores stay uncommitted in memory until that transaction has committed.
+ * A commit must keep four things consistent: output records, changelog records, input offsets and local stores. With
+ * exactly-once, the first three go into one Kafka transaction. Changes to the local stores stay uncommitted in memory
+ * until that transaction has committed.
  *
  * For example, a count is 5 at input offset 100. The task processes offsets 100 to 102, so the count is 8:
  *
@@ -9,7 +12,10 @@
  * 2. The transaction commits these records together with input offset 103.
  * 3. `onCommitted` marks 8 as committed in the local store, which may now write it to disk.
  *
- * If step 2 times out, the member cannot know whether the transaction committed, and it does not guess. The tasks roll their stores back to 5. A new producer with the same transactional ID forces the transaction to end. The tasks then read the committed offsets and the changelogs, and continue either with 5 at offset 100, or with 8 at offset 103. Every failed commit is handled this way, and no record is processed while a commit is in flight.
+ * If step 2 times out, the member cannot know whether the transaction committed, and it does not guess. The tasks roll
+ * their stores back to 5. A new producer with the same transactional ID forces the transaction to end. The tasks then
+ * read the committed offsets and the changelogs, and continue either with 5 at offset 100, or with 8 at offset 103.
+ * Every failed commit is handled this way, and no record is processed while a commit is in flight.
  */
 import { backoffMs, KafkaError, nextTurn, sleep, TimeSlice } from '@skarab/base';
 import type { OffsetToCommit } from '@skarab/client';
@@ -30,7 +36,10 @@ interface LoopDependencies extends MemberDependencies {
   readonly createCollector: () => RecordCollector;
 }
 
-/** The errors that mean that the transaction timed out or this member was fenced. The loop recovers from them by aborting and restoring. */
+/**
+ * The errors that mean that the transaction timed out or this member was fenced. The loop recovers from them by
+ * aborting and restoring.
+ */
 const FENCING_ERRORS: ReadonlySet<string> = new Set([
   'PRODUCER_FENCED',
   'INVALID_PRODUCER_EPOCH',
@@ -110,7 +119,10 @@ export class TaskLoop {
     this.wake();
   }
 
-  /** Stops the loop with a fatal error. It also closes the producer, to interrupt a commit or flush that the loop is waiting for. */
+  /**
+   * Stops the loop with a fatal error. It also closes the producer, to interrupt a commit or flush that the loop is
+   * waiting for.
+   */
   fail(error: unknown): void {
     this.#fatal ??= { error };
     void this.collector?.close(ABORT_TIMEOUT_MS);
@@ -136,7 +148,10 @@ export class TaskLoop {
     else await this.#idle(stateManager.cache.isFull ? [] : this.#runs, commitInMs);
   }
 
-  /** Creates the producer and starts restoring the tasks. On the first attempt, even a retriable error is fatal, because misconfiguration is a more likely cause than an outage. */
+  /**
+   * Creates the producer and starts restoring the tasks. On the first attempt, even a retriable error is fatal, because
+   * misconfiguration is a more likely cause than an outage.
+   */
   async #openCollector(): Promise<void> {
     this.collector = this.#dependencies.createCollector();
     await this.collector.begin().catch((cause: KafkaError) => {
@@ -234,9 +249,11 @@ export class TaskLoop {
   }
 
   /**
-   * Commits all tasks that have done any work. A task commits its offsets even if they have not changed. The group coordinator needs an offset commit to fence a member that it has replaced.
+   * Commits all tasks that have done any work. A task commits its offsets even if they have not changed. The group
+   * coordinator needs an offset commit to fence a member that it has replaced.
    *
-   * Code path: streams-record, step 7 — commits the outputs, changelogs and offsets of all tasks in one transaction, and only then the changes of their stores.
+   * Code path: streams-record, step 7 — commits the outputs, changelogs and offsets of all tasks in one transaction,
+   * and only then the changes of their stores.
    */
   async #commit(): Promise<void> {
     const { context, config, telemetry, purger } = this.#dependencies;
@@ -276,7 +293,10 @@ export class TaskLoop {
     await this.collector!.begin();
   }
 
-  /** Awaits a producer operation, and reports an event if it is slow. The producer retries for minutes, for example after an output topic is deleted, and that must not look like an idle application. */
+  /**
+   * Awaits a producer operation, and reports an event if it is slow. The producer retries for minutes, for example
+   * after an output topic is deleted, and that must not look like an idle application.
+   */
   async #awaitBrokers(pending: Promise<void>): Promise<void> {
     const { context, config, telemetry } = this.#dependencies;
     const delayMs = Math.ceil(config.transactionTimeoutMs / 2);
@@ -335,7 +355,10 @@ function isTransient(error: unknown): boolean {
   );
 }
 
-/** Whether the error, or one of its causes, is UNKNOWN_TOPIC_OR_PARTITION. The producer has already retried that until its timeout, so the topic or partition really does not exist. */
+/**
+ * Whether the error, or one of its causes, is UNKNOWN_TOPIC_OR_PARTITION. The producer has already retried that until
+ * its timeout, so the topic or partition really does not exist.
+ */
 function isAboutMissingTarget(error: unknown): boolean {
   return (
     error instanceof KafkaError && (error.code === 'UNKNOWN_TOPIC_OR_PARTITION' || isAboutMissingTarget(error.cause))

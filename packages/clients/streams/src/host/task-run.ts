@@ -1,4 +1,7 @@
-/** Connects a restored, active `Task` to its input partitions, its stores and the producer. It lasts until the task is closed or a transaction is aborted. */
+/**
+ * Connects a restored, active `Task` to its input partitions, its stores and the producer. It lasts until the task is
+ * closed or a transaction is aborted.
+ */
 import type { OffsetToCommit } from '@skarab/client';
 import type { AssignedPartition } from '@skarab/client/parts';
 import { taskName } from '../core/runtime/assignment.ts';
@@ -30,7 +33,10 @@ export interface RunDependencies {
 
 const RECORDS_PER_TAKE = 250;
 const MAX_STEP_RECORDS = 512;
-/** The target duration of one `step`. The number of records per step adapts to it, so slow user functions do not block the event loop. */
+/**
+ * The target duration of one `step`. The number of records per step adapts to it, so slow user functions do not block
+ * the event loop.
+ */
 const STEP_MS = 2;
 
 export class TaskRun {
@@ -79,7 +85,9 @@ export class TaskRun {
     return this.#task.needsCommit;
   }
 
-  /** The wall-clock time at which `step` or `prepareCommit` next has work to do even without new input, such as a timer. */
+  /**
+   * The wall-clock time at which `step` or `prepareCommit` next has work to do even without new input, such as a timer.
+   */
   get deadlineMs(): number {
     return this.#task.deadlineMs;
   }
@@ -107,7 +115,8 @@ export class TaskRun {
   }
 
   /**
-   * Flushes the task and returns the offsets to commit. Returns undefined if it must be called again, for example while asynchronous calls are pending.
+   * Flushes the task and returns the offsets to commit. Returns undefined if it must be called again, for example while
+   * asynchronous calls are pending.
    *
    * @throws the errors of the task.
    */
@@ -117,7 +126,9 @@ export class TaskRun {
     return offsets?.map((offset) => ({ ...offset, partition }));
   }
 
-  /** Call this once the offsets of `prepareCommit` are committed. Only now may the changes of the stores reach the disk. */
+  /**
+   * Call this once the offsets of `prepareCommit` are committed. Only now may the changes of the stores reach the disk.
+   */
   onCommitted(offsets: readonly OffsetToCommit[]): void {
     const { state, id } = this.#start;
     if (state === undefined) return;
@@ -139,7 +150,10 @@ export class TaskRun {
     for (const assigned of this.#inputs) this.#dependencies.inputs.reader.assignment.remove(assigned);
   }
 
-  /** Runs task code, and makes its errors fatal. This includes user errors that have `retriable` set. Two kinds of error are not fatal: corrupted state, which a restoration fixes, and retriable schema registry errors. */
+  /**
+   * Runs task code, and makes its errors fatal. This includes user errors that have `retriable` set. Two kinds of error
+   * are not fatal: corrupted state, which a restoration fixes, and retriable schema registry errors.
+   */
   #guarded<Result>(work: () => Result): Result {
     try {
       return work();
@@ -168,7 +182,8 @@ export class TaskRun {
       isStarved ||= !assigned.hasRecords && lag !== 0;
     }
 
-    // While one input is waiting for records, pause those that already have some. Paused inputs do not count towards `fetchMaxBytes`, so they cannot block the fetch that the task needs.
+    // While one input is waiting for records, pause those that already have some. Paused inputs do not count towards
+    // `fetchMaxBytes`, so they cannot block the fetch that the task needs.
     for (const assigned of this.#inputs) {
       const isPaused = isStarved && assigned.hasRecords;
       if (isPaused !== assigned.isPaused) inputs.reader.schedule();

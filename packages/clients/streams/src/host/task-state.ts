@@ -23,7 +23,8 @@ export interface StoreState {
 /**
  * Returns the database table name for a store. The name includes the layout, so a changed layout forces a restoration.
  *
- * If the store has no changelog, the name also includes the random string `unique`. Such a store therefore always starts empty.
+ * If the store has no changelog, the name also includes the random string `unique`. Such a store therefore always
+ * starts empty.
  */
 export function tableOf({ name, layout, changelog }: StorePlan, unique: string): string {
   return `${name} ${changelog ?? unique} ${JSON.stringify(layout)}`;
@@ -44,7 +45,10 @@ function parseCheckpoints(text: string): Map<number, Checkpoint> {
 export class TaskState {
   readonly name: string;
   readonly stores: Map<string, StoreState> = new Map();
-  /** The error that made this state unusable. Nothing may be committed while it is set, even if user code has caught the error. */
+  /**
+   * The error that made this state unusable. Nothing may be committed while it is set, even if user code has caught the
+   * error.
+   */
   failure: Error | undefined;
   /** The time of the oldest commit whose changes have not been handed to a disk write. */
   changedAtMs: number | undefined;
@@ -90,7 +94,8 @@ export class TaskState {
   /**
    * Writes the committed changes with their checkpoints, after the earlier writes. Never rejects, but sets `failure`.
    *
-   * Code path: streams-record, step 8 — hands the committed changes and their offsets to the engine, every ten seconds or when memory is short.
+   * Code path: streams-record, step 8 — hands the committed changes and their offsets to the engine, every ten seconds
+   * or when memory is short.
    */
   write(): Promise<void> {
     this.#written = this.#written.then(async () => {

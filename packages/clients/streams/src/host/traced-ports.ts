@@ -5,7 +5,8 @@ import type { OutgoingRecord, TaskPorts } from '../core/task/task-ports.ts';
 /**
  * Adds tracing to a task. There is one span for processing each input record, and one for each output record.
  *
- * A cache or `mapAsync` may emit an output later. The output still belongs to the trace, because it keeps the headers of its input.
+ * A cache or `mapAsync` may emit an output later. The output still belongs to the trace, because it keeps the headers
+ * of its input.
  */
 export function tracedPorts(
   ports: TaskPorts,

@@ -14,13 +14,22 @@ import { TestTaskRunner } from './test-task-runner.ts';
 export interface TestDriverOptions {
   /** The prefix of internal topics. Default: `test`. */
   readonly applicationId?: string | undefined;
-  /** The partition count of every topic, and so the number of tasks per subtopology. Use more than one to test that repartitioning is correct. Default: 1. */
+  /**
+   * The partition count of every topic, and so the number of tasks per subtopology. Use more than one to test that
+   * repartitioning is correct. Default: 1.
+   */
   readonly partitions?: number | undefined;
   /** Where the clock starts, in milliseconds since the epoch. Default: 0. */
   readonly now?: number | undefined;
-  /** The size of each task's record caches. They are flushed after each input record, so they merge only the updates that one record causes. Default: 0. */
+  /**
+   * The size of each task's record caches. They are flushed after each input record, so they merge only the updates
+   * that one record causes. Default: 0.
+   */
   readonly cacheBytes?: number | undefined;
-  /** Decides about records that fail. Default: `skip` with `deadLetters`, and otherwise `fail`, with which `send` rejects. */
+  /**
+   * Decides about records that fail. Default: `skip` with `deadLetters`, and otherwise `fail`, with which `send`
+   * rejects.
+   */
   readonly onError?: ErrorHandler | undefined;
   /** The dead letter queue (DLQ) topic for skipped records. */
   readonly deadLetters?: string | undefined;
@@ -55,8 +64,8 @@ export interface TestOutput<Key, Value> {
 }
 
 /**
- * Runs a topology without a broker, with state in memory and a clock that only `advance` moves. It runs the same tasks as `startStreams`, and commits after
- * each record.
+ * Runs a topology without a broker, with state in memory and a clock that only `advance` moves. It runs the same tasks
+ * as `startStreams`, and commits after each record.
  *
  * @example
  * await using driver = new TestDriver(app);
@@ -143,7 +152,8 @@ export class TestDriver {
   }
 
   /**
-   * Returns the records of a topic that no earlier call has returned, in the order in which they were written. Internal topics can be read, too.
+   * Returns the records of a topic that no earlier call has returned, in the order in which they were written. Internal
+   * topics can be read, too.
    *
    * @throws StateError for a topic that the topology does not have.
    */
@@ -160,7 +170,10 @@ export class TestDriver {
     });
   }
 
-  /** Advances the wall clock, which drives `clock` timers, `mapAsync` timeouts and `closeIdleAfter`. To advance stream time, send a record. */
+  /**
+   * Advances the wall clock, which drives `clock` timers, `mapAsync` timeouts and `closeIdleAfter`. To advance stream
+   * time, send a record.
+   */
   async advance(duration: Duration): Promise<void> {
     this.#checkOpen();
     this.#tasks.nowMs += durationMs(duration);
@@ -169,8 +182,8 @@ export class TestDriver {
   }
 
   /**
-   * Returns a reader of a store or a table. With several partitions, it looks for a key in the partition of that key, and `entries` goes through one
-   * partition after the other.
+   * Returns a reader of a store or a table. With several partitions, it looks for a key in the partition of that key,
+   * and `entries` goes through one partition after the other.
    */
   query<Reader>({ name }: Store<Reader, unknown>): Reader {
     const { subtopologies, globalStores } = this.#tasks.plan;
@@ -208,7 +221,10 @@ export class TestDriver {
     return { get: byKey('get'), windows: byKey('windows'), entries } as Reader;
   }
 
-  /** Simulates a move to another machine: discards all local state, and restores it from the changelogs and the committed offsets. */
+  /**
+   * Simulates a move to another machine: discards all local state, and restores it from the changelogs and the
+   * committed offsets.
+   */
   async restart(): Promise<void> {
     this.#checkOpen();
     this.#tasks.start();

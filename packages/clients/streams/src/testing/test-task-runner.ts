@@ -27,7 +27,10 @@ interface Running {
   readonly task: Task;
 }
 
-/** Runs all tasks of an application for the `TestDriver`. It replaces the brokers and the runtime with in-memory topics and stores. */
+/**
+ * Runs all tasks of an application for the `TestDriver`. It replaces the brokers and the runtime with in-memory topics
+ * and stores.
+ */
 export class TestTaskRunner {
   readonly plan: Plan;
   readonly events: TaskEvent[] = [];
@@ -127,7 +130,10 @@ export class TestTaskRunner {
     );
   }
 
-  /** Processes and commits one record at a time until none is left. Returns false if a task is waiting for an asynchronous operation. */
+  /**
+   * Processes and commits one record at a time until none is left. Returns false if a task is waiting for an
+   * asynchronous operation.
+   */
   run(): boolean {
     for (let due = this.#running; ; ) {
       const waiting = due.filter((running) => !this.#finish(running));

@@ -1,4 +1,7 @@
-/** Runs each topology here and in Java's TopologyTestDriver, on the same random input, and compares all that they write, byte for byte. */
+/**
+ * Runs each topology here and in Java's TopologyTestDriver, on the same random input, and compares all that they write,
+ * byte for byte.
+ */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -90,7 +93,10 @@ async function runHere(
   return lines;
 }
 
-/** To see how a topology differs, set SKARAB_STREAMS_RECORDS to a directory and renew the recording: both sides' records are written there. */
+/**
+ * To see how a topology differs, set SKARAB_STREAMS_RECORDS to a directory and renew the recording: both sides' records
+ * are written there.
+ */
 async function keep(name: string, side: string, lines: readonly string[]): Promise<void> {
   const directory = process.env['SKARAB_STREAMS_RECORDS'];
   const byTopic = lines.slice(1).toSorted((a, b) => a.split(' ')[1]!.localeCompare(b.split(' ')[1]!));

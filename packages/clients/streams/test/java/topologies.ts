@@ -66,7 +66,10 @@ const final = { name: 'n', emit: 'final', retention: '1d' } as const;
 const closes = { name: 'final', until: 'window-closes' } as const;
 type WindowedText = Table<Windowed<string>, string>;
 
-/** Without a cache, Java passes on the initial value of an aggregate as if it had been its old value. We do not, so these are compared with a cache. */
+/**
+ * Without a cache, Java passes on the initial value of an aggregate as if it had been its old value. We do not, so
+ * these are compared with a cache.
+ */
 export const NEED_CACHE = ['suppressed windows', 'suppressed sessions', 'regrouped aggregate'];
 
 export const TOPOLOGIES: Readonly<Record<string, (app: Topology) => void>> = {

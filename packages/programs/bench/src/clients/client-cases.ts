@@ -110,7 +110,9 @@ function readAll(driver: ClientDriver, read: Read, count: number): Promise<void>
   });
 }
 
-/** Reads the whole topic twice, each time in a new group. The second time is measured, from before the client connects. */
+/**
+ * Reads the whole topic twice, each time in a new group. The second time is measured, from before the client connects.
+ */
 function read(name: string, about: string, kind: Read, bytes: number, compression: CompressionType): ClientCase {
   return {
     name,

@@ -1,4 +1,7 @@
-/** The interface between the benchmark and a client library. Each library has a driver in `drivers/`, which runs in its own process. */
+/**
+ * The interface between the benchmark and a client library. Each library has a driver in `drivers/`, which runs in its
+ * own process.
+ */
 import type { CompressionType } from '@skarab/records';
 
 export interface DriverOptions {

@@ -1,5 +1,6 @@
 /**
- * The directory of @confluentinc/kafka-javascript, which needs install scripts and therefore stays outside the workspace.
+ * The directory of @confluentinc/kafka-javascript, which needs install scripts and therefore stays outside the
+ * workspace.
  */
 import { runCommand } from '../systems/program.ts';
 import { confluentInstaller } from '../systems/repository.ts';

@@ -1,4 +1,7 @@
-/** Measures what open event streams cost a gateway: memory, CPU time while idle, and CPU time for each record that all of them receive. */
+/**
+ * Measures what open event streams cost a gateway: memory, CPU time while idle, and CPU time for each record that all
+ * of them receive.
+ */
 import { Kafka } from '@skarab/client';
 import { now, pause, Samples } from '@skarab/load';
 import { cpuSecondsOf, residentOf } from '../process/proc-stat.ts';

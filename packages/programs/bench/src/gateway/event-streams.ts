@@ -1,4 +1,7 @@
-/** Many lightweight clients that read the same topic as server-sent events. They must be cheap, because they share the machine with the gateway. */
+/**
+ * Many lightweight clients that read the same topic as server-sent events. They must be cheap, because they share the
+ * machine with the gateway.
+ */
 import { connect, type Socket } from 'node:net';
 import { FatalError, retry } from '@skarab/load';
 

@@ -23,7 +23,10 @@ const START_TIMEOUT_MS = 30_000;
 const ADDRESS = '127.0.0.1:18082';
 const PROXY_URL = new URL('http://127.0.0.1:18083');
 
-/** Runs each case with a gateway and a topic of its own, and returns the report. `workDirectory` is removed by the caller. */
+/**
+ * Runs each case with a gateway and a topic of its own, and returns the report. `workDirectory` is removed by the
+ * caller.
+ */
 export async function measureGateway(
   cases: readonly GatewayCase[],
   { runSize, proxyCommand }: BenchOptions,

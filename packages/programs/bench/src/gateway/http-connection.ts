@@ -1,4 +1,7 @@
-/** A connection that sends pre-encoded HTTP requests one after the other. It must be cheap, because it shares the machine with the server. */
+/**
+ * A connection that sends pre-encoded HTTP requests one after the other. It must be cheap, because it shares the
+ * machine with the server.
+ */
 import { connect, type Socket } from 'node:net';
 
 const LENGTH = /\r\ncontent-length: *(\d+)/i;

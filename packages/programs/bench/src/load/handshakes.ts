@@ -1,4 +1,7 @@
-/** Opens TLS connections in several concurrent loops, and closes each once its handshake is complete. No session is resumed. */
+/**
+ * Opens TLS connections in several concurrent loops, and closes each once its handshake is complete. No session is
+ * resumed.
+ */
 
 import { once } from 'node:events';
 import { connect, createSecureContext, type SecureContext } from 'node:tls';

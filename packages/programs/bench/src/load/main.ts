@@ -1,12 +1,14 @@
 /**
  * The raw load generator as a process. It uses the Java driver's line protocol (see process/line-process.ts):
  *
- *   raw-produce bootstrap=HOST:PORT topic=NAME partitions=12 size=65536 connections=1 window=8 seconds=5 acks=-1 [requests=N]
+ *   raw-produce bootstrap=HOST:PORT topic=NAME partitions=12 size=65536 connections=1 window=8 seconds=5 acks=-1
+ *   [requests=N]
  *   raw-fetch   … batches=N (the batches per partition, which raw-produce must have written with the same size)
  *   handshakes  bootstrap=HOST:PORT caFile=PEM-FILE connections=16 seconds=5
  *   logins      bootstrap=HOST:PORT mechanism=PLAIN user=NAME password=TEXT connections=16 seconds=5
  *
- * The broker at `bootstrap` must lead all partitions; `skarab load` finds the leaders itself. It is one process: on more than two cores a multi-threaded broker can be faster than this generator.
+ * The broker at `bootstrap` must lead all partitions; `skarab load` finds the leaders itself. It is one process: on
+ * more than two cores a multi-threaded broker can be faster than this generator.
  */
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';

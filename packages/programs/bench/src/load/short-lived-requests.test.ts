@@ -1,6 +1,7 @@
 /**
- * The objects of a request must be garbage soon after its response. V8 has once compiled the way of produce requests such that they survived until the
- * next full collection: behaviour was the same, but each request took half as much CPU time again.
+ * The objects of a request must be garbage soon after its response. V8 has once compiled the way of produce requests
+ * such that they survived until the next full collection: behaviour was the same, but each request took half as much
+ * CPU time again.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';

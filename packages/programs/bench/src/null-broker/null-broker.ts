@@ -1,8 +1,9 @@
 /**
- * A server that speaks Kafka's protocol but stores nothing. Its throughput is the upper limit of what a client can reach.
+ * A server that speaks Kafka's protocol but stores nothing. Its throughput is the upper limit of what a client can
+ * reach.
  *
- * It uses Skarab's own listener and codecs, so its CPU time is also the minimum that Skarab's network layer costs. It serves only the APIs
- * that the load generators need.
+ * It uses Skarab's own listener and codecs, so its CPU time is also the minimum that Skarab's network layer costs. It
+ * serves only the APIs that the load generators need.
  */
 import { silentLogger, systemClock, toBytes } from '@skarab/base';
 import { type FrameHandler, Listener, openFramePool, type PeerConnection, type ResponseChunks } from '@skarab/network';

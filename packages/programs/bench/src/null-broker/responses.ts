@@ -1,8 +1,8 @@
 /**
  * Builds the null broker's responses, which report success.
  *
- * Produce: the records are acknowledged and dropped. Fetch: the topic's sample batch, repeated from the requested offset, without a copy.
- * ListOffsets: each log starts at 0 and never ends. Metadata: this node leads all partitions.
+ * Produce: the records are acknowledged and dropped. Fetch: the topic's sample batch, repeated from the requested
+ * offset, without a copy. ListOffsets: each log starts at 0 and never ends. Metadata: this node leads all partitions.
  */
 import { Buffer } from 'node:buffer';
 import { type ByteSource, toBytes } from '@skarab/base';

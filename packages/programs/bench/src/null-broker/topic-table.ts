@@ -52,7 +52,10 @@ export class TopicTable {
   }
 }
 
-/** Copies a produced batch if it is the topic's largest so far. That is rare after the first requests, so it costs little. */
+/**
+ * Copies a produced batch if it is the topic's largest so far. That is rare after the first requests, so it costs
+ * little.
+ */
 export function keepSample(topic: NullTopic, batch: Uint8Array): void {
   if (batch.byteLength <= (topic.sample?.length ?? 0)) return;
   topic.sample = Buffer.from(batch);

@@ -1,15 +1,18 @@
 /**
  * Reads CPU time and resident memory of a process, and CPU time of the machine, from /proc.
  *
- * On other systems than Linux every function returns undefined and the columns stay empty. CPU time is counted in clock ticks of 10 ms, so a
- * run should use at least half a second of it.
+ * On other systems than Linux every function returns undefined and the columns stay empty. CPU time is counted in clock
+ * ticks of 10 ms, so a run should use at least half a second of it.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 
 /** The clock ticks per second of /proc, which are the same on every Linux that Node.js runs on. */
 const TICKS_PER_SECOND = 100;
 
-/** Returns the user and system time of all threads, including exited ones, in seconds; undefined if the process or /proc does not exist. */
+/**
+ * Returns the user and system time of all threads, including exited ones, in seconds; undefined if the process or /proc
+ * does not exist.
+ */
 export function cpuSecondsOf(pid: number): number | undefined {
   const stat = readProc(`/proc/${pid}/stat`);
   return stat === undefined ? undefined : cpuSecondsIn(stat);
@@ -28,13 +31,19 @@ export function cpuSecondsIn(stat: string): number | undefined {
   return Number.isFinite(userTicks + systemTicks) ? (userTicks + systemTicks) / TICKS_PER_SECOND : undefined;
 }
 
-/** Returns the busy seconds of all cores, including time stolen by the hypervisor; undefined on other systems than Linux. */
+/**
+ * Returns the busy seconds of all cores, including time stolen by the hypervisor; undefined on other systems than
+ * Linux.
+ */
 export function machineBusySeconds(): number | undefined {
   const stat = readProc('/proc/stat');
   return stat === undefined ? undefined : busySecondsIn(stat);
 }
 
-/** Parses the first line of /proc/stat: user, nice, system, idle, iowait, irq, softirq, steal. Guest time is part of user time. */
+/**
+ * Parses the first line of /proc/stat: user, nice, system, idle, iowait, irq, softirq, steal. Guest time is part of
+ * user time.
+ */
 export function busySecondsIn(stat: string): number | undefined {
   const ticks = /^cpu +(.*)$/m.exec(stat)?.[1]?.split(' ').slice(0, 8).map(Number);
   if (ticks?.length !== 8) return undefined;

@@ -1,9 +1,13 @@
 /**
- * Reads the machine's TCP counters. They explain unexpected latencies: a round trip of 40 ms over loopback is a delayed ACK.
+ * Reads the machine's TCP counters. They explain unexpected latencies: a round trip of 40 ms over loopback is a delayed
+ * ACK.
  */
 import { readProc } from './proc-stat.ts';
 
-/** Returns the number of ACKs that the delayed-ACK timer has sent since the machine started; undefined on other systems than Linux. */
+/**
+ * Returns the number of ACKs that the delayed-ACK timer has sent since the machine started; undefined on other systems
+ * than Linux.
+ */
 export function delayedAcks(): number | undefined {
   return counterIn(readProc('/proc/net/netstat') ?? '', 'TcpExt', 'DelayedACKs');
 }

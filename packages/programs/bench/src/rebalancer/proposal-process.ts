@@ -1,5 +1,6 @@
 /**
- * Computes one proposal for a synthetic cluster, and prints its `ProposalResults` as JSON. It runs in its own process, so that its peak memory can be measured.
+ * Computes one proposal for a synthetic cluster, and prints its `ProposalResults` as JSON. It runs in its own process,
+ * so that its peak memory can be measured.
  *
  * Usage: node proposal-process.ts BROKERS REPLICAS rebalance|add|remove
  */
@@ -43,7 +44,10 @@ const operation: Operation =
 
 let longestStepMs = 0;
 
-/** Times the steps of a task. Reading the CPU time is a system call, so the CPU time is read only after a millisecond has passed. */
+/**
+ * Times the steps of a task. Reading the CPU time is a system call, so the CPU time is read only after a millisecond
+ * has passed.
+ */
 function* timed<Result>(work: Steps<Result>): Steps<Result> {
   let [wallMs, usage] = [performance.now(), process.threadCpuUsage()];
   for (;;) {

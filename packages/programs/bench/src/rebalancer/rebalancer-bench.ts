@@ -1,4 +1,7 @@
-/** `npm run bench -- --rebalancer`: measures proposals for large synthetic clusters, and the time from the start of the service to its first proposal. */
+/**
+ * `npm run bench -- --rebalancer`: measures proposals for large synthetic clusters, and the time from the start of the
+ * service to its first proposal.
+ */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { Kafka } from '@skarab/client';

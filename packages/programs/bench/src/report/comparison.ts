@@ -13,7 +13,9 @@ export function describeResults(results: Results): string {
     .join(', ');
 }
 
-/** Returns a table with the median and the range of each result. With two columns, it also has the ratio of the medians. */
+/**
+ * Returns a table with the median and the range of each result. With two columns, it also has the ratio of the medians.
+ */
 export function renderComparison(title: string, runs: ReadonlyMap<string, readonly Results[]>): string {
   const rows = Object.keys([...runs.values()][0]![0]!).map((label) => {
     const summaries = [...runs.values()].map((results) => summarize(results.map((one) => one[label]!))!);

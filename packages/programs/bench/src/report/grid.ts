@@ -1,5 +1,6 @@
 /**
- * Renders a Markdown table with padded columns, which is also readable in a terminal. The first column is left-aligned, the others right-aligned.
+ * Renders a Markdown table with padded columns, which is also readable in a terminal. The first column is left-aligned,
+ * the others right-aligned.
  */
 
 /** Returns the lines of a table. The first row is the header; missing cells are empty. */

@@ -4,7 +4,10 @@
 import { ratioOf, type Summary, summarize } from '../stats/summary.ts';
 import { type Measurement, type MetricName, metrics } from './metrics.ts';
 
-/** State of the server before a run: just started (cold), after unmeasured warm-up runs (warm), or started by the run itself (once). */
+/**
+ * State of the server before a run: just started (cold), after unmeasured warm-up runs (warm), or started by the run
+ * itself (once).
+ */
 export type WarmupState = 'cold' | 'warm' | 'once';
 
 /** One run of a scenario on one system. */

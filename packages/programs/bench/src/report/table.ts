@@ -1,7 +1,8 @@
 /**
  * Renders the report as text: a table for each scenario, and an overview with the first metric of each.
  *
- * A cell is `median (min…max)`. A ratio is Skarab's median divided by the other system's, with + if that is better and − if it is worse.
+ * A cell is `median (min…max)`. A ratio is Skarab's median divided by the other system's, with + if that is better and
+ * − if it is worse.
  */
 import { ratioOf, type Summary } from '../stats/summary.ts';
 import { renderGrid } from './grid.ts';

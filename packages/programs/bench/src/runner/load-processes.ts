@@ -1,5 +1,6 @@
 /**
- * Starts the load processes, and warms them up against the null broker so that their code is compiled before the first measurement.
+ * Starts the load processes, and warms them up against the null broker so that their code is compiled before the first
+ * measurement.
  */
 import { LineProcess, type Options } from '../process/line-process.ts';
 import type { LoadProcesses } from '../scenarios/scenario.ts';

@@ -6,7 +6,10 @@ import type { LifecycleContext, LifecycleScenario } from '../scenarios/scenario.
 import type { SystemUnderTest } from '../systems/system.ts';
 import { settle } from './settle.ts';
 
-/** Runs the scenario `lifecycleRounds` times on each system, after an unmeasured round if `hasWarmup` is set. A system whose run fails is skipped from then on. */
+/**
+ * Runs the scenario `lifecycleRounds` times on each system, after an unmeasured round if `hasWarmup` is set. A system
+ * whose run fails is skipped from then on.
+ */
 export async function runLifecycle(
   scenario: LifecycleScenario,
   systems: readonly SystemUnderTest[],

@@ -7,7 +7,8 @@
  *
  * Each run uses a new topic and deletes it afterwards. Scenarios that only read use one filled topic for all runs.
  *
- * A failed run is part of the report. The failed system skips the rest of the scenario. Its server is replaced, because the server's state is unknown.
+ * A failed run is part of the report. The failed system skips the rest of the scenario. Its server is replaced, because
+ * the server's state is unknown.
  */
 import type { Measurement } from '../report/metrics.ts';
 import type { Run, WarmupState } from '../report/report.ts';

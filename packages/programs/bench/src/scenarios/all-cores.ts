@@ -1,7 +1,9 @@
 /**
- * Loads against a whole host, with one replica. Skarab runs several nodes with `--nodes`; JVM Kafka stays one broker, with threads for all cores.
+ * Loads against a whole host, with one replica. Skarab runs several nodes with `--nodes`; JVM Kafka stays one broker,
+ * with threads for all cores.
  *
- * A scenario `host-NAME` runs the load of the scenario `NAME` against four nodes, on any machine. In the scenarios `all-cores-*`, the nodes and the load grow with the number of cores.
+ * A scenario `host-NAME` runs the load of the scenario `NAME` against four nodes, on any machine. In the scenarios
+ * `all-cores-*`, the nodes and the load grow with the number of cores.
  */
 import { availableParallelism } from 'node:os';
 import { ONE_NODE, type ServerKind } from '../systems/server-kind.ts';

@@ -91,7 +91,8 @@ export const clusterPartitions: LifecycleScenario = {
       const killRestartMs = await timeUntilServed(clientsOf(server), restartedAt);
       return { createMs, failoverMs, cleanStopMs, cleanRestartMs, killRestartMs, rssMiB, descriptors, snapshotMs };
     } finally {
-      // The files stay until the program exits: deleting thousands of them would slow down file creation in the next run.
+      // The files stay until the program exits: deleting thousands of them would slow down file creation in the next
+      // run.
       await server.kill();
     }
   },

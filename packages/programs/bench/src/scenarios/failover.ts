@@ -1,5 +1,6 @@
 /**
- * Measures how long producers wait when one of three nodes fails. The program tests/system/durability/failover runs the cluster and the producers.
+ * Measures how long producers wait when one of three nodes fails. The program tests/system/durability/failover runs the
+ * cluster and the producers.
  */
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';

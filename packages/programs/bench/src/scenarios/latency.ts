@@ -1,4 +1,7 @@
-/** Measures latency with the official client, in open loops and in closed loops. An open loop sends at a fixed rate, and measures from the scheduled send time. */
+/**
+ * Measures latency with the official client, in open loops and in closed loops. An open loop sends at a fixed rate, and
+ * measures from the scheduled send time.
+ */
 import type { MetricName } from '../report/metrics.ts';
 import { measure } from './measure.ts';
 import type { LoadScenario } from './scenario.ts';

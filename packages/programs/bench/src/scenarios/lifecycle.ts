@@ -15,7 +15,10 @@ const MANY_PARTITIONS = 1000;
 const POLL_MANY_MS = 20;
 const SETTLE_MS = 3000;
 
-/** Runs `body` with a new server, which `body` starts. Removes the server's data afterwards, or when the program exits if `keepsDirectory` is set. */
+/**
+ * Runs `body` with a new server, which `body` starts. Removes the server's data afterwards, or when the program exits
+ * if `keepsDirectory` is set.
+ */
 async function withServer(
   context: LifecycleContext,
   body: (server: Server) => Promise<Measurement>,

@@ -1,5 +1,6 @@
 /**
- * Producer throughput with the official client, for all combinations of record size, codec, acks, number of clients, and batching.
+ * Producer throughput with the official client, for all combinations of record size, codec, acks, number of clients,
+ * and batching.
  *
  * The full run has only part of them, see `setOf`; `--scenario 'produce-*'` runs all.
  */
@@ -29,7 +30,10 @@ export const THROUGHPUT_METRICS: readonly MetricName[] = [
   'rssPeakMiB',
 ];
 
-/** The producer's buffer size without batching. A producer sends its buffered records even after the time is up, so the buffer must be small if each record is a request. */
+/**
+ * The producer's buffer size without batching. A producer sends its buffered records even after the time is up, so the
+ * buffer must be small if each record is a request.
+ */
 const SINGLE_BUFFER_BYTES = 1 << 20;
 
 const QUICK = new Set(['produce-100b', 'produce-1k', 'produce-1k-lz4', 'produce-100k']);
@@ -92,7 +96,8 @@ function nameOf({ size, codec, acks, clients, isBatched }: Variant): string {
 /**
  * Returns which runs include a variant.
  *
- * The baseline is one batching producer with acks=all and no compression. The full run has the variants that differ from the baseline in at most one property, with these exceptions:
+ * The baseline is one batching producer with acks=all and no compression. The full run has the variants that differ
+ * from the baseline in at most one property, with these exceptions:
  *
  * - It also has a variant with 4 clients and no batching.
  * - It has no variant with records of 100 KiB and no batching.

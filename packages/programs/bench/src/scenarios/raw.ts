@@ -1,5 +1,6 @@
 /**
- * Ready-made produce and fetch requests of 1 KiB to 1 MiB over 1 to 16 connections, so that the broker is the bottleneck.
+ * Ready-made produce and fetch requests of 1 KiB to 1 MiB over 1 to 16 connections, so that the broker is the
+ * bottleneck.
  */
 import type { MetricName } from '../report/metrics.ts';
 import { measure } from './measure.ts';
@@ -32,7 +33,10 @@ const METRICS: readonly MetricName[] = [
 const windowOf = (size: number): number =>
   Math.max(MIN_WINDOW, Math.min(MAX_WINDOW, Math.floor(MAX_BYTES_IN_FLIGHT / size)));
 
-/** Returns which runs include a combination. The quick run has the middle values of size and connection count. The full run adds 1 and 16 connections, and leaves out the size 256 KiB. */
+/**
+ * Returns which runs include a combination. The quick run has the middle values of size and connection count. The full
+ * run adds 1 and 16 connections, and leaves out the size 256 KiB.
+ */
 const setOf = (size: number, connections: number): LoadScenario['set'] => {
   if (size === 64 * 1024 && connections === 4) return 'quick';
   return connections !== 4 && size !== 256 * 1024 ? 'full' : 'extra';

@@ -22,7 +22,9 @@ export interface RunSize {
   readonly seconds: number;
   /** Duration of a warm-up run. */
   readonly warmupSeconds: number;
-  /** The maximum number of warm-up runs of a system. The warm-up ends earlier once the results have stopped improving. */
+  /**
+   * The maximum number of warm-up runs of a system. The warm-up ends earlier once the results have stopped improving.
+   */
   readonly maxWarmups: number;
   /** Whether a new server first gets the `minWarmupSeconds` of its system. */
   readonly awaitsMinWarmup: boolean;

@@ -1,4 +1,7 @@
-/** Loads over TLS, without and with SASL: throughput and latency with the official client, and handshakes. Compare them with the scenarios produce-1k, consume-1k and open-loop-2k. */
+/**
+ * Loads over TLS, without and with SASL: throughput and latency with the official client, and handshakes. Compare them
+ * with the scenarios produce-1k, consume-1k and open-loop-2k.
+ */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CertificateAuthority } from '@skarab/network/testing';

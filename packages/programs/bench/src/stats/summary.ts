@@ -1,7 +1,8 @@
 /**
  * Summarizes repeated measurements and compares two systems. This file does no I/O.
  *
- * There is no mean or standard deviation: for three to ten runs they would suggest a precision that the results don't have.
+ * There is no mean or standard deviation: for three to ten runs they would suggest a precision that the results don't
+ * have.
  */
 
 export interface Summary {
@@ -23,7 +24,10 @@ function medianOfSorted(sorted: readonly number[]): number {
   return sorted.length % 2 === 1 ? sorted[middle]! : (sorted[middle - 1]! + sorted[middle]!) / 2;
 }
 
-/** Divides Skarab's median by the other system's median. Returns undefined if either is missing, or if the other system's is 0. */
+/**
+ * Divides Skarab's median by the other system's median. Returns undefined if either is missing, or if the other
+ * system's is 0.
+ */
 export function ratioOf(ours: Summary | undefined, theirs: Summary | undefined): number | undefined {
   if (ours === undefined || theirs === undefined || theirs.median === 0) return undefined;
   return ours.median / theirs.median;

@@ -1,5 +1,6 @@
 /**
- * Defines the systems: Skarab, JVM Kafka with its start script's default heap and with a small one, and the null broker.
+ * Defines the systems: Skarab, JVM Kafka with its start script's default heap and with a small one, and the null
+ * broker.
  */
 import { availableParallelism } from 'node:os';
 import type { JvmInstallation } from './jvm-installation.ts';
@@ -51,7 +52,10 @@ const threadedSystem: SystemUnderTest = {
   }),
 };
 
-/** Returns JVM Kafka's thread settings for all cores. Its defaults of 3 network threads and 8 I/O threads would leave a large machine idle. */
+/**
+ * Returns JVM Kafka's thread settings for all cores. Its defaults of 3 network threads and 8 I/O threads would leave a
+ * large machine idle.
+ */
 function threadsForAllCores(): string[] {
   const cores = availableParallelism();
   const threads = [`num.network.threads=${Math.max(3, Math.ceil(cores / 2))}`, `num.io.threads=${Math.max(8, cores)}`];

@@ -1,7 +1,8 @@
 /**
  * Builds the commands for JVM Kafka, which tests/harness/kafka-jvm installs, and for the load driver.
  *
- * They run Java directly, so that no measurement includes a shell. The flags are those of Kafka's start script, which uses no class data archive.
+ * They run Java directly, so that no measurement includes a shell. The flags are those of Kafka's start script, which
+ * uses no class data archive.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';

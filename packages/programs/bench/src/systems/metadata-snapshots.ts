@@ -1,10 +1,14 @@
 /**
- * Measures how long a node took to write its metadata snapshot. Both brokers create a file first and rename it when it is complete.
+ * Measures how long a node took to write its metadata snapshot. Both brokers create a file first and rename it when it
+ * is complete.
  */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Returns the milliseconds from the creation of the newest snapshot's file to its last write; NaN if there is no snapshot. */
+/**
+ * Returns the milliseconds from the creation of the newest snapshot's file to its last write; NaN if there is no
+ * snapshot.
+ */
 export function lastSnapshotMs(dataDir: string): number {
   const logDir = join(dataDir, '__cluster_metadata-0');
   // Excludes the snapshot written by formatting, which has only the features.

@@ -1,5 +1,6 @@
 /**
- * Creates a directory for each node of a server under test, and chooses free ports. The directory holds the node's data, server.properties and log.
+ * Creates a directory for each node of a server under test, and chooses free ports. The directory holds the node's
+ * data, server.properties and log.
  *
  * Skarab and JVM Kafka use the same properties. These are Kafka's defaults, with two changes:
  *
@@ -39,7 +40,10 @@ interface Ports {
 
 export const HOST = '127.0.0.1';
 
-/** Creates a directory in `parent` for each of `size` nodes and writes server.properties. Does not format the data directories. */
+/**
+ * Creates a directory in `parent` for each of `size` nodes and writes server.properties. Does not format the data
+ * directories.
+ */
 export async function createNodeFiles(
   parent: string,
   name: string,
@@ -108,7 +112,10 @@ function properties(
   };
 }
 
-/** Returns a free port. The port is below the range that outgoing connections use, so it is still free when the node restarts. */
+/**
+ * Returns a free port. The port is below the range that outgoing connections use, so it is still free when the node
+ * restarts.
+ */
 export async function freePort(): Promise<number> {
   for (;;) {
     const port = randomInt(30_000, 32_768);

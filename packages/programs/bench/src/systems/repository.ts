@@ -6,7 +6,9 @@ import { join, relative } from 'node:path';
 
 const root = join(import.meta.dirname, '../../../../..');
 
-/** The replacements of Kafka's scripts. They run the bundle if it is newer than all sources, and otherwise the sources. */
+/**
+ * The replacements of Kafka's scripts. They run the bundle if it is newer than all sources, and otherwise the sources.
+ */
 export const skarabScripts = {
   storage: join(root, 'bin/kafka-storage.sh'),
   serverStart: join(root, 'bin/kafka-server-start.sh'),

@@ -1,5 +1,6 @@
 /**
- * One node of a server under test. It can be formatted, started, stopped, killed and restarted, and has a connection for requests.
+ * One node of a server under test. It can be formatted, started, stopped, killed and restarted, and has a connection
+ * for requests.
  */
 import { rm } from 'node:fs/promises';
 import type { ClientConnection } from '@skarab/connections';

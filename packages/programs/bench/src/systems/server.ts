@@ -22,7 +22,10 @@ export class Server {
     this.nodes = nodes;
   }
 
-  /** Creates and formats directories for `size` nodes in `workDirectory`. Does not start them. `properties` are added to server.properties. */
+  /**
+   * Creates and formats directories for `size` nodes in `workDirectory`. Does not start them. `properties` are added to
+   * server.properties.
+   */
   static async create(
     system: SystemUnderTest,
     workDirectory: string,
@@ -60,7 +63,8 @@ export class Server {
   }
 
   /**
-   * Creates a topic unless it exists, and waits until it serves requests. Scenarios that measure this use `wire/topics.ts`.
+   * Creates a topic unless it exists, and waits until it serves requests. Scenarios that measure this use
+   * `wire/topics.ts`.
    *
    * @throws ClientError
    */

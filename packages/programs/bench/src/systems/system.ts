@@ -9,7 +9,10 @@ export interface SystemUnderTest {
   readonly name: string;
   /** False for the null broker, which can't run scenarios that read their records back. */
   readonly storesRecords: boolean;
-  /** The minimum duration of the warm-up. It guards against ending the warm-up early when noise hides that the results are still improving. */
+  /**
+   * The minimum duration of the warm-up. It guards against ending the warm-up early when noise hides that the results
+   * are still improving.
+   */
   readonly minWarmupSeconds?: number;
   /** Returns the command that formats a new data directory; undefined if none is needed. */
   formatCommand(files: NodeFiles): Command | undefined;

@@ -1,5 +1,6 @@
 /**
- * A member of a classic group. It needs its own connection, because a JoinGroup request blocks the connection until the other members have joined.
+ * A member of a classic group. It needs its own connection, because a JoinGroup request blocks the connection until the
+ * other members have joined.
  */
 import type { ClientConnection } from '@skarab/connections';
 import { pause } from '@skarab/load';

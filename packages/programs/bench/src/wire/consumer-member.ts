@@ -1,5 +1,6 @@
 /**
- * A member of a group of the consumer protocol (KIP-848). It takes over assigned partitions and gives up revoked ones immediately.
+ * A member of a group of the consumer protocol (KIP-848). It takes over assigned partitions and gives up revoked ones
+ * immediately.
  */
 import { randomUUID } from 'node:crypto';
 import type { ClientConnection } from '@skarab/connections';

@@ -1,6 +1,6 @@
 /**
- * Waits until a server is ready: it accepts connections, responds to ApiVersions, and its metadata has all brokers. Polls in a tight loop,
- * because the time is measured.
+ * Waits until a server is ready: it accepts connections, responds to ApiVersions, and its metadata has all brokers.
+ * Polls in a tight loop, because the time is measured.
  */
 import type { Address, ClientConnection } from '@skarab/connections';
 import { connect, retry } from '@skarab/load';

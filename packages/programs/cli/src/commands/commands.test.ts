@@ -171,7 +171,10 @@ test('dev --temporary prints a welcome and deletes its log directory on exit', a
   assert.equal(existsSync(config?.logDirs[0] ?? ''), false);
 });
 
-/** Returns the arguments of a command that exits with `code` if it finds the address of the fake node in its environment. */
+/**
+ * Returns the arguments of a command that exits with `code` if it finds the address of the fake node in its
+ * environment.
+ */
 function childThatExits(code: string): string[] {
   const expected =
     "process.env.KAFKA_BROKERS === '127.0.0.1:9092' && process.env.KAFKA_BOOTSTRAP_SERVERS === '127.0.0.1:9092'";

@@ -82,7 +82,8 @@ export function containerCommand(
       if (values.prepare !== undefined) writeFileSync(values.prepare, formatProperties(properties), { mode: 0o600 });
 
       const clusterId = env['CLUSTER_ID'] || IMAGE_CLUSTER_ID;
-      // Do not check the cluster ID if it is the image's default. The image's scripts set that ID, so it does not count as the user's choice.
+      // Do not check the cluster ID if it is the image's default. The image's scripts set that ID, so it does not count
+      // as the user's choice.
       checkVolume(config, clusterId === IMAGE_CLUSTER_ID ? undefined : clusterId);
       const format = formatArguments(values, config);
       if (format !== undefined)
@@ -94,12 +95,15 @@ export function containerCommand(
 }
 
 /**
- * Merges the properties of the file, the environment and `--set`, with later ones winning. The defaults apply only if neither file nor environment set anything.
+ * Merges the properties of the file, the environment and `--set`, with later ones winning. The defaults apply only if
+ * neither file nor environment set anything.
  *
  * @throws StateError
  */
 function containerProperties(values: OptionValues<typeof options>, env: Environment): Map<string, string> {
-  // Only the default configuration file may be missing. A file that the user has named must exist. Without it, this node would start with the defaults and form a cluster of its own. It would then serve clients that are meant for another cluster.
+  // Only the default configuration file may be missing. A file that the user has named must exist. Without it, this
+  // node would start with the defaults and form a cluster of its own. It would then serve clients that are meant for
+  // another cluster.
   const isOptional = values.config === options.config.default || values.prepare !== undefined;
   if (!isOptional && !existsSync(values.config))
     throw new StateError(`the configuration ${values.config} does not exist`);

@@ -151,7 +151,10 @@ async function readSeeds(paths: readonly string[]): Promise<SeedMessage[]> {
   return files.flat();
 }
 
-/** Returns the settings for tiered storage in a local directory. The intervals are short, because with Kafka's defaults the first segment would take minutes to be offloaded. */
+/**
+ * Returns the settings for tiered storage in a local directory. The intervals are short, because with Kafka's defaults
+ * the first segment would take minutes to be offloaded.
+ */
 function tieringOf(directory: string | undefined): string[] {
   if (directory === undefined) return [];
   checkOwnership(directory, { claim: true });
@@ -171,7 +174,8 @@ function nodeValues(values: Values, temporary: string | undefined, hasCommand: b
     ...values,
     'log-dir': temporary ?? values['log-dir'] ?? './skarab-data',
     'listen-addr': values['listen-addr'] ?? (hasCommand ? '127.0.0.1:0' : undefined),
-    // Give the controller listener any free port by default. No client needs that port, and a fixed port might be in use.
+    // Give the controller listener any free port by default. No client needs that port, and a fixed port might be in
+    // use.
     'controller-listener': values['controller-listener'] ?? '127.0.0.1:0',
     set,
   };

@@ -19,7 +19,10 @@ const OWN_COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   completion: async () => (await import('./completion-command.ts')).completionCommand(loadAllCommands),
 };
 
-/** Resolves with the command of this name. For an unknown name it resolves with all commands, which the help and the spelling suggestion need. Printing the version loads none. */
+/**
+ * Resolves with the command of this name. For an unknown name it resolves with all commands, which the help and the
+ * spelling suggestion need. Printing the version loads none.
+ */
 export async function loadCommands(name: string | undefined): Promise<readonly Command[]> {
   if (name === '--version' || name === 'version') return [];
   const own = Object.hasOwn(OWN_COMMANDS, name ?? '') ? OWN_COMMANDS[name ?? ''] : undefined;

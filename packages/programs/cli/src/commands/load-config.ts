@@ -6,7 +6,10 @@ import { configProviders } from '@skarab/command-line/config-providers';
 import { BrokerConfig, parseProperties, withResolvedVariables } from '@skarab/config';
 import { type NodeOptionValues, nodeProperties } from './node-options.ts';
 
-/** @throws UsageError for an option, ConfigError with Kafka's text for a configuration, Node's error if the file cannot be read. */
+/**
+ * @throws UsageError for an option, ConfigError with Kafka's text for a configuration, Node's error if the file cannot
+ * be read.
+ */
 export async function loadConfig(
   values: NodeOptionValues & { readonly config?: string | undefined },
   env: Environment,

@@ -18,7 +18,10 @@ export function isFormatted(config: BrokerConfig): boolean {
   return existsSync(join(config.metadataLogDir, 'meta.properties'));
 }
 
-/** True if one of the node's directories has no `meta.properties`. A directory that cannot be read counts as failed, not as unformatted. */
+/**
+ * True if one of the node's directories has no `meta.properties`. A directory that cannot be read counts as failed, not
+ * as unformatted.
+ */
 export function hasUnformattedDirectory({ metadataLogDir, logDirs }: BrokerConfig): boolean {
   return [metadataLogDir, ...logDirs].some((directory) => {
     try {
@@ -30,7 +33,9 @@ export function hasUnformattedDirectory({ metadataLogDir, logDirs }: BrokerConfi
   });
 }
 
-/** Returns the ID of the cluster that the metadata log directory was formatted for; undefined if it is not formatted. */
+/**
+ * Returns the ID of the cluster that the metadata log directory was formatted for; undefined if it is not formatted.
+ */
 export function formattedClusterId(config: BrokerConfig): string | undefined {
   if (!isFormatted(config)) return undefined;
   return parseProperties(readFileSync(join(config.metadataLogDir, 'meta.properties'), 'utf8')).get('cluster.id');
@@ -45,7 +50,10 @@ export function checkCluster(config: BrokerConfig, wanted: string | undefined): 
   );
 }
 
-/** Formats the directories of a node. The node becomes the only voter of its quorum, unless the configuration or `args` name another quorum. */
+/**
+ * Formats the directories of a node. The node becomes the only voter of its quorum, unless the configuration or `args`
+ * name another quorum.
+ */
 export async function formatAlone(
   config: BrokerConfig,
   clusterId: string | undefined,

@@ -4,7 +4,8 @@ import { IMAGE_VOLUME, writeProblem } from './volume.ts';
 const LOG_DIRECTORY = '/tmp/kraft-combined-logs';
 
 /**
- * The configuration of a container that sets none: one node that is both broker and controller, reachable at localhost:9092.
+ * The configuration of a container that sets none: one node that is both broker and controller, reachable at
+ * localhost:9092.
  *
  * Source: docker/server.properties of Apache Kafka.
  */
@@ -24,7 +25,10 @@ const IMAGE_DEFAULTS: ReadonlyMap<string, string> = new Map([
   ['transaction.state.log.min.isr', '1'],
 ]);
 
-/** Returns the default configuration. If the root file system is read-only and the default log directory is not a volume, the records go to the image's volume instead. */
+/**
+ * Returns the default configuration. If the root file system is read-only and the default log directory is not a
+ * volume, the records go to the image's volume instead.
+ */
 export function imageDefaults(): ReadonlyMap<string, string> {
   const isUsable = existsSync(LOG_DIRECTORY) || writeProblem(LOG_DIRECTORY) === undefined;
   return isUsable ? IMAGE_DEFAULTS : new Map([...IMAGE_DEFAULTS, ['log.dirs', IMAGE_VOLUME]]);

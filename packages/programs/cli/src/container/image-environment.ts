@@ -1,7 +1,9 @@
 /**
- * Turns the environment of a container into properties, like the Docker image of Apache Kafka: `KAFKA_LOG_RETENTION_HOURS` sets `log.retention.hours`.
+ * Turns the environment of a container into properties, like the Docker image of Apache Kafka:
+ * `KAFKA_LOG_RETENTION_HOURS` sets `log.retention.hours`.
  *
- * In names, `_` stands for a dot, `__` for an underscore and `___` for a hyphen. The only I/O is that `readSecret` reads the files with passwords.
+ * In names, `_` stands for a dot, `__` for an underscore and `___` for a hyphen. The only I/O is that `readSecret`
+ * reads the files with passwords.
  * Source: KafkaDockerWrapper and the script `configure` of the image.
  */
 
@@ -31,7 +33,9 @@ const SECRET_FILES = {
   KAFKA_SSL_TRUSTSTORE_FILENAME: 'KAFKA_SSL_TRUSTSTORE_LOCATION',
 } as const;
 
-/** The variables that name a file in the secrets directory, each with the variable that is set to the file's content. */
+/**
+ * The variables that name a file in the secrets directory, each with the variable that is set to the file's content.
+ */
 const SECRET_CONTENTS = {
   KAFKA_SSL_KEYSTORE_CREDENTIALS: 'KAFKA_SSL_KEYSTORE_PASSWORD',
   KAFKA_SSL_KEY_CREDENTIALS: 'KAFKA_SSL_KEY_PASSWORD',
@@ -53,7 +57,10 @@ export function imageProperties(env: Environment, secrets: Secrets): Map<string,
   return propertiesOf(withListeners(withSecrets(withoutServiceLinks(env), secrets)));
 }
 
-/** Returns the properties for all variables that start with `KAFKA_`. Values have the syntax of a properties file, as in the image. */
+/**
+ * Returns the properties for all variables that start with `KAFKA_`. Values have the syntax of a properties file, as in
+ * the image.
+ */
 export function propertiesOf(env: Environment): Map<string, string> {
   const variables = Object.entries(env).filter(([name]) => name.startsWith('KAFKA_') && !NOT_CONFIGS.has(name));
   return new Map(variables.flatMap(([name, value = '']) => [...parseProperties(`${propertyName(name)}=${value}`)]));
@@ -64,7 +71,10 @@ function propertyName(variable: string): string {
   return dotted.replaceAll('...', '-').replaceAll('..', '_');
 }
 
-/** Unless `KAFKA_LISTENERS` is set, a broker listens on the ports that it advertises. On a controller, an empty list counts as not set. */
+/**
+ * Unless `KAFKA_LISTENERS` is set, a broker listens on the ports that it advertises. On a controller, an empty list
+ * counts as not set.
+ */
 function withListeners(env: Environment): Environment {
   const advertised = env['KAFKA_ADVERTISED_LISTENERS'] ?? '';
   if (env['KAFKA_PROCESS_ROLES'] === 'controller') {
@@ -75,7 +85,9 @@ function withListeners(env: Environment): Environment {
   return { ...env, KAFKA_LISTENERS: advertised.replace(/:\/\/[^:]*:/g, '://0.0.0.0:') };
 }
 
-/** Adds the settings from the secret files if the node advertises a TLS listener. Otherwise their variables are ignored. */
+/**
+ * Adds the settings from the secret files if the node advertises a TLS listener. Otherwise their variables are ignored.
+ */
 function withSecrets(env: Environment, { directory, read }: Secrets): Environment {
   const result: Record<string, string | undefined> = { ...env };
   const usesTls = env['KAFKA_ADVERTISED_LISTENERS']?.includes('SSL://') === true;

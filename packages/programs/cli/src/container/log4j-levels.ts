@@ -1,4 +1,7 @@
-/** Log levels that the environment of a container sets: `KAFKA_LOG4J_ROOT_LOGLEVEL=WARN`, `KAFKA_LOG4J_LOGGERS=kafka.controller=INFO,kafka.log=DEBUG`. */
+/**
+ * Log levels that the environment of a container sets: `KAFKA_LOG4J_ROOT_LOGLEVEL=WARN`,
+ * `KAFKA_LOG4J_LOGGERS=kafka.controller=INFO,kafka.log=DEBUG`.
+ */
 
 import { LOGGER_LEVELS, type LoggerLevel, type LogLevels, ROOT_LOGGER } from '@skarab/base';
 import type { Environment } from '@skarab/command-line';
@@ -6,7 +9,10 @@ import type { Environment } from '@skarab/command-line';
 /** Levels of Log4j that have another name here. */
 const SYNONYMS: Readonly<Record<string, LoggerLevel>> = { ALL: 'TRACE', OFF: 'FATAL' };
 
-/** Applies the log levels that the environment sets, and returns a warning for each unknown level. An unknown level is not an error, as in Log4j. */
+/**
+ * Applies the log levels that the environment sets, and returns a warning for each unknown level. An unknown level is
+ * not an error, as in Log4j.
+ */
 export function applyLog4jLevels(env: Environment, levels: LogLevels): string[] {
   const warnings: string[] = [];
   const apply = (variable: string, logger: string, text: string): void => {

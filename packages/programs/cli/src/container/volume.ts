@@ -9,7 +9,9 @@ export const IMAGE_VOLUME = '/var/lib/kafka/data';
 
 const nearestExisting = (path: string): string => (existsSync(path) ? path : nearestExisting(dirname(path)));
 
-/** Says why this process can neither write to a directory nor create it, and what to do. Returns undefined if it can. */
+/**
+ * Says why this process can neither write to a directory nor create it, and what to do. Returns undefined if it can.
+ */
 export function writeProblem(directory: string): string | undefined {
   const existing = nearestExisting(resolve(directory));
   try {
@@ -24,7 +26,8 @@ export function writeProblem(directory: string): string | undefined {
 }
 
 /**
- * Checks the container's volume. Only the metadata log directory is checked, because a node keeps running if one of its other log directories fails.
+ * Checks the container's volume. Only the metadata log directory is checked, because a node keeps running if one of its
+ * other log directories fails.
  *
  * @throws StateError
  */

@@ -1,4 +1,7 @@
-/** The sample shop of `skarab dev --demo`. It uses the published libraries, as any application would. One of its consumer groups lags, and it has a DLQ. */
+/**
+ * The sample shop of `skarab dev --demo`. It uses the published libraries, as any application would. One of its
+ * consumer groups lags, and it has a DLQ.
+ */
 import { type Logger, sleep, systemClock } from '@skarab/base';
 import { json, Kafka, type Producer, text } from '@skarab/client';
 import { avro, SchemaRegistry } from '@skarab/serde';

@@ -1,5 +1,6 @@
 /**
- * Registers the nodes that `skarab dev` runs on this machine. If a second node wants the same port or directory, its error message can then name the first node.
+ * Registers the nodes that `skarab dev` runs on this machine. If a second node wants the same port or directory, its
+ * error message can then name the first node.
  *
  * While its process runs, each node has a file in a private directory of its user.
  */
@@ -15,7 +16,10 @@ export interface DevNode {
 
 const FILE = /^(\d+)\.json$/;
 
-/** Returns the directory with one file per running node, or undefined if it is unusable. The files only improve an error message, so a node also runs without them. */
+/**
+ * Returns the directory with one file per running node, or undefined if it is unusable. The files only improve an error
+ * message, so a node also runs without them.
+ */
 function directoryOfNodes(): string | undefined {
   try {
     return privateDirectory('skarab-dev');

@@ -18,7 +18,10 @@ export interface DevService {
   readonly service: Pick<Service, 'url' | 'close'>;
 }
 
-/** Starts the services in order, and passes each service the URLs of the earlier services that it uses. If one service fails to start, the others are closed. */
+/**
+ * Starts the services in order, and passes each service the URLs of the earlier services that it uses. If one service
+ * fails to start, the others are closed.
+ */
 export async function startDevServices(
   wanted: readonly WantedService[],
   bootstrapServers: string,

@@ -1,4 +1,7 @@
-/** Listens on the port of a service that is started only when the first client connects, and proxies the connections to it. */
+/**
+ * Listens on the port of a service that is started only when the first client connects, and proxies the connections to
+ * it.
+ */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { type Logger, listenError } from '@skarab/base';

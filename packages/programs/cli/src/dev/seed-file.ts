@@ -1,4 +1,7 @@
-/** Reads the messages that `skarab dev --seed` produces: one JSON object per line, with topic, value, key, headers, partition and timestamp. */
+/**
+ * Reads the messages that `skarab dev --seed` produces: one JSON object per line, with topic, value, key, headers,
+ * partition and timestamp.
+ */
 import { KafkaError } from '@skarab/base';
 import { type NewMessage, toNewMessage, toRecord } from '@skarab/testing/new-message';
 

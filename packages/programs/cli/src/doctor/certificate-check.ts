@@ -1,4 +1,7 @@
-/** Checks the certificate of a TLS listener. The findings say who it is for, who has issued it, how long it is valid, and whether this client trusts it. */
+/**
+ * Checks the certificate of a TLS listener. The findings say who it is for, who has issued it, how long it is valid,
+ * and whether this client trusts it.
+ */
 import { isIP } from 'node:net';
 import type { DetailedPeerCertificate } from 'node:tls';
 import type { Address, ClientTls } from '@skarab/connections';
@@ -21,7 +24,8 @@ export function checkCertificate({ host, port }: Address, tls: ClientTls, timeou
       port,
       secureContext: tls.context,
       rejectUnauthorized: false,
-      // The host name is checked separately below. Otherwise a wrong name would be reported as an untrusted certificate.
+      // The host name is checked separately below. Otherwise a wrong name would be reported as an untrusted
+      // certificate.
       checkServerIdentity: () => undefined,
       timeout: timeoutMs,
       ...(isIP(host) === 0 && { servername: host }),
@@ -51,7 +55,10 @@ export function checkCertificate({ host, port }: Address, tls: ClientTls, timeou
   });
 }
 
-/** Returns the findings about a certificate. `trustFault` says why the certificate is not trusted, and `nameFault` why it does not match the host name. */
+/**
+ * Returns the findings about a certificate. `trustFault` says why the certificate is not trusted, and `nameFault` why
+ * it does not match the host name.
+ */
 export function collectFindings(
   certificate: Pick<DetailedPeerCertificate, 'subject' | 'issuer' | 'subjectaltname' | 'valid_from' | 'valid_to'>,
   trustFault: string | undefined,

@@ -1,4 +1,7 @@
-/** Compares this machine's clock with the active controller's clock. A DescribeQuorum response contains the time at which the quorum leader created it. Kafka's protocol reveals no other clock, unless a record is written. */
+/**
+ * Compares this machine's clock with the active controller's clock. A DescribeQuorum response contains the time at
+ * which the quorum leader created it. Kafka's protocol reveals no other clock, unless a record is written.
+ */
 
 import { systemClock } from '@skarab/base';
 import type { ClientConnection } from '@skarab/connections';

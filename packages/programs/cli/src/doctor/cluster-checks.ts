@@ -1,4 +1,7 @@
-/** Checks the cluster behind a connection: its brokers and their advertised addresses, its topics, its clocks, and configurations that put data at risk. */
+/**
+ * Checks the cluster behind a connection: its brokers and their advertised addresses, its topics, its clocks, and
+ * configurations that put data at risk.
+ */
 import { isIP } from 'node:net';
 import { formatProperties, sharedHosts, sharesHost } from '@skarab/config';
 import type { Address, ClientConnection, ClientTls } from '@skarab/connections';
@@ -50,7 +53,10 @@ function findSharedAddress({ nodeId, host, port }: Broker, brokers: readonly Bro
   return other && failed(`Broker ${nodeId}`, `advertises ${host}:${port}, and so does broker ${other.nodeId}`, advice);
 }
 
-/** Checks that an advertised address is reachable and has a valid certificate, because clients use the bootstrap server only to learn the addresses. */
+/**
+ * Checks that an advertised address is reachable and has a valid certificate, because clients use the bootstrap server
+ * only to learn the addresses.
+ */
 async function checkAdvertised(
   { nodeId, host, port }: Broker,
   bootstrap: Address,
@@ -163,7 +169,8 @@ const RISKS: readonly Risk[] = [
 async function checkConfigs(connection: ClientConnection, { brokers }: MetadataResponse): Promise<Finding[]> {
   if (brokers.length === 0) return [];
 
-  // Request the configurations of all brokers. A broker describes only itself, and it is unknown which broker this connection leads to.
+  // Request the configurations of all brokers. A broker describes only itself, and it is unknown which broker this
+  // connection leads to.
   const resources = brokers.map(({ nodeId }) => ({
     resourceType: BROKER_RESOURCE,
     resourceName: String(nodeId),

@@ -1,4 +1,7 @@
-/** Examines the connection to a cluster step by step. Each step depends on the step before it, so the first failure is usually the cause of the problem. */
+/**
+ * Examines the connection to a cluster step by step. Each step depends on the step before it, so the first failure is
+ * usually the cause of the problem.
+ */
 import { ConfigError, systemClock, TransportError } from '@skarab/base';
 import { type Address, ClientConnection } from '@skarab/connections';
 import type { ClientSecurity } from '@skarab/connections/client-security';

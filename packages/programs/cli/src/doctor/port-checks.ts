@@ -1,4 +1,7 @@
-/** Checks the network path to a port: the DNS lookup, the TCP connection, and whether the port speaks the expected protocol. */
+/**
+ * Checks the network path to a port: the DNS lookup, the TCP connection, and whether the port speaks the expected
+ * protocol.
+ */
 import { Buffer } from 'node:buffer';
 import { lookup } from 'node:dns/promises';
 import { connect, isIP } from 'node:net';

@@ -5,7 +5,10 @@ import { MemoryStorage } from '@skarab/storage';
 import { openSegmentStore, parseStoreSettings } from '@skarab/tiered/objects';
 import { type Finding, failed, ok, warning } from './finding.ts';
 
-/** Checks the object store. The check keeps its cache in memory. The cache on disk belongs to the node, which may be running. */
+/**
+ * Checks the object store. The check keeps its cache in memory. The cache on disk belongs to the node, which may be
+ * running.
+ */
 export async function* checkTieredStore(config: BrokerConfig, timeoutMs: number): AsyncGenerator<Finding> {
   if (!config.get('remote.log.storage.system.enable')) {
     yield ok('Store', 'tiered storage is not enabled (remote.log.storage.system.enable)');

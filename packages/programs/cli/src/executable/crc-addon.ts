@@ -15,7 +15,10 @@ function open(path: string): { crc32c?: unknown } {
   return module.exports;
 }
 
-/** Returns the path of an in-memory file with the addon, which needs no writable directory. All threads use the same file, so that the process maps the addon only once. */
+/**
+ * Returns the path of an in-memory file with the addon, which needs no writable directory. All threads use the same
+ * file, so that the process maps the addon only once.
+ */
 function memoryFile(): string | undefined {
   const shared = new Int32Array(getEnvironmentData('skarab:addon') as SharedArrayBuffer);
   if (Atomics.load(shared, 0) === 0) {

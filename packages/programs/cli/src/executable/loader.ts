@@ -1,8 +1,10 @@
 /**
- * The first code of every thread in the single executable. It makes the embedded files loadable, and starts the thread's entry point.
+ * The first code of every thread in the single executable. It makes the embedded files loadable, and starts the
+ * thread's entry point.
  *
- * The embedded files appear below the executable's own path, where no real file can be. Node's option `useVfs` also makes them loadable, but only in the main thread, and it
- * intercepts every call of `node:fs`. A worker thread gets this file as a `data:` URL, with the name of its entry point as its last argument.
+ * The embedded files appear below the executable's own path, where no real file can be. Node's option `useVfs` also
+ * makes them loadable, but only in the main thread, and it intercepts every call of `node:fs`. A worker thread gets
+ * this file as a `data:` URL, with the name of its entry point as its last argument.
  */
 import { isBuiltin, type ResolveHookSync, registerHooks } from 'node:module';
 import { getAssetKeys, getRawAsset } from 'node:sea';

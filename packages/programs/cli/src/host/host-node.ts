@@ -1,4 +1,7 @@
-/** The process of one of the nodes that `--nodes N` runs on a host. It gets its configuration from the launcher process, and exits when the launcher does. */
+/**
+ * The process of one of the nodes that `--nodes N` runs on a host. It gets its configuration from the launcher process,
+ * and exits when the launcher does.
+ */
 import { loadLibc, systemClock } from '@skarab/base';
 import type { Program } from '@skarab/command-line';
 import { BrokerConfig } from '@skarab/config';
@@ -61,7 +64,10 @@ export const hostNode: Program = async ({ stdout, stderr, endRequested, onHangup
   });
 };
 
-/** Kills this node at once when the launcher exits. A clean shutdown would be too slow: the node would still hold the ports and directories that the next launcher needs. On Linux, the kill works even if the event loop is blocked. */
+/**
+ * Kills this node at once when the launcher exits. A clean shutdown would be too slow: the node would still hold the
+ * ports and directories that the next launcher needs. On Linux, the kill works even if the event loop is blocked.
+ */
 function dieWithLauncher(): void {
   process.once('disconnect', () => process.kill(process.pid, 'SIGKILL'));
   loadLibc<{ prctl(option: number, signal: bigint): number }>({

@@ -1,7 +1,8 @@
 /**
  * Derives the nodes of a host from one configuration. This file does no I/O.
  *
- * The first node keeps its ID, roles, ports and directories, so that nodes can be added without moving anything. The additional nodes are brokers.
+ * The first node keeps its ID, roles, ports and directories, so that nodes can be added without moving anything. The
+ * additional nodes are brokers.
  */
 import { join } from 'node:path';
 import { ConfigError, NODES_ON_HOST_VARIABLE, StateError } from '@skarab/base';
@@ -24,7 +25,10 @@ export interface PlannedNode {
 
 type Properties = Map<string, string>;
 
-/** The settings for amounts of memory, cache and threads. A configured value is for the whole host, and is divided among its nodes. */
+/**
+ * The settings for amounts of memory, cache and threads. A configured value is for the whole host, and is divided among
+ * its nodes.
+ */
 const BUDGETS = [
   'queued.max.request.bytes',
   'log.cleaner.dedupe.buffer.size',
@@ -136,7 +140,10 @@ function moveListeners(properties: Properties, config: BrokerConfig, shifted: (p
   }
 }
 
-/** Puts an additional node's log directories inside those of the first node, because a log directory is often the root of a disk or a volume. */
+/**
+ * Puts an additional node's log directories inside those of the first node, because a log directory is often the root
+ * of a disk or a volume.
+ */
 function moveDirectories(properties: Properties, config: BrokerConfig, id: number): void {
   const inside = (directory: string): string => join(directory, FURTHER_NODES_DIRECTORY, String(id));
   properties.delete('log.dir');

@@ -7,7 +7,10 @@ import { type BrokerConfig, FURTHER_NODES_DIRECTORY, NODE_ID_STEP } from '@skara
 /** Matches partition directories, except for the metadata log and for deleted and stray partitions. */
 const PARTITION = /^(?!__cluster_metadata-).+-\d+(\.\w+-future)?$/;
 
-/** Lists a directory, and ignores errors. A failed disk must not stop the host, because its nodes take that disk offline. */
+/**
+ * Lists a directory, and ignores errors. A failed disk must not stop the host, because its nodes take that disk
+ * offline.
+ */
 function namesIn(directory: string): string[] {
   try {
     return readdirSync(directory);
@@ -17,7 +20,8 @@ function namesIn(directory: string): string[] {
 }
 
 /**
- * Checks the nodes that have run on this host before but are not started now. It warns about such a node if it has no partitions.
+ * Checks the nodes that have run on this host before but are not started now. It warns about such a node if it has no
+ * partitions.
  *
  * @throws StateError if it has partitions, which the cluster would silently lack.
  */

@@ -1,4 +1,7 @@
-/** The IPC messages between the launcher and a node. The configuration is sent this way because it has secrets, which must not be in an argument or a file. */
+/**
+ * The IPC messages between the launcher and a node. The configuration is sent this way because it has secrets, which
+ * must not be in an argument or a file.
+ */
 import type { LoggerLevel } from '@skarab/base';
 import type { Address } from '../commands/node-options.ts';
 
@@ -21,7 +24,8 @@ export interface NodeSetup {
 /**
  * The messages from the launcher to a node.
  *
- * The launcher passes signals on as messages, not as signals. A terminal and systemd already signal every process, and a second signal would end a node at once.
+ * The launcher passes signals on as messages, not as signals. A terminal and systemd already signal every process, and
+ * a second signal would end a node at once.
  */
 export type ToNode =
   | { readonly kind: 'start'; readonly setup: NodeSetup }

@@ -1,7 +1,9 @@
 /**
  * The processes of a host's nodes, which start and stop together and are one service to systemd.
  *
- * Nodes with data start at once, so that they recover in parallel. New nodes wait for the first node, because they take its cluster ID. If the first node fails to start, the new nodes thus leave neither directories nor registrations behind. The quorum voter stops last, because the controlled shutdown of the other nodes needs the quorum.
+ * Nodes with data start at once, so that they recover in parallel. New nodes wait for the first node, because they take
+ * its cluster ID. If the first node fails to start, the new nodes thus leave neither directories nor registrations
+ * behind. The quorum voter stops last, because the controlled shutdown of the other nodes needs the quorum.
  */
 import type { Clock, Logger, Timer } from '@skarab/base';
 import type { SendNotification } from '../systemd/notification-socket.ts';
@@ -16,7 +18,10 @@ export interface Member {
   start(onMessage: (message: FromNode) => void): NodeProcess;
 }
 
-/** After a node has failed, the others are killed if they do not stop within this time, so that the host can be restarted. */
+/**
+ * After a node has failed, the others are killed if they do not stop within this time, so that the host can be
+ * restarted.
+ */
 const KILL_AFTER_MS = 30_000;
 
 export class NodeGroup {
@@ -91,7 +96,8 @@ export class NodeGroup {
 
   #onEnded(member: Member, result: number | string): void {
     this.#running.delete(member);
-    // SIGINT and SIGTERM kill a node only before it has installed its signal handlers. At that point it has not opened any file, so this is no failure.
+    // SIGINT and SIGTERM kill a node only before it has installed its signal handlers. At that point it has not opened
+    // any file, so this is no failure.
     if (result === 'SIGINT' || result === 'SIGTERM') this.#stopSignal ??= result;
     else if (result !== 0 || this.#stopSignal === undefined) this.#onFailed(member, result);
     this.stop('SIGTERM');

@@ -13,7 +13,10 @@ export interface NodeProcess {
   readonly ended: Promise<number | string>;
 }
 
-/** Starts the process of one node. The node's log goes to `output` in whole lines. The node ID is passed as an argument only so that `ps` shows it. */
+/**
+ * Starts the process of one node. The node's log goes to `output` in whole lines. The node ID is passed as an argument
+ * only so that `ps` shows it.
+ */
 export function spawnNode(
   id: number,
   env: Environment,

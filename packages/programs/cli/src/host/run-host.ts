@@ -32,7 +32,8 @@ export function runHost(
 
   const memberOf = ({ config, observability }: PlannedNode, index: number): Member => {
     const isNew = index > 0 && !isFormatted(config);
-    // Format the directories of additional nodes only if the first node's directories are formatted. The first node's directories show that the disks are mounted and are meant for this host.
+    // Format the directories of additional nodes only if the first node's directories are formatted. The first node's
+    // directories show that the disks are mounted and are meant for this host.
     const mayFormat = (): boolean => hasUnformattedDirectory(config) && !hasUnformattedDirectory(first);
 
     const setup = (): NodeSetup => ({

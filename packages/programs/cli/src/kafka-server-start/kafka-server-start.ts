@@ -1,5 +1,6 @@
 /**
- * `kafka-server-start.sh FILE [--override key=value]…`: runs a node from server.properties, with Kafka's default log format.
+ * `kafka-server-start.sh FILE [--override key=value]…`: runs a node from server.properties, with Kafka's default log
+ * format.
  *
  * The shell script handles `-daemon`. Exit codes and the log lines that scripts match are Kafka's.
  */

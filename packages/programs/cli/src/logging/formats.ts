@@ -1,8 +1,9 @@
 /**
- * Formats log lines as text: `kafka` follows Kafka's default log4j pattern, `pretty` is for a terminal. (pino-logger.ts writes JSON.)
+ * Formats log lines as text: `kafka` follows Kafka's default log4j pattern, `pretty` is for a terminal. (pino-logger.ts
+ * writes JSON.)
  *
- * The field `component` names the source of a line. An Error in the field `error` is printed on the next line, followed by its location if it
- * is a bug and the output is not a terminal. This file does no I/O.
+ * The field `component` names the source of a line. An Error in the field `error` is printed on the next line, followed
+ * by its location if it is a bug and the output is not a terminal. This file does no I/O.
  */
 import { errorPlace, errorText } from '@skarab/command-line';
 import type { LogEvent, LogFormat } from './line-logger.ts';

@@ -1,7 +1,9 @@
 /**
- * A log file of bounded size. When the file is full, it becomes `FILE.1`, `FILE.1` becomes `FILE.2`, and so on. The oldest file is deleted.
+ * A log file of bounded size. When the file is full, it becomes `FILE.1`, `FILE.1` becomes `FILE.2`, and so on. The
+ * oldest file is deleted.
  *
- * Lines are written synchronously, so that the last lines before a crash are in the file. If the file cannot be written, for example because the disk is full, lines are dropped. A node must not fail because of its log.
+ * Lines are written synchronously, so that the last lines before a crash are in the file. If the file cannot be
+ * written, for example because the disk is full, lines are dropped. A node must not fail because of its log.
  */
 
 import { closeSync, fstatSync, mkdirSync, openSync, renameSync, writeSync } from 'node:fs';
@@ -43,7 +45,10 @@ export class LogFile implements Output {
     }
   }
 
-  /** Opens the file again by its name, after another program such as logrotate has moved it. If opening fails, the old file remains in use. */
+  /**
+   * Opens the file again by its name, after another program such as logrotate has moved it. If opening fails, the old
+   * file remains in use.
+   */
   reopen(): void {
     try {
       const fresh = openSync(this.#path, 'a');
@@ -56,7 +61,8 @@ export class LogFile implements Output {
   }
 
   #rotate(): void {
-    // Reset the size even if the new file cannot be opened. Otherwise each further line would rotate again, and delete an old file.
+    // Reset the size even if the new file cannot be opened. Otherwise each further line would rotate again, and delete
+    // an old file.
     this.#size = 0;
     for (let age = KEPT_FILES; age > 0; age--) {
       try {

@@ -22,7 +22,10 @@ export function pinoLogger(level: LogLevel, write: (line: string) => void, nowMs
   return adapt(root);
 }
 
-/** Adapts a pino logger. Each child logger is created from the root logger, because pino would write a field twice if both a child and its parent had it. */
+/**
+ * Adapts a pino logger. Each child logger is created from the root logger, because pino would write a field twice if
+ * both a child and its parent had it.
+ */
 function adapt(root: Pino, bound?: LogFields): Logger {
   const inner = bound === undefined ? root : root.child(bound);
   return {

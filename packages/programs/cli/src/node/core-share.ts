@@ -3,7 +3,8 @@ import { ConfigError, nodesOnHost } from '@skarab/base';
 import type { Environment } from '@skarab/command-line';
 
 /**
- * Returns how many cores this node may keep busy, which is at least one. The variable SKARAB_CORES overrides the number of cores of the machine or container.
+ * Returns how many cores this node may keep busy, which is at least one. The variable SKARAB_CORES overrides the number
+ * of cores of the machine or container.
  *
  * @throws ConfigError if SKARAB_CORES is not a positive integer.
  */

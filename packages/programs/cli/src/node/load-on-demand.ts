@@ -4,7 +4,11 @@ import type { StartNode } from './running-node.ts';
 
 const CHUNK_PREFIX = new URL('./', import.meta.url).href;
 
-/** Resolves the imports between the bundle's chunks directly. The server shares code with every service, so it consists of about a hundred chunks. Node's own resolution takes 30 ms, and makes V8 start its optimizing compiler, which costs an idle node 5 MiB. */
+/**
+ * Resolves the imports between the bundle's chunks directly. The server shares code with every service, so it consists
+ * of about a hundred chunks. Node's own resolution takes 30 ms, and makes V8 start its optimizing compiler, which costs
+ * an idle node 5 MiB.
+ */
 const resolveChunk: ResolveHookSync = (specifier, context, next) =>
   /^\.\/[^/]+\.mjs$/.test(specifier) && context.parentURL?.startsWith(CHUNK_PREFIX)
     ? { url: new URL(specifier, context.parentURL).href, format: 'module', shortCircuit: true }

@@ -1,8 +1,9 @@
 /**
- * Runs a node in the foreground for every command that needs one: starts it, waits for a signal or a failure, and stops it.
+ * Runs a node in the foreground for every command that needs one: starts it, waits for a signal or a failure, and stops
+ * it.
  *
- * Scripts wait for the line `[KafkaRaftServer nodeId=N] Kafka Server started`, and Testcontainers for `Transitioning from RECOVERY to RUNNING`,
- * so both are logged only once the node accepts requests.
+ * Scripts wait for the line `[KafkaRaftServer nodeId=N] Kafka Server started`, and Testcontainers for
+ * `Transitioning from RECOVERY to RUNNING`, so both are logged only once the node accepts requests.
  */
 import { type Logger, logSlowPaths } from '@skarab/base';
 import { type BrokerConfig, ConfigResourceType, defaultConfigText, isSensitiveConfig } from '@skarab/config';
@@ -30,7 +31,10 @@ export interface RunNodeOptions extends Omit<StartNodeOptions, 'signal'> {
   readonly task?: (node: RunningNode) => Promise<number>;
 }
 
-/** Runs a node until it stops. Resolves with the exit code: 0 after a requested shutdown, 1 after a failure, which is logged. */
+/**
+ * Runs a node until it stops. Resolves with the exit code: 0 after a requested shutdown, 1 after a failure, which is
+ * logged.
+ */
 export async function runNode(options: RunNodeOptions): Promise<number> {
   const { config, endRequested, onStartFailed, service, task } = options;
   const log = options.logger.child({ component: 'kafka.server.KafkaRaftServer' });
@@ -82,7 +86,8 @@ export async function runNode(options: RunNodeOptions): Promise<number> {
     // A failure also ends the wait for the shutdown: without its disk, a node could wait for its controller forever.
     await Promise.race([node.stop(), node.ended, failed]);
   } catch (error) {
-    // Exit without a clean shutdown, which would take long on a failed node and might fail as well. Acknowledged records survive, as after kill -9.
+    // Exit without a clean shutdown, which would take long on a failed node and might fail as well. Acknowledged
+    // records survive, as after kill -9.
     log.error({ error }, 'Exiting Kafka due to a fatal error.');
     return 1;
   }

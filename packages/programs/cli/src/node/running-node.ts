@@ -1,4 +1,7 @@
-/** The interface through which this package starts nodes. The implementation loads the server's packages on demand, so that `--help` and the tools start fast. */
+/**
+ * The interface through which this package starts nodes. The implementation loads the server's packages on demand, so
+ * that `--help` and the tools start fast.
+ */
 import type { Logger } from '@skarab/base';
 import type { BrokerConfig } from '@skarab/config';
 import type { NewMessage } from '@skarab/testing/new-message';

@@ -13,7 +13,10 @@ type Environment = Readonly<Record<string, string | undefined>>;
 const PREFIX = 'OTEL_EXPORTER_OTLP';
 const PROTOCOL = 'http/protobuf';
 
-/** Reads the trace settings. `service` is the default of `service.name`. Returns undefined if no endpoint is set, or if traces are switched off. Invalid settings are logged, and also switch traces off. */
+/**
+ * Reads the trace settings. `service` is the default of `service.name`. Returns undefined if no endpoint is set, or if
+ * traces are switched off. Invalid settings are logged, and also switch traces off.
+ */
 export function traceSettings(env: Environment, logger: Logger, service = 'kafka'): TraceSettings | undefined {
   const exporters = (env['OTEL_TRACES_EXPORTER'] || 'otlp').split(',').map((name) => name.trim());
   if (env['OTEL_SDK_DISABLED']?.toLowerCase() === 'true' || !exporters.includes('otlp')) return undefined;
@@ -49,7 +52,10 @@ export function traceSettings(env: Environment, logger: Logger, service = 'kafka
   return { url, headers, resource };
 }
 
-/** Returns the collector's URL. The trace-specific endpoint is used as it is, whereas the general endpoint is a base URL. */
+/**
+ * Returns the collector's URL. The trace-specific endpoint is used as it is, whereas the general endpoint is a base
+ * URL.
+ */
 function endpointOf(env: Environment): string | undefined {
   const [own, common] = [env[`${PREFIX}_TRACES_ENDPOINT`], env[`${PREFIX}_ENDPOINT`]];
   return own || (common ? `${common.replace(/\/$/, '')}/v1/traces` : undefined);

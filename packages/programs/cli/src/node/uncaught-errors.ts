@@ -1,7 +1,8 @@
 /**
  * Handles errors that reach the process uncaught.
  *
- * Such an error is a bug that affects one request, connection or task. So it is logged, and the node keeps running. The JVM behaves similarly: an uncaught exception ends a thread, not the server.
+ * Such an error is a bug that affects one request, connection or task. So it is logged, and the node keeps running. The
+ * JVM behaves similarly: an uncaught exception ends a thread, not the server.
  *
  * Two kinds of error are fatal:
  *

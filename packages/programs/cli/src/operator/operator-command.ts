@@ -1,4 +1,7 @@
-/** `skarab operator`: runs the operator, or one of its commands. Its code and the client of Kubernetes are only loaded here. */
+/**
+ * `skarab operator`: runs the operator, or one of its commands. Its code and the client of Kubernetes are only loaded
+ * here.
+ */
 import { hostname } from 'node:os';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
@@ -49,7 +52,11 @@ export const operatorCommand: Command = {
   run,
 };
 
-/** V8 flags that save memory. The operator mostly waits, and V8's optimizers and a large heap would cost a third of its memory. The price is a quarter more CPU time for a new topic, and 1.2 s instead of 0.3 s for a proposal with 10,000 partitions. NODE_OPTIONS cannot set these flags. */
+/**
+ * V8 flags that save memory. The operator mostly waits, and V8's optimizers and a large heap would cost a third of its
+ * memory. The price is a quarter more CPU time for a new topic, and 1.2 s instead of 0.3 s for a proposal with 10,000
+ * partitions. NODE_OPTIONS cannot set these flags.
+ */
 const FRUGAL_FLAGS = '--optimize-for-size --no-turbofan --no-maglev --heap-growing-percent=20';
 
 const listOf = (text = ''): string[] => text.split(',').filter((item) => item !== '');

@@ -1,4 +1,7 @@
-/** `skarab rebalance`: shows the imbalance of a cluster and a proposal to fix it, and executes the proposal after confirmation. */
+/**
+ * `skarab rebalance`: shows the imbalance of a cluster and a proposal to fix it, and executes the proposal after
+ * confirmation.
+ */
 import { type Command, parseWithOperands } from '@skarab/command-line';
 import { buildRequest, options } from './rebalance-options.ts';
 

@@ -37,7 +37,10 @@ export type Values = OptionValues<typeof options>;
 const CONTROLS = ['status', 'stop', 'resume', 'undo'] as const;
 export type Control = (typeof CONTROLS)[number];
 
-/** The options that shape a proposal. An existing execution ignores them, because it keeps the goals and the throttle that it started with. */
+/**
+ * The options that shape a proposal. An existing execution ignores them, because it keeps the goals and the throttle
+ * that it started with.
+ */
 const OF_PROPOSAL = ['goals', 'exclude-topics', 'exclude-brokers'];
 const UNUSED: Readonly<Record<Control, readonly string[]>> = {
   status: [...OF_PROPOSAL, 'throttle'],

@@ -103,7 +103,8 @@ async function control(
   const { executions } = rebalancer;
   const wasOpen = word === 'stop' && (await executions.stop());
   if (word !== 'status') {
-    // Stopping an execution needs a running rebalancer that cancels its moves. If the rebalancer that started the moves is dead, this process takes the execution over.
+    // Stopping an execution needs a running rebalancer that cancels its moves. If the rebalancer that started the moves
+    // is dead, this process takes the execution over.
     const running = await executions.resume().catch((error: unknown) => {
       if (word === 'stop' && error instanceof RebalanceError && error.code === 'BUSY') return undefined;
       throw error;

@@ -1,4 +1,7 @@
-/** `connect-mirror-maker.sh FILE [--clusters CLUSTER…]`: runs the replicator with Kafka's log format. The shell script handles `-daemon`. */
+/**
+ * `connect-mirror-maker.sh FILE [--clusters CLUSTER…]`: runs the replicator with Kafka's log format. The shell script
+ * handles `-daemon`.
+ */
 import type { Program } from '@skarab/command-line';
 import { skarab } from '../skarab.ts';
 import { replicateCommand } from './replicate-command.ts';

@@ -1,4 +1,7 @@
-/** `connect-distributed.sh FILE` and `connect-standalone.sh FILE [CONNECTOR…]`: run a worker with Kafka's log format. The shell script handles `-daemon`. */
+/**
+ * `connect-distributed.sh FILE` and `connect-standalone.sh FILE [CONNECTOR…]`: run a worker with Kafka's log format.
+ * The shell script handles `-daemon`.
+ */
 import type { Program } from '@skarab/command-line';
 import { connectService } from '@skarab/connect/definition';
 import { skarab } from '../skarab.ts';

@@ -1,4 +1,7 @@
-/** The command of any service, such as `skarab gateway`. It runs the service until a signal arrives or the service fails. */
+/**
+ * The command of any service, such as `skarab gateway`. It runs the service until a signal arrives or the service
+ * fails.
+ */
 
 import { type Logger, systemClock } from '@skarab/base';
 import {

@@ -1,8 +1,8 @@
 /**
  * Sends datagrams to the socket of a service manager, whose address is in `NOTIFY_SOCKET`. Source: sd_notify(3).
  *
- * Node has no datagram sockets of this kind. libc is called through `node:ffi`; where that is missing, the program systemd-notify sends the message,
- * which the service manager accepts only with `NotifyAccess=all`.
+ * Node has no datagram sockets of this kind. libc is called through `node:ffi`; where that is missing, the program
+ * systemd-notify sends the message, which the service manager accepts only with `NotifyAccess=all`.
  */
 import { loadLibc } from '@skarab/base';
 

@@ -1,7 +1,9 @@
 /**
- * Reports a node's state to systemd, for services with `Type=notify`: when it is ready, when it stops, and that its event loop is alive.
+ * Reports a node's state to systemd, for services with `Type=notify`: when it is ready, when it stops, and that its
+ * event loop is alive.
  *
- * The recovery of large logs can exceed systemd's start timeout, and a controlled shutdown can exceed its stop timeout. The node extends these timeouts as long as its event loop runs.
+ * The recovery of large logs can exceed systemd's start timeout, and a controlled shutdown can exceed its stop timeout.
+ * The node extends these timeouts as long as its event loop runs.
  */
 
 import { type Clock, systemClock } from '@skarab/base';
@@ -11,7 +13,10 @@ import { notificationSocket, type SendNotification } from './notification-socket
 const EXTENSION_INTERVAL_MS = 10_000;
 const EXTENSION_MS = 30_000;
 
-/** Returns the function that notifies the service manager of this process, and its watchdog timeout. Returns undefined if there is no service manager. */
+/**
+ * Returns the function that notifies the service manager of this process, and its watchdog timeout. Returns undefined
+ * if there is no service manager.
+ */
 export function serviceChannel(
   env: Environment,
 ): { send: SendNotification; watchdogMs: number | undefined } | undefined {

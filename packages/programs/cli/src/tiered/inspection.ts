@@ -25,7 +25,10 @@ export interface Inspection {
 }
 
 const ENABLE = 'remote.storage.enable';
-/** The timeout for offset lookups. It is short, because a leader that is still waiting for its remote log metadata keeps responding with retriable errors. */
+/**
+ * The timeout for offset lookups. It is short, because a leader that is still waiting for its remote log metadata keeps
+ * responding with retriable errors.
+ */
 const OFFSETS_TIMEOUT_MS = 3000;
 
 export async function withInspection<Result>(

@@ -1,7 +1,8 @@
 /**
  * Runs `skarab rebuild-tiered`: creates the topics, writes the metadata of their segments, and waits for the brokers.
  *
- * The leaders of the created topics accept no records until the remote log metadata has every segment, so an interrupted run does no harm.
+ * The leaders of the created topics accept no records until the remote log metadata has every segment, so an
+ * interrupted run does no harm.
  */
 import { foregroundClock, StateError, sleep } from '@skarab/base';
 import type { ProgramContext } from '@skarab/command-line';
@@ -31,7 +32,10 @@ interface RebuildRequest extends InspectionRequest {
   readonly isJson: boolean;
 }
 
-/** Rebuilt topics get unlimited retention. Their former retention is unknown, and the cluster's default would delete old records at once. */
+/**
+ * Rebuilt topics get unlimited retention. Their former retention is unknown, and the cluster's default would delete old
+ * records at once.
+ */
 const NEW_CONFIGS = {
   'remote.storage.enable': 'true',
   'cleanup.policy': 'delete',

@@ -64,7 +64,10 @@ const calls: readonly string[] = [
   'kafka-topics --list',
 ];
 
-/** Replaces the events of verifiable clients by their types and the number of records: a client may report records in several events. */
+/**
+ * Replaces the events of verifiable clients by their types and the number of records: a client may report records in
+ * several events.
+ */
 function summary(text: string): string {
   const counts = new Map<string, number>();
   const lines = text.split('\n').filter((line) => {

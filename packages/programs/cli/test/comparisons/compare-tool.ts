@@ -17,8 +17,9 @@ export interface Comparison {
   /** Name of the script, such as `kafka-topics`; without it, the first word of each call. */
   readonly script?: string;
   /**
-   * Arguments, separated by spaces. BROKER and CONTROLLER stand for addresses; without either, the tool gets `--bootstrap-server BROKER` after its
-   * other arguments. Text after ` < ` is standard input. A function changes both clusters before the next call.
+   * Arguments, separated by spaces. BROKER and CONTROLLER stand for addresses; without either, the tool gets
+   * `--bootstrap-server BROKER` after its other arguments. Text after ` < ` is standard input. A function changes both
+   * clusters before the next call.
    */
   readonly calls: readonly (string | ((cluster: Cluster) => unknown))[];
   readonly options?: StartBrokerOptions;
@@ -93,7 +94,10 @@ async function controllerAt(brokers: string, configFile: string | undefined): Pr
   return `${host}:${port}`;
 }
 
-/** Removes log lines, also those of clients that earlier calls have left. A logged stack is followed by the name of the logger. */
+/**
+ * Removes log lines, also those of clients that earlier calls have left. A logged stack is followed by the name of the
+ * logger.
+ */
 export function withoutLog(text: string): string {
   return text.replace(/^(?:\[\d{4}-[^\]]*\] (?:ERROR|WARN) .*| ?\([\w.]+\))\n?/gm, '');
 }

@@ -136,8 +136,8 @@ const DECODERS: Readonly<Record<string, string>> = {
 };
 
 /**
- * A segment from the time before Kafka 0.11: a message of format v0, then three of v1, of which one contains two others in gzip and one has the
- * timestamp of its append.
+ * A segment from the time before Kafka 0.11: a message of format v0, then three of v1, of which one contains two others
+ * in gzip and one has the timestamp of its append.
  */
 const OLD_SEGMENT = [
   'AAAAAAAAAAAAAAAQnD9SzQAAAAAAAWsAAAABYQAAAAAAAAABAAAAFynvBWgBAAAAAV0+95gA/////wAAAAFiAAAAAAAAAAMAAABVD1N29AEBAA',

@@ -1,4 +1,7 @@
-/** Our tools with JVM Kafka: they change it, and then print about it what its own tools print. The other comparisons use Skarab. */
+/**
+ * Our tools with JVM Kafka: they change it, and then print about it what its own tools print. The other comparisons use
+ * Skarab.
+ */
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

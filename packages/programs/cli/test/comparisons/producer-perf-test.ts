@@ -24,7 +24,8 @@ test('kafka-producer-perf-test.sh prints what the JVM’s prints', (t) =>
     script: 'kafka-producer-perf-test',
     calls,
     prepare: (broker) => broker.createTopic({ topic: 'orders' }),
-    // Only the number of records is the same in each run. Usage lines are our own, and the JVM's tool justifies errors to the width of the terminal.
+    // Only the number of records is the same in each run. Usage lines are our own, and the JVM's tool justifies errors
+    // to the width of the terminal.
     essence: (text) =>
       text
         // The JVM's client has more metrics.

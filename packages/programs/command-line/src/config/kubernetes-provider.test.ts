@@ -5,7 +5,10 @@ import { Worker } from 'node:worker_threads';
 import { BrokerConfig, DynamicBrokerConfig, parseProperties, resolveConfigVariables } from '@skarab/config';
 import { configProviders } from './config-providers.ts';
 
-/** An API server in a thread of its own, because requests block the one of the test. It contains the secret `my-cluster-kafka-0`. */
+/**
+ * An API server in a thread of its own, because requests block the one of the test. It contains the secret
+ * `my-cluster-kafka-0`.
+ */
 const API_SERVER = `
   const data = { 'a.crt': 'A', 'b.crt': 'B', 'a.key': 'K' };
   const encoded = Object.fromEntries(Object.entries(data).map(([name, text]) => [name, Buffer.from(text).toString('base64')]));

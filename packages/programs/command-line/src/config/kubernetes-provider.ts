@@ -1,9 +1,10 @@
 /**
- * Strimzi's configuration providers for Kubernetes: `${secrets:NAMESPACE/NAME:KEY}`, and the same for config maps. The configurations that Strimzi
- * generates take their certificates from them.
+ * Strimzi's configuration providers for Kubernetes: `${secrets:NAMESPACE/NAME:KEY}`, and the same for config maps. The
+ * configurations that Strimzi generates take their certificates from them.
  *
- * The key may be a pattern such as `*.crt`, which stands for all matching values. The API server is that of the pod, or the one that the environment
- * variables of the fabric8 client name. Source: io.strimzi.kafka.AbstractKubernetesConfigProvider.
+ * The key may be a pattern such as `*.crt`, which stands for all matching values. The API server is that of the pod, or
+ * the one that the environment variables of the fabric8 client name. Source:
+ * io.strimzi.kafka.AbstractKubernetesConfigProvider.
  */
 import { readFileSync } from 'node:fs';
 import { matchesGlob } from 'node:path';
@@ -19,7 +20,8 @@ const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 const LIMITS = { timeoutMs: 10_000, maxResponseBytes: 8 << 20 };
 
 /**
- * Returns a provider for secrets or config maps. If a key pattern matches several values, they are joined with `separator`. Each resource is read once.
+ * Returns a provider for secrets or config maps. If a key pattern matches several values, they are joined with
+ * `separator`. Each resource is read once.
  *
  * @throws `get` throws ConfigError.
  */

@@ -10,7 +10,8 @@ export async function readConfig(
   env: Environment,
   overrides: Iterable<readonly [string, string]> = [],
 ): Promise<BrokerConfig> {
-  // Read synchronously. An asynchronous read would start Node's thread pool before its size is set from the number of log directories.
+  // Read synchronously. An asynchronous read would start Node's thread pool before its size is set from the number of
+  // log directories.
   const properties = parseProperties(readFileSync(path, 'utf8'));
   for (const [key, value] of overrides) properties.set(key, value);
   return withResolvedVariables(properties, configProviders(env), BrokerConfig.fromProperties);

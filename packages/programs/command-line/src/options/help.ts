@@ -1,5 +1,6 @@
 /**
- * Renders help texts from the declaration of a command, so that options, environment variables and defaults are always correct.
+ * Renders help texts from the declaration of a command, so that options, environment variables and defaults are always
+ * correct.
  *
  * Plain text without colours, at most 100 columns wide.
  */

@@ -1,8 +1,9 @@
 /**
- * Declares and parses the options of a command. The command line overrides environment variables, which override defaults.
+ * Declares and parses the options of a command. The command line overrides environment variables, which override
+ * defaults.
  *
- * A command declares its options as a constant, from which the types of the values follow. Each option can also be set through an environment
- * variable (`SKARAB_LOG_DIR` for `--log-dir`) unless it has `noEnv`. This file does no I/O.
+ * A command declares its options as a constant, from which the types of the values follow. Each option can also be set
+ * through an environment variable (`SKARAB_LOG_DIR` for `--log-dir`) unless it has `noEnv`. This file does no I/O.
  */
 
 import { parseArgs } from 'node:util';

@@ -1,6 +1,7 @@
 /**
- * Kubernetes gives each container variables with the addresses of the services in its namespace. For a service named `kafka` or `skarab`, they look
- * like settings: `KAFKA_PORT=tcp://10.0.0.1:9092`, `KAFKA_SERVICE_HOST`, `KAFKA_PORT_9092_TCP_ADDR`.
+ * Kubernetes gives each container variables with the addresses of the services in its namespace. For a service named
+ * `kafka` or `skarab`, they look like settings: `KAFKA_PORT=tcp://10.0.0.1:9092`, `KAFKA_SERVICE_HOST`,
+ * `KAFKA_PORT_9092_TCP_ADDR`.
  */
 import type { Environment } from './environment.ts';
 

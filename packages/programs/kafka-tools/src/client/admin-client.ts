@@ -1,4 +1,8 @@
-/** The connection of a command to a cluster. If a request fails without a response, it is repeated until `default.api.timeout.ms` has passed, as in Kafka's AdminClient. A command therefore waits for a cluster that is still starting. */
+/**
+ * The connection of a command to a cluster. If a request fails without a response, it is repeated until
+ * `default.api.timeout.ms` has passed, as in Kafka's AdminClient. A command therefore waits for a cluster that is still
+ * starting.
+ */
 
 import { ConfigError, TransportError } from '@skarab/base';
 import { AdminCluster } from '@skarab/client/admin';

@@ -1,4 +1,6 @@
-/** Splits a line into headers, key and value. This file does no I/O. Source: org.apache.kafka.tools.LineMessageReader. */
+/**
+ * Splits a line into headers, key and value. This file does no I/O. Source: org.apache.kafka.tools.LineMessageReader.
+ */
 
 import { StateError } from '@skarab/base';
 import { JavaPattern } from '@skarab/base/java-regex';

@@ -66,7 +66,8 @@ function jsonParser(): LineParser {
   return (line) => {
     lineNumber++;
     try {
-      // Ignore the extra fields that `skarab consume --json` and `share-consume --json` print, so that their output can be piped in.
+      // Ignore the extra fields that `skarab consume --json` and `share-consume --json` print, so that their output can
+      // be piped in.
       const { topic: _topic, offset: _offset, deliveryCount: _deliveryCount, ...fields } = JSON.parse(line);
       const message = toNewMessage(fields);
       const { key, value, headers, timestamp } = toRecord(message, Date.now());

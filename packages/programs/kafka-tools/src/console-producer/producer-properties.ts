@@ -1,4 +1,7 @@
-/** Turns the options of the console producer into properties of a producer. Source: org.apache.kafka.tools.ConsoleProducer. */
+/**
+ * Turns the options of the console producer into properties of a producer. Source:
+ * org.apache.kafka.tools.ConsoleProducer.
+ */
 import { mergedProperties } from '../client-options.ts';
 import { renamedValues } from '../console-tools/renamed-options.ts';
 import { type ConsoleProducerContext, PRODUCER_CONFIG, PRODUCER_PROPERTY } from './console-producer-options.ts';

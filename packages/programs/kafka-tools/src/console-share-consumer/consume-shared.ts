@@ -1,4 +1,6 @@
-/** Prints and acknowledges the records of a share group. Source: org.apache.kafka.tools.consumer.ConsoleShareConsumer. */
+/**
+ * Prints and acknowledges the records of a share group. Source: org.apache.kafka.tools.consumer.ConsoleShareConsumer.
+ */
 
 import { Kafka, type ShareRecord } from '@skarab/client';
 import { errorText } from '@skarab/command-line';

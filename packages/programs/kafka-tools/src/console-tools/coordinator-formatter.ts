@@ -1,4 +1,7 @@
-/** Prints the records of coordinators as JSON. Source: org.apache.kafka.tools.consumer.CoordinatorRecordMessageFormatter. */
+/**
+ * Prints the records of coordinators as JSON. Source:
+ * org.apache.kafka.tools.consumer.CoordinatorRecordMessageFormatter.
+ */
 import { KafkaError, StateError } from '@skarab/base';
 import { groupRecordCodecs, Reader, transactionRecordCodecs } from '@skarab/protocol';
 import { recordJson } from '@skarab/protocol/record-json';

@@ -51,7 +51,10 @@ interface PartitionRow extends TopicPartition {
   readonly clientId: string | null;
 }
 
-/** Returns the partitions of each member, starting with the member that has the most, and then the unassigned partitions. */
+/**
+ * Returns the partitions of each member, starting with the member that has the most, and then the unassigned
+ * partitions.
+ */
 async function partitionRows(
   client: AdminClient,
   { groupId, members }: ConsumerGroupDescription,

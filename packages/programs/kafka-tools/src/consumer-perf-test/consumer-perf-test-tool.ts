@@ -1,4 +1,6 @@
-/** `skarab consumer-perf-test` and `kafka-consumer-perf-test.sh`. Source: org.apache.kafka.tools.ConsumerPerformance. */
+/**
+ * `skarab consumer-perf-test` and `kafka-consumer-perf-test.sh`. Source: org.apache.kafka.tools.ConsumerPerformance.
+ */
 
 import type { KafkaTool } from '../kafka-tool.ts';
 import { checkPerfOptions, requireOne } from '../perf-tools/perf-options.ts';

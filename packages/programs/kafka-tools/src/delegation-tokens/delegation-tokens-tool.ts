@@ -1,4 +1,6 @@
-/** `skarab delegation-tokens` and `kafka-delegation-tokens.sh`. Source: org.apache.kafka.tools.DelegationTokenCommand. */
+/**
+ * `skarab delegation-tokens` and `kafka-delegation-tokens.sh`. Source: org.apache.kafka.tools.DelegationTokenCommand.
+ */
 import { UsageError } from '@skarab/command-line';
 import { apiException } from '../client/api-exception.ts';
 import type { KafkaTool } from '../kafka-tool.ts';

@@ -19,7 +19,10 @@ export interface GroupKind {
 
 const quoted = (groups: readonly string[]): string => groups.map((group) => `'${group}'`).join(', ');
 
-/** Deletes groups that are among `present` and have no members, and prints the outcome. Returns the groups that were deleted. */
+/**
+ * Deletes groups that are among `present` and have no members, and prints the outcome. Returns the groups that were
+ * deleted.
+ */
 export async function deletePresentGroups(
   client: AdminClient,
   groupIds: readonly string[],

@@ -13,7 +13,8 @@ export const isInternalTopic = (applicationId: string, topic: string): boolean =
   topic.startsWith(`${applicationId}-`) && NAME.test(topic);
 
 /**
- * Returns the internal topics of a group. A topic whose name does not look like that of an internal topic is reported and omitted.
+ * Returns the internal topics of a group. A topic whose name does not look like that of an internal topic is reported
+ * and omitted.
  *
  * @throws ApiError
  */

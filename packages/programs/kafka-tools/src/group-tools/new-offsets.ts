@@ -1,4 +1,7 @@
-/** The new offsets of a group, by the options --to-earliest, --shift-by and so on. Source: org.apache.kafka.tools.OffsetsUtils. */
+/**
+ * The new offsets of a group, by the options --to-earliest, --shift-by and so on. Source:
+ * org.apache.kafka.tools.OffsetsUtils.
+ */
 
 import { StateError } from '@skarab/base';
 import type { CommittedOffset, OffsetSpec, TopicPartition } from '@skarab/client';
@@ -133,7 +136,10 @@ export async function offsetsAt(
   return (partition) => offsets.get(partitionName(partition)) ?? -1;
 }
 
-/** Like `offsetsAt` for a timestamp, but returns the end of the log for partitions without a record at or after that time. */
+/**
+ * Like `offsetsAt` for a timestamp, but returns the end of the log for partitions without a record at or after that
+ * time.
+ */
 async function offsetsSince(
   client: AdminClient,
   partitions: readonly TopicPartition[],

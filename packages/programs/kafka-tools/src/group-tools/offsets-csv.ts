@@ -1,5 +1,6 @@
 /**
- * The CSV format that --export prints and --from-file reads. For a single group, a line is `topic,partition,offset`. Otherwise, each line starts with the group. This file does no I/O.
+ * The CSV format that --export prints and --from-file reads. For a single group, a line is `topic,partition,offset`.
+ * Otherwise, each line starts with the group. This file does no I/O.
  *
  * Source: org.apache.kafka.tools.consumer.group.CsvUtils.
  */

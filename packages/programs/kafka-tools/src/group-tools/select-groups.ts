@@ -11,7 +11,10 @@ export function connectWithTimeout({ args, connect }: ToolContext<'timeout'>): P
   return connect({ timeoutMs: Number(args.long('timeout') ?? DEFAULT_TIMEOUT_MS) });
 }
 
-/** Returns the sorted IDs of the groups that --group selects. With --all-groups, it returns the IDs of all groups that `list` returns. */
+/**
+ * Returns the sorted IDs of the groups that --group selects. With --all-groups, it returns the IDs of all groups that
+ * `list` returns.
+ */
 export async function selectGroups(
   { args }: ToolContext<'group' | 'all-groups'>,
   list: () => Promise<readonly GroupListing[]>,

@@ -39,7 +39,10 @@ export function findNodes(root: MetadataNode, workingDirectory: string, path: st
   return found;
 }
 
-/** Converts one part of a glob to a regular expression. Returns undefined for a name without special characters, or with unbalanced braces. */
+/**
+ * Converts one part of a glob to a regular expression. Returns undefined for a name without special characters, or with
+ * unbalanced braces.
+ */
 function patternOf(part: string): RegExp | undefined {
   let source = '';
   let isLiteral = true;

@@ -1,4 +1,7 @@
-/** Builds the metadata of a snapshot, or of a segment of the metadata log. Source: org.apache.kafka.metadata.util.SnapshotFileReader. */
+/**
+ * Builds the metadata of a snapshot, or of a segment of the metadata log. Source:
+ * org.apache.kafka.metadata.util.SnapshotFileReader.
+ */
 import { decodeMetadataRecord, type MetadataImage, MetadataStateMachine } from '@skarab/metadata';
 import { SegmentFile } from '../segment-file.ts';
 

@@ -1,8 +1,14 @@
-/** The metrics of a client as `--print-metrics` shows them, by the names of Java's clients. Source: org.apache.kafka.tools.ToolsUtils. This file does no I/O. */
+/**
+ * The metrics of a client as `--print-metrics` shows them, by the names of Java's clients. Source:
+ * org.apache.kafka.tools.ToolsUtils. This file does no I/O.
+ */
 import type { ClientMetric } from '@skarab/client';
 
 const PREFIX = 'org.apache.kafka.';
-/** The metric groups of Java's clients, without their suffix `-metrics`. A metric belongs to the longest group that its name starts with. */
+/**
+ * The metric groups of Java's clients, without their suffix `-metrics`. A metric belongs to the longest group that its
+ * name starts with.
+ */
 const GROUPS = [
   'producer-node',
   'producer',

@@ -106,7 +106,8 @@ function payloads(args: ProducerPerfTestContext['args'], text: Output): (index: 
   const file = args.value('payload-file');
   if (file === undefined) {
     const size = Number(args.value('record-size'));
-    // Payloads are overlapping slices of one buffer, because generating random letters for each payload would take longer than producing it.
+    // Payloads are overlapping slices of one buffer, because generating random letters for each payload would take
+    // longer than producing it.
     const letters = Buffer.alloc(size + DISTINCT_PAYLOADS).map(
       () => FIRST_LETTER + Math.floor(Math.random() * LETTERS),
     );

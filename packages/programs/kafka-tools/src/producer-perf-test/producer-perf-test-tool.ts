@@ -1,4 +1,6 @@
-/** `skarab producer-perf-test` and `kafka-producer-perf-test.sh`. Source: org.apache.kafka.tools.ProducerPerformance. */
+/**
+ * `skarab producer-perf-test` and `kafka-producer-perf-test.sh`. Source: org.apache.kafka.tools.ProducerPerformance.
+ */
 import { UsageError } from '@skarab/command-line';
 import type { KafkaTool } from '../kafka-tool.ts';
 import { deprecationText } from '../tool-arguments.ts';
@@ -13,7 +15,8 @@ export const producerPerfTestTool: KafkaTool<keyof typeof options> = {
   ],
   intro: 'This tool is used to verify the producer performance.',
   options,
-  // A property option takes several `KEY=VALUE` arguments. The parser returns all but the first as positional arguments.
+  // A property option takes several `KEY=VALUE` arguments. The parser returns all but the first as positional
+  // arguments.
   words: { name: 'property' },
   check(args, { stdout }) {
     const rate = args.value('throughput')!;

@@ -1,4 +1,7 @@
-/** `skarab share-consumer-perf-test` and `kafka-share-consumer-perf-test.sh`. Source: org.apache.kafka.tools.ShareConsumerPerformance. */
+/**
+ * `skarab share-consumer-perf-test` and `kafka-share-consumer-perf-test.sh`. Source:
+ * org.apache.kafka.tools.ShareConsumerPerformance.
+ */
 
 import type { KafkaTool } from '../kafka-tool.ts';
 import { checkPerfOptions } from '../perf-tools/perf-options.ts';

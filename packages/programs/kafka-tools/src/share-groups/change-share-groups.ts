@@ -99,7 +99,8 @@ async function alterOffsets(client: AdminClient, groupId: string, offsets: reado
 }
 
 /**
- * Checks that a share group is inactive. A group that does not exist yet passes, because offsets can also be set for it.
+ * Checks that a share group is inactive. A group that does not exist yet passes, because offsets can also be set for
+ * it.
  *
  * @throws TerseFailure
  */

@@ -1,4 +1,6 @@
-/** `skarab share-groups` and `kafka-share-groups.sh`. Source: org.apache.kafka.tools.consumer.group.ShareGroupCommand. */
+/**
+ * `skarab share-groups` and `kafka-share-groups.sh`. Source: org.apache.kafka.tools.consumer.group.ShareGroupCommand.
+ */
 import { UsageError } from '@skarab/command-line';
 import { apiException } from '../client/api-exception.ts';
 import { checkDescribe, checkExecution, checkScenarios, requireOneAction } from '../group-tools/group-options.ts';

@@ -1,5 +1,6 @@
 /**
- * `format`: turns server.properties and arguments into a format request, with Kafka's checks and error texts. This file does no I/O.
+ * `format`: turns server.properties and arguments into a format request, with Kafka's checks and error texts. This file
+ * does no I/O.
  */
 import { isUuid, type Uuid } from '@skarab/base';
 import type { BrokerConfig } from '@skarab/config';

@@ -1,4 +1,7 @@
-/** Loads the code that formats log directories once a command needs it, because the server's packages take most of the start. */
+/**
+ * Loads the code that formats log directories once a command needs it, because the server's packages take most of the
+ * start.
+ */
 import type { FormatRequest } from '@skarab/metadata';
 
 /**

@@ -1,4 +1,6 @@
-/** The new offsets of the input topics of a Kafka Streams application. Source: org.apache.kafka.tools.StreamsResetter. */
+/**
+ * The new offsets of the input topics of a Kafka Streams application. Source: org.apache.kafka.tools.StreamsResetter.
+ */
 
 import { StateError } from '@skarab/base';
 import type { CommittedOffset, TopicPartition } from '@skarab/client';
@@ -59,7 +61,8 @@ export async function inputOffsets(
 }
 
 function withinLog(wanted: NewOffset, start: number, end: number, stdout: Output): NewOffset {
-  // JVM Kafka's tool also warns about offsets that are equal to the start or the end of the log, so the comparisons are strict.
+  // JVM Kafka's tool also warns about offsets that are equal to the start or the end of the log, so the comparisons are
+  // strict.
   if (wanted.offset > start && wanted.offset < end) return wanted;
   const isBeyond = wanted.offset >= end;
   const offset = isBeyond ? end : start;

@@ -1,4 +1,7 @@
-/** Resets the offsets of a Kafka Streams application and deletes its internal topics. Source: org.apache.kafka.tools.StreamsResetter. */
+/**
+ * Resets the offsets of a Kafka Streams application and deletes its internal topics. Source:
+ * org.apache.kafka.tools.StreamsResetter.
+ */
 
 import { KafkaError, StateError } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';

@@ -1,4 +1,7 @@
-/** `skarab streams-application-reset` and `kafka-streams-application-reset.sh`. Source: org.apache.kafka.tools.StreamsResetter. */
+/**
+ * `skarab streams-application-reset` and `kafka-streams-application-reset.sh`. Source:
+ * org.apache.kafka.tools.StreamsResetter.
+ */
 import { errorText } from '@skarab/command-line';
 import { checkScenarios } from '../group-tools/group-options.ts';
 import { RESET_SCENARIOS } from '../group-tools/reset-scenarios.ts';

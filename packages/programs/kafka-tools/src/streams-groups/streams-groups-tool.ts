@@ -1,4 +1,6 @@
-/** `skarab streams-groups` and `kafka-streams-groups.sh`. Source: org.apache.kafka.tools.streams.StreamsGroupCommand. */
+/**
+ * `skarab streams-groups` and `kafka-streams-groups.sh`. Source: org.apache.kafka.tools.streams.StreamsGroupCommand.
+ */
 import { UsageError } from '@skarab/command-line';
 import { apiException } from '../client/api-exception.ts';
 import {

@@ -204,7 +204,10 @@ function partitionFilter(
   return (partition) => wanted.some((name) => conditions[name](partition));
 }
 
-/** Returns the replication factor of a partition. Replicas that a reassignment adds don't count until the reassignment is complete. */
+/**
+ * Returns the replication factor of a partition. Replicas that a reassignment adds don't count until the reassignment
+ * is complete.
+ */
 function replicationFactor(
   { replicaNodes }: Partition,
   reassignment: OngoingPartitionReassignment | undefined,

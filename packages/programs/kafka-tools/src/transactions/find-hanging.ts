@@ -1,4 +1,7 @@
-/** `find-hanging` of `skarab transactions`: open transactions that their coordinator does not know, or considers complete. */
+/**
+ * `find-hanging` of `skarab transactions`: open transactions that their coordinator does not know, or considers
+ * complete.
+ */
 import { KafkaError, StateError } from '@skarab/base';
 import type { ActiveProducer, TopicPartition } from '@skarab/client';
 import {

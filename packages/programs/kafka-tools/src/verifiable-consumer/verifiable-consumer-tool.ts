@@ -1,4 +1,6 @@
-/** `skarab verifiable-consumer` and `kafka-verifiable-consumer.sh`. Source: org.apache.kafka.tools.VerifiableConsumer. */
+/**
+ * `skarab verifiable-consumer` and `kafka-verifiable-consumer.sh`. Source: org.apache.kafka.tools.VerifiableConsumer.
+ */
 import { UsageError } from '@skarab/command-line';
 import type { KafkaTool } from '../kafka-tool.ts';
 import { deprecationText } from '../tool-arguments.ts';

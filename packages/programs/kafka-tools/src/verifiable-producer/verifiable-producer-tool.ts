@@ -1,4 +1,6 @@
-/** `skarab verifiable-producer` and `kafka-verifiable-producer.sh`. Source: org.apache.kafka.tools.VerifiableProducer. */
+/**
+ * `skarab verifiable-producer` and `kafka-verifiable-producer.sh`. Source: org.apache.kafka.tools.VerifiableProducer.
+ */
 import { UsageError } from '@skarab/command-line';
 import type { KafkaTool } from '../kafka-tool.ts';
 import { deprecationText } from '../tool-arguments.ts';

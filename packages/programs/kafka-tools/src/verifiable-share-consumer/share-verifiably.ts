@@ -1,4 +1,7 @@
-/** Reads a topic as a member of a share group and reports each step. Source: org.apache.kafka.tools.VerifiableShareConsumer. */
+/**
+ * Reads a topic as a member of a share group and reports each step. Source:
+ * org.apache.kafka.tools.VerifiableShareConsumer.
+ */
 
 import { Kafka, type ShareRecord, text } from '@skarab/client';
 import { alterConfigs, onlyResult } from '@skarab/client/admin';

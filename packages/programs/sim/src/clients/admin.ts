@@ -63,7 +63,10 @@ export class Admin {
     return this.#untilDone(() => this.#admin.removeRaftVoter({ nodeId, directoryId }), 'VOTER_NOT_FOUND');
   }
 
-  /** Repeats `attempt` until it succeeds. The error `doneCode` also counts as success, because it says that an earlier attempt has succeeded. */
+  /**
+   * Repeats `attempt` until it succeeds. The error `doneCode` also counts as success, because it says that an earlier
+   * attempt has succeeded.
+   */
   async #untilDone(attempt: () => Promise<unknown>, doneCode?: string): Promise<void> {
     for (;;) {
       try {

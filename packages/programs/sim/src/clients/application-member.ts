@@ -57,7 +57,10 @@ export class ApplicationMember extends RunningClient implements Owner {
     return this.#consumer.groupMetadata?.generationId ?? -1;
   }
 
-  /** Ownership needs no time limit here, because the client itself reports its partitions as lost after a session timeout without a response. */
+  /**
+   * Ownership needs no time limit here, because the client itself reports its partitions as lost after a session
+   * timeout without a response.
+   */
   isOwnerAt(): boolean {
     return !this.#isDead && !this.#consumer.stalls().some(({ what }) => what === 'heartbeat');
   }

@@ -10,7 +10,10 @@ import type { ShareMemberOptions } from './share-member.ts';
 const RELEASE_SHARE = 0.15;
 const WORK_SHARE = 0.1;
 const MAX_WORK_MS = 200;
-/** A record that has been delivered this many times is always accepted, because `share.delivery.count.limit` would otherwise end its delivery. */
+/**
+ * A record that has been delivered this many times is always accepted, because `share.delivery.count.limit` would
+ * otherwise end its delivery.
+ */
 const MANY_DELIVERIES = 4;
 
 export class ApplicationShareMember extends RunningClient {

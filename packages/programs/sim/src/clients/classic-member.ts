@@ -1,8 +1,9 @@
 /**
  * A consumer group member with the classic protocol: all members join, and one of them assigns the partitions.
  *
- * An eager member gives up all partitions before it joins again. A cooperative one keeps them, gives up those that it is no longer assigned, and then
- * joins again. The group may have switched to the consumer protocol, in which case the coordinator assigns.
+ * An eager member gives up all partitions before it joins again. A cooperative one keeps them, gives up those that it
+ * is no longer assigned, and then joins again. The group may have switched to the consumer protocol, in which case the
+ * coordinator assigns.
  */
 import {
   ErrorCode,
@@ -51,7 +52,10 @@ export class ClassicMember extends Member {
   #sessionEndMs = 0;
   /** False if the group had the consumer protocol at the last join. */
   #hasLeader = true;
-  /** True after the member's first assignment. A new coordinator does not know members that have never had an assignment. */
+  /**
+   * True after the member's first assignment. A new coordinator does not know members that have never had an
+   * assignment.
+   */
   #isKnown = false;
   /** True after another member has taken this member's instance ID. */
   #isReplaced = false;
@@ -62,9 +66,11 @@ export class ClassicMember extends Member {
   }
 
   /**
-   * Returns whether this member still owns its partitions. It does until its session expires, except in one case that JVM Kafka also has:
+   * Returns whether this member still owns its partitions. It does until its session expires, except in one case that
+   * JVM Kafka also has:
    *
-   * 1. The group switches from the consumer protocol to the classic protocol. The coordinator now treats the member's target assignment as the member's partitions.
+   * 1. The group switches from the consumer protocol to the classic protocol. The coordinator now treats the member's
+   *    target assignment as the member's partitions.
    * 2. The group switches back before the member has rejoined.
    * 3. The member's partitions outside the target assignment are reassigned.
    */
@@ -137,13 +143,17 @@ export class ClassicMember extends Member {
   /**
    * Gives up the ownership of all partitions until the group's leader has assigned them again.
    *
-   * The group may switch to the consumer protocol meanwhile. The coordinator then immediately reassigns the partitions that the leader has taken away. It does not wait until this member has revoked them.
+   * The group may switch to the consumer protocol meanwhile. The coordinator then immediately reassigns the partitions
+   * that the leader has taken away. It does not wait until this member has revoked them.
    */
   #releaseToLeader(): void {
     if (this.#hasLeader) for (const partition of this.owned) this.#options.owners.giveUp(partition, this);
   }
 
-  /** Sends SyncGroup, with the assignments of all members if this member leads the group, and receives this member's assignment. Returns false if the member must join again. */
+  /**
+   * Sends SyncGroup, with the assignments of all members if this member leads the group, and receives this member's
+   * assignment. Returns false if the member must join again.
+   */
   async #sync({ generationId, leader, members, skipAssignment }: JoinGroupResponse): Promise<boolean> {
     const { groupId, topic, partitions, sessionTimeoutMs } = this.#options;
     const sentMs = this.nowMs;
@@ -173,7 +183,10 @@ export class ClassicMember extends Member {
     return this.#reconcile(partitionsIn(response!.assignment));
   }
 
-  /** Starts to own the newly assigned partitions, and gives up those that are no longer assigned. Returns false if the member gave up any, because it must then join again. */
+  /**
+   * Starts to own the newly assigned partitions, and gives up those that are no longer assigned. Returns false if the
+   * member gave up any, because it must then join again.
+   */
   async #reconcile(assigned: readonly number[]): Promise<boolean> {
     this.partitions.take(assigned);
     const revoked = this.owned.filter((partition) => !assigned.includes(partition));

@@ -1,5 +1,6 @@
 /**
- * Selects the records that a consumer with isolation level read_committed sees: no markers, and nothing from aborted transactions.
+ * Selects the records that a consumer with isolation level read_committed sees: no markers, and nothing from aborted
+ * transactions.
  */
 import { toBytes } from '@skarab/base';
 import type { FetchResponsePartitionData } from '@skarab/protocol';

@@ -1,5 +1,6 @@
 /**
- * A process that commits increasing offsets to a group without members, and checks at the end that the group has the last committed offset.
+ * A process that commits increasing offsets to a group without members, and checks at the end that the group has the
+ * last committed offset.
  *
  * A commit without a response may take effect late, so finding the offset of such a commit is valid as well.
  */

@@ -1,5 +1,6 @@
 /**
- * Encodes and decodes the subscriptions and assignments that members of the classic protocol exchange through the coordinator.
+ * Encodes and decodes the subscriptions and assignments that members of the classic protocol exchange through the
+ * coordinator.
  *
  * Source: org.apache.kafka.clients.consumer.internals.ConsumerProtocol.
  */

@@ -1,8 +1,9 @@
 /**
- * A consumer group member with the consumer protocol (KIP-848): the coordinator assigns partitions, and the member confirms what it owns.
+ * A consumer group member with the consumer protocol (KIP-848): the coordinator assigns partitions, and the member
+ * confirms what it owns.
  *
- * It sends heartbeats while it takes and gives up partitions. After an error or a missing response the next heartbeat has all fields, as with
- * Kafka's own consumer.
+ * It sends heartbeats while it takes and gives up partitions. After an error or a missing response the next heartbeat
+ * has all fields, as with Kafka's own consumer.
  */
 import { randomUuid } from '@skarab/base';
 import {
@@ -27,7 +28,10 @@ const LEAVE_EPOCH = -1;
 const STATIC_LEAVE_EPOCH = -2;
 const LEAVE_ATTEMPTS = 3;
 
-/** The errors after which the member joins again. GROUP_ID_NOT_FOUND means that the remaining members use the classic protocol. */
+/**
+ * The errors after which the member joins again. GROUP_ID_NOT_FOUND means that the remaining members use the classic
+ * protocol.
+ */
 const OUTDATED: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_MEMBER_ID,
   ErrorCode.FENCED_MEMBER_EPOCH,
@@ -70,7 +74,10 @@ export class GroupMember extends Member {
     this.memberId = randomUuid((length) => simulation.random.bytes(length));
   }
 
-  /** Returns true until the member's session expires. However, a lost response may have revoked partitions, in which case the member is fenced after its rebalance timeout. */
+  /**
+   * Returns true until the member's session expires. However, a lost response may have revoked partitions, in which
+   * case the member is fenced after its rebalance timeout.
+   */
   override isOwnerAt(nowMs: number): boolean {
     const isDue = (lostMs: number): boolean =>
       nowMs >= lostMs + REBALANCE_TIMEOUT_MS && nowMs < lostMs + REBALANCE_TIMEOUT_MS + MAX_DELAY_MS;

@@ -1,6 +1,6 @@
 /**
- * An idempotent producer of one partition with acks=all and one batch in flight. It repeats a batch until the current leader acknowledges it,
- * so every acknowledged record is in the log exactly once.
+ * An idempotent producer of one partition with acks=all and one batch in flight. It repeats a batch until the current
+ * leader acknowledges it, so every acknowledged record is in the log exactly once.
  */
 import { Attempts, type ClusterClient } from '@skarab/connections';
 import {
@@ -62,7 +62,8 @@ export class IdempotentProducer {
   }
 
   /**
-   * Sends a batch and resolves with its offset. `acksTimeoutMs` may limit the time that the leader waits for its followers, for each attempt.
+   * Sends a batch and resolves with its offset. `acksTimeoutMs` may limit the time that the leader waits for its
+   * followers, for each attempt.
    *
    * @throws Error when a leader responds with an error that is not transient.
    */

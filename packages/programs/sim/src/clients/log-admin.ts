@@ -1,5 +1,6 @@
 /**
- * Changes to logs with the admin client of @skarab/client: moves to another log directory, and deletion of records. They may fail.
+ * Changes to logs with the admin client of @skarab/client: moves to another log directory, and deletion of records.
+ * They may fail.
  */
 import { type Admin, ClientError } from '@skarab/client';
 import type { Simulation } from '../cluster/simulation.ts';
@@ -16,14 +17,21 @@ export class LogAdmin {
     this.#admin = new SimClient(simulation, process).kafka().admin({ defaultApiTimeoutMs: TIMEOUT_MS });
   }
 
-  /** Starts to move a broker's replica to another log directory. Resolves with false if the broker refuses or does not respond. */
+  /**
+   * Starts to move a broker's replica to another log directory. Resolves with false if the broker refuses or does not
+   * respond.
+   */
   move(brokerId: number, topic: string, partition: number, logDir: string): Promise<boolean> {
     return succeeds(this.#admin.alterReplicaLogDirs({ brokerId, topic, partition, logDir }));
   }
 
-  /** Deletes the records below an offset. Resolves with true once all replicas have done so, and false if that is unknown. */
+  /**
+   * Deletes the records below an offset. Resolves with true once all replicas have done so, and false if that is
+   * unknown.
+   */
   async deleteRecords(topic: string, partition: number, before: number): Promise<boolean> {
-    // Check for a leader first. Without one, no DeleteRecords request would be sent, and an unsent request must not explain missing records.
+    // Check for a leader first. Without one, no DeleteRecords request would be sent, and an unsent request must not
+    // explain missing records.
     if (!(await succeeds(this.#admin.listOffsets({ topic, partition })))) return false;
     const { deletions } = this.#simulation;
     deletions.onWanted(topic, before);

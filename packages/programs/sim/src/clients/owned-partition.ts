@@ -1,5 +1,6 @@
 /**
- * A partition that a group member owns: fetches the committed position, reads on from there and commits from time to time.
+ * A partition that a group member owns: fetches the committed position, reads on from there and commits from time to
+ * time.
  */
 import { toBytes } from '@skarab/base';
 import { EMPTY_BYTES, ErrorCode, errorName } from '@skarab/protocol';

@@ -1,7 +1,8 @@
 /**
  * Tracks which members of a group own the partitions of a topic, and which records were delivered and committed.
  *
- * No other member may get a partition while a member owns it. The ownership starts with the assignment, and ends in these cases:
+ * No other member may get a partition while a member owns it. The ownership starts with the assignment, and ends in
+ * these cases:
  *
  * - The member has revoked the partition.
  * - The member was removed from the group.
@@ -15,7 +16,10 @@ export interface Owner {
   readonly instanceId: string | null;
   /** The member epoch or generation. */
   readonly memberEpoch: number;
-  /** Returns whether this member still owns its partition. It is called when another member gets the partition, at the time `nowMs` and in the group epoch `groupEpoch`. */
+  /**
+   * Returns whether this member still owns its partition. It is called when another member gets the partition, at the
+   * time `nowMs` and in the group epoch `groupEpoch`.
+   */
   isOwnerAt(nowMs: number, groupEpoch: number): boolean;
 }
 

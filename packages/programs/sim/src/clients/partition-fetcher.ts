@@ -32,7 +32,10 @@ export class PartitionFetcher {
     this.#attempts = new Attempts(cluster.settings.retry, cluster.settings);
   }
 
-  /** Fetches from an offset on. Resolves with undefined when there is no response or an error; the next call waits before it tries again. */
+  /**
+   * Fetches from an offset on. Resolves with undefined when there is no response or an error; the next call waits
+   * before it tries again.
+   */
   async fetch(offset: number): Promise<FetchResponsePartitionData | undefined> {
     await this.#attempts.next();
     const data = await this.#fetch(offset).catch(() => undefined);

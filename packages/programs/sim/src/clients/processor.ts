@@ -1,6 +1,6 @@
 /**
- * A process that reads the committed records of one partition, derives new records from them, and writes these and its position in one
- * transaction. So each input record is processed exactly once, even if the process dies.
+ * A process that reads the committed records of one partition, derives new records from them, and writes these and its
+ * position in one transaction. So each input record is processed exactly once, even if the process dies.
  *
  * Its successor has the same transactional ID, which fences it.
  */
@@ -112,7 +112,10 @@ export class Processor extends RunningClient {
     }
   }
 
-  /** Finds the current coordinator by committing. A replaced coordinator may still return old positions until it learns of its successor, but it cannot accept a commit. */
+  /**
+   * Finds the current coordinator by committing. A replaced coordinator may still return old positions until it learns
+   * of its successor, but it cannot accept a commit.
+   */
   async #findCoordinatorThatWrites(): Promise<void> {
     const errorCode = await this.#offsets.commit(this.#task.inputPartition === 0 ? 1 : 0, 0);
     if (errorCode !== ErrorCode.NONE) throw new Error(`commit to ${this.#group}: ${errorName(errorCode)}`);

@@ -22,9 +22,15 @@ export interface ProducerOptions {
   readonly maxPadding?: number;
   /** Whether some requests have a timeout that is too short for the leader to wait for its followers. */
   readonly hasShortTimeouts?: boolean;
-  /** Whether the producer drops a rejected batch and continues with a new producer ID. A log that loses records also forgets their sequence numbers. */
+  /**
+   * Whether the producer drops a rejected batch and continues with a new producer ID. A log that loses records also
+   * forgets their sequence numbers.
+   */
   readonly survivesLosses?: boolean;
-  /** Returns the record with a sequence number. By default it has no key, and its value names topic, partition and sequence number. */
+  /**
+   * Returns the record with a sequence number. By default it has no key, and its value names topic, partition and
+   * sequence number.
+   */
   readonly recordOf?: (sequence: number) => SentRecord;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Calls the methods of clients in random order, mostly without waiting for them. Every call must settle, and may only fail in the ways that
- * docs/client/states.md allows.
+ * Calls the methods of clients in random order, mostly without waiting for them. Every call must settle, and may only
+ * fail in the ways that docs/client/states.md allows.
  */
 import { ClientError } from '@skarab/client';
 import type { Simulation } from '../cluster/simulation.ts';

@@ -1,5 +1,6 @@
 /**
- * A member of a share group. It acquires records, accepts most of them, releases some, and does nothing about others until their locks expire.
+ * A member of a share group. It acquires records, accepts most of them, releases some, and does nothing about others
+ * until their locks expire.
  *
  * One fetch or acknowledgement is in flight, besides heartbeats.
  */
@@ -26,7 +27,10 @@ const LEAVE_EPOCH = -1;
 const LEAVE_ATTEMPTS = 3;
 const RELEASE_SHARE = 0.15;
 const FORGET_SHARE = 0.05;
-/** A record that has been delivered this many times is always accepted, because `share.delivery.count.limit` would otherwise end its delivery. */
+/**
+ * A record that has been delivered this many times is always accepted, because `share.delivery.count.limit` would
+ * otherwise end its delivery.
+ */
 const MANY_DELIVERIES = 4;
 /** Acknowledgement types of KIP-932. */
 const AcknowledgeType = { ACCEPT: 1, RELEASE: 2 } as const;
@@ -38,7 +42,9 @@ const OUTDATED: ReadonlySet<number> = new Set([
   ErrorCode.GROUP_ID_NOT_FOUND,
 ]);
 
-/** Errors of a broker that no longer leads the partition, or that temporarily cannot read or write the group's state. */
+/**
+ * Errors of a broker that no longer leads the partition, or that temporarily cannot read or write the group's state.
+ */
 const TRANSIENT_PARTITION_ERRORS: ReadonlySet<number> = new Set([
   ...TRANSIENT_ERRORS,
   ErrorCode.NONE,
@@ -49,7 +55,10 @@ const TRANSIENT_PARTITION_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.KAFKA_STORAGE_ERROR,
 ]);
 
-/** Errors of an acknowledgement that was too late: the records are locked by another member, or the partition has a new leader. */
+/**
+ * Errors of an acknowledgement that was too late: the records are locked by another member, or the partition has a new
+ * leader.
+ */
 const NOTHING_DONE: ReadonlySet<number> = new Set([ErrorCode.INVALID_RECORD_STATE, ErrorCode.INVALID_REQUEST]);
 
 export interface ShareMemberOptions {
@@ -195,7 +204,10 @@ export class ShareMember extends RunningClient {
     }
   }
 
-  /** Records the result of one partition's acknowledgements. Without a response, they may still have been persisted. The same is true after some errors. */
+  /**
+   * Records the result of one partition's acknowledgements. Without a response, they may still have been persisted. The
+   * same is true after some errors.
+   */
   #settleOne(partition: number, types: Acknowledgements, errorCode: number | undefined): void {
     const { tracker } = this.#options;
     const isRefused = errorCode !== undefined && NOTHING_DONE.has(errorCode);
@@ -225,7 +237,8 @@ export class ShareMember extends RunningClient {
 
   #decide(partition: number, offset: number, deliveryCount: number): void {
     const types = getOrInsert(this.#pending, partition, () => new Map<number, number>());
-    // Drop an acknowledgement that is still pending for this offset, because it belongs to the record's previous delivery.
+    // Drop an acknowledgement that is still pending for this offset, because it belongs to the record's previous
+    // delivery.
     types.delete(offset);
     const mood = deliveryCount < MANY_DELIVERIES ? this.simulation.random.next() : 1;
     if (mood < FORGET_SHARE) return;

@@ -1,7 +1,8 @@
 /**
  * A share session of a group member with one broker: fetches that acquire records, and their acknowledgements.
  *
- * Starts again after a request without a response. Source: org.apache.kafka.clients.consumer.internals.ShareSessionHandler (KIP-932).
+ * Starts again after a request without a response. Source:
+ * org.apache.kafka.clients.consumer.internals.ShareSessionHandler (KIP-932).
  */
 import type { ClusterClient, PartitionLeader } from '@skarab/connections';
 import {
@@ -62,8 +63,8 @@ export class ShareSession {
   }
 
   /**
-   * Sends acknowledgements and acquires more records. Resolves with undefined if there is no response, and 'refused' if the request had no
-   * effect.
+   * Sends acknowledgements and acquires more records. Resolves with undefined if there is no response, and 'refused' if
+   * the request had no effect.
    */
   async fetch(acknowledgements: ReadonlyMap<number, Acknowledgements>): Promise<SessionResult | 'refused' | undefined> {
     const partitions = this.partitions.map((partitionIndex) =>

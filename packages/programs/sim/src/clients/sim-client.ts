@@ -1,10 +1,12 @@
 /**
- * A client process of the simulation: a `ClusterClient` on the simulated network, with a clock that stops when the process dies.
+ * A client process of the simulation: a `ClusterClient` on the simulated network, with a clock that stops when the
+ * process dies.
  */
 import { sleep } from '@skarab/base';
 import { ProcessClock } from '@skarab/broker/testing';
 import { Kafka, type KafkaOptions } from '@skarab/client';
-// Load this module in advance. An admin client would load it on its first call, which takes real time in the middle of a run.
+// Load this module in advance. An admin client would load it on its first call, which takes real time in the middle of
+// a run.
 import '@skarab/client/admin';
 import { ClusterClient } from '@skarab/connections';
 import type { SimNode } from '../cluster/sim-node.ts';

@@ -1,5 +1,6 @@
 /**
- * A process that writes slow transactions to one partition, so that they span segments. Each value says whether its transaction will be aborted.
+ * A process that writes slow transactions to one partition, so that they span segments. Each value says whether its
+ * transaction will be aborted.
  */
 import type { Simulation } from '../cluster/simulation.ts';
 import { RunningClient } from './running-client.ts';

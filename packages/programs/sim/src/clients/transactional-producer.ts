@@ -3,7 +3,9 @@
  *
  * With transaction version 2, brokers add partitions to the transaction, and every transaction has its own epoch.
  *
- * Before version 2, the producer itself adds partitions and the offsets of groups. An abandoned request may then arrive late and count for the next transaction, which is the reason for KIP-890. So if the producer has repeated a request, it gets a new epoch after the transaction.
+ * Before version 2, the producer itself adds partitions and the offsets of groups. An abandoned request may then arrive
+ * late and count for the next transaction, which is the reason for KIP-890. So if the producer has repeated a request,
+ * it gets a new epoch after the transaction.
  */
 import { getOrInsert } from '@skarab/base';
 import { Attempts, type ClusterClient, CoordinatorType, type PartitionLeader } from '@skarab/connections';
@@ -42,7 +44,11 @@ const oldApis = {
 const newApis = { produce: produceApi, commit: txnOffsetCommitApi, end: endTxnApi };
 const ACKS_TIMEOUT_MS = 1500;
 
-/** The errors that fence a producer. Either another producer has taken the transactional ID, or the coordinator has aborted the transaction after its timeout. The last two errors in the list occur if the producer continues an aborted transaction. */
+/**
+ * The errors that fence a producer. Either another producer has taken the transactional ID, or the coordinator has
+ * aborted the transaction after its timeout. The last two errors in the list occur if the producer continues an aborted
+ * transaction.
+ */
 const FENCED: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_PRODUCER_EPOCH,
   ErrorCode.PRODUCER_FENCED,

@@ -1,12 +1,15 @@
 /**
  * Tracks all transactions, and checks what consumers of committed records see of them.
  *
- * A transaction moves a processor from one input position to another. The committed ones must form a chain from the start, so that every input
- * record is processed exactly once.
+ * A transaction moves a processor from one input position to another. The committed ones must form a chain from the
+ * start, so that every input record is processed exactly once.
  */
 import assert from 'node:assert/strict';
 
-/** A transaction of a processor. Its records must be invisible until its commit is requested. If the commit request gets no response, the transaction may or may not be committed. */
+/**
+ * A transaction of a processor. Its records must be invisible until its commit is requested. If the commit request gets
+ * no response, the transaction may or may not be committed.
+ */
 export interface Transaction {
   readonly id: number;
   /** Name of the input. */

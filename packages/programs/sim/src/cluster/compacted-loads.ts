@@ -1,6 +1,7 @@
 /**
- * Compacts the log of a group or transaction coordinator at random before each load. The real log cleaner would need much longer runs to produce such
- * sequences of records. Only the records that the coordinator loads are compacted; the log itself stays as it is.
+ * Compacts the log of a group or transaction coordinator at random before each load. The real log cleaner would need
+ * much longer runs to produce such sequences of records. Only the records that the coordinator loads are compacted; the
+ * log itself stays as it is.
  */
 import type { Random } from '@skarab/base';
 import { ReplicaCoordinatorLog } from '@skarab/broker/testing';

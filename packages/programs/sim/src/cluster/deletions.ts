@@ -1,7 +1,8 @@
 /**
  * Records when and why log start offsets have moved, and checks that missing records were deleted legitimately.
  *
- * A record may only be deleted by its topic's retention, as its broker knew it at that moment, or by a DeleteRecords request. Records that such a request has deleted must never come back.
+ * A record may only be deleted by its topic's retention, as its broker knew it at that moment, or by a DeleteRecords
+ * request. Records that such a request has deleted must never come back.
  */
 import assert from 'node:assert/strict';
 import { ConfigResourceType } from '@skarab/config';
@@ -117,7 +118,9 @@ export class Deletions {
   }
 }
 
-/** Returns Infinity if nothing is ever deleted, and a negative number if the size limit may delete records of any age. */
+/**
+ * Returns Infinity if nothing is ever deleted, and a negative number if the size limit may delete records of any age.
+ */
 function retentionOf({ configs }: MetadataImage, topic: string): number {
   const values = configs.get(ConfigResourceType.TOPIC, topic);
   if (values.get('cleanup.policy') !== 'delete') return Number.POSITIVE_INFINITY;

@@ -11,7 +11,10 @@ import assert from 'node:assert/strict';
 import type { SimNetwork } from '../world/network.ts';
 import type { SimNode } from './sim-node.ts';
 
-/** The longest time that a running node may stay fenced. After a start or a network partition, the node needs this time to send its first heartbeat. The time includes the timeouts of old connections. */
+/**
+ * The longest time that a running node may stay fenced. After a start or a network partition, the node needs this time
+ * to send its first heartbeat. The time includes the timeouts of old connections.
+ */
 const MAX_FENCED_MS = 6000;
 
 export class Invariants {
@@ -19,7 +22,10 @@ export class Invariants {
   readonly #network: SimNetwork;
   /** Nodes that are fenced without a reason, with the controller and the start time. */
   readonly #fenced = new Map<number, { readonly by: number; readonly sinceMs: number }>();
-  /** The last high watermark and epoch of each leadership. After a restart, a leader's high watermark starts at its checkpoint. */
+  /**
+   * The last high watermark and epoch of each leadership. After a restart, a leader's high watermark starts at its
+   * checkpoint.
+   */
   readonly #leaderships = new WeakMap<object, { readonly highWatermark: number; readonly leaderEpoch: number }>();
   /** Leader by partition and epoch. */
   readonly #leaders = new Map<string, number>();
@@ -40,7 +46,10 @@ export class Invariants {
     return this.#controllers.size;
   }
 
-  /** Returns the offset below which the cluster may have acknowledged records so far. Acknowledgements by a leader that is now dead count too. */
+  /**
+   * Returns the offset below which the cluster may have acknowledged records so far. Acknowledgements by a leader that
+   * is now dead count too.
+   */
   highWatermarkOf(topic: string, partition: number): number {
     return this.#highWatermarks.get(`${topic}-${partition}`) ?? 0;
   }

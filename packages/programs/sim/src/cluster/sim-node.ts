@@ -1,7 +1,8 @@
 /**
  * A machine of a simulated cluster, with a disk and at most one process, which runs a real node.
  *
- * The process can be killed, paused and shut down cleanly. The machine can lose power, so that unflushed writes are lost or incomplete.
+ * The process can be killed, paused and shut down cleanly. The machine can lose power, so that unflushed writes are
+ * lost or incomplete.
  */
 import { type Logger, type Random, seededRandom } from '@skarab/base';
 import { KafkaNode } from '@skarab/broker';

@@ -27,7 +27,10 @@ export interface SimulationOptions {
   readonly features?: Readonly<Record<string, number>>;
   /** Simulates long turns of the event loop: sometimes, further events happen before the callbacks of `soon`. */
   readonly hasLongTurns?: boolean;
-  /** Gives the nodes names, and a new address at each restart. DNS returns the old address for this long. Default: fixed addresses. */
+  /**
+   * Gives the nodes names, and a new address at each restart. DNS returns the old address for this long. Default: fixed
+   * addresses.
+   */
   readonly dnsCacheMs?: number;
   /** Prints the logs of the nodes. */
   readonly isVerbose?: boolean;

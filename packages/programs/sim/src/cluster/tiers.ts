@@ -1,7 +1,8 @@
 /**
  * The invariants of tiered storage, checked against the bytes in the bucket.
  *
- * Every batch below a replica's local start offset is in a complete remote segment, with the epoch that the replica knows for it. At the end, the bucket has exactly the objects that the metadata names.
+ * Every batch below a replica's local start offset is in a complete remote segment, with the epoch that the replica
+ * knows for it. At the end, the bucket has exactly the objects that the metadata names.
  */
 import assert from 'node:assert/strict';
 import type { PartitionLog } from '@skarab/log';
@@ -17,7 +18,10 @@ interface StoredBatch {
 
 const COPY_STARTED = 0;
 const COPY_FINISHED = 1;
-/** Matches the probe objects that a broker writes at its start to test the store. The broker may die before it has deleted its probe. */
+/**
+ * Matches the probe objects that a broker writes at its start to test the store. The broker may die before it has
+ * deleted its probe.
+ */
 const PROBE = /^skarab-check-/;
 
 export class Tiers {
@@ -90,7 +94,10 @@ export function epochAt(log: PartitionLog, offset: number): number | undefined {
   return log.epochEntries.findLast(({ startOffset }) => startOffset <= offset)?.epoch;
 }
 
-/** Describes a difference between the bucket and the metadata of the leaders, or unfinished work. Returns undefined if there is none. */
+/**
+ * Describes a difference between the bucket and the metadata of the leaders, or unfinished work. Returns undefined if
+ * there is none.
+ */
 export function findViolation({ nodes, bucket }: Simulation): string | undefined {
   const stored = new Set([...bucket.memory.objects.keys(), ...bucket.memory.unfinishedUploads]);
 

@@ -1,8 +1,8 @@
 /**
  * Checks at the end of a run, after all faults are repaired and the producers have stopped.
  *
- * All replicas must be identical. Every acknowledged record must be at its offset, every record must be there once and in order, and consumers
- * must have seen the same records.
+ * All replicas must be identical. Every acknowledged record must be at its offset, every record must be there once and
+ * in order, and consumers must have seen the same records.
  */
 import assert from 'node:assert/strict';
 import { toBytes } from '@skarab/base';

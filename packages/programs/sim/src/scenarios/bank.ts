@@ -1,5 +1,6 @@
 /**
- * Transactional processors transfer money while processors, brokers and coordinators are killed, lose power, are paused or are disconnected.
+ * Transactional processors transfer money while processors, brokers and coordinators are killed, lose power, are paused
+ * or are disconnected.
  */
 import { ACCOUNTS_TOPIC, Bank } from '../workloads/bank.ts';
 import { clockJumps } from './clocks.ts';
@@ -36,14 +37,20 @@ function bankOf(name: string, transactionVersion: number, usesClient = false): S
 }
 
 export const bank = bankOf('bank', LATEST_TRANSACTION_VERSION);
-/** The same scenario with transaction version 0, in which producers add partitions and group offsets to transactions themselves, and keep their epoch. */
+/**
+ * The same scenario with transaction version 0, in which producers add partitions and group offsets to transactions
+ * themselves, and keep their epoch.
+ */
 export const bankVersion0 = bankOf('bank-version-0', 0);
 export const bankVersion1 = bankOf('bank-version-1', 1);
 
 export const clientBank = bankOf('client-bank', LATEST_TRANSACTION_VERSION, true);
 export const clientBankVersion1 = bankOf('client-bank-version-1', 1, true);
 
-/** The bank scenario with wall clocks that jump. Coordinators use wall clocks for transaction timeouts, so the transaction of a dead processor may stay open until the next processor starts. */
+/**
+ * The bank scenario with wall clocks that jump. Coordinators use wall clocks for transaction timeouts, so the
+ * transaction of a dead processor may stay open until the next processor starts.
+ */
 export const bankClockJumps: Scenario = {
   ...clockJumps,
   name: 'bank-clock-jumps',

@@ -8,7 +8,10 @@ import type { Scenario } from './scenario.ts';
 import { between, someLeader, someNode } from './victims.ts';
 
 const DURATION_MS = 600_000;
-/** The longest pause of a broker, which is shorter than a broker session. After a longer pause, a replaced coordinator could send outdated responses before it learns of its successor. */
+/**
+ * The longest pause of a broker, which is shorter than a broker session. After a longer pause, a replaced coordinator
+ * could send outdated responses before it learns of its successor.
+ */
 const MAX_PAUSE_MS = 3000;
 
 const victims: readonly ((simulation: Simulation) => SimNode | undefined)[] = [

@@ -8,7 +8,8 @@ const HALF_A_DAY_MS = 12 * 3_600_000;
 
 export const clockJumps: Scenario = {
   name: 'clock-jumps',
-  // Lift the limit on timestamps. After a clock jump, brokers would otherwise reject records whose timestamps seem to be in the future.
+  // Lift the limit on timestamps. After a clock jump, brokers would otherwise reject records whose timestamps seem to
+  // be in the future.
   topicConfigs: { 'message.timestamp.after.max.ms': String(Number.MAX_SAFE_INTEGER) },
   async disrupt({ simulation }) {
     for (let round = 0; round < 5; round++) {

@@ -1,5 +1,6 @@
 /**
- * Workers of Kafka Connect run a source and a sink, while workers, brokers and the other systems fail, and users change the connectors.
+ * Workers of Kafka Connect run a source and a sink, while workers, brokers and the other systems fail, and users change
+ * the connectors.
  */
 import { ROWS_TOPIC } from '../services/database.ts';
 import { Pipeline, type PipelineOptions } from '../workloads/pipeline.ts';

@@ -1,4 +1,7 @@
-/** Damages the files of a dead node, but only in ways that the node can repair from its records. The damage hits indexes, producer snapshots, checkpoints, and the bytes after the last record. */
+/**
+ * Damages the files of a dead node, but only in ways that the node can repair from its records. The damage hits
+ * indexes, producer snapshots, checkpoints, and the bytes after the last record.
+ */
 import type { Random } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import type { SimNode } from '../cluster/sim-node.ts';
@@ -32,7 +35,10 @@ export function damage({ storage }: SimNode, directory: string, random: Random):
   }
 }
 
-/** Damages the files of a log directory that decide what retention deletes: time indexes and the checkpoint of log start offsets. */
+/**
+ * Damages the files of a log directory that decide what retention deletes: time indexes and the checkpoint of log start
+ * offsets.
+ */
 export function mislead({ storage }: SimNode, directory: string, random: Random): void {
   for (const log of storage.list(directory)) {
     if (!log.isDirectory || log.name.startsWith('__')) continue;

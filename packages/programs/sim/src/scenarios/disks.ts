@@ -33,7 +33,10 @@ export const fullDisk: Scenario = {
   },
 };
 
-/** The log directory without the metadata fails. The node keeps running with the other one until it is restarted with a working disk. */
+/**
+ * The log directory without the metadata fails. The node keeps running with the other one until it is restarted with a
+ * working disk.
+ */
 export const logDirFailure: Scenario = {
   name: 'log-dir-failure',
   properties: { 'log.dirs': '/data,/more' },
@@ -52,7 +55,10 @@ export const logDirFailure: Scenario = {
   },
 };
 
-/** One of two log directories hangs, with or without the metadata. The node is sometimes killed meanwhile, which loses its pending changes. */
+/**
+ * One of two log directories hangs, with or without the metadata. The node is sometimes killed meanwhile, which loses
+ * its pending changes.
+ */
 export const hangingDisk: Scenario = {
   name: 'hanging-disk',
   properties: { 'log.dirs': '/data,/more' },

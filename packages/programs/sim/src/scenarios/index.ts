@@ -79,7 +79,8 @@ export const scenarios: readonly Scenario[] = [
 export const sweeps: readonly Sweep[] = [...connectSweeps, ...replicatorSweeps, ...streamsSweeps];
 
 /**
- * Returns the scenario with this name. It also finds the single runs of sweeps, by names such as `connect-poll/kill-worker/120`.
+ * Returns the scenario with this name. It also finds the single runs of sweeps, by names such as
+ * `connect-poll/kill-worker/120`.
  *
  * @throws RangeError for an unknown name.
  */

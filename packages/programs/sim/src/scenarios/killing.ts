@@ -65,7 +65,10 @@ export const powerLoss: Scenario = {
   },
 };
 
-/** All machines lose power at once. The brokers flush every write, so that the whole ISR has all acknowledged records on disk. */
+/**
+ * All machines lose power at once. The brokers flush every write, so that the whole ISR has all acknowledged records on
+ * disk.
+ */
 export const powerLossOfAll: Scenario = {
   name: 'power-loss-of-all',
   properties: { 'log.flush.interval.messages': '1' },

@@ -24,7 +24,10 @@ interface Outage {
   readonly backup: Storage;
 }
 
-/** Changes a node's environment while the node is down. The fault may start the node temporarily. Afterwards, the scenario starts the node again. */
+/**
+ * Changes a node's environment while the node is down. The fault may start the node temporarily. Afterwards, the
+ * scenario starts the node again.
+ */
 type Fault = (outage: Outage) => Promise<void>;
 
 const ROUNDS = 3;

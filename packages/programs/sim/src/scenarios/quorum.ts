@@ -61,7 +61,8 @@ function directoryOf({ storage }: SimNode): string {
 /** High latencies cause concurrent candidates, while the leader of the quorum dies repeatedly. */
 export const contestedElections: Scenario = {
   name: 'contested-elections',
-  // Use five voters, so that the majorities of two candidates overlap. If a voter votes twice, there are then two leaders, and the bug is detected.
+  // Use five voters, so that the majorities of two candidates overlap. If a voter votes twice, there are then two
+  // leaders, and the bug is detected.
   nodes: 5,
   voters: 5,
   properties: { 'controller.quorum.election.timeout.ms': '400', 'controller.quorum.fetch.timeout.ms': '1500' },

@@ -1,5 +1,6 @@
 /**
- * Replicators copy from one cluster into another, while they and the brokers of both clusters fail, and the topic gets more partitions.
+ * Replicators copy from one cluster into another, while they and the brokers of both clusters fail, and the topic gets
+ * more partitions.
  */
 import { COPY, Replication } from '../workloads/replication.ts';
 import { SERVICE_RECOVERY_MS, SESSION_MS } from '../workloads/service-workload.ts';
@@ -38,10 +39,12 @@ const withThreeBrokers: Scenario<Replication> = {
 /**
  * A scenario with a replicator that was superseded while it was frozen:
  *
- * 1. The replicator's successor copies many more records. It crashes after storing its offsets, but before writing its offset runs.
+ * 1. The replicator's successor copies many more records. It crashes after storing its offsets, but before writing its
+ *    offset runs.
  * 2. The frozen replicator wakes up, and copies a few stale records again.
  *
- * The consumer group's position is among the stale records. It must not be translated to the offsets of their second copies.
+ * The consumer group's position is among the stale records. It must not be translated to the offsets of their second
+ * copies.
  */
 const superseded: Scenario<Replication> = {
   name: 'replicator-superseded',

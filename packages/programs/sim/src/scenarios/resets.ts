@@ -14,7 +14,10 @@ function leaderships(simulation: Simulation) {
   return { quorum: leader, partitions, fenced };
 }
 
-/** Resets all connections, as a load balancer may do, even while a node is busy. No leader may change and no broker may be fenced. */
+/**
+ * Resets all connections, as a load balancer may do, even while a node is busy. No leader may change and no broker may
+ * be fenced.
+ */
 export const connectionsReset: Scenario = {
   name: 'connections-reset',
   async disrupt({ simulation }) {

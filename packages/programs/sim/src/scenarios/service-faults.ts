@@ -29,7 +29,9 @@ export const SERVICE_BROKERS = {
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000',
 };
 
-/** A cluster with one broker simulates three times as fast, and the death of that broker is the worst case for a client. */
+/**
+ * A cluster with one broker simulates three times as fast, and the death of that broker is the worst case for a client.
+ */
 export const ONE_BROKER = {
   ...SERVICE_BROKERS,
   'default.replication.factor': '1',
@@ -43,7 +45,10 @@ const ROUNDS = 3;
 const ROUND_MS = 4000;
 const MAX_FAULT_MS = 6000;
 const MAX_PAUSE_MS = 1200;
-/** A fault strikes within this many events after an operator's request, so that it usually finds the requested change half done. */
+/**
+ * A fault strikes within this many events after an operator's request, so that it usually finds the requested change
+ * half done.
+ */
 const MAX_FAULT_EVENTS = 120;
 
 export const serviceFaults = {
@@ -73,7 +78,9 @@ export const serviceFaults = {
   },
 } satisfies Record<string, ServiceFault>;
 
-/** Blocks the links to some brokers and some other machines, so that a worker may lose its coordinator and still write. */
+/**
+ * Blocks the links to some brokers and some other machines, so that a worker may lose its coordinator and still write.
+ */
 const cutOff: ServiceFault = ({ simulation, workload: { fleet } }, { id }, durationMs) => {
   const { allNodes, network, random, clock } = simulation;
   const isTotal = random.int(2) === 0;
@@ -95,7 +102,10 @@ const randomFaults: readonly ServiceFault[] = [
   ({ workload }, process) => workload.fleet.shutDown(process),
 ];
 
-/** In each round, random faults hit the service and operators change it, for as long as `meanwhile` takes. Then the service must recover by itself, because the next change could hide what went wrong. */
+/**
+ * In each round, random faults hit the service and operators change it, for as long as `meanwhile` takes. Then the
+ * service must recover by itself, because the next change could hide what went wrong.
+ */
 export async function disturbService(
   stage: Stage,
   meanwhile = () => stage.simulation.pass(ROUND_MS),

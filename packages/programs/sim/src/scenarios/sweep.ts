@@ -1,5 +1,6 @@
 /**
- * A sweep repeats one short run of a service for each of its steps, and lets one fault strike at that step. Until then, all these runs are equal.
+ * A sweep repeats one short run of a service for each of its steps, and lets one fault strike at that step. Until then,
+ * all these runs are equal.
  */
 import assert from 'node:assert/strict';
 import { run } from '../run.ts';
@@ -22,7 +23,8 @@ export interface Sweep extends Pick<Scenario<ServiceWorkload>, 'name' | 'remoteN
 const BROKER_PORT = portOf(1, 0);
 
 /**
- * Selects the steps at which each fault is injected. A crash after one change has the same effect as a crash before the next change, so only one of these moments is tried:
+ * Selects the steps at which each fault is injected. A crash after one change has the same effect as a crash before the
+ * next change, so only one of these moments is tried:
  *
  * - A worker fails before each of its changes. The change is then lost or late.
  * - An external system fails after each of its changes. The response is then lost.
@@ -36,7 +38,10 @@ const STEPS: Record<SweepFault, (step: Step) => boolean> = {
 
 export const SWEEP_FAULTS = Object.keys(STEPS) as SweepFault[];
 
-/** The durations of faults. A short fault ends before a worker's session expires. A long fault ends after the session has expired. */
+/**
+ * The durations of faults. A short fault ends before a worker's session expires. A long fault ends after the session
+ * has expired.
+ */
 const SHORT_MS = 300;
 const LONG_MS = 3500;
 

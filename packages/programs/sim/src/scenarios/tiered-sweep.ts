@@ -1,8 +1,9 @@
 /**
- * Repeats one short run of tiered storage for each of its steps, and strikes the broker that takes the step. Until then, all these runs are equal.
+ * Repeats one short run of tiered storage for each of its steps, and strikes the broker that takes the step. Until
+ * then, all these runs are equal.
  *
- * The run copies segments, deletes some by DeleteRecords and the rest with their topic. A step is a moment just before or after a change of the bucket,
- * or an append to the metadata topic.
+ * The run copies segments, deletes some by DeleteRecords and the rest with their topic. A step is a moment just before
+ * or after a change of the bucket, or an append to the metadata topic.
  */
 import assert from 'node:assert/strict';
 import { LogAdmin } from '../clients/log-admin.ts';
@@ -18,7 +19,10 @@ import { ONE_BROKER } from './service-faults.ts';
 export const TIERED_FAULTS = ['kill', 'freeze', 'power-loss'] as const;
 export type TieredFault = (typeof TIERED_FAULTS)[number];
 
-/** How long the struck broker stays unavailable. This is longer than a broker session, so that another broker takes over. */
+/**
+ * How long the struck broker stays unavailable. This is longer than a broker session, so that another broker takes
+ * over.
+ */
 const ABSENCE_MS = 5000;
 
 /** Injects the fault. Resolves when the process may continue, and never if it was killed. */
@@ -33,7 +37,10 @@ function strike({ clock }: Simulation, node: SimNode, fault: TieredFault): Promi
   });
 }
 
-/** `isStruck` is called at each step. A power loss hits a cluster with one broker; a kill or a freeze hits one of three brokers. */
+/**
+ * `isStruck` is called at each step. A power loss hits a cluster with one broker; a kill or a freeze hits one of three
+ * brokers.
+ */
 function sweepRun(name: string, fault: TieredFault, isStruck: () => boolean): Scenario<Archive> {
   const isAlone = fault === 'power-loss';
   const nodes = isAlone ? 1 : 3;

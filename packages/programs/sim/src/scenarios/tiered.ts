@@ -1,5 +1,6 @@
 /**
- * Tiered storage with a store that fails, while nodes fail and operators move replicas, delete records and switch tiering on and off.
+ * Tiered storage with a store that fails, while nodes fail and operators move replicas, delete records and switch
+ * tiering on and off.
  */
 import { LogAdmin } from '../clients/log-admin.ts';
 import type { Simulation } from '../cluster/simulation.ts';
@@ -45,7 +46,8 @@ const isReassigned = (simulation: Simulation, topic: string): boolean =>
 
 const reassign: Change = async ({ simulation, admin, workload }) => {
   const topic = pick(simulation, workload.options.topics);
-  // Skip a topic that is being reassigned. As in JVM Kafka, a reassignment never ends if a second reassignment removes the replica that the first one adds.
+  // Skip a topic that is being reassigned. As in JVM Kafka, a reassignment never ends if a second reassignment removes
+  // the replica that the first one adds.
   if (isReassigned(simulation, topic)) return;
   const ids = simulation.nodes.map(({ id }) => id);
   const draw = (): number => ids.splice(simulation.random.int(ids.length), 1)[0]!;
@@ -134,7 +136,10 @@ async function strikeAll(simulation: Simulation): Promise<void> {
   await simulation.pass(between(simulation, 4000, 7000));
 }
 
-/** Forces an unclean election: lets the leader write alone, and then replaces it with the replica that has missed those records. */
+/**
+ * Forces an unclean election: lets the leader write alone, and then replaces it with the replica that has missed those
+ * records.
+ */
 async function flipBranch(simulation: Simulation): Promise<void> {
   const { leader = -1, replicas = [] } = registrations(simulation, 'forever')[0] ?? {};
   if (leader < 0) return simulation.pass(1000);

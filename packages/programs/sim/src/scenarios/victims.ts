@@ -30,8 +30,8 @@ export function someLeader(simulation: Simulation, topic = TOPIC, partitions = P
 }
 
 /**
- * True if a power loss of this node cannot lose acknowledged records: every partition has another running replica that is in the ISR or ELR. Kafka
- * guarantees no more than that.
+ * True if a power loss of this node cannot lose acknowledged records: every partition has another running replica that
+ * is in the ISR or ELR. Kafka guarantees no more than that.
  */
 export function mayLosePower(simulation: Simulation, { id }: SimNode): boolean {
   const holds = (other: number): boolean => other !== id && simulation.node(other).isServing;
@@ -43,7 +43,8 @@ export function mayLosePower(simulation: Simulation, { id }: SimNode): boolean {
 /**
  * The ways in which a node dies.
  *
- * The controller treats a kill as an unclean shutdown, just like a power loss. In runs with power losses, the same rule therefore applies to both: the node may die only if another replica has all its records.
+ * The controller treats a kill as an unclean shutdown, just like a power loss. In runs with power losses, the same rule
+ * therefore applies to both: the node may die only if another replica has all its records.
  */
 export const deaths: readonly ((node: SimNode, simulation: Simulation, mayLose: boolean) => void)[] = [
   (node, simulation, mayLose) => {

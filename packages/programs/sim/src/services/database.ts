@@ -1,5 +1,6 @@
 /**
- * A database with a few tables of numbered rows, and its source connector. Like a replication slot, it forgets the rows that a task has confirmed.
+ * A database with a few tables of numbered rows, and its source connector. Like a replication slot, it forgets the rows
+ * that a task has confirmed.
  */
 import { sleep } from '@skarab/base';
 import {
@@ -115,7 +116,9 @@ export class Database {
   }
 }
 
-/** If the connector defines the transactions, they span several batches, and some of them are aborted and read again. */
+/**
+ * If the connector defines the transactions, they span several batches, and some of them are aborted and read again.
+ */
 async function* read(context: Context, positions: Map<Table, number>, check: () => void): AsyncIterable<SourceItem[]> {
   const { clock, random, signal, properties, isExactlyOnce } = context;
   const endsTransactions = isExactlyOnce && properties['transaction.boundary'] === 'connector';
@@ -145,7 +148,10 @@ async function* read(context: Context, positions: Map<Table, number>, check: () 
   }
 }
 
-/** Returns the rows after `from`. Either each row carries its own source position, or a single position follows all rows. */
+/**
+ * Returns the rows after `from`. Either each row carries its own source position, or a single position follows all
+ * rows.
+ */
 function itemsOf({ id, partition }: Table, from: number, to: number, hasOwnPositions: boolean): SourceItem[] {
   const sourcePartition = { table: id };
   const items: SourceItem[] = [];

@@ -1,4 +1,7 @@
-/** Tracks the connectors and tasks that are running, as their plugins report it, and compares that with the status that the workers report. */
+/**
+ * Tracks the connectors and tasks that are running, as their plugins report it, and compares that with the status that
+ * the workers report.
+ */
 import { ConnectError, type Herder } from '@skarab/connect';
 import type { ConnectorContext, PluginSettings, Properties } from '@skarab/connector';
 import type { SimProcess } from '../world/sim-process.ts';
@@ -31,7 +34,10 @@ export class RunningJobs {
     return [Array.from({ length: count }, () => context.properties)];
   }
 
-  /** Checks that each job of the connector is in its requested state: paused, stopped, or running on exactly one worker. The herder must report the same state. Returns what is wrong, if anything. */
+  /**
+   * Checks that each job of the connector is in its requested state: paused, stopped, or running on exactly one worker.
+   * The herder must report the same state. Returns what is wrong, if anything.
+   */
   mismatch(herder: Herder, name: string): string | undefined {
     const runs = [...this.#runs].filter(({ process, connector }) => process.isAlive && connector === name);
     const found = runs.map(({ task = 'connector', process, label }) => `${task} on ${hostOf(process.id)} as ${label}`);

@@ -1,5 +1,6 @@
 /**
- * The applications on the cluster that a replicator reads. There is a producer for each partition, and a consumer group that follows the producers.
+ * The applications on the cluster that a replicator reads. There is a producer for each partition, and a consumer group
+ * that follows the producers.
  *
  * Each producer uses a different codec. The producers of odd partitions write in transactions, and abort some of them.
  */
@@ -118,7 +119,10 @@ export class SourceApplications {
     return this.#insist(() => this.#admin.alterGroupOffsets(EVENTS_GROUP, offsets));
   }
 
-  /** Repeats `attempt` until it succeeds. The error `doneCode` also counts as success, because it says that an earlier attempt has succeeded. */
+  /**
+   * Repeats `attempt` until it succeeds. The error `doneCode` also counts as success, because it says that an earlier
+   * attempt has succeeded.
+   */
   async #insist(attempt: () => Promise<void>, doneCode?: string): Promise<void> {
     for (; ; await this.#client.pause(RETRY_MS))
       try {

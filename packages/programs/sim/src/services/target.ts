@@ -1,7 +1,9 @@
 /**
- * A system that a sink connector writes to. It loses the records that were not flushed, when a task ends or the system crashes.
+ * A system that a sink connector writes to. It loses the records that were not flushed, when a task ends or the system
+ * crashes.
  *
- * To take each record exactly once, it stores the offsets with the records, and fences the former writer of a partition.
+ * To take each record exactly once, it stores the offsets with the records, and fences the former writer of a
+ * partition.
  */
 import { sleep } from '@skarab/base';
 import {

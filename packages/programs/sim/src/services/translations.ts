@@ -1,5 +1,6 @@
 /**
- * Watches the offsets that a replicator commits for a group in the target. They must not pass a record that the group has not read, and must not go back.
+ * Watches the offsets that a replicator commits for a group in the target. They must not pass a record that the group
+ * has not read, and must not go back.
  */
 import assert from 'node:assert/strict';
 import { ClientError } from '@skarab/client';

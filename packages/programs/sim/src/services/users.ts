@@ -1,4 +1,7 @@
-/** The users of a Connect cluster. They send each request to any worker, and follow redirects to the worker that can serve it, as the REST API does. */
+/**
+ * The users of a Connect cluster. They send each request to any worker, and follow redirects to the worker that can
+ * serve it, as the REST API does.
+ */
 import { KafkaError, sleep } from '@skarab/base';
 import { ConnectError, type ConnectWorker, type Herder, WrongWorkerError } from '@skarab/connect';
 import type { Properties } from '@skarab/connector';
@@ -34,7 +37,10 @@ export class Users {
     for (const name of this.names) await this.#insist(`put ${name}`, this.#put(name, tasks));
   }
 
-  /** Creates the connectors that are missing, and resumes those that exist. It does not touch a connector that is running, because that could hide a fault. */
+  /**
+   * Creates the connectors that are missing, and resumes those that exist. It does not touch a connector that is
+   * running, because that could hide a fault.
+   */
   async restore(): Promise<void> {
     for (const name of this.names)
       await this.#insist(`restore ${name}`, async (herder) => {

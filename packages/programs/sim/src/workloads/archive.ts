@@ -1,7 +1,8 @@
 /**
  * Tiered topics with very short local retention, and readers of their old offsets.
  *
- * `forever` keeps all records and has transactions. `brief` keeps its records for seconds. `switched` has tiering switched on and off, and may be deleted.
+ * `forever` keeps all records and has transactions. `brief` keeps its records for seconds. `switched` has tiering
+ * switched on and off, and may be deleted.
  */
 import assert from 'node:assert/strict';
 import type { Admin } from '../clients/admin.ts';
@@ -68,7 +69,8 @@ export class Archive extends WritingWorkload implements Workload {
     const { topics, isUnclean = false } = options;
     this.options = options;
     this.#configs = configs;
-    // Exclude topics that may lose records: a replica may come back after its tiering was disabled, or after its diverged records have expired.
+    // Exclude topics that may lose records: a replica may come back after its tiering was disabled, or after its
+    // diverged records have expired.
     const lasting = topics.filter((topic) => topic === 'forever' || !this.#mayLose(topic));
     this.#tiers = new Tiers(simulation, lasting);
     for (const [i, topic] of topics.entries()) {

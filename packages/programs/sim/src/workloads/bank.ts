@@ -1,6 +1,6 @@
 /**
- * A bank with two stages of transactional processors that die at random. The first turns orders into transfers between accounts, the second
- * turns transfers into statements.
+ * A bank with two stages of transactional processors that die at random. The first turns orders into transfers between
+ * accounts, the second turns transfers into statements.
  *
  * Accounts are partitions. A transaction contains both entries of a transfer and the position in the orders.
  */
@@ -29,7 +29,10 @@ export interface BankOptions {
   readonly transactionVersion: number;
   /** Whether the processors use the producer of @skarab/client. */
   readonly usesClient?: boolean;
-  /** False if wall clocks jump. As in Kafka, coordinators use wall clocks for transaction timeouts. After a jump, a transaction may therefore stay open for hours. */
+  /**
+   * False if wall clocks jump. As in Kafka, coordinators use wall clocks for transaction timeouts. After a jump, a
+   * transaction may therefore stay open for hours.
+   */
   readonly hasSteadyClocks: boolean;
 }
 

@@ -18,7 +18,10 @@ import { WritingWorkload } from './writing-workload.ts';
 
 /** `group.consumer.session.timeout.ms` of the brokers. */
 export const SESSION_TIMEOUT_MS = 6000;
-/** The time limit for the group to become stable. It must allow for a member that has missed the response which revoked its partitions, and has to be fenced first. */
+/**
+ * The time limit for the group to become stable. It must allow for a member that has missed the response which revoked
+ * its partitions, and has to be fenced first.
+ */
 const STABLE_MS = 60_000;
 const GROUP = 'churning';
 const PARTITIONS = 4;
@@ -27,7 +30,10 @@ const MAX_PAUSE_MS = 4000;
 const MAX_CHANGE_MS = 10_000;
 /** Share of members with the classic protocol. */
 const CLASSIC_SHARE = 0.3;
-/** The instance IDs of static members. Each protocol has its own IDs. The reason is that a static member of the consumer protocol cannot replace a dead member until the dead member's session has expired. */
+/**
+ * The instance IDs of static members. Each protocol has its own IDs. The reason is that a static member of the consumer
+ * protocol cannot replace a dead member until the dead member's session has expired.
+ */
 const INSTANCE_IDS: readonly string[] = ['a', 'b', 'c'];
 const CLASSIC_INSTANCE_IDS: readonly string[] = ['d', 'e'];
 /** What the workload needs to know of its members. */

@@ -1,5 +1,6 @@
 /**
- * Members of a streams application count the words of a topic, through a repartition topic and a store. They also copy the topic.
+ * Members of a streams application count the words of a topic, through a repartition topic and a store. They also copy
+ * the topic.
  */
 import assert from 'node:assert/strict';
 import type { Logger } from '@skarab/base';
@@ -126,7 +127,8 @@ export class Counting implements ServiceWorkload {
       [...Map.groupBy(written, ({ word }) => word)].map(([word, those]) => [word, those.length]),
     );
 
-    // Without transactions, late changelog records of a replaced member are not fenced, and they may lower a count. Kafka Streams behaves the same.
+    // Without transactions, late changelog records of a replaced member are not fenced, and they may lower a count.
+    // Kafka Streams behaves the same.
     if (this.#options.guarantee === 'at-least-once' && this.fleet.lateUntilMs > 0) expected.clear();
     await this.#untilStored(expected);
     await simulation.run(
@@ -159,7 +161,10 @@ export class Counting implements ServiceWorkload {
     if (this.#options.recordCacheBytes === 0) assert.equal(counts.length, count, `the counts of ${word} are ${counts}`);
   }
 
-  /** Waits until queries find all words. With at-least-once, a count may be high enough before all is processed, so the members must also be idle. */
+  /**
+   * Waits until queries find all words. With at-least-once, a count may be high enough before all is processed, so the
+   * members must also be idle.
+   */
   async #untilStored(expected: ReadonlyMap<string, number>): Promise<void> {
     const { store } = counting();
     const found = new Map<string, number>();

@@ -28,7 +28,10 @@ import { RECOVERY_MS } from './workload.ts';
 export interface ReplicationOptions {
   readonly processes: number;
   readonly isExactlyOnce: boolean;
-  /** Whether the seed chooses the cluster that stores the offset runs, whether batches are merged, and whether there are heartbeats. */
+  /**
+   * Whether the seed chooses the cluster that stores the offset runs, whether batches are merged, and whether there are
+   * heartbeats.
+   */
   readonly isVaried: boolean;
   /** The longest pause of a producer. Default: 400. */
   readonly maxPauseMs?: number;
@@ -195,7 +198,10 @@ export class Replication implements ServiceWorkload {
     }
   }
 
-  /** Describes an offset that is translated wrongly. The last records were copied without a fault, so their translation must be exact. */
+  /**
+   * Describes an offset that is translated wrongly. The last records were copied without a fault, so their translation
+   * must be exact.
+   */
   #untranslated(sources: readonly CommittedRecord[][], copies: readonly CommittedRecord[][]): string | undefined {
     const { latest } = this.#translations;
     const ends = sources.map((records, partition) => lastCopyOf(records, copies[partition]!)!.offset + 1);

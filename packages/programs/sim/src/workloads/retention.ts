@@ -32,7 +32,8 @@ export const RETENTION_TOPICS = {
     // Use small segments, so that compaction leaves several segments with gaps.
     'internal.segment.bytes': '600',
     'min.cleanable.dirty.ratio': '0.01',
-    // Keep tombstones longer than any replica is offline. As in JVM Kafka, a replica that misses a tombstone keeps the deleted record.
+    // Keep tombstones longer than any replica is offline. As in JVM Kafka, a replica that misses a tombstone keeps the
+    // deleted record.
     'delete.retention.ms': '5000',
     'flush.messages': '1',
   },

@@ -30,7 +30,10 @@ export interface ServiceWorkload extends Workload {
 export const HEARTBEAT_MS = 500;
 export const SESSION_MS = 2500;
 const READER = 198;
-/** The time limit for a service to recover. It is long because of transactions. A dead task's transaction may stay open until its timeout of a minute, and other tasks wait for it. */
+/**
+ * The time limit for a service to recover. It is long because of transactions. A dead task's transaction may stay open
+ * until its timeout of a minute, and other tasks wait for it.
+ */
 export const SERVICE_RECOVERY_MS = 120_000;
 
 /**
@@ -53,7 +56,10 @@ export async function untilRight(
   }
 }
 
-/** Returns the committed records of each partition, once no transaction is open. Nothing may write to the topic any more. */
+/**
+ * Returns the committed records of each partition, once no transaction is open. Nothing may write to the topic any
+ * more.
+ */
 export async function readCommitted(
   simulation: Simulation,
   topic: string,
@@ -74,7 +80,8 @@ export async function readCommitted(
 }
 
 /**
- * Checks the copies against the source. Without exactly-once, duplicates are allowed, but the first copies must be complete and in order.
+ * Checks the copies against the source. Without exactly-once, duplicates are allowed, but the first copies must be
+ * complete and in order.
  *
  * @throws AssertionError
  */

@@ -19,7 +19,10 @@ const GROUP = 'sharing';
 const MAX_MEMBERS = 4;
 const MAX_PAUSE_MS = 300;
 const MAX_CHANGE_MS = 4000;
-/** The time limit until all records are accepted. It is long because the share state of a partition may fail to initialize. The coordinator then waits 30 s before it retries, since an earlier retry could reset accepted records. */
+/**
+ * The time limit until all records are accepted. It is long because the share state of a partition may fail to
+ * initialize. The coordinator then waits 30 s before it retries, since an earlier retry could reset accepted records.
+ */
 const ACCEPTED_MS = 3 * RECOVERY_MS;
 /** Time until all brokers have applied a configuration. */
 const CONFIG_MS = 2000;

@@ -22,7 +22,8 @@ export class Changes {
     for (let rest = Buffer.concat(chunks); rest.length > 0; rest = rest.subarray(SIZE_BYTES + rest.readInt32BE(0))) {
       const { name } = apiInfo(rest.readInt16BE(4))!;
       const idEnd = CLIENT_ID + rest.readInt16BE(CLIENT_ID - 2);
-      // InitProducerId without a transactional ID changes nothing: the broker only hands out a producer ID. The transactional ID follows the header's tags.
+      // InitProducerId without a transactional ID changes nothing: the broker only hands out a producer ID. The
+      // transactional ID follows the header's tags.
       if (CHANGES_NOTHING.test(name) || (name === 'InitProducerId' && rest[idEnd + 1] === 0)) continue;
       const change = `${name} of ${rest.toString('utf8', CLIENT_ID, idEnd)}`;
       this.#inFlight.set(rest.readInt32BE(8), change);

@@ -39,7 +39,10 @@ export class SimDns {
     return this.#staleForMs(host) > 0;
   }
 
-  /** Dials an old address, where nothing responds. As with the real dialers, the attempt ends once the name resolves to the new address. */
+  /**
+   * Dials an old address, where nothing responds. As with the real dialers, the attempt ends once the name resolves to
+   * the new address.
+   */
   dialStale(host: string, events: SocketEvents): SocketChannel {
     let isClosed = false;
     const close = (): void => {

@@ -1,6 +1,6 @@
 /**
- * One direction of a connection. Like TCP, it delivers bytes in order. Packet loss causes a delay, and bytes on a blocked link arrive once it is
- * restored.
+ * One direction of a connection. Like TCP, it delivers bytes in order. Packet loss causes a delay, and bytes on a
+ * blocked link arrive once it is restored.
  */
 import type { Clock, Random } from '@skarab/base';
 

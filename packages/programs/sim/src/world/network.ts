@@ -1,8 +1,9 @@
 /**
  * The simulated network: connections between processes, over links that can be blocked in one or both directions.
  *
- * The bytes of a connection arrive in order; different connections have different delays. When a blocked link is restored, its connections
- * either deliver their pending bytes or are reset. The peers of a dead process are notified as soon as they can be reached.
+ * The bytes of a connection arrive in order; different connections have different delays. When a blocked link is
+ * restored, its connections either deliver their pending bytes or are reset. The peers of a dead process are notified
+ * as soon as they can be reached.
  */
 import { type Clock, type Random, TransportError } from '@skarab/base';
 import { type BoundPort, MemoryListener } from '@skarab/broker/testing';

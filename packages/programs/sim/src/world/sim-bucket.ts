@@ -20,7 +20,10 @@ const METADATA_APPEND = /^Produce of __remote_log_metadata/;
 
 export class SimBucket {
   readonly memory = new MemoryObjectStore();
-  /** Called before and after each change of the bucket and each append to the metadata topic. Set it before the nodes connect to each other. */
+  /**
+   * Called before and after each change of the bucket and each append to the metadata topic. Set it before the nodes
+   * connect to each other.
+   */
   onStep: StepWatcher | undefined;
   /** The number of requests that have deleted an object. */
   deletions = 0;
@@ -59,7 +62,10 @@ export class SimBucket {
     for (const writer of this.#writers.values()) if (writer.node === node) writer.isDead = true;
   }
 
-  /** Call this when the deletion of the topics is lost. This happens if only one broker has seen the deletion, and that broker dies before recording it. */
+  /**
+   * Call this when the deletion of the topics is lost. This happens if only one broker has seen the deletion, and that
+   * broker dies before recording it.
+   */
   abandonObjects(): void {
     this.#abandoned = new Set(this.memory.objects.keys());
   }
@@ -120,7 +126,10 @@ export class SimBucket {
     };
   }
 
-  /** Returns a dialer that reports appends to the metadata topic as steps. While the process waits at such a step, the connection delivers nothing in the direction of that step. */
+  /**
+   * Returns a dialer that reports appends to the metadata topic as steps. While the process waits at such a step, the
+   * connection delivers nothing in the direction of that step.
+   */
   #watchedDialer(node: number, dialer: Dialer): Dialer {
     return {
       dial: (address, events) => {

@@ -1,5 +1,6 @@
 /**
- * One run of a service's process, with its clock and its connections. It can be frozen and killed, even in the middle of a turn of the event loop.
+ * One run of a service's process, with its clock and its connections. It can be frozen and killed, even in the middle
+ * of a turn of the event loop.
  *
  * An event is a timer that fires, a write of the process, or an arrival on one of its connections.
  */
@@ -60,7 +61,10 @@ export class SimProcess {
     };
   }
 
-  /** Whether the process is alive. The promises of a dead process still settle until the end of the turn, so code with external effects must check this first. */
+  /**
+   * Whether the process is alive. The promises of a dead process still settle until the end of the turn, so code with
+   * external effects must check this first.
+   */
   get isAlive(): boolean {
     return this.#isAlive;
   }

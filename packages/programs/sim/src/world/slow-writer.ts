@@ -1,4 +1,7 @@
-/** The writer of one directory of a node that has several. Each change reaches the disk at its own time, so a kill can fall between any two. */
+/**
+ * The writer of one directory of a node that has several. Each change reaches the disk at its own time, so a kill can
+ * fall between any two.
+ */
 import { type Clock, sleep } from '@skarab/base';
 import { type Change, ChangeApplier, type ChangeWriter, type Storage } from '@skarab/storage';
 

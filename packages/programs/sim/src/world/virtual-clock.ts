@@ -1,7 +1,8 @@
 /**
  * The clock of a simulation. Its time only changes when the next timer runs.
  *
- * Timers with the same time run in the order of their creation. They are in a heap, because a cluster has thousands of them.
+ * Timers with the same time run in the order of their creation. They are in a heap, because a cluster has thousands of
+ * them.
  */
 import { type Clock, PriorityQueue, type Timer } from '@skarab/base';
 

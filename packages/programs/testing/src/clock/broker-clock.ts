@@ -3,8 +3,8 @@ import type { Duration } from '@skarab/base';
 /** The options of `clock.advance()`. */
 export interface AdvanceOptions {
   /**
-   * Whether group members with a working connection stay in their groups, as if they had sent heartbeats. If false, all members are removed and must
-   * join again. Default: true.
+   * Whether group members with a working connection stay in their groups, as if they had sent heartbeats. If false, all
+   * members are removed and must join again. Default: true.
    */
   readonly keepMembers?: boolean;
 }

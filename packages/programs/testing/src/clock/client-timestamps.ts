@@ -1,5 +1,6 @@
 /**
- * Moves the timestamps of clients forward while the brokers' time is ahead: otherwise retention would delete their new messages as old ones.
+ * Moves the timestamps of clients forward while the brokers' time is ahead: otherwise retention would delete their new
+ * messages as old ones.
  */
 import { CorruptDataError } from '@skarab/base';
 import type { RequestInterceptor } from '@skarab/broker';

@@ -1,7 +1,8 @@
 /**
  * Lets the time of brokers jump, so that tests need not wait for retention, sessions or transactions.
  *
- * Only records, groups, transactions and delayed requests use this time. Connections, broker heartbeats and replication use real time, so that a jump does not disconnect anything.
+ * Only records, groups, transactions and delayed requests use this time. Connections, broker heartbeats and replication
+ * use real time, so that a jump does not disconnect anything.
  */
 import { type Duration, durationMs, keepingAlive, sleep, systemClock } from '@skarab/base';
 import type { LocalClient } from '@skarab/broker';
@@ -52,7 +53,8 @@ export class ClockControl implements BrokerClock {
         const clients = [...this.#brokers()].map(([id, { localClient }]) => [id, localClient] as const);
         await this.#members.sendHeartbeats(new Map(clients));
       }
-      // Pause first. Otherwise, records that were written in the same millisecond as the jump would not be older than their retention after the jump.
+      // Pause first. Otherwise, records that were written in the same millisecond as the jump would not be older than
+      // their retention after the jump.
       await pause();
       this.#clock.fireOverdue();
       await Promise.all(brokers.map(({ logs }) => logs.deleteExpired()));

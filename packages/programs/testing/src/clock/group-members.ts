@@ -65,7 +65,10 @@ export class GroupMembers {
     };
   }
 
-  /** Sends one heartbeat for each member whose connection works. Members that have left get an error, which does not matter. */
+  /**
+   * Sends one heartbeat for each member whose connection works. Members that have left get an error, which does not
+   * matter.
+   */
   async sendHeartbeats(clients: ReadonlyMap<number, LocalClient>): Promise<void> {
     const heartbeats: Promise<unknown>[] = [];
     for (const [memberId, { brokerId, context, sendHeartbeat }] of this.#members) {

@@ -1,8 +1,8 @@
 /**
  * A clock that runs like the system's, and can jump forward.
  *
- * After a jump, each timer that is overdue fires once, in the order of the deadlines. Timers that they set start at the new time, so the cost of a jump
- * does not depend on its length.
+ * After a jump, each timer that is overdue fires once, in the order of the deadlines. Timers that they set start at the
+ * new time, so the cost of a jump does not depend on its length.
  */
 import { type Clock, systemClock, type Timer } from '@skarab/base';
 

@@ -16,15 +16,19 @@ export interface FaultOptions<Api extends ApiName = ApiName> extends RequestFilt
 /** Each request uses up at most one fault: the first one that matches, in the order in which they were added. */
 export interface Faults {
   /**
-   * Responds to the next request of `api` with `error` instead of handling it. A number as the third argument is the number of requests.
+   * Responds to the next request of `api` with `error` instead of handling it. A number as the third argument is the
+   * number of requests.
    *
-   * With `topic` or `partition`, only these fail, and the rest of the request is handled. If the API has no errors for single topics, as ShareFetch,
-   * the whole request fails.
+   * With `topic` or `partition`, only these fail, and the rest of the request is handled. If the API has no errors for
+   * single topics, as ShareFetch, the whole request fails.
    */
   fail<Api extends ApiName>(api: Api, error: ErrorName, options?: number | FaultOptions<Api>): this;
   /** Delays the next request of `api` by `delayMs`. A number as the third argument is the number of requests. */
   delay<Api extends ApiName>(api: Api, delayMs: number, options?: number | FaultOptions<Api>): this;
-  /** Closes the connection of the next request of `api`, which is not handled. A number as the second argument is the number of requests. */
+  /**
+   * Closes the connection of the next request of `api`, which is not handled. A number as the second argument is the
+   * number of requests.
+   */
   dropConnection<Api extends ApiName>(api: Api, options?: number | FaultOptions<Api>): this;
   /** Removes all faults. */
   clear(): void;

@@ -1,8 +1,8 @@
 /**
  * Finds and selects the topics in requests of any API.
  *
- * Kafka's requests name topics in arrays whose names contain "topic", by name or ID, mostly with an array of partitions. Configurations and ACLs name
- * them as resources.
+ * Kafka's requests name topics in arrays whose names contain "topic", by name or ID, mostly with an array of
+ * partitions. Configurations and ACLs name them as resources.
  */
 import { ZERO_UUID } from '@skarab/base';
 

@@ -15,7 +15,10 @@ export interface RequestFilter<Api extends keyof ApiRequests = keyof ApiRequests
   readonly partition?: number;
   /** Only requests that name this consumer group, alone or among others. */
   readonly groupId?: string;
-  /** Only requests of clients with this `client.id`. Without it, followers that replicate from a leader are not affected. */
+  /**
+   * Only requests of clients with this `client.id`. Without it, followers that replicate from a leader are not
+   * affected.
+   */
   readonly clientId?: string;
   /** Only requests that this broker of a cluster receives. */
   readonly brokerId?: number;
@@ -51,7 +54,8 @@ export function partsOf(filter: RequestFilter, request: object, nameOf: TopicNam
   const others = selectTopics(request, { isSelected: isOther, keepsOthers: true, nameOf }).value;
   return {
     failing: selectTopics(request, { isSelected, keepsOthers: false, nameOf }).value,
-    // As in Kafka, a Fetch responds immediately if a partition has an error. It must not open a fetch session, which would lack the failed partition.
+    // As in Kafka, a Fetch responds immediately if a partition has an error. It must not open a fetch session, which
+    // would lack the failed partition.
     others: { ...others, ...('maxWaitMs' in others && { maxWaitMs: 0 }), ...('sessionEpoch' in others && NO_SESSION) },
   };
 }

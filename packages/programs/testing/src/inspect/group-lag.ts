@@ -50,7 +50,10 @@ function describeLag({ topic, partition, lag, committed }: PartitionLag): string
   return `\n  ${topic}-${partition}: lag ${lag === UNKNOWN ? 'unknown' : lag}, ${position}`;
 }
 
-/** Measures the lag of a group. It counts messages rather than offsets, because transaction markers and compacted records take offsets too. */
+/**
+ * Measures the lag of a group. It counts messages rather than offsets, because transaction markers and compacted
+ * records take offsets too.
+ */
 class LagMeter {
   readonly #brokers: LocalBrokers;
   readonly #readers = new Map<string, TopicReader>();

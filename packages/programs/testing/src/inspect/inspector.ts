@@ -1,4 +1,7 @@
-/** Looks inside running brokers for a test, without a client. So it never backs off, needs no authorization, and does not use up a scripted fault. */
+/**
+ * Looks inside running brokers for a test, without a client. So it never backs off, needs no authorization, and does
+ * not use up a scripted fault.
+ */
 import { keepingAlive } from '@skarab/base';
 import { untilConsumed } from './group-lag.ts';
 import { type GroupStableOptions, untilGroupStable } from './group-stability.ts';
@@ -14,7 +17,10 @@ import { type WaitOptions, waitFor } from './waiting.ts';
 
 /** The options of `messages()`. */
 export interface MessagesOptions extends WaitOptions {
-  /** With `read_uncommitted`, the result includes the messages of open and aborted transactions. Default: `read_committed`. */
+  /**
+   * With `read_uncommitted`, the result includes the messages of open and aborted transactions. Default:
+   * `read_committed`.
+   */
   readonly isolationLevel?: IsolationLevel;
 }
 
@@ -25,10 +31,12 @@ export type GivenMessages = GivenMessage | readonly GivenMessage[];
 /** What a test can see and do in a broker or cluster without a client. */
 export interface Inspection {
   /**
-   * Appends messages to a topic and resolves with their positions. Creates the topic if `auto.create.topics.enable` is true.
+   * Appends messages to a topic and resolves with their positions. Creates the topic if `auto.create.topics.enable` is
+   * true.
    *
-   * A string stands for a message with this value, and a value that is neither text nor bytes becomes JSON. Messages without a key or partition
-   * go to the same partition if they are produced together, and to the next one in the next call.
+   * A string stands for a message with this value, and a value that is neither text nor bytes becomes JSON. Messages
+   * without a key or partition go to the same partition if they are produced together, and to the next one in the next
+   * call.
    */
   produce(topic: string, messages: GivenMessages, options?: WaitOptions): Promise<MessagePosition[]>;
   /**
@@ -40,19 +48,20 @@ export interface Inspection {
   /**
    * Waits until a topic has at least `expected` messages, and resolves with all of them.
    *
-   * `expected` may also be a function. The call then waits until the function returns true for a message, and resolves with all such messages.
+   * `expected` may also be a function. The call then waits until the function returns true for a message, and resolves
+   * with all such messages.
    *
    * If the wait takes too long, the error shows which messages are there.
    */
   waitForMessages(topic: string, expected: ExpectedMessages, options?: WaitOptions): Promise<StoredMessage[]>;
   /**
-   * Waits until a group of consumers has finished its rebalance and fetches from its partitions, so that it receives whatever is produced next.
-   * If that takes too long, the error shows the state and the members.
+   * Waits until a group of consumers has finished its rebalance and fetches from its partitions, so that it receives
+   * whatever is produced next. If that takes too long, the error shows the state and the members.
    */
   untilGroupStable(groupId: string, options?: GroupStableOptions): Promise<void>;
   /**
-   * Waits until a group has committed offsets after the last message of every partition that is assigned to it or has a committed offset.
-   * If that takes too long, the error shows the lag of each partition.
+   * Waits until a group has committed offsets after the last message of every partition that is assigned to it or has a
+   * committed offset. If that takes too long, the error shows the lag of each partition.
    */
   untilConsumed(groupId: string, options?: WaitOptions): Promise<void>;
 }

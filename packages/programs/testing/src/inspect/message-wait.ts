@@ -11,7 +11,9 @@ export type ExpectedMessages = number | ((message: StoredMessage) => boolean);
 
 const MAX_SHOWN = 10;
 
-/** Resolves with all messages of the topic once there are as many as expected, or with those that satisfy the condition. */
+/**
+ * Resolves with all messages of the topic once there are as many as expected, or with those that satisfy the condition.
+ */
 export function waitForMessages(
   brokers: LocalBrokers,
   topic: string,

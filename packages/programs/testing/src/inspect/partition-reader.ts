@@ -1,5 +1,6 @@
 /**
- * Reads the messages of one partition step by step, as a consumer sees them: without control records and aborted transactions.
+ * Reads the messages of one partition step by step, as a consumer sees them: without control records and aborted
+ * transactions.
  */
 import { toBytes } from '@skarab/base';
 import type { LocalClient } from '@skarab/broker';

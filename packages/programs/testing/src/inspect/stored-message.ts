@@ -86,7 +86,10 @@ function copyOf(bytes: Uint8Array | null): Uint8Array | null {
   return bytes === null ? null : Buffer.from(bytes);
 }
 
-/** Returns a string only for UTF-8 without a zero byte. Binary formats such as Avro can be valid UTF-8 by chance, but they almost always contain a zero. */
+/**
+ * Returns a string only for UTF-8 without a zero byte. Binary formats such as Avro can be valid UTF-8 by chance, but
+ * they almost always contain a zero.
+ */
 function decode(bytes: Uint8Array | null): StoredField {
   return bytes === null || !isUtf8(bytes) || bytes.includes(0) ? bytes : Buffer.from(bytes).toString();
 }

@@ -53,7 +53,9 @@ export class TopicReader {
     return isComplete;
   }
 
-  /** Returns how many messages `read` has left out because of open transactions. The reader must not be used afterwards. */
+  /**
+   * Returns how many messages `read` has left out because of open transactions. The reader must not be used afterwards.
+   */
   async countUncommitted(): Promise<number> {
     const topic = topicOf(this.#brokers, this.#topic);
     let count = 0;

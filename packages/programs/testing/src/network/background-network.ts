@@ -1,5 +1,6 @@
 /**
- * TCP connections and listeners that do not keep the process alive, so that a test run ends even if a broker was not closed.
+ * TCP connections and listeners that do not keep the process alive, so that a test run ends even if a broker was not
+ * closed.
  */
 import { backgroundTcpDialer, type Dialer } from '@skarab/connections';
 import { Listener, type ListenerOptions, type ServerListener } from '@skarab/network';

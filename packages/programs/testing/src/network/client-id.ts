@@ -1,6 +1,9 @@
 import type { Buffer } from 'node:buffer';
 
-/** Offset of the client ID in the first request of a connection: after its size, API key, API version and correlation ID. */
+/**
+ * Offset of the client ID in the first request of a connection: after its size, API key, API version and correlation
+ * ID.
+ */
 const CLIENT_ID_OFFSET = 12;
 /** Client IDs with which brokers connect to each other. */
 const BROKER = /^(broker-\d+-fetcher|transaction-markers|transaction-verification|share-state|end-offsets)-\d+$/;

@@ -86,7 +86,8 @@ export class ClientTransport implements Transport {
           this.#events.onClosed(this);
           events.onClosed(error);
         };
-        // Report to the broker that the client has closed the connection only after the client's last bytes have been delivered.
+        // Report to the broker that the client has closed the connection only after the client's last bytes have been
+        // delivered.
         if (this.#isClosing) this.#end();
         else this.#toBroker.send(0, this.#end);
       },

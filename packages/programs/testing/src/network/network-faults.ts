@@ -14,11 +14,17 @@ export interface NetworkFault extends Disposable {
   heal(): void;
 }
 
-/** Disturbs the network between clients and brokers. A fault affects all clients unless a filter selects some, and lasts until it is healed. */
+/**
+ * Disturbs the network between clients and brokers. A fault affects all clients unless a filter selects some, and lasts
+ * until it is healed.
+ */
 export interface NetworkFaults {
   /** Closes connections, and closes new ones at their first request. */
   cut(clients?: ClientFilter): NetworkFault;
-  /** Keeps connections open, but nothing arrives in either direction, as if a cable were unplugged. After healing, everything arrives late. */
+  /**
+   * Keeps connections open, but nothing arrives in either direction, as if a cable were unplugged. After healing,
+   * everything arrives late.
+   */
   silence(clients?: ClientFilter): NetworkFault;
   /** Delivers all bytes `latencyMs` later, in each direction. */
   delay(latencyMs: number, clients?: ClientFilter): NetworkFault;

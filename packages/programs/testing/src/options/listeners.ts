@@ -4,7 +4,10 @@
 export interface TestListener {
   /** The address to bind; `0.0.0.0` accepts connections from containers and other machines. Default: 127.0.0.1. */
   readonly host?: string;
-  /** The host name that clients connect to, such as `host.docker.internal`. Default: `host`, or 127.0.0.1 if that accepts all connections. */
+  /**
+   * The host name that clients connect to, such as `host.docker.internal`. Default: `host`, or 127.0.0.1 if that
+   * accepts all connections.
+   */
   readonly advertisedHost?: string;
   /** The TCP port to bind. Default: 0, which selects a free port. */
   readonly port?: number;

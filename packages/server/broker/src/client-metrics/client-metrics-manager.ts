@@ -1,10 +1,13 @@
 /**
  * Decides which metrics each client pushes, how often, and which pushes to accept (KIP-714).
  *
- * 1. The client sends GetTelemetrySubscriptions, and gets an instance ID, a subscription ID, the metrics and the interval.
- * 2. The client sends PushTelemetry with both IDs. The broker accepts the push, or returns an error that makes the client repeat step 1.
+ * 1. The client sends GetTelemetrySubscriptions, and gets an instance ID, a subscription ID, the metrics and the
+ *    interval.
+ * 2. The client sends PushTelemetry with both IDs. The broker accepts the push, or returns an error that makes the
+ *    client repeat step 1.
  *
- * Any broker may receive the push. So the subscription ID is a checksum that all brokers compute in the same way, including JVM Kafka brokers. This class does no I/O.
+ * Any broker may receive the push. So the subscription ID is a checksum that all brokers compute in the same way,
+ * including JVM Kafka brokers. This class does no I/O.
  * Source: org.apache.kafka.server.ClientMetricsManager, ClientMetricsInstance.
  */
 
@@ -16,7 +19,10 @@ import { ErrorCode, type PushTelemetryRequest } from '@skarab/protocol';
 import { compressionTypes } from '@skarab/records';
 import { subscriptionId } from './subscription-id.ts';
 
-/** The push interval of clients that match no subscription. It is also the longest push interval that any other client gets. */
+/**
+ * The push interval of clients that match no subscription. It is also the longest push interval that any other client
+ * gets.
+ */
 const DEFAULT_INTERVAL_MS = 300_000;
 const MAX_INSTANCES = 16_384;
 const MIN_EXPIRY_MS = 60_000;
@@ -108,7 +114,8 @@ export class ClientMetricsManager {
 
   #check(request: PushTelemetryRequest, instance: Instance, nowMs: number): ErrorCode {
     if (instance.isTerminating) return ErrorCode.INVALID_REQUEST;
-    // Clients delay their first push by a random fraction of the interval, so the first push after a subscription is never too early.
+    // Clients delay their first push by a random fraction of the interval, so the first push after a subscription is
+    // never too early.
     const isInTime =
       instance.lastGetMs > instance.lastPushMs || nowMs - instance.lastPushMs >= instance.subscription.intervalMs;
     if (isInTime) instance.lastPushMs = nowMs;
@@ -151,7 +158,10 @@ export class ClientMetricsManager {
     };
   }
 
-  /** Makes room for a new client instance. Removes the expired instances, and the least recently used instance if there are still too many. */
+  /**
+   * Makes room for a new client instance. Removes the expired instances, and the least recently used instance if there
+   * are still too many.
+   */
   #evict(nowMs: number): void {
     for (const [instanceId, { expiresAtMs }] of this.#instances) {
       if (expiresAtMs > nowMs && this.#instances.size < MAX_INSTANCES) return;

@@ -1,7 +1,8 @@
 /**
  * Receives client metrics (KIP-714) and forwards them to an OpenTelemetry collector.
  *
- * A broker creates this component only if a collector is configured. Otherwise it doesn't advertise the two APIs, and clients send nothing.
+ * A broker creates this component only if a collector is configured. Otherwise it doesn't advertise the two APIs, and
+ * clients send nothing.
  */
 import { type Clock, CorruptDataError, type Logger, type Uuid } from '@skarab/base';
 import { ConfigResourceType, clientMetricsSubscription } from '@skarab/config';
@@ -91,7 +92,10 @@ export class ClientMetrics {
     this.#exporter.stop();
   }
 
-  /** Returns the attributes that identify the client in its exported metrics: the labels that KIP-714 defines, and the attributes that OpenTelemetry expects. */
+  /**
+   * Returns the attributes that identify the client in its exported metrics: the labels that KIP-714 defines, and the
+   * attributes that OpenTelemetry expects.
+   */
   #attributesOf({ attributes }: MetricsClient, { principal }: RequestContext): Map<string, string> {
     return new Map([
       ...attributes,

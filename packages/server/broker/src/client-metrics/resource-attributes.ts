@@ -23,16 +23,23 @@ const ATTRIBUTE = 1;
 const KEY = 1;
 
 const LENGTH_DELIMITED = 2;
-/** Limits the number of distinct resources in one push, because the broker adds attributes to each resource. Real clients send a single resource. */
+/**
+ * Limits the number of distinct resources in one push, because the broker adds attributes to each resource. Real
+ * clients send a single resource.
+ */
 const MAX_RESOURCES = 16;
-/** Limits how many fields are parsed in a message of a given size. Real metrics have at most one outer field per 50 bytes. */
+/**
+ * Limits how many fields are parsed in a message of a given size. Real metrics have at most one outer field per 50
+ * bytes.
+ */
 const MIN_BYTES_PER_FIELD = 32;
 const ALWAYS_ALLOWED_FIELDS = 1000;
 const EMPTY = new Uint8Array();
 
 /**
- * Returns `metrics` (a MetricsData message) with `attributes` added to every resource. They replace any attributes of the same name that the client has sent.
- * Java clients repeat their resource for every metric, so equal resources are merged. Several results can be concatenated to form one message.
+ * Returns `metrics` (a MetricsData message) with `attributes` added to every resource. They replace any attributes of
+ * the same name that the client has sent. Java clients repeat their resource for every metric, so equal resources are
+ * merged. Several results can be concatenated to form one message.
  *
  * @throws CorruptDataError
  */

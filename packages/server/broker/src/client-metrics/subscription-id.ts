@@ -1,4 +1,7 @@
-/** Computes the ID of a client's metrics subscription. Source: ClientMetricsManager.computeSubscriptionId, Uuid.hashCode. */
+/**
+ * Computes the ID of a client's metrics subscription. Source: ClientMetricsManager.computeSubscriptionId,
+ * Uuid.hashCode.
+ */
 import type { Uuid } from '@skarab/base';
 import { uuidHashCode } from '@skarab/base/java';
 import { crc32c } from '@skarab/records';

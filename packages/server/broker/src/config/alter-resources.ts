@@ -7,7 +7,11 @@ interface ConfigResource {
 
 const keyOf = ({ resourceType, resourceName }: ConfigResource): string => `${resourceType}:${resourceName}`;
 
-/** Returns a response for each resource, in request order. `outcomes` holds the results that this broker has already decided, keyed by the resource's position in the request. If resources without an outcome remain, `alter` sends them to the controller. */
+/**
+ * Returns a response for each resource, in request order. `outcomes` holds the results that this broker has already
+ * decided, keyed by the resource's position in the request. If resources without an outcome remain, `alter` sends them
+ * to the controller.
+ */
 export async function alterResources<Resource extends ConfigResource, Response extends ConfigResource>(
   resources: readonly Resource[],
   outcomes: ReadonlyMap<number, AlterationOutcome>,

@@ -38,10 +38,16 @@ export interface AlterationOutcome {
 
 export interface AlterationCheckDependencies {
   readonly nodeId: number;
-  /** True on a controller's listener. A controller accepts the BROKER resources of all brokers, because each broker validates its own resource before it forwards the request. */
+  /**
+   * True on a controller's listener. A controller accepts the BROKER resources of all brokers, because each broker
+   * validates its own resource before it forwards the request.
+   */
   readonly isController?: boolean;
   readonly broker: DynamicBrokerConfig;
-  /** Returns the stored configuration of a BROKER resource. The result is empty for legacy alterations, because they replace the whole configuration. */
+  /**
+   * Returns the stored configuration of a BROKER resource. The result is empty for legacy alterations, because they
+   * replace the whole configuration.
+   */
   readonly stored: (resourceName: string) => ReadonlyMap<string, string>;
   /** Alters logger levels immediately; absent where they cannot be altered. */
   readonly alterLoggers?: (resource: ResourceAlteration) => AlterationOutcome;
@@ -65,7 +71,10 @@ export function setAlterations(resource: {
   };
 }
 
-/** Returns the outcomes that this node can decide by itself, by position in `resources`. Alterations without an outcome must be sent to the controller. */
+/**
+ * Returns the outcomes that this node can decide by itself, by position in `resources`. Alterations without an outcome
+ * must be sent to the controller.
+ */
 export function checkAlterations(
   deps: AlterationCheck,
   resources: readonly ResourceAlteration[],
@@ -120,7 +129,8 @@ function checkBroker(
   { nodeId, broker, stored, mayAlterCluster }: AlterationCheck,
   resource: ResourceAlteration,
 ): AlterationOutcome | undefined {
-  // Validating a configuration reads files, so the broker must authorize the client first. The controller's own authorization check would come too late, after the files have been read.
+  // Validating a configuration reads files, so the broker must authorize the client first. The controller's own
+  // authorization check would come too late, after the files have been read.
   if (!mayAlterCluster()) return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage: null };
   const { resourceName: name } = resource;
   if (name !== '' && !/^[+-]?\d+$/.test(name)) return invalid(`Node id must be an integer, but it is: ${name}`);
@@ -140,8 +150,8 @@ function checkBroker(
 }
 
 /**
- * Validates an alteration on the controller. Normally a broker does this, but a client with `--bootstrap-controller` bypasses the brokers.
- * This function does not reject unauthorized clients. The controller does that later.
+ * Validates an alteration on the controller. Normally a broker does this, but a client with `--bootstrap-controller`
+ * bypasses the brokers. This function does not reject unauthorized clients. The controller does that later.
  */
 function checkOnController(deps: AlterationCheck, resource: ResourceAlteration): AlterationOutcome | undefined {
   return deps.mayAlterCluster() ? outcomeOf(validateRestrictionNames(namesSetBy(resource))) : undefined;

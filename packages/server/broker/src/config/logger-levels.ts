@@ -1,7 +1,8 @@
 /**
  * BROKER_LOGGER resources: the loggers of this process as configurations, their levels as values (KIP-412).
  *
- * Changed levels take effect immediately and last until the process exits. Source: kafka.server.logger.RuntimeLoggerManager, LoggingController.
+ * Changed levels take effect immediately and last until the process exits. Source:
+ * kafka.server.logger.RuntimeLoggerManager, LoggingController.
  */
 import { LOGGER_LEVELS, type LoggerLevel, type LogLevels, ROOT_LOGGER } from '@skarab/base';
 import { ConfigSource, type DescribedConfig } from '@skarab/config';
@@ -13,7 +14,10 @@ import {
   type ResourceAlteration,
 } from './alteration-check.ts';
 
-/** Describes the named loggers, or all loggers if `names` is null. The documentation field of a logger is always an empty string, never null. */
+/**
+ * Describes the named loggers, or all loggers if `names` is null. The documentation field of a logger is always an
+ * empty string, never null.
+ */
 export function describeLoggers(levels: LogLevels, names: readonly string[] | null): DescribedConfig[] {
   return levels
     .names()

@@ -13,7 +13,10 @@ import { type CreateTopicsRequest, type DeleteTopicsRequest, ErrorCode } from '@
 import { CLUSTER_NAME, isAnonymous } from '@skarab/security';
 import type { RequestContext } from '../dispatch/request-context.ts';
 
-/** The resource types whose configurations are authorized by resource name. The configurations of all other types need a permission on the cluster. */
+/**
+ * The resource types whose configurations are authorized by resource name. The configurations of all other types need a
+ * permission on the cluster.
+ */
 const NAMED_RESOURCES: ReadonlySet<number> = new Set([ConfigResourceType.TOPIC, ConfigResourceType.GROUP]);
 
 export function controllerContext(context: RequestContext): ControllerRequestContext {
@@ -26,7 +29,8 @@ export function originOf({ principal, host, clientId }: RequestContext): Request
 }
 
 /**
- * Returns whether a request may create or manage delegation tokens. The client must have authenticated, and must not have used a delegation token to do so.
+ * Returns whether a request may create or manage delegation tokens. The client must have authenticated, and must not
+ * have used a delegation token to do so.
  * Source: kafka.server.KafkaApis.allowTokenRequests, kafka.server.ControllerApis.allowTokenRequests.
  */
 export function mayRequestTokens({ isForwarded, connection, principal }: RequestContext): boolean {

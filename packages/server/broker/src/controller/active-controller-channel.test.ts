@@ -14,7 +14,9 @@ import { type ActiveController, ActiveControllerChannel } from './active-control
 
 const request = newBrokerHeartbeatRequest();
 
-/** `responses` has the successive responses of each node, or errors to throw. The node `first` is the active controller. */
+/**
+ * `responses` has the successive responses of each node, or errors to throw. The node `first` is the active controller.
+ */
 function channelOver(responses: Record<number, (Error | BrokerHeartbeatResponse)[]>, first: number) {
   const clock = new ManualClock(0);
   /** The nodes to which requests were sent. */

@@ -1,7 +1,10 @@
 /**
- * Sends requests to the active controller. If the active controller changes, retries with the new one until the request times out.
+ * Sends requests to the active controller. If the active controller changes, retries with the new one until the request
+ * times out.
  *
- * Requests are sent one at a time, in order. When another controller becomes active, the request in flight is abandoned and sent again to the new controller. A request whose response was lost may therefore be processed twice, as with any request between nodes.
+ * Requests are sent one at a time, in order. When another controller becomes active, the request in flight is abandoned
+ * and sent again to the new controller. A request whose response was lost may therefore be processed twice, as with any
+ * request between nodes.
  * Source: kafka.server.NodeToControllerChannelManagerImpl, NodeToControllerRequestThread.
  */
 import { type Clock, getOrInsert, KafkaError, type Logger, sleep } from '@skarab/base';
@@ -31,7 +34,10 @@ interface ActiveControllerChannelOptions {
   readonly logger: Logger;
 }
 
-/** The maximum number of pending requests; further requests are rejected. Each client connection has at most one pending request. */
+/**
+ * The maximum number of pending requests; further requests are rejected. Each client connection has at most one pending
+ * request.
+ */
 const MAX_PENDING = 10_000;
 
 export class ActiveControllerChannel implements ControllerChannel {
@@ -62,7 +68,10 @@ export class ActiveControllerChannel implements ControllerChannel {
     return response;
   }
 
-  /** Must be called when the active controller may have changed. Closes the channels to formerly active controllers, because they may never respond. */
+  /**
+   * Must be called when the active controller may have changed. Closes the channels to formerly active controllers,
+   * because they may never respond.
+   */
   onControllerChange(): void {
     const active = this.#options.active();
     if (active === undefined) return;

@@ -1,9 +1,10 @@
 /**
- * The connections on which brokers send their heartbeats to this controller. When one is closed, its broker may have failed.
+ * The connections on which brokers send their heartbeats to this controller. When one is closed, its broker may have
+ * failed.
  *
- * The operating system closes the connections of a dead process immediately, long before the broker's session times out. A closed connection proves
- * nothing by itself, so `BrokerFailureDetector` checks the broker. After a host or network failure, connections stay open until the session times
- * out. Not in Kafka.
+ * The operating system closes the connections of a dead process immediately, long before the broker's session times
+ * out. A closed connection proves nothing by itself, so `BrokerFailureDetector` checks the broker. After a host or
+ * network failure, connections stay open until the session times out. Not in Kafka.
  */
 import type { BrokerIdAndEpoch } from '@skarab/metadata';
 import type { PeerConnection } from '@skarab/network';
@@ -11,14 +12,20 @@ import type { PeerConnection } from '@skarab/network';
 export class BrokerConnections {
   readonly #onLost: (broker: BrokerIdAndEpoch) => void;
   readonly #brokers = new Map<PeerConnection, BrokerIdAndEpoch>();
-  /** The connection on which each broker sent its latest heartbeat. Only the loss of this connection makes a broker suspect, because a live broker may close its older connections. */
+  /**
+   * The connection on which each broker sent its latest heartbeat. Only the loss of this connection makes a broker
+   * suspect, because a live broker may close its older connections.
+   */
   readonly #latest = new Map<number, PeerConnection>();
 
   constructor(onLost: (broker: BrokerIdAndEpoch) => void) {
     this.#onLost = onLost;
   }
 
-  /** Called when a heartbeat has been accepted. The heartbeat's connection may already have been closed while the controller processed it. */
+  /**
+   * Called when a heartbeat has been accepted. The heartbeat's connection may already have been closed while the
+   * controller processed it.
+   */
   onHeartbeat(connection: PeerConnection, id: number, epoch: number): void {
     this.#brokers.set(connection, { id, epoch });
     this.#latest.set(id, connection);

@@ -11,8 +11,8 @@ type Outcome = 'accepted' | 'refused' | 'reset' | 'not found' | 'timeout';
 const BROKER: BrokerIdAndEpoch = { id: 1, epoch: 11 };
 
 /**
- * A controller with one broker that has listeners at the ports 1 to n. `outcomes` has the successive outcomes of connection attempts for each port;
- * the last one is repeated.
+ * A controller with one broker that has listeners at the ports 1 to n. `outcomes` has the successive outcomes of
+ * connection attempts for each port; the last one is repeated.
  */
 function controllerOf(...outcomes: Outcome[][]) {
   const clock = new ManualClock(0);

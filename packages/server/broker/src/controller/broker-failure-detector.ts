@@ -1,18 +1,23 @@
 /**
- * Checks suspected brokers by connecting to their listeners. A broker that refuses connections twice in a row is fenced without waiting for its session to time out.
+ * Checks suspected brokers by connecting to their listeners. A broker that refuses connections twice in a row is fenced
+ * without waiting for its session to time out.
  *
  * A broker is suspected in three cases:
  * - Its heartbeat connection is closed.
  * - It refuses a connection from the quorum leader.
  * - It sends no heartbeat to a new active controller.
  *
- * A live broker is not fenced by mistake. It immediately sends a heartbeat over a new connection, which ends the check. Even if it is too busy to send the heartbeat, its operating system still accepts connections.
+ * A live broker is not fenced by mistake. It immediately sends a heartbeat over a new connection, which ends the check.
+ * Even if it is too busy to send the heartbeat, its operating system still accepts connections.
  */
 import { type Clock, sleep } from '@skarab/base';
 import { type Dialer, probeAddress } from '@skarab/connections';
 import type { BrokerIdAndEpoch, MetadataImage } from '@skarab/metadata';
 
-/** The delay before a suspected broker is first checked. Within this time, a live broker sends its next heartbeat, and a dying broker closes its listeners. */
+/**
+ * The delay before a suspected broker is first checked. Within this time, a live broker sends its next heartbeat, and a
+ * dying broker closes its listeners.
+ */
 const INITIAL_DELAY_MS = 50;
 const INTERVAL_MS = 250;
 const CONNECT_TIMEOUT_MS = 500;
@@ -71,7 +76,10 @@ export class BrokerFailureDetector {
     }
   }
 
-  /** Returns whether all listeners of the broker refuse connections. A single refusing listener proves nothing, because an address such as localhost may lead to a different machine when the controller connects to it. */
+  /**
+   * Returns whether all listeners of the broker refuse connections. A single refusing listener proves nothing, because
+   * an address such as localhost may lead to a different machine when the controller connects to it.
+   */
   async #refuses({ id }: BrokerIdAndEpoch): Promise<boolean> {
     const listeners = [...(this.#controller.image.cluster.brokers.get(id)?.listeners.values() ?? [])];
     const presences = await Promise.all(

@@ -43,7 +43,8 @@ export class BrokerRequests {
 
   /**
    * Creates topics. This method does not authorize, so the caller must already have done so.
-   * `client` is the client that needs the topics, and its controller mutation quota applies. For internal topics, `client` is undefined.
+   * `client` is the client that needs the topics, and its controller mutation quota applies. For internal topics,
+   * `client` is undefined.
    */
   createTopics(request: CreateTopicsRequest, client: RequestOrigin | undefined): Promise<CreateTopicsResponse> {
     const access = { mayCreate: () => true, mayDescribeConfigs: () => true };

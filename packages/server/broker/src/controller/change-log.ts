@@ -1,7 +1,8 @@
 /**
  * Logs what clients change in the cluster, and who did it, on the active controller.
  *
- * Values of configurations and credentials are not logged, because they may be secret. Changes that clients don't request are in cluster-events.ts.
+ * Values of configurations and credentials are not logged, because they may be secret. Changes that clients don't
+ * request are in cluster-events.ts.
  */
 import { type Logger, listed } from '@skarab/base';
 import {
@@ -47,7 +48,10 @@ function changedConfigs(
     });
 }
 
-/** Returns the token's expiry time, which identifies a delegation token request in the log. The only other identifier is the token itself, which must stay secret. */
+/**
+ * Returns the token's expiry time, which identifies a delegation token request in the log. The only other identifier is
+ * the token itself, which must stay secret.
+ */
 function tokenExpiry(_request: object, response: ControllerResponse<'renewDelegationToken'>): string[] {
   return isDone(response) ? [`valid until ${new Date(Number(response.expiryTimestampMs)).toISOString()}`] : [];
 }
@@ -162,7 +166,10 @@ export function withChangeLog(controller: ControllerApi, logger: Logger): Contro
   });
 }
 
-/** Returns the log fields that say who made a change. Requests without an origin come from the nodes themselves, for example to create a topic on demand. */
+/**
+ * Returns the log fields that say who made a change. Requests without an origin come from the nodes themselves, for
+ * example to create a topic on demand.
+ */
 function authorOf({ origin }: ControllerRequestContext): object {
   return origin === undefined ? {} : { by: formatPrincipal(origin.principal), from: origin.host };
 }

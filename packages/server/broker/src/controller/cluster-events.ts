@@ -54,7 +54,8 @@ class PartitionChanges {
   }
 
   #listFor({ isr, elr, lastKnownElr }: PartitionRegistration, after: PartitionRegistration): string[] {
-    // The state RECOVERING alone does not prove that this election was unclean. The state may be left from an earlier election, because it lasts until the next ISR change.
+    // The state RECOVERING alone does not prove that this election was unclean. The state may be left from an earlier
+    // election, because it lasts until the next ISR change.
     const isRecovering = after.leaderRecoveryState === LeaderRecoveryState.RECOVERING;
     if (!isRecovering || isr.includes(after.leader) || elr.includes(after.leader)) return this.moved;
     return lastKnownElr.includes(after.leader) ? this.resumed : this.unclean;
@@ -92,7 +93,10 @@ export class ClusterEvents implements MetadataPublisher {
   readonly #options: ClusterEventsOptions;
   #partitions = new PartitionChanges();
   #timer: Timer | undefined;
-  /** The brokers that have requested a controlled shutdown. The metadata alone cannot tell a shutdown from a failure, because a stopping broker that leads no partition is fenced immediately. */
+  /**
+   * The brokers that have requested a controlled shutdown. The metadata alone cannot tell a shutdown from a failure,
+   * because a stopping broker that leads no partition is fenced immediately.
+   */
   readonly #stopping = new Set<number>();
 
   constructor(options: ClusterEventsOptions) {

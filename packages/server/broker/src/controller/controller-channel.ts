@@ -1,5 +1,6 @@
 /**
- * The port to the active controller in another process. Implementations find that controller, and retry when the leadership moves.
+ * The port to the active controller in another process. Implementations find that controller, and retry when the
+ * leadership moves.
  *
  * Source: org.apache.kafka.server.common.NodeToControllerChannelManager.
  */
@@ -8,9 +9,11 @@ import type { Api, ErrorCode } from '@skarab/protocol';
 /** Calls the active controller. */
 export interface ControllerChannel {
   /**
-   * Sends a request in the highest version that both sides support. If the response has the error code NOT_CONTROLLER, the request is retried.
+   * Sends a request in the highest version that both sides support. If the response has the error code NOT_CONTROLLER,
+   * the request is retried.
    *
-   * @throws ApiError REQUEST_TIMED_OUT when no controller has responded in time; UNSUPPORTED_VERSION when the controller does not know the API; NOT_CONTROLLER when this node is the active controller.
+   * @throws ApiError REQUEST_TIMED_OUT when no controller has responded in time; UNSUPPORTED_VERSION when the
+   * controller does not know the API; NOT_CONTROLLER when this node is the active controller.
    */
   call<Request, Response extends { readonly errorCode?: ErrorCode }>(
     api: Api<Request, Response>,
@@ -18,7 +21,10 @@ export interface ControllerChannel {
   ): Promise<Response>;
 }
 
-/** The channels to the active controller. Each purpose has its own channel, because requests on the same connection wait for each other. */
+/**
+ * The channels to the active controller. Each purpose has its own channel, because requests on the same connection wait
+ * for each other.
+ */
 export interface ControllerChannels {
   /** Registration and heartbeats, which must never wait for other requests. */
   readonly lifecycle: ControllerChannel;

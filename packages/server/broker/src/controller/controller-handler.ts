@@ -17,7 +17,9 @@ import type { ApiHandler } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { controllerContext } from './access.ts';
 
-/** Returns a handler that authorizes and forwards; `failure` returns the response to a request that failed as a whole. */
+/**
+ * Returns a handler that authorizes and forwards; `failure` returns the response to a request that failed as a whole.
+ */
 export function controllerHandler<M extends ControllerMethodName>(
   controller: Pick<ControllerApi, M>,
   method: M,

@@ -1,7 +1,9 @@
 /**
- * Measures how long each controller operation blocks the event loop to decide, write and replay. Very slow operations are logged immediately, and the average duration is logged once per sample period.
+ * Measures how long each controller operation blocks the event loop to decide, write and replay. Very slow operations
+ * are logged immediately, and the average duration is logged once per sample period.
  *
- * Source: org.apache.kafka.controller.EventPerformanceMonitor; `controller.performance.always.log.threshold.ms`, `….sample.period.ms`.
+ * Source: org.apache.kafka.controller.EventPerformanceMonitor; `controller.performance.always.log.threshold.ms`,
+ * `….sample.period.ms`.
  */
 import type { Clock, Logger, Timer } from '@skarab/base';
 import { type AnyControllerCall, type ControllerApi, createControllerApi } from '@skarab/metadata';

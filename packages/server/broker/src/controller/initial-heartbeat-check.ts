@@ -1,7 +1,9 @@
 /**
  * Reports brokers that have sent no heartbeat shortly after this node has become the active controller.
  *
- * Live brokers immediately send a heartbeat to a new active controller. A broker that failed together with the previous controller sends none. Without this check, the new controller would consider that broker alive until its session times out.
+ * Live brokers immediately send a heartbeat to a new active controller. A broker that failed together with the previous
+ * controller sends none. Without this check, the new controller would consider that broker alive until its session
+ * times out.
  */
 import type { Clock, Timer } from '@skarab/base';
 import type { BrokerIdAndEpoch, MetadataPublisher } from '@skarab/metadata';
@@ -48,7 +50,8 @@ export class InitialHeartbeatCheck implements MetadataPublisher {
     this.#timer = this.#clock.after(GRACE_PERIOD_MS, () => {
       const { leader, unconfirmedBrokers } = this.#controller;
       if (leader.leaderId !== this.#nodeId || leader.epoch !== epoch) return;
-      // Check again later if the controller is not active yet. The quorum leader becomes active only after applying all committed records.
+      // Check again later if the controller is not active yet. The quorum leader becomes active only after applying all
+      // committed records.
       if (unconfirmedBrokers === null) this.#scheduleCheck(epoch);
       for (const broker of unconfirmedBrokers ?? []) this.#onUnconfirmed(broker);
     });

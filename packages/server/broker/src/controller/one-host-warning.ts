@@ -1,4 +1,7 @@
-/** Warns about partitions that have several replicas on one host. The active controller logs the warning when it becomes active, and again when more such partitions appear. */
+/**
+ * Warns about partitions that have several replicas on one host. The active controller logs the warning when it becomes
+ * active, and again when more such partitions appear.
+ */
 import { type Clock, type Logger, listed, type Timer } from '@skarab/base';
 import {
   hostsOf,

@@ -1,5 +1,6 @@
 /**
- * Allocates producer IDs from blocks that the controller assigns to this broker. Requests the next block before the current one is used up.
+ * Allocates producer IDs from blocks that the controller assigns to this broker. Requests the next block before the
+ * current one is used up.
  *
  * Source: KIP-730, org.apache.kafka.coordinator.transaction.RPCProducerIdManager.
  */
@@ -59,7 +60,10 @@ export class ProducerIds {
     return this.#used < this.#current.length;
   }
 
-  /** Requests the next block in advance. Errors are ignored, because the next caller requests a block again once the current block is used up. */
+  /**
+   * Requests the next block in advance. Errors are ignored, because the next caller requests a block again once the
+   * current block is used up.
+   */
   #prefetch(): void {
     if (this.#next === undefined) this.#allocateNext().catch(() => {});
   }

@@ -31,7 +31,8 @@ const LENGTH_BYTES = 4;
 
 /**
  * Returns a controller that is reached over channels.
- * Code path: create-topics, step 4 — sends the request to the active controller in an envelope with the principal of the client.
+ * Code path: create-topics, step 4 — sends the request to the active controller in an envelope with the principal of
+ * the client.
  */
 export function remoteController(channels: ControllerChannels): ControllerApi {
   return createControllerApi((name) => {

@@ -1,4 +1,7 @@
-/** Routes the controller calls of a node: to the node's own controller while the node leads the quorum, and otherwise to the active controller on another node. */
+/**
+ * Routes the controller calls of a node: to the node's own controller while the node leads the quorum, and otherwise to
+ * the active controller on another node.
+ */
 import { type AnyControllerCall, type ControllerApi, createControllerApi } from '@skarab/metadata';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 

@@ -5,7 +5,8 @@
  * 2. This broker asks which metadata offset is committed.
  * 3. This broker waits until it has published the metadata up to that offset, and then responds to the client.
  *
- * The wait has a time limit, so a broker that lags far behind responds anyway. JVM Kafka does not wait at all, so a busy JVM broker may not know a topic that was just created.
+ * The wait has a time limit, so a broker that lags far behind responds anyway. JVM Kafka does not wait at all, so a
+ * busy JVM broker may not know a topic that was just created.
  */
 import { type Clock, type Logger, withDeadline } from '@skarab/base';
 import {
@@ -25,12 +26,16 @@ export interface VisibleChangesDependencies {
   readonly logger: Logger;
 }
 
-/** How long a response waits at most for the broker to publish a change. A healthy broker creates thousands of partitions in less time. A longer wait could exceed the request timeouts of clients. */
+/**
+ * How long a response waits at most for the broker to publish a change. A healthy broker creates thousands of
+ * partitions in less time. A longer wait could exceed the request timeouts of clients.
+ */
 const MAX_WAIT_MS = 10_000;
 
 /**
  * Returns the same controller, except that clients' changes resolve once this broker has published them.
- * Code path: create-topics, step 2 — delays the response until this broker has applied the change, so that the client finds its topics.
+ * Code path: create-topics, step 2 — delays the response until this broker has applied the change, so that the client
+ * finds its topics.
  */
 export function withVisibleChanges(controller: ControllerApi, deps: VisibleChangesDependencies): ControllerApi {
   return createControllerApi((name) => {
@@ -45,7 +50,10 @@ export function withVisibleChanges(controller: ControllerApi, deps: VisibleChang
   });
 }
 
-/** Resolves once this broker has published all metadata that is committed now. If the broker lags behind, resolves after `MAX_WAIT_MS` anyway. */
+/**
+ * Resolves once this broker has published all metadata that is committed now. If the broker lags behind, resolves after
+ * `MAX_WAIT_MS` anyway.
+ */
 export async function whenVisible(deps: VisibleChangesDependencies): Promise<void> {
   const reached = deps.committedOffset().then((offset) => deps.whenPublished(offset - 1));
   try {

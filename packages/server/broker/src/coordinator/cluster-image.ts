@@ -1,5 +1,6 @@
 /**
- * Adapts metadata images and deltas to the cluster images of the group coordinator: topics and the racks of their replicas.
+ * Adapts metadata images and deltas to the cluster images of the group coordinator: topics and the racks of their
+ * replicas.
  *
  * Source: org.apache.kafka.coordinator.common.runtime.KRaftCoordinatorMetadataImage, KRaftCoordinatorMetadataDelta.
  */

@@ -1,7 +1,9 @@
 /**
- * Drives one coordinator: passes it requests, elections, commits and the time, and executes its effects on the log and on the pending requests.
+ * Drives one coordinator: passes it requests, elections, commits and the time, and executes its effects on the log and
+ * on the pending requests.
  *
- * Coordinators are synchronous, so the driver owns all their promises and timers. All effects of an input are executed before the next input.
+ * Coordinators are synchronous, so the driver owns all their promises and timers. All effects of an input are executed
+ * before the next input.
  * Source: org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime.
  */
 import { type Clock, type Logger, stackOf, type Timer } from '@skarab/base';
@@ -50,7 +52,10 @@ interface CoordinatorDriverOptions<E extends AnyEffect> {
   readonly logger: Logger;
 }
 
-/** The smallest change of the wall clock, relative to the monotonic clock, that counts as a jump. Smaller changes are ordinary clock corrections. */
+/**
+ * The smallest change of the wall clock, relative to the monotonic clock, that counts as a jump. Smaller changes are
+ * ordinary clock corrections.
+ */
 const MIN_JUMP_MS = 1000;
 
 export class CoordinatorDriver<E extends AnyEffect> {
@@ -72,7 +77,10 @@ export class CoordinatorDriver<E extends AnyEffect> {
     this.#clockOffsetMs = options.clock.nowMs() - options.clock.monotonicMs();
   }
 
-  /** Submits a request to the coordinator under a new token, and resolves with the response that the coordinator gives for that token. Rejects if `submit` throws. */
+  /**
+   * Submits a request to the coordinator under a new token, and resolves with the response that the coordinator gives
+   * for that token. Rejects if `submit` throws.
+   */
   request<R>(submit: (token: number, nowMs: number) => void): Promise<R> {
     const token = ++this.#lastToken;
     return new Promise((resolve, reject) => {
@@ -95,7 +103,10 @@ export class CoordinatorDriver<E extends AnyEffect> {
     resolve?.(response as never);
   }
 
-  /** Applies an input other than a request, and executes the resulting effects. Errors are logged, because the callers cannot handle them. */
+  /**
+   * Applies an input other than a request, and executes the resulting effects. Errors are logged, because the callers
+   * cannot handle them.
+   */
   apply(input: (nowMs: number) => void): void {
     this.#try('input', () => input(this.#now()));
     this.#drain();
@@ -127,7 +138,10 @@ export class CoordinatorDriver<E extends AnyEffect> {
     this.apply((nowMs) => this.#options.coordinator.onCommitted(partition, highWatermark, nowMs));
   }
 
-  /** Shuts the coordinator down, which completes all pending requests. Later requests get an error response from the coordinator. */
+  /**
+   * Shuts the coordinator down, which completes all pending requests. Later requests get an error response from the
+   * coordinator.
+   */
   stop(): void {
     if (this.#isStopped) return;
     this.apply((nowMs) => this.#options.coordinator.shutdown(nowMs));
@@ -135,7 +149,10 @@ export class CoordinatorDriver<E extends AnyEffect> {
     this.#timer?.cancel();
   }
 
-  /** Returns the wall-clock time, which coordinators need for the timestamps in their records. If the wall clock has jumped, first notifies the coordinator, which shifts its deadlines by the size of the jump. */
+  /**
+   * Returns the wall-clock time, which coordinators need for the timestamps in their records. If the wall clock has
+   * jumped, first notifies the coordinator, which shifts its deadlines by the size of the jump.
+   */
   #now(): number {
     const { clock, coordinator } = this.#options;
     const nowMs = clock.nowMs();

@@ -1,5 +1,6 @@
 /**
- * The port through which coordinators append to and read the partitions of their internal topic. `ReplicaCoordinatorLog` implements it.
+ * The port through which coordinators append to and read the partitions of their internal topic.
+ * `ReplicaCoordinatorLog` implements it.
  */
 import type { VerificationGuard } from '@skarab/log';
 import type { ErrorCode } from '@skarab/protocol';
@@ -16,8 +17,8 @@ export interface AppendedBatch {
 
 export interface CoordinatorLog {
   /**
-   * Appends one batch with acks=all as the leader of `leaderEpoch`. Returns the next offset without waiting for replication, or an error code if
-   * nothing was appended.
+   * Appends one batch with acks=all as the leader of `leaderEpoch`. Returns the next offset without waiting for
+   * replication, or an error code if nothing was appended.
    */
   append(
     partition: number,
@@ -25,7 +26,8 @@ export interface CoordinatorLog {
     batch: AppendedBatch,
   ): { readonly nextOffset: number } | { readonly errorCode: ErrorCode };
   /**
-   * Calls `onBatch` for every batch of the log until it returns false. Yields to the event loop between reads. Rejects if the log cannot be read.
+   * Calls `onBatch` for every batch of the log until it returns false. Yields to the event loop between reads. Rejects
+   * if the log cannot be read.
    */
   readAll(
     partition: number,

@@ -1,5 +1,7 @@
 /**
- * Builds the group coordinator's configuration from the broker's configuration, and looks up the current configuration of a single group. A group's own setting applies within the broker's limits. If the group has no setting of its own, the broker's setting applies.
+ * Builds the group coordinator's configuration from the broker's configuration, and looks up the current configuration
+ * of a single group. A group's own setting applies within the broker's limits. If the group has no setting of its own,
+ * the broker's setting applies.
  *
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorConfig, GroupConfigManager.
  */

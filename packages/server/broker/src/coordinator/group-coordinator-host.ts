@@ -1,5 +1,6 @@
 /**
- * Hosts the group coordinator: turns its requests into promises, and passes it metadata changes and transaction markers.
+ * Hosts the group coordinator: turns its requests into promises, and passes it metadata changes and transaction
+ * markers.
  *
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorService.
  */
@@ -71,12 +72,18 @@ export class GroupCoordinatorHost {
     this.driver.apply((nowMs) => this.#groups.onShareStatesInitialized(states, isDone, nowMs));
   }
 
-  /** Sets the start offsets of a share group. The caller must then initialize the returned states at the share coordinator. */
+  /**
+   * Sets the start offsets of a share group. The caller must then initialize the returned states at the share
+   * coordinator.
+   */
   alterShareOffsets(request: AlterShareGroupOffsetsRequest): Promise<AlteredOffsets> {
     return this.driver.request((token, nowMs) => this.#groups.alterShareOffsets(request, token, nowMs));
   }
 
-  /** Starts deleting offsets of a share group. The caller must then delete the returned states and call `endShareOffsetsDeletion`. */
+  /**
+   * Starts deleting offsets of a share group. The caller must then delete the returned states and call
+   * `endShareOffsetsDeletion`.
+   */
   beginShareOffsetsDeletion(request: DeleteShareGroupOffsetsRequest): Promise<OffsetsToDelete> {
     return this.driver.request((token, nowMs) => this.#groups.beginShareOffsetsDeletion(request, token, nowMs));
   }
@@ -96,7 +103,10 @@ export class GroupCoordinatorHost {
     return this.driver.request((token, nowMs) => this.#groups.shareGroupStates(groupId, token, nowMs));
   }
 
-  /** Starts deleting a share group. The caller must delete the returned states at the share coordinator before it deletes the group. */
+  /**
+   * Starts deleting a share group. The caller must delete the returned states at the share coordinator before it
+   * deletes the group.
+   */
   beginShareGroupDeletion(groupId: string): Promise<StatesToDelete> {
     return this.driver.request((token, nowMs) => this.#groups.beginShareGroupDeletion(groupId, token, nowMs));
   }
@@ -145,7 +155,10 @@ export class GroupCoordinatorHost {
     return errorResponse(kind, request, errorCode, apiVersion);
   }
 
-  /** Writes a transaction marker to a partition of `__consumer_offsets`; resolves with NONE once it is committed, else with an error code. */
+  /**
+   * Writes a transaction marker to a partition of `__consumer_offsets`; resolves with NONE once it is committed, else
+   * with an error code.
+   */
   endTransaction(partition: number, end: TransactionEnd): Promise<ErrorCode> {
     return this.driver.request((token, nowMs) => this.#groups.endTransaction(partition, end, token, nowMs));
   }

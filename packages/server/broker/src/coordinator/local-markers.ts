@@ -1,7 +1,8 @@
 /**
  * Appends transaction markers to the partitions that this broker leads, and waits until they are committed.
  *
- * Markers for `__consumer_offsets` go through the group coordinator, which applies or discards the pending offsets of the transaction.
+ * Markers for `__consumer_offsets` go through the group coordinator, which applies or discards the pending offsets of
+ * the transaction.
  * Source: KafkaApis.handleWriteTxnMarkersRequest.
  */
 import type { Clock } from '@skarab/base';
@@ -23,7 +24,10 @@ interface LocalMarkersOptions {
 }
 
 const ALL_REPLICAS = -1;
-/** Errors of a group coordinator that is not ready. They are replaced by NOT_LEADER_OR_FOLLOWER, after which the transaction coordinator retries. */
+/**
+ * Errors of a group coordinator that is not ready. They are replaced by NOT_LEADER_OR_FOLLOWER, after which the
+ * transaction coordinator retries.
+ */
 const NOT_READY: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,

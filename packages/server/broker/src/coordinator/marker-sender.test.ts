@@ -60,7 +60,8 @@ test('sends markers to partition leaders, retries without a leader and skips del
       written.push(...partitions.map(({ topic, partition }) => `${brokerId}: ${topic}-${partition}`));
       return partitions.map((to) => ({ ...to, errorCode: ErrorCode.NOT_ENOUGH_REPLICAS }));
     },
-    // Partition 2 has no leader and partition 3 does not exist. Broker 1 was elected for partition 4, but its replica has not applied that yet.
+    // Partition 2 has no leader and partition 3 does not exist. Broker 1 was elected for partition 4, but its replica
+    // has not applied that yet.
     leaderOf: ({ topic, partition }) => (topic === 't' ? [1, 2, -1, undefined, 1][partition] : undefined),
   });
 

@@ -1,7 +1,8 @@
 /**
  * Writes transaction markers through the leaders of their partitions, on this broker or others.
  *
- * Partitions that no longer exist need no marker. Partitions without a leader get NOT_LEADER_OR_FOLLOWER, after which the coordinator retries.
+ * Partitions that no longer exist need no marker. Partitions without a leader get NOT_LEADER_OR_FOLLOWER, after which
+ * the coordinator retries.
  * Source: TransactionMarkerChannelManager.addTxnMarkersToBrokerQueue.
  */
 import type { MarkerResult, TopicPartition, TransactionEnd } from '@skarab/coordinator';
@@ -17,7 +18,8 @@ interface MarkerSenderOptions {
   readonly remote: WriteRemoteMarkers;
   /**
    * Returns the leader of a partition from the latest metadata, which clients may not see yet.
-   * Returns -1 if the partition has no leader or its leader is fenced. Returns undefined if the partition does not exist.
+   * Returns -1 if the partition has no leader or its leader is fenced. Returns undefined if the partition does not
+   * exist.
    */
   readonly leaderOf: (at: TopicPartition) => number | undefined;
 }
@@ -50,7 +52,10 @@ export class MarkerSender implements TransactionMarkers {
     return [...results, ...written.flat()];
   }
 
-  /** Returns the leader of a partition. Checks the local replica first, because the metadata may name this broker as the leader before its replica has applied that change. */
+  /**
+   * Returns the leader of a partition. Checks the local replica first, because the metadata may name this broker as the
+   * leader before its replica has applied that change.
+   */
   #leaderOf(at: TopicPartition): number | undefined {
     const { nodeId, replicas, leaderOf } = this.#options;
     if (replicas.get(at.topic, at.partition)?.isLeader === true) return nodeId;

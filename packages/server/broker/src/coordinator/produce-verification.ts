@@ -1,5 +1,6 @@
 /**
- * Verifies the transactional batches of a produce request with the transaction coordinator, and maps its errors to those of Produce (KIP-890).
+ * Verifies the transactional batches of a produce request with the transaction coordinator, and maps its errors to
+ * those of Produce (KIP-890).
  *
  * Source: kafka.server.ReplicaManager.handleProduceAppend.
  */
@@ -19,12 +20,18 @@ export interface TransactionalBatch extends BatchToVerify {
   readonly producerEpoch: number;
 }
 
-/** The result of verifying a batch: either the verification guard to append it with (null if the batch needs none), or the error for the producer. */
+/**
+ * The result of verifying a batch: either the verification guard to append it with (null if the batch needs none), or
+ * the error for the producer.
+ */
 export type ProduceVerdict =
   | { readonly errorCode: 0; readonly guard: VerificationGuard | null }
   | { readonly errorCode: ErrorCode; readonly message: string | null };
 
-/** Errors that old producers do not retry. They are replaced by NOT_ENOUGH_REPLICAS, which producers retry without a metadata update. */
+/**
+ * Errors that old producers do not retry. They are replaced by NOT_ENOUGH_REPLICAS, which producers retry without a
+ * metadata update.
+ */
 const replacedErrors: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.NETWORK_EXCEPTION,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
@@ -48,7 +55,10 @@ export function soleProducerOf(batches: readonly TransactionalBatch[]): Transact
   return first !== undefined && batches.every(isSame) ? first : null;
 }
 
-/** Verifies the batches of one producer. Returns the verdict for each partition, under the key that `keyOf` gives the partition. */
+/**
+ * Verifies the batches of one producer. Returns the verdict for each partition, under the key that `keyOf` gives the
+ * partition.
+ */
 export async function verifyProduce(
   verification: TransactionVerification,
   producer: TransactionalProducer,

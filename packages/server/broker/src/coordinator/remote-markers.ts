@@ -1,7 +1,9 @@
 /**
- * Sends transaction markers to other brokers with WriteTxnMarkers. One request per broker is in flight, and further markers are batched into the next request.
+ * Sends transaction markers to other brokers with WriteTxnMarkers. One request per broker is in flight, and further
+ * markers are batched into the next request.
  *
- * If a request fails, all its partitions get NETWORK_EXCEPTION, which makes the coordinator retry with the current leaders. Partition leaders reject the markers of a former coordinator, which they recognize by its coordinator epoch.
+ * If a request fails, all its partitions get NETWORK_EXCEPTION, which makes the coordinator retry with the current
+ * leaders. Partition leaders reject the markers of a former coordinator, which they recognize by its coordinator epoch.
  * Source: kafka.coordinator.transaction.TransactionMarkerChannelManager, TransactionMarkerRequestCompletionHandler.
  */
 import type { Logger } from '@skarab/base';

@@ -1,7 +1,9 @@
 /**
- * Asks transaction coordinators on other brokers to add partitions to transactions, or to verify that the partitions were added.
+ * Asks transaction coordinators on other brokers to add partitions to transactions, or to verify that the partitions
+ * were added.
  *
- * Uses the batched form of AddPartitionsToTxn, which only brokers send. One request per broker is in flight, and further transactions are batched into the next request.
+ * Uses the batched form of AddPartitionsToTxn, which only brokers send. One request per broker is in flight, and
+ * further transactions are batched into the next request.
  * Source: org.apache.kafka.server.transaction.AddPartitionsToTxnManager (KIP-890).
  */
 import { type Logger, TransportError } from '@skarab/base';
@@ -26,7 +28,10 @@ export interface TransactionPartitions {
   readonly verifyOnly: boolean;
 }
 
-/** Sends partitions to the coordinator on a broker; resolves with an error code for each partition, in order. Never rejects. */
+/**
+ * Sends partitions to the coordinator on a broker; resolves with an error code for each partition, in order. Never
+ * rejects.
+ */
 export type AddRemotePartitions = (
   brokerId: number,
   transaction: TransactionPartitions,
@@ -69,7 +74,10 @@ function requestOf({ transactionalId, producerId, producerEpoch, partitions, ver
   });
 }
 
-/** Returns the error code for a failed request. A coordinator that lacks the required API version cannot verify transactions, so its transactions continue without verification. */
+/**
+ * Returns the error code for a failed request. A coordinator that lacks the required API version cannot verify
+ * transactions, so its transactions continue without verification.
+ */
 function errorOf(error: unknown): ErrorCode {
   const isUnsupported = error instanceof TransportError && error.code === 'UNSUPPORTED_VERSION';
   return isUnsupported ? ErrorCode.NONE : ErrorCode.NETWORK_EXCEPTION;
@@ -80,7 +88,8 @@ function errorsIn(
   { transactionalId, partitions }: TransactionPartitions,
 ): ErrorCode[] {
   if (errorCode !== ErrorCode.NONE) {
-    // CLUSTER_AUTHORIZATION_FAILED means that this broker lacks a permission, not the producer. So the producer must not see that error.
+    // CLUSTER_AUTHORIZATION_FAILED means that this broker lacks a permission, not the producer. So the producer must
+    // not see that error.
     const isUnauthorized = errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
     return partitions.map(() => (isUnauthorized ? ErrorCode.INVALID_TXN_STATE : errorCode));
   }

@@ -46,7 +46,8 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
     const partition = this.#replicas.get(this.topic, index);
     if (partition === undefined) throw new StateError(`partition ${this.topic}-${index} has no replica on this broker`);
 
-    // Load up to the staged end offset, which includes batches that are not flushed yet. With flush.messages, this replica may still have such batches from previous leaders.
+    // Load up to the staged end offset, which includes batches that are not flushed yet. With flush.messages, this
+    // replica may still have such batches from previous leaders.
     const { stagedEndOffset } = partition.log;
     const isBehind = (): boolean =>
       partition.log.logEndOffset < Math.min(stagedEndOffset, partition.log.stagedEndOffset);

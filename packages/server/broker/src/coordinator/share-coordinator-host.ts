@@ -79,7 +79,10 @@ export class ShareCoordinatorHost {
   }
 }
 
-/** Merges the responses to the parts of a request. If a topic's partitions were split between several parts, they are joined under one topic entry. */
+/**
+ * Merges the responses to the parts of a request. If a topic's partitions were split between several parts, they are
+ * joined under one topic entry.
+ */
 function merge<K extends ShareStateRequestKind>(responses: readonly ShareStateResponse<K>[]): ShareStateResponse<K> {
   const results: { topicId: Uuid; partitions: unknown[] }[] = [];
   for (const { topicId, partitions } of responses.flatMap((response) => response.results)) {

@@ -60,7 +60,10 @@ export class TransactionCoordinatorHost {
     return this.driver.request((token, nowMs) => this.#options.transactions.handleRequest(kind, request, token, nowMs));
   }
 
-  /** Waits until a producer ID is available, which saves new producers a retry. If no ID can be allocated, the coordinator returns the error to the producer. */
+  /**
+   * Waits until a producer ID is available, which saves new producers a retry. If no ID can be allocated, the
+   * coordinator returns the error to the producer.
+   */
   async #awaitProducerId(): Promise<void> {
     const { producerIds, logger } = this.#options;
     try {

@@ -5,7 +5,10 @@ import type { MarkerResult, TopicPartition, TransactionEnd } from '@skarab/coord
 import { buildEndTransactionMarkerBatch, ControlRecordType } from '@skarab/records';
 
 export interface TransactionMarkers {
-  /** Writes the markers of a transaction to partitions; resolves with a result for each partition once its marker is committed or has failed. */
+  /**
+   * Writes the markers of a transaction to partitions; resolves with a result for each partition once its marker is
+   * committed or has failed.
+   */
   write(end: TransactionEnd, partitions: readonly TopicPartition[]): Promise<MarkerResult[]>;
 }
 

@@ -1,9 +1,10 @@
 /**
- * Verifies with the transaction coordinator that a transaction contains a partition before its first records are appended there (KIP-890). For
- * clients of transaction version 2, adds the partition to the transaction instead.
+ * Verifies with the transaction coordinator that a transaction contains a partition before its first records are
+ * appended there (KIP-890). For clients of transaction version 2, adds the partition to the transaction instead.
  *
  * Requests for one transactional ID are sent one at a time. Concurrent ones could fail with CONCURRENT_TRANSACTIONS.
- * Source: org.apache.kafka.server.transaction.AddPartitionsToTxnManager, ReplicaManager.maybeSendPartitionsToTransactionCoordinator.
+ * Source: org.apache.kafka.server.transaction.AddPartitionsToTxnManager,
+ * ReplicaManager.maybeSendPartitionsToTransactionCoordinator.
  */
 import { backoffMs, type Clock, sleep } from '@skarab/base';
 import type { ProducerIdAndEpoch, TopicPartition } from '@skarab/coordinator';
@@ -74,7 +75,10 @@ export class TransactionVerification {
     this.#options = options;
   }
 
-  /** Like `verify`, but with retries. A partition cannot be added to a new transaction while the producer's previous transaction is still being completed, so that case is retried. */
+  /**
+   * Like `verify`, but with retries. A partition cannot be added to a new transaction while the producer's previous
+   * transaction is still being completed, so that case is retried.
+   */
   async verifyWithRetries(
     producer: TransactionalProducer,
     batches: readonly BatchToVerify[],
@@ -82,7 +86,8 @@ export class TransactionVerification {
   ): Promise<VerifiedBatch[]> {
     const { clock, retryBackoffMs, retryMaxMs } = this.#options;
     const deadlineMs = clock.monotonicMs() + retryMaxMs();
-    // The first retries wait less than the configured backoff, because the previous transaction is usually completed within milliseconds.
+    // The first retries wait less than the configured backoff, because the previous transaction is usually completed
+    // within milliseconds.
     for (let failures = 0; ; failures++) {
       const verified = await this.verify(producer, batches, support);
       const isConcurrent = verified.some(({ errorCode }) => errorCode === ErrorCode.CONCURRENT_TRANSACTIONS);
@@ -91,7 +96,9 @@ export class TransactionVerification {
     }
   }
 
-  /** Verifies or adds the partitions for the batches of one producer; resolves with a result for each batch, in order. */
+  /**
+   * Verifies or adds the partitions for the batches of one producer; resolves with a result for each batch, in order.
+   */
   async verify(
     producer: TransactionalProducer,
     batches: readonly BatchToVerify[],

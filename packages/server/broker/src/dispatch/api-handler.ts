@@ -7,15 +7,25 @@ import type { RequestContext } from './request-context.ts';
 /** Serves one API in all versions of its descriptor. */
 export interface ApiHandler<Request extends object, Response extends object> {
   readonly api: Api<Request, Response>;
-  /** True if a request may start before earlier requests of this API on the same connection have finished (Produce only). */
+  /**
+   * True if a request may start before earlier requests of this API on the same connection have finished (Produce
+   * only).
+   */
   readonly overlaps?: boolean;
-  /** True if the request frame's buffer can be reused after the response. The handler must then call `holdMemory` for every view of the buffer that it keeps longer. */
+  /**
+   * True if the request frame's buffer can be reused after the response. The handler must then call `holdMemory` for
+   * every view of the buffer that it keeps longer.
+   */
   readonly recyclesFrame?: boolean;
-  /** Returns true if a request comes from a broker, and is therefore exempt from quotas. Only Fetch needs this, because both brokers and clients send it. */
+  /**
+   * Returns true if a request comes from a broker, and is therefore exempt from quotas. Only Fetch needs this, because
+   * both brokers and clients send it.
+   */
   isFromBroker?(request: Request): boolean;
   /**
-   * Authorizes the request, calls the component that does the work, and builds the response. Returns null if the request has no response (acks=0).
-   * If the handler throws, the dispatcher responds with the result of `failure`, or closes the connection if the handler has no `failure`.
+   * Authorizes the request, calls the component that does the work, and builds the response. Returns null if the
+   * request has no response (acks=0). If the handler throws, the dispatcher responds with the result of `failure`, or
+   * closes the connection if the handler has no `failure`.
    */
   handle(context: RequestContext, request: Request): Response | null | Promise<Response | null>;
   /** Creates the response that carries a top-level error; absent for APIs without one. */

@@ -1,6 +1,6 @@
 /**
- * Authenticates clients before their requests reach the handlers of the APIs. On a listener with SASL, an unauthenticated client can only send
- * ApiVersions and the requests of the authentication itself.
+ * Authenticates clients before their requests reach the handlers of the APIs. On a listener with SASL, an
+ * unauthenticated client can only send ApiVersions and the requests of the authentication itself.
  */
 
 import type { Buffer } from 'node:buffer';
@@ -24,7 +24,9 @@ const FAULTS = {
 type Respond = (response: ResponseChunks | null) => void;
 
 export interface ApiFrameHandler extends FrameHandler {
-  /** Returns the response that rejects a request as a whole, without handling it; null if its API has no such response. */
+  /**
+   * Returns the response that rejects a request as a whole, without handling it; null if its API has no such response.
+   */
   rejectionResponse?(connection: PeerConnection, frame: Buffer, errorCode: ErrorCode): ResponseChunks | null;
 }
 

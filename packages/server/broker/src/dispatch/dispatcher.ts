@@ -1,7 +1,9 @@
 /**
- * Turns request frames into response frames: reads the header, checks the version, decodes the request, calls the handler and encodes the response. Closes the connection if a request cannot get a response.
+ * Turns request frames into response frames: reads the header, checks the version, decodes the request, calls the
+ * handler and encodes the response. Closes the connection if a request cannot get a response.
  *
- * ApiVersions is the only API that the dispatcher treats specially: as in JVM Kafka, an ApiVersions request of an unknown version gets a response of version 0.
+ * ApiVersions is the only API that the dispatcher treats specially: as in JVM Kafka, an ApiVersions request of an
+ * unknown version gets a response of version 0.
  * Source: kafka.network.Processor, RequestChannel.
  */
 
@@ -43,7 +45,10 @@ interface DispatcherOptions {
 export type RequestInterceptor = (handler: AnyApiHandler, context: RequestContext, request: object) => AnyApiHandler;
 
 const HEADER_BYTES = 8;
-/** The largest frame that `#frameForHandler` copies. Larger frames have a buffer of their own, and are rare unless they contain records. */
+/**
+ * The largest frame that `#frameForHandler` copies. Larger frames have a buffer of their own, and are rare unless they
+ * contain records.
+ */
 const MAX_COPIED_FRAME_BYTES = 64 * 1024;
 
 type Respond = (response: ResponseChunks | null) => void;
@@ -88,8 +93,10 @@ export class Dispatcher implements FrameHandler {
   }
 
   /**
-   * Code path: produce, step 2 — checks version and authentication, decodes the request, and applies quotas to the response.
-   * Code path: fetch, step 2 — checks version and authentication, decodes the request, and applies quotas to the response.
+   * Code path: produce, step 2 — checks version and authentication, decodes the request, and applies quotas to the
+   * response.
+   * Code path: fetch, step 2 — checks version and authentication, decodes the request, and applies quotas to the
+   * response.
    */
   handle(connection: PeerConnection, frame: Buffer, respond: Respond): void {
     if (this.#held !== undefined) {
@@ -137,7 +144,9 @@ export class Dispatcher implements FrameHandler {
     if (quotas.isEnabled || isDetailed) busyMs = clock.monotonicMs() - startMs;
   }
 
-  /** Returns the response that rejects a request as a whole, without handling it; null if its API has no such response. */
+  /**
+   * Returns the response that rejects a request as a whole, without handling it; null if its API has no such response.
+   */
   rejectionResponse(connection: PeerConnection, frame: Buffer, errorCode: ErrorCode): ResponseChunks | null {
     const decoded = this.#decode(connection, frame, () => {});
     if (decoded === undefined) return null;
@@ -153,8 +162,9 @@ export class Dispatcher implements FrameHandler {
   }
 
   /**
-   * Returns the frame to pass to the handler. If the handler may keep views of the frame, the frame is copied and the original is released.
-   * The original is part of a slab of the buffer pool. A view of it would keep the whole slab from being reused until a full garbage collection.
+   * Returns the frame to pass to the handler. If the handler may keep views of the frame, the frame is copied and the
+   * original is released. The original is part of a slab of the buffer pool. A view of it would keep the whole slab
+   * from being reused until a full garbage collection.
    */
   #frameForHandler(frame: Buffer): Buffer {
     if (this.#handlerOf(frame)?.recyclesFrame === true || frame.length > MAX_COPIED_FRAME_BYTES) return frame;
@@ -209,7 +219,10 @@ export class Dispatcher implements FrameHandler {
     );
   }
 
-  /** Mutes the connection if the client is throttled. Returns the longest throttle time of all quotas, which the response must report (KIP-219). */
+  /**
+   * Mutes the connection if the client is throttled. Returns the longest throttle time of all quotas, which the
+   * response must report (KIP-219).
+   */
   #throttle(
     { handler, isClusterAction }: ServedApi,
     context: RequestContext,
@@ -229,7 +242,10 @@ export class Dispatcher implements FrameHandler {
     return encodeResponseFrame(correlationId, apiKey, apiVersion, handler.api.encodeResponse, message);
   }
 
-  /** Responds to an ApiVersions request of an unsupported version. The response has version 0, which every client can read, and lists the supported versions (KIP-511). */
+  /**
+   * Responds to an ApiVersions request of an unsupported version. The response has version 0, which every client can
+   * read, and lists the supported versions (KIP-511).
+   */
   #respondToUnknownApiVersions(connection: PeerConnection, frame: Buffer, api: ServedApi, respond: Respond): void {
     const correlationId = frame.readInt32BE(4);
     const message = {

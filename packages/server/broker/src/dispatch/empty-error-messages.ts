@@ -1,9 +1,15 @@
-/** Replaces empty error messages in responses with null. Java clients show the error code's default message for null, but show an empty message as it is. */
+/**
+ * Replaces empty error messages in responses with null. Java clients show the error code's default message for null,
+ * but show an empty message as it is.
+ */
 import { type AnyApi, ApiKey, ErrorCode } from '@skarab/protocol';
 
 type Fields = Record<string, unknown>;
 
-/** The APIs whose error messages default to the empty string. Responses of other APIs, which include the busiest ones, are not scanned. */
+/**
+ * The APIs whose error messages default to the empty string. Responses of other APIs, which include the busiest ones,
+ * are not scanned.
+ */
 const EMPTY_BY_DEFAULT: ReadonlySet<number> = new Set([
   ApiKey.FIND_COORDINATOR,
   ApiKey.CREATE_TOPICS,

@@ -7,7 +7,9 @@ type Message = Readonly<Record<string, unknown>>;
 export class ErrorCounts {
   readonly #counterOf: (errorCode: number) => Counter;
   readonly #counters = new Map<number, Counter>();
-  /** The property path to each error code in a response. The paths are determined when the first response is counted. */
+  /**
+   * The property path to each error code in a response. The paths are determined when the first response is counted.
+   */
   #paths: readonly (readonly string[])[] | undefined;
 
   constructor(counterOf: (errorCode: number) => Counter) {

@@ -1,4 +1,7 @@
-/** Logs failed authentications: the first one immediately, then at most one line in ten seconds, because clients with a wrong password retry constantly. */
+/**
+ * Logs failed authentications: the first one immediately, then at most one line in ten seconds, because clients with a
+ * wrong password retry constantly.
+ */
 import { type Clock, type Logger, listed } from '@skarab/base';
 import type { AuthenticationSource } from './authentication-step.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Handles the elements of a batched request independently: an error affects only the result of its element, and long batches yield to the event
- * loop.
+ * Handles the elements of a batched request independently: an error affects only the result of its element, and long
+ * batches yield to the event loop.
  */
 import { KafkaError, stackOf, TimeSlice } from '@skarab/base';
 import { ApiError, ErrorCode } from '@skarab/protocol';
@@ -10,7 +10,9 @@ import { DecisionPending } from './request-decisions.ts';
 /** After handling elements for this long, `handleEach` yields to the event loop. */
 const SLICE_MS = 5;
 
-/** Returns the results in the order of the elements. `failed` creates the result of an element whose handling throws. */
+/**
+ * Returns the results in the order of the elements. `failed` creates the result of an element whose handling throws.
+ */
 export async function handleEach<Element, Result>(
   context: RequestContext,
   elements: readonly Element[],

@@ -1,5 +1,6 @@
 /**
- * Calls a broker's APIs from its own process, without a connection: nothing pauses, throttles, authorizes or injects faults into these requests.
+ * Calls a broker's APIs from its own process, without a connection: nothing pauses, throttles, authorizes or injects
+ * faults into these requests.
  */
 import { type Clock, type Logger, StateError } from '@skarab/base';
 import type { PeerConnection } from '@skarab/network';

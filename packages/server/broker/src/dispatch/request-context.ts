@@ -105,9 +105,11 @@ export class RequestContext implements RequestDetails {
   }
 
   /**
-   * True if the client is authorized for `operation` on the named resource. Handlers may call this method for each partition of a topic, because the authorizer is asked only once per resource.
+   * True if the client is authorized for `operation` on the named resource. Handlers may call this method for each
+   * partition of a topic, because the authorizer is asked only once per resource.
    *
-   * @throws DecisionPending, after which the handler is run again. So a handler must authorize before it changes anything.
+   * @throws DecisionPending, after which the handler is run again. So a handler must authorize before it changes
+   * anything.
    */
   isAuthorized(
     operation: AclOperation,
@@ -141,7 +143,11 @@ export class RequestContext implements RequestDetails {
     return this.#decisions !== undefined;
   }
 
-  /** Requests authorization decisions for many resources at once. Returns undefined if all decisions are already known, which is always the case with a local authorizer. A handler that must not be run twice awaits the returned promise, and can then authorize without getting `DecisionPending`. */
+  /**
+   * Requests authorization decisions for many resources at once. Returns undefined if all decisions are already known,
+   * which is always the case with a local authorizer. A handler that must not be run twice awaits the returned promise,
+   * and can then authorize without getting `DecisionPending`.
+   */
   whenDecided(
     operation: AclOperation,
     resourceType: ResourceType,

@@ -1,7 +1,9 @@
 /**
  * The decisions of a remote authorizer about one request.
  *
- * Handlers are synchronous until they have authorized the request, so they cannot wait for a decision. Instead, an unknown decision ends the handler with `DecisionPending`, and `runHandler` calls the handler again once the decision is known. Each decision is kept until the end of the request, even if the authorizer has evicted it from its cache.
+ * Handlers are synchronous until they have authorized the request, so they cannot wait for a decision. Instead, an
+ * unknown decision ends the handler with `DecisionPending`, and `runHandler` calls the handler again once the decision
+ * is known. Each decision is kept until the end of the request, even if the authorizer has evicted it from its cache.
  */
 import { KafkaError } from '@skarab/base';
 import type { AccessDecision, Action, Authorizer } from '@skarab/security';
@@ -40,7 +42,10 @@ export class RequestDecisions implements Authorizer {
     return this.#decide(action, () => this.#remote.authorizeByResourceType(action));
   }
 
-  /** Requests the decision about an action, and resolves once it has arrived. Returns undefined if the decision is already known. */
+  /**
+   * Requests the decision about an action, and resolves once it has arrived. Returns undefined if the decision is
+   * already known.
+   */
   whenDecided(action: Action): Promise<void> | undefined {
     return this.#fetch(keyOf(action), () => this.#remote.authorize(action));
   }

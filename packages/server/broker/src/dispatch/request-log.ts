@@ -1,4 +1,7 @@
-/** Logs each completed request at DEBUG, like `kafka.request.logger`. Unlike JVM Kafka, it leaves out the request and response bodies, which can contain secrets and records. */
+/**
+ * Logs each completed request at DEBUG, like `kafka.request.logger`. Unlike JVM Kafka, it leaves out the request and
+ * response bodies, which can contain secrets and records.
+ */
 import { LevelledLogger, type Logger } from '@skarab/base';
 import { apiInfo } from '@skarab/protocol';
 import { formatPrincipal } from '@skarab/security';

@@ -1,7 +1,8 @@
 /**
  * Counts and times requests by API. Kafka's names: kafka.network:type=RequestMetrics.
  *
- * Only the number of requests and their total time are always measured. The other measurements begin with the first scrape, so that a node whose metrics nobody reads spends no time on them. Source: kafka.network.RequestChannel.
+ * Only the number of requests and their total time are always measured. The other measurements begin with the first
+ * scrape, so that a node whose metrics nobody reads spends no time on them. Source: kafka.network.RequestChannel.
  */
 import { type AnyApi, ApiKey, apiInfo, errorName } from '@skarab/protocol';
 import { type Counter, type Histogram, type Labels, type MetricsRegistry, Summary } from '@skarab/telemetry';
@@ -96,7 +97,10 @@ export function requestSeconds(registry: MetricsRegistry, request: string): Hist
   });
 }
 
-/** An empty summary for the response queue time. There is no such queue: responses are sent as soon as they are complete. */
+/**
+ * An empty summary for the response queue time. There is no such queue: responses are sent as soon as they are
+ * complete.
+ */
 const NO_QUEUE = new Summary();
 
 /** The detailed metrics of an API, which are recorded only after the first scrape. */

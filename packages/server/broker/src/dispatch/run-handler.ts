@@ -1,7 +1,9 @@
 /**
  * Calls a handler and encodes its response. This is the only place where exceptions become error responses.
  *
- * Used by the dispatcher, and for requests in envelopes. A response that cannot be encoded is a failure like any other: an error message may quote a string from the client and so become too long. Source: kafka.server.RequestHandlerHelper.handleError.
+ * Used by the dispatcher, and for requests in envelopes. A response that cannot be encoded is a failure like any other:
+ * an error message may quote a string from the client and so become too long. Source:
+ * kafka.server.RequestHandlerHelper.handleError.
  */
 
 import { KafkaError, type Logger, stackOf } from '@skarab/base';
@@ -71,7 +73,10 @@ export function runHandler(handled: HandledRequest, onResponse: OnResponse): voi
   run();
 }
 
-/** Encodes the response to a failed request; undefined if the API has no top-level error, or if the error cannot be encoded either. */
+/**
+ * Encodes the response to a failed request; undefined if the API has no top-level error, or if the error cannot be
+ * encoded either.
+ */
 function errorResponse(handled: HandledRequest, error: unknown): ResponseChunks | null | undefined {
   const { handler, context, request, encode } = handled;
   if (!(error instanceof KafkaError)) log(handled, error, 'handler failed');

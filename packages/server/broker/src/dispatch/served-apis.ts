@@ -1,7 +1,9 @@
 /**
- * The APIs and versions that a listener serves. An API is served if it has a handler, in the versions that Kafka 4.3.1's API table lists.
+ * The APIs and versions that a listener serves. An API is served if it has a handler, in the versions that Kafka
+ * 4.3.1's API table lists.
  *
- * APIs without a handler are not advertised. Unstable latest versions are hidden unless `unstable.api.versions.enable` is set.
+ * APIs without a handler are not advertised. Unstable latest versions are hidden unless `unstable.api.versions.enable`
+ * is set.
  */
 import { ApiKey } from '@skarab/protocol';
 import type { AnyApiHandler } from './api-handler.ts';
@@ -16,7 +18,10 @@ export interface ServedApi {
   readonly handler: AnyApiHandler;
 }
 
-/** Produce is advertised from version 0, which librdkafka expects, though only version 3 and later are served (KAFKA-18659). */
+/**
+ * Produce is advertised from version 0, which librdkafka expects, though only version 3 and later are served
+ * (KAFKA-18659).
+ */
 const PRODUCE_ADVERTISED_MIN_VERSION = 0;
 
 export class ServedApis {
@@ -27,7 +32,10 @@ export class ServedApis {
     this.#unstableVersions = unstableVersions;
   }
 
-  /** Registers the handlers. This is separate from the constructor, because the ApiVersions and Envelope handlers need this object. */
+  /**
+   * Registers the handlers. This is separate from the constructor, because the ApiVersions and Envelope handlers need
+   * this object.
+   */
   register(handlers: readonly AnyApiHandler[]): void {
     for (const handler of [...handlers].sort((a, b) => a.api.key - b.api.key)) {
       const { key, validVersions, latestVersionUnstable, clusterAction } = handler.api;

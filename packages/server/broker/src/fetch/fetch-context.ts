@@ -20,11 +20,13 @@ export const FETCH_TOPIC_IDS_VERSION = 13;
 export interface FetchContext {
   /** The partitions to read, in the order in which they must be served. */
   readonly partitions: readonly FetchPartition[];
-  /** The ID of the existing fetch session, or 0 if there is none. A full request gets its new session from `conclude`. */
+  /**
+   * The ID of the existing fetch session, or 0 if there is none. A full request gets its new session from `conclude`.
+   */
   readonly sessionId: number;
   /**
-   * Decides which session ID and which partitions the response contains. `outcomes` must have one entry for each of `partitions`, in the same order.
-   * Call this method once for a response. Do not call it if no response is sent.
+   * Decides which session ID and which partitions the response contains. `outcomes` must have one entry for each of
+   * `partitions`, in the same order. Call this method once for a response. Do not call it if no response is sent.
    */
   conclude(outcomes: readonly FetchOutcome[]): { readonly sessionId: number; readonly included: readonly boolean[] };
 }

@@ -35,7 +35,10 @@ const STORAGE_ERROR_VERSION = 6;
 const SESSIONS_VERSION = 7;
 const UNKNOWN_OFFSETS = { highWatermark: -1n, lastStableOffset: -1n, logStartOffset: -1n };
 const LEADER_HINT_VERSION = 16;
-/** Errors that are found before a partition is read. Responses put partitions with these errors last, and give them an empty list of aborted transactions instead of null. */
+/**
+ * Errors that are found before a partition is read. Responses put partitions with these errors last, and give them an
+ * empty list of aborted transactions instead of null.
+ */
 const REJECTIONS: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_ID,
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,

@@ -1,7 +1,9 @@
 /**
  * The broker's bounded set of fetch sessions, and the rules by which a new session evicts an old one.
  *
- * A session that has not been used for `evictionMs` is evicted first. Otherwise the sessions of followers take precedence over those of consumers, and larger sessions take precedence over smaller ones. Source: KIP-227, kafka.server.FetchSessionCache.
+ * A session that has not been used for `evictionMs` is evicted first. Otherwise the sessions of followers take
+ * precedence over those of consumers, and larger sessions take precedence over smaller ones. Source: KIP-227,
+ * kafka.server.FetchSessionCache.
  */
 import type { Random } from '@skarab/base';
 import { FetchSession } from './fetch-session.ts';

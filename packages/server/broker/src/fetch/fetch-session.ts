@@ -1,8 +1,9 @@
 /**
  * Incremental fetch sessions: the partitions that a client reads, remembered between its requests.
  *
- * Partitions are kept in the order in which they are served. A partition that has returned data moves to the end, so that no partition starves.
- * Each request advances the session's epoch by one. Source: KIP-227, kafka.server.FetchSession.
+ * Partitions are kept in the order in which they are served. A partition that has returned data moves to the end, so
+ * that no partition starves. Each request advances the session's epoch by one. Source: KIP-227,
+ * kafka.server.FetchSession.
  */
 import { ErrorCode } from '@skarab/protocol';
 
@@ -38,7 +39,10 @@ export interface FetchOutcome {
 
 const MAX_EPOCH = 0x7fffffff;
 
-/** Returns the key of a partition in a session. The key uses the topic ID or the topic name, whichever the client's request uses. */
+/**
+ * Returns the key of a partition in a session. The key uses the topic ID or the topic name, whichever the client's
+ * request uses.
+ */
 function sessionKey(usesTopicIds: boolean, partition: Pick<FetchPartition, 'topicId' | 'topic' | 'partition'>): string {
   return `${usesTopicIds ? partition.topicId : partition.topic}\u0000${partition.partition}`;
 }
@@ -106,7 +110,8 @@ export class FetchSession {
 
   /** Remembers an outcome that is being sent. A partition with data moves to the end. */
   commit(partition: SessionPartition, outcome: FetchOutcome): void {
-    // A follower that gets a diverging epoch truncates its log and ignores the offsets in the response. So the session must send those offsets again.
+    // A follower that gets a diverging epoch truncates its log and ignores the offsets in the response. So the session
+    // must send those offsets again.
     const isApplied = outcome.errorCode === ErrorCode.NONE && !outcome.diverging;
     partition.sentHighWatermark = isApplied ? outcome.highWatermark : -1;
     partition.sentLogStartOffset = outcome.logStartOffset;
@@ -115,7 +120,9 @@ export class FetchSession {
     if (this.#partitions.delete(key)) this.#partitions.set(key, partition);
   }
 
-  /** Advances the session to the epoch that the next request must have. After the largest epoch, it wraps around to 1. */
+  /**
+   * Advances the session to the epoch that the next request must have. After the largest epoch, it wraps around to 1.
+   */
   advanceEpoch(): void {
     this.epoch = this.epoch === MAX_EPOCH ? 1 : this.epoch + 1;
   }

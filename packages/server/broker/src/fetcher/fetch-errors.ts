@@ -10,7 +10,8 @@ export const SESSION_ERRORS: ReadonlySet<number> = new Set([
 
 /**
  * The errors that a leader returns while its metadata is older than this follower's.
- * The first retries after these errors are sent quickly, whereas JVM Kafka waits for the whole backoff. The leader catches up within milliseconds, and every delay also delays producers with acks=all.
+ * The first retries after these errors are sent quickly, whereas JVM Kafka waits for the whole backoff. The leader
+ * catches up within milliseconds, and every delay also delays producers with acks=all.
  */
 export const STALE_LEADER_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,

@@ -1,7 +1,8 @@
 /**
  * Runs one replica fetcher over one channel: sends its requests and passes on the responses until it is stopped.
  *
- * `ReplicaFetcher` makes the decisions, and this class does the network I/O. At most one request is in flight. Source: kafka.server.ReplicaFetcherThread, RemoteLeaderEndPoint.
+ * `ReplicaFetcher` makes the decisions, and this class does the network I/O. At most one request is in flight. Source:
+ * kafka.server.ReplicaFetcherThread, RemoteLeaderEndPoint.
  */
 import {
   type Clock,
@@ -27,7 +28,10 @@ interface FetcherHostOptions extends ReplicaFetcherOptions {
   readonly nodeId: number;
   readonly brokerEpoch: () => number;
   readonly channel: NodeChannel;
-  /** `replica.fetch.wait.max.ms`, `replica.fetch.min.bytes`, `replica.fetch.response.max.bytes`, `replica.socket.timeout.ms`. */
+  /**
+   * `replica.fetch.wait.max.ms`, `replica.fetch.min.bytes`, `replica.fetch.response.max.bytes`,
+   * `replica.socket.timeout.ms`.
+   */
   readonly maxWaitMs: number;
   readonly minBytes: number;
   readonly maxBytes: number;
@@ -145,7 +149,8 @@ export class FetcherHost {
 
   /**
    * Moves a follower's fetch offset to an offset that its leader has.
-   * While the leader is asked for its offsets, the whole fetcher waits. While remote storage is read, the fetcher continues with its other partitions.
+   * While the leader is asked for its offsets, the whole fetcher waits. While remote storage is read, the fetcher
+   * continues with its other partitions.
    */
   async #reset(outOfRange: OutOfRange): Promise<void> {
     const { channel, nodeId, skipsTiered } = this.#options;
@@ -176,7 +181,8 @@ export class FetcherHost {
 
     try {
       const history = await partition.remote!.historyAfter(segment, bounds.startOffset);
-      // The log's old leader epochs must be durably removed first. Otherwise a crash could leave them on disk together with the new log start offset.
+      // The log's old leader epochs must be durably removed first. Otherwise a crash could leave them on disk together
+      // with the new log start offset.
       const { startOffset } = bounds;
       const nothing = { logStartOffset: startOffset, endOffset: startOffset, epochs: [], producerSnapshot: null };
       await startDurably(nothing);

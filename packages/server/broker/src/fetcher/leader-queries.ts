@@ -37,7 +37,10 @@ export class LeaderQueries {
     return Number(resultOf(await this.#channel.send(listOffsetsApi, request)).offset);
   }
 
-  /** Returns the offset at which a leader epoch ends in the leader's log. If the leader does not have that epoch, returns the end of the greatest epoch below it. */
+  /**
+   * Returns the offset at which a leader epoch ends in the leader's log. If the leader does not have that epoch,
+   * returns the end of the greatest epoch below it.
+   */
   async endOfEpoch(leaderEpoch: number): Promise<EpochEndOffset> {
     const { partition, leaderEpoch: currentLeaderEpoch } = this.#at;
     const partitions = [{ partition: partition.index, currentLeaderEpoch, leaderEpoch }];

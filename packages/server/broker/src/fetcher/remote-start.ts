@@ -1,7 +1,9 @@
 /**
- * Finds the remote segment after which a follower starts its log, when the leader no longer has the follower's next records on disk.
+ * Finds the remote segment after which a follower starts its log, when the leader no longer has the follower's next
+ * records on disk.
  *
- * The follower takes over the leader epochs and the producer state of that segment, and fetches only the records after the segment.
+ * The follower takes over the leader epochs and the producer state of that segment, and fetches only the records after
+ * the segment.
  * Source: kafka.server.TierStateMachine; KIP-405, KIP-1023.
  */
 import { StateError } from '@skarab/base';
@@ -13,8 +15,9 @@ const EARLIEST_LOCAL_TIMESTAMP = -4;
 const EARLIEST_PENDING_UPLOAD_TIMESTAMP = -6;
 
 /**
- * Returns where the follower's log should start, or undefined if the follower can fetch all missing records from the leader's disk.
- * If `skipsTiered` is set, an empty follower skips all records in remote storage, even those that are still on the leader's disk.
+ * Returns where the follower's log should start, or undefined if the follower can fetch all missing records from the
+ * leader's disk. If `skipsTiered` is set, an empty follower skips all records in remote storage, even those that are
+ * still on the leader's disk.
  *
  * @throws StateError while no suitable segment is known, and errors of the requests to the leader.
  */
@@ -33,7 +36,8 @@ export async function findRemoteStart(
     );
 
   for (const segment of partition.remote.startingPoints(partition, offset)) {
-    // It is enough to compare the segment's last epoch: a log that has the segment's last record in the same epoch also has all records before it.
+    // It is enough to compare the segment's last epoch: a log that has the segment's last record in the same epoch also
+    // has all records before it.
     const epoch = segment.epochs.findLast(({ startOffset }) => startOffset < segment.nextOffset)?.epoch ?? 0;
     const end = await leader.endOfEpoch(epoch);
     if (end.epoch === epoch && end.endOffset >= segment.nextOffset) return segment;

@@ -1,15 +1,18 @@
 /**
  * Replicates the partitions that one other broker leads: decides what to fetch next, and applies the responses.
  *
- * If the log of a newly added partition has no leader epochs, it is first truncated to its high watermark. After that, each response has one of these results:
+ * If the log of a newly added partition has no leader epochs, it is first truncated to its high watermark. After that,
+ * each response has one of these results:
  * - Records are appended to the log.
  * - A diverging epoch truncates the log.
  * - If the fetch offset is out of range or in remote storage, the host asks the leader for the bounds of its log.
- * - If the epoch is fenced, the storage fails or the log is damaged, the partition is dropped until the next leader epoch.
+ * - If the epoch is fenced, the storage fails or the log is damaged, the partition is dropped until the next leader
+ *   epoch.
  * - Any other error delays the partition by up to `replica.fetch.backoff.ms`.
  *
- * A partition's part of a response is ignored if its fetch offset or leader epoch has changed since the request was sent.
- * This class gets the time as an argument and sends nothing itself. Its host sends the requests. Source: kafka.server.AbstractFetcherThread, ReplicaFetcherThread.
+ * A partition's part of a response is ignored if its fetch offset or leader epoch has changed since the request was
+ * sent. This class gets the time as an argument and sends nothing itself. Its host sends the requests. Source:
+ * kafka.server.AbstractFetcherThread, ReplicaFetcherThread.
  */
 
 import { backoffMs, CorruptDataError, type LogFields, type Logger, StorageError, toBytes } from '@skarab/base';
@@ -25,7 +28,10 @@ import { truncationPoint } from './truncation-point.ts';
 export interface ReplicaFetcherOptions {
   /** `replica.fetch.max.bytes`. */
   readonly maxPartitionBytes: () => number;
-  /** The delay after an error (`replica.fetch.backoff.ms`). If the error comes from a leader with stale metadata, the first retries are sent sooner. */
+  /**
+   * The delay after an error (`replica.fetch.backoff.ms`). If the error comes from a leader with stale metadata, the
+   * first retries are sent sooner.
+   */
   readonly backoffMs: () => number;
   /** Limits the rate of throttled replicas (KIP-73). */
   readonly quota: ReplicationQuota;
@@ -46,19 +52,28 @@ interface FollowedPartition {
   delayedUntilMs: number;
   /** The number of consecutive errors that show that the leader's metadata is stale. */
   staleLeaderErrors: number;
-  /** By how many offsets this replica was behind the leader's high watermark in the last response; undefined before the first response. */
+  /**
+   * By how many offsets this replica was behind the leader's high watermark in the last response; undefined before the
+   * first response.
+   */
   lag: number | undefined;
   /** False until records that may diverge from the leader's have been truncated. */
   isPrepared: boolean;
   /** True while the host waits for remote storage. */
   isSuspended: boolean;
-  /** How many more times this follower may try to skip the records in remote storage. If it skips them, its empty log starts after the leader's remote segments. */
+  /**
+   * How many more times this follower may try to skip the records in remote storage. If it skips them, its empty log
+   * starts after the leader's remote segments.
+   */
   skipAttempts: number;
 }
 
 /** The next action of the host. */
 export type FetcherStep =
-  /** Send this fetch request. The request omits some partitions that become fetchable at `untilMs`. So the leader must respond by then, even if it has no records. */
+  /**
+   * Send this fetch request. The request omits some partitions that become fetchable at `untilMs`. So the leader must
+   * respond by then, even if it has no records.
+   */
   | { readonly kind: 'fetch'; readonly request: SessionRequest; readonly untilMs: number | undefined }
   /** Wait until `untilMs`. If `untilMs` is undefined, wait until a partition is added. */
   | { readonly kind: 'wait'; readonly untilMs: number | undefined };
@@ -79,11 +94,15 @@ export interface LeaderBounds {
   readonly history?: LogHistory;
 }
 
-/** How often to recheck a log that is being written or synced. An idle fetcher is usually woken earlier, when the write completes. */
+/**
+ * How often to recheck a log that is being written or synced. An idle fetcher is usually woken earlier, when the write
+ * completes.
+ */
 const WRITE_CHECK_MS = 20;
 /**
- * How long the fetcher waits for fetched records to be written before it sends the next request. Most background writes take less than a millisecond.
- * A request cannot include a partition that is still being written. Such a request could wait at the leader for `WRITE_CHECK_MS`, which would delay that partition's producers with acks=all.
+ * How long the fetcher waits for fetched records to be written before it sends the next request. Most background writes
+ * take less than a millisecond. A request cannot include a partition that is still being written. Such a request could
+ * wait at the leader for `WRITE_CHECK_MS`, which would delay that partition's producers with acks=all.
  */
 const WRITE_WAIT_MS = 5;
 /** The delay after the first error from a leader with stale metadata. The delay doubles with each consecutive error. */
@@ -96,7 +115,10 @@ const MISSING_RIGHT =
 export class ReplicaFetcher {
   readonly #options: ReplicaFetcherOptions;
   readonly #session = new FetchSessionHandler();
-  /** The followed partitions, in the order in which they are fetched. A partition that has returned data moves to the end. */
+  /**
+   * The followed partitions, in the order in which they are fetched. A partition that has returned data moves to the
+   * end.
+   */
   readonly #followed = new Map<string, FollowedPartition>();
   #nextDenialMs = Number.NEGATIVE_INFINITY;
   #requested: ReadonlyMap<string, FetchPosition> = new Map();
@@ -111,7 +133,10 @@ export class ReplicaFetcher {
     return this.#followed.size;
   }
 
-  /** Starts to follow a partition in the leader epoch that its metadata names. Does nothing if the fetcher already follows it in that epoch. */
+  /**
+   * Starts to follow a partition in the leader epoch that its metadata names. Does nothing if the fetcher already
+   * follows it in that epoch.
+   */
   add(partition: Partition): void {
     const key = keyOf(partition.topicId, partition.index);
     const { leaderEpoch, log } = partition;
@@ -137,13 +162,17 @@ export class ReplicaFetcher {
     this.#prepare(key, followed);
   }
 
-  /** Prepares a log for fetching. If the log has no leader epochs, only its records below the high watermark are known to match the leader's. The records above the high watermark are truncated once their pending writes have completed. */
+  /**
+   * Prepares a log for fetching. If the log has no leader epochs, only its records below the high watermark are known
+   * to match the leader's. The records above the high watermark are truncated once their pending writes have completed.
+   */
   #prepare(key: string, followed: FollowedPartition): void {
     const { log } = followed.partition;
     if (log.isBeingWritten) return;
     followed.isPrepared = true;
     this.#guarded(key, followed, () => {
-      // If a tiered log has no leader epochs, the broker crashed while it was initializing the log from remote storage. The initialization is then repeated.
+      // If a tiered log has no leader epochs, the broker crashed while it was initializing the log from remote storage.
+      // The initialization is then repeated.
       const startsRemotely = log.localStartOffset > log.logStartOffset && log.localStartOffset === log.stagedEndOffset;
       if (log.latestEpoch === null) this.#truncate(followed, startsRemotely ? log.logStartOffset : log.highWatermark);
       followed.lastFetchedEpoch = log.latestEpoch ?? -1;
@@ -195,7 +224,10 @@ export class ReplicaFetcher {
     for (const followed of this.#followed.values()) this.#delay(followed, nowMs, this.#options.backoffMs());
   }
 
-  /** Applies the response to the request of `next`. Returns the partitions for which the host must request the leader's bounds. */
+  /**
+   * Applies the response to the request of `next`. Returns the partitions for which the host must request the leader's
+   * bounds.
+   */
   onResponse(response: FetchResponse, nowMs: number): OutOfRange[] {
     if (!this.#session.onResponse(response.errorCode, response.sessionId)) {
       if (!SESSION_ERRORS.has(response.errorCode)) this.onFailure(nowMs);
@@ -246,7 +278,10 @@ export class ReplicaFetcher {
     return outOfRange;
   }
 
-  /** Returns whether an empty follower should try to skip the records in remote storage. The follower cannot wait for an error to tell it so, because the leader returns no error while it still has its first record on disk. */
+  /**
+   * Returns whether an empty follower should try to skip the records in remote storage. The follower cannot wait for an
+   * error to tell it so, because the leader returns no error while it still has its first record on disk.
+   */
   #triesToSkip(
     { partition: { log }, fetchOffset, skipAttempts }: FollowedPartition,
     data: FetchResponsePartitionData,
@@ -265,7 +300,10 @@ export class ReplicaFetcher {
     };
   }
 
-  /** Moves the fetch offset into the bounds of the leader's log. If the request for the bounds has failed, handles its error instead. */
+  /**
+   * Moves the fetch offset into the bounds of the leader's log. If the request for the bounds has failed, handles its
+   * error instead.
+   */
   onLeaderBounds({ partition, leaderEpoch }: OutOfRange, bounds: LeaderBounds | ErrorCode, nowMs: number): void {
     const key = keyOf(partition.topicId, partition.index);
     const followed = this.#followed.get(key);
@@ -276,7 +314,8 @@ export class ReplicaFetcher {
     }
 
     const { log } = partition;
-    // The log has grown since the leader's bounds were requested, so they may no longer apply. The next fetch shows whether the offset is still out of range.
+    // The log has grown since the leader's bounds were requested, so they may no longer apply. The next fetch shows
+    // whether the offset is still out of range.
     if (log.isBeingWritten) return;
     followed.skipAttempts = 0;
 
@@ -306,7 +345,10 @@ export class ReplicaFetcher {
     };
   }
 
-  /** Returns the followed partition if its fetch offset and leader epoch have not changed since the fetch request was sent. */
+  /**
+   * Returns the followed partition if its fetch offset and leader epoch have not changed since the fetch request was
+   * sent.
+   */
   #current(key: string, nowMs: number): FollowedPartition | undefined {
     const followed = this.#followed.get(key);
     const requested = this.#requested.get(key);
@@ -318,7 +360,10 @@ export class ReplicaFetcher {
     return undefined;
   }
 
-  /** Truncates the log or appends the fetched records, as the response requires. Returns whether the follower should adopt the leader's offsets from the response. */
+  /**
+   * Truncates the log or appends the fetched records, as the response requires. Returns whether the follower should
+   * adopt the leader's offsets from the response.
+   */
   #apply(key: string, followed: FollowedPartition, data: FetchResponsePartitionData, nowMs: number): boolean {
     const { partition } = followed;
     const { epoch, endOffset } = data.divergingEpoch;
@@ -351,7 +396,9 @@ export class ReplicaFetcher {
 
   /**
    * Returns whether the log may be truncated to `offset` now.
-   * If the truncation would remove committed records, they are quarantined first, unless the topic accepts their loss. The partition is not fetched during the quarantine. Its next fetch gets the same response again, and the truncation happens then.
+   * If the truncation would remove committed records, they are quarantined first, unless the topic accepts their loss.
+   * The partition is not fetched during the quarantine. Its next fetch gets the same response again, and the truncation
+   * happens then.
    */
   #mayTruncate(followed: FollowedPartition, offset: number, nowMs: number): boolean {
     const { log } = followed.partition;
@@ -395,7 +442,10 @@ export class ReplicaFetcher {
     } else this.#delay(followed, nowMs, this.#options.backoffMs());
   }
 
-  /** Logs a partition error. Missing permissions are a configuration mistake; all other errors are normal during leader changes. */
+  /**
+   * Logs a partition error. Missing permissions are a configuration mistake; all other errors are normal during leader
+   * changes.
+   */
   #logRejection(fields: LogFields, errorCode: ErrorCode, nowMs: number): void {
     const { logger } = this.#options;
     if (!DENIALS.has(errorCode)) logger.debug(fields, 'leader rejected a fetch');
@@ -409,7 +459,10 @@ export class ReplicaFetcher {
     if (followed.delayedUntilMs <= nowMs) followed.delayedUntilMs = nowMs + delayMs;
   }
 
-  /** Runs `action` on the log of a partition. If its storage fails or the log is damaged, only this partition is dropped. */
+  /**
+   * Runs `action` on the log of a partition. If its storage fails or the log is damaged, only this partition is
+   * dropped.
+   */
   #guarded(key: string, { partition }: FollowedPartition, action: () => void): void {
     try {
       action();

@@ -1,14 +1,15 @@
 /**
  * Produce (0), versions 3-13: appends record batches to partitions.
  *
- * v3 requires batches of magic 2; v5 log start offset; v7 zstd; v8 KIP-467 record errors; v9 flexible; v10 KIP-951 current leader;
- * v11 TRANSACTION_ABORTABLE; v12 KIP-890 adds partitions to the transaction implicitly; v13 KIP-516 topic IDs. Versions 0-2 are advertised for
- * librdkafka, but not served.
+ * v3 requires batches of magic 2; v5 log start offset; v7 zstd; v8 KIP-467 record errors; v9 flexible; v10 KIP-951
+ * current leader; v11 TRANSACTION_ABORTABLE; v12 KIP-890 adds partitions to the transaction implicitly; v13 KIP-516
+ * topic IDs. Versions 0-2 are advertised for librdkafka, but not served.
  *
- * acks=1 responds after the write, acks=all once the in-sync replicas have the records. acks=0 has no response, and any error closes the connection.
- * A batch that is expensive to check (more than 2 MiB decompressed, or megabytes to recompress) is checked in slices, while later requests of its
- * connection wait. If 500 requests or 256 MiB are waiting for that, the next fails with NOT_ENOUGH_REPLICAS, which producers retry.
- * With threads (`num.io.threads`), the compressed batches of all requests in flight are checked in parallel, and appended in the order of their connection.
+ * acks=1 responds after the write, acks=all once the in-sync replicas have the records. acks=0 has no response, and any
+ * error closes the connection. A batch that is expensive to check (more than 2 MiB decompressed, or megabytes to
+ * recompress) is checked in slices, while later requests of its connection wait. If 500 requests or 256 MiB are waiting
+ * for that, the next fails with NOT_ENOUGH_REPLICAS, which producers retry. With threads (`num.io.threads`), the
+ * compressed batches of all requests in flight are checked in parallel, and appended in the order of their connection.
  * A client above producer_byte_rate is throttled after its records are appended (KIP-13, KIP-219).
  */
 import { toBytes } from '@skarab/base';
@@ -51,7 +52,10 @@ export interface ProduceDependencies extends AppendDependencies {
 
 const LEADER_HINT_VERSION = 10;
 
-/** Code path: produce, step 4 — checks acks, topics and authorization; appends to each partition and waits for all of them. */
+/**
+ * Code path: produce, step 4 — checks acks, topics and authorization; appends to each partition and waits for all of
+ * them.
+ */
 export function produceHandler(deps: ProduceDependencies): HandlerOf<typeof produceApi> {
   const locks = new ConnectionLocks();
   return {
@@ -81,7 +85,10 @@ class ProduceCall {
     this.#appends = new ProduceAppends(deps, context, request);
   }
 
-  /** Most requests are appended immediately. A request that must wait, for example for the verification of its transaction, holds its connection's lock meanwhile, so that later requests cannot overtake it. */
+  /**
+   * Most requests are appended immediately. A request that must wait, for example for the verification of its
+   * transaction, holds its connection's lock meanwhile, so that later requests cannot overtake it.
+   */
   run(): ProduceResponse | null | Promise<ProduceResponse | null> {
     if (this.#deps.inspector.hasThreads) this.#inspected = this.#appends.inspectAhead();
     if (hasTransactionalBatch(this.#request.topicData)) return this.#runLocked(() => this.#beginVerified());
@@ -92,7 +99,10 @@ class ProduceCall {
     return this.#appends.hasDelayed ? this.#runLocked() : this.#acknowledge();
   }
 
-  /** Runs the request while holding the connection's lock. `begin` starts the appends, and is omitted if they have already started. If `begin` returns an error code, the whole request fails. */
+  /**
+   * Runs the request while holding the connection's lock. `begin` starts the appends, and is omitted if they have
+   * already started. If `begin` returns an error code, the whole request fails.
+   */
   async #runLocked(begin?: () => Promise<ErrorCode>): Promise<ProduceResponse | null> {
     const release = await this.#locks.acquire(this.#context.connection);
     try {
@@ -100,7 +110,8 @@ class ProduceCall {
       const errorCode = begin === undefined ? ErrorCode.NONE : await begin();
       if (errorCode !== ErrorCode.NONE) return failedResponse(this.#request, errorCode);
       await this.#appends.finish();
-      // Do not await the acknowledgement here. The connection's lock must be released once the batches are staged, without waiting for their replication.
+      // Do not await the acknowledgement here. The connection's lock must be released once the batches are staged,
+      // without waiting for their replication.
       return this.#acknowledge();
     } finally {
       release();
@@ -109,7 +120,8 @@ class ProduceCall {
 
   /**
    * Waits for all decisions of a remote authorizer before the first append.
-   * Normally a pending decision makes the handler run again. A second run is not safe here: it could append a batch twice, or append it after the batches of a later request.
+   * Normally a pending decision makes the handler run again. A second run is not safe here: it could append a batch
+   * twice, or append it after the batches of a later request.
    */
   #whenTopicsDecided(): Promise<void> | undefined {
     if (!this.#context.isRemotelyAuthorized) return undefined;
@@ -127,7 +139,10 @@ class ProduceCall {
     return ErrorCode.NONE;
   }
 
-  /** Verifies the transaction with its coordinator, and then starts the appends. The logs accept transactional batches only with the result of the verification. */
+  /**
+   * Verifies the transaction with its coordinator, and then starts the appends. The logs accept transactional batches
+   * only with the result of the verification.
+   */
   async #beginVerified(): Promise<ErrorCode> {
     const context = this.#context;
     const { transactionalId } = this.#request;
@@ -144,7 +159,10 @@ class ProduceCall {
     return ErrorCode.NONE;
   }
 
-  /** Returns the transactional batches to verify with the coordinator. Batches that already fail an earlier check are left out. */
+  /**
+   * Returns the transactional batches to verify with the coordinator. Batches that already fail an earlier check are
+   * left out.
+   */
   #transactionalBatches(): TransactionalBatch[] {
     const { apiVersion } = this.#context;
     const usesIds = apiVersion >= TOPIC_IDS_VERSION;

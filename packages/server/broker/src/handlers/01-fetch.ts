@@ -1,11 +1,14 @@
 /**
- * Fetch (1), versions 4-18: returns record batches from given offsets on, and waits up to maxWaitMs until minBytes are available.
+ * Fetch (1), versions 4-18: returns record batches from given offsets on, and waits up to maxWaitMs until minBytes are
+ * available.
  *
- * v4 isolation level; v5 log start offset; v7 KIP-227 sessions; v9 KIP-320 leader epochs; v10 zstd; v11 KIP-392 rack; v12 flexible, KIP-595
- * diverging epochs; v13 KIP-516 topic IDs; v15 KIP-903 replica state; v16 KIP-951 leader hints; v17 directory ID; v18 KIP-1166 high watermark.
+ * v4 isolation level; v5 log start offset; v7 KIP-227 sessions; v9 KIP-320 leader epochs; v10 zstd; v11 KIP-392 rack;
+ * v12 flexible, KIP-595 diverging epochs; v13 KIP-516 topic IDs; v15 KIP-903 replica state; v16 KIP-951 leader hints;
+ * v17 directory ID; v18 KIP-1166 high watermark.
  *
- * A fetch waits up to remote.fetch.max.wait.ms for records in remote storage (KIP-405), unless its other partitions already have enough data.
- * A delayed fetch always re-reads before it responds. A consumer above consumer_byte_rate gets no records and is throttled (KIP-13, KIP-219).
+ * A fetch waits up to remote.fetch.max.wait.ms for records in remote storage (KIP-405), unless its other partitions
+ * already have enough data. A delayed fetch always re-reads before it responds. A consumer above consumer_byte_rate
+ * gets no records and is throttled (KIP-13, KIP-219).
  */
 import { type Clock, finishInTurns, finishNow, type Steps } from '@skarab/base';
 import type { UpperBound } from '@skarab/log';
@@ -75,14 +78,26 @@ const READ_COMMITTED = 1;
 const RACK_VERSION = 11;
 /** Partitions that are read before the request yields to the event loop. */
 const PARTITIONS_PER_SLICE = 500;
-/** The maximum number of partitions with records in one response. Appending more would block the follower's event loop for too long. */
+/**
+ * The maximum number of partitions with records in one response. Appending more would block the follower's event loop
+ * for too long.
+ */
 const MAX_PARTITIONS_WITH_RECORDS = 500;
-/** Small reads at the start of a response are copied into memory, up to about this total size. The remaining records are sent directly from the segment files, so a slow client costs no memory. */
+/**
+ * Small reads at the start of a response are copied into memory, up to about this total size. The remaining records are
+ * sent directly from the segment files, so a slow client costs no memory.
+ */
 const MAX_COPIED_BYTES = 128 * 1024;
-/** One fetch reads at most about this much from remote storage, so that several fetches fit into the memory budget for remote reads. */
+/**
+ * One fetch reads at most about this much from remote storage, so that several fetches fit into the memory budget for
+ * remote reads.
+ */
 const MAX_REMOTE_BYTES = 16 << 20;
 
-/** Code path: fetch, step 4 — resolves the session and reads each partition under a shared byte budget; responds or parks the request. */
+/**
+ * Code path: fetch, step 4 — resolves the session and reads each partition under a shared byte budget; responds or
+ * parks the request.
+ */
 export function fetchHandler(deps: FetchDependencies): HandlerOf<typeof fetchApi> {
   return {
     api: fetchApi,
@@ -123,7 +138,10 @@ class FetchCall implements FetchWatcher {
   #watched: Partition[] = [];
   #parked: ParkedOperation | undefined;
   #remoteWait: RemoteWait | undefined;
-  /** True if the request must complete as soon as it is parked. This happens when a partition changed during the first read, which made the results outdated. */
+  /**
+   * True if the request must complete as soon as it is parked. This happens when a partition changed during the first
+   * read, which made the results outdated.
+   */
   #mustComplete = false;
   #response: PromiseWithResolvers<FetchResponse> | undefined;
 
@@ -147,7 +165,8 @@ class FetchCall implements FetchWatcher {
   }
 
   run(): FetchResponse | Promise<FetchResponse> {
-    // Wait for the authorization decisions here. The fetch session has already been updated, so the handler must not be run again for a pending decision.
+    // Wait for the authorization decisions here. The fetch session has already been updated, so the handler must not be
+    // run again for a pending decision.
     const decided = this.#context.isRemotelyAuthorized ? this.#whenDecided() : undefined;
     return decided === undefined ? this.#run() : decided.then(() => this.#run());
   }
@@ -165,7 +184,10 @@ class FetchCall implements FetchWatcher {
     return this.#park(results);
   }
 
-  /** Like `#run`, but yields to the event loop while it reads. It watches the partitions before it reads them, because they can change during the read. */
+  /**
+   * Like `#run`, but yields to the event loop while it reads. It watches the partitions before it reads them, because
+   * they can change during the read.
+   */
   async #runInSlices(): Promise<FetchResponse> {
     this.#watch();
     try {
@@ -211,7 +233,10 @@ class FetchCall implements FetchWatcher {
     this.#remoteWait?.cancel();
   }
 
-  /** Stops watching the partitions that are read from remote storage. Otherwise each append would complete the fetch with an empty response. */
+  /**
+   * Stops watching the partitions that are read from remote storage. Otherwise each append would complete the fetch
+   * with an empty response.
+   */
   #unwatchRemote(results: readonly PartitionReadResult[]): void {
     let index = 0;
     for (const { topic, partition } of this.#fetch.partitions)
@@ -318,7 +343,8 @@ class FetchCall implements FetchWatcher {
   }
 
   /**
-   * Returns whether replication throttling (KIP-73) withholds this partition's records from the follower. That is the case if all of these hold:
+   * Returns whether replication throttling (KIP-73) withholds this partition's records from the follower. That is the
+   * case if all of these hold:
    * - The replica is throttled.
    * - The follower is out of sync.
    * - The replication quota is exceeded.
@@ -379,7 +405,10 @@ class FetchCall implements FetchWatcher {
     return new FetchResponseBuilder({ apiVersion, listenerName, upperBound: this.#upperBound, metadata, sessionId });
   }
 
-  /** Returns the throttle time if the response would exceed the consumer's quota. In an existing session, only partitions with records count. */
+  /**
+   * Returns the throttle time if the response would exceed the consumer's quota. In an existing session, only
+   * partitions with records count.
+   */
   #throttleMs(results: readonly PartitionReadResult[]): number {
     const { sessionId, partitions } = this.#fetch;
     const builder = this.#newBuilder(0);
@@ -388,7 +417,10 @@ class FetchCall implements FetchWatcher {
     return this.#deps.quotas.onFetching(this.#context, builder.encodedSize);
   }
 
-  /** Counts bytes that are sent to clients as the partition's traffic. Counts bytes that are sent to throttled followers against the replication quota. */
+  /**
+   * Counts bytes that are sent to clients as the partition's traffic. Counts bytes that are sent to throttled followers
+   * against the replication quota.
+   */
   #count({ topic, partition }: FetchPartition, result: PartitionReadResult): void {
     const size = sizeOf(result);
     if (size === 0 || topic === null) return;

@@ -1,10 +1,12 @@
 /**
  * ListOffsets (2), versions 1-11: finds offsets by timestamp.
  *
- * Special timestamps: -1 latest, -2 earliest, -3 maximum timestamp (v7, KIP-734), -4 earliest local (v8, KIP-405), -5 latest tiered (v9, KIP-1005),
- * -6 earliest pending upload (v11, KIP-1023). v2 isolation level; v4 leader epochs; v5 OFFSET_NOT_AVAILABLE; v6 flexible; v10 timeout.
+ * Special timestamps: -1 latest, -2 earliest, -3 maximum timestamp (v7, KIP-734), -4 earliest local (v8, KIP-405), -5
+ * latest tiered (v9, KIP-1005), -6 earliest pending upload (v11, KIP-1023). v2 isolation level; v4 leader epochs; v5
+ * OFFSET_NOT_AVAILABLE; v6 flexible; v10 timeout.
  *
- * Searches in remote storage (KIP-1075) run in parallel, until the timeout of the request or else remote.list.offsets.request.timeout.ms.
+ * Searches in remote storage (KIP-1075) run in parallel, until the timeout of the request or else
+ * remote.list.offsets.request.timeout.ms.
  */
 import type { Clock } from '@skarab/base';
 import type { BatchInspector } from '@skarab/log';

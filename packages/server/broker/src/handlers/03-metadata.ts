@@ -1,9 +1,11 @@
 /**
- * Metadata (3), versions 0-13: returns the brokers of the listener, and topics with their partitions. Creates missing topics if that is allowed.
+ * Metadata (3), versions 0-13: returns the brokers of the listener, and topics with their partitions. Creates missing
+ * topics if that is allowed.
  *
- * v0 omits replicas that are down, and an empty list requests all topics; v1 controller and rack; v2 cluster ID; v4 allowAutoTopicCreation;
- * v5 offline replicas; v6 LISTENER_NOT_FOUND; v7 leader epochs; v8 KIP-430 authorized operations; v9 flexible; v10 KIP-516 topic IDs in responses;
- * v11 no authorized operations of the cluster; v12 KIP-516 topic IDs in requests; v13 top-level error code.
+ * v0 omits replicas that are down, and an empty list requests all topics; v1 controller and rack; v2 cluster ID; v4
+ * allowAutoTopicCreation; v5 offline replicas; v6 LISTENER_NOT_FOUND; v7 leader epochs; v8 KIP-430 authorized
+ * operations; v9 flexible; v10 KIP-516 topic IDs in responses; v11 no authorized operations of the cluster; v12 KIP-516
+ * topic IDs in requests; v13 top-level error code.
  */
 import { reasonInvalidTopicName, ZERO_UUID } from '@skarab/base';
 import type { TopicImage } from '@skarab/metadata';
@@ -118,7 +120,10 @@ function describeTopics(
   return knownLast(topics.reverse()).reverse();
 }
 
-/** Moves the topics without an error to the end of the list, and otherwise keeps the order. JVM Kafka uses this order when topics are requested by ID. */
+/**
+ * Moves the topics without an error to the end of the list, and otherwise keeps the order. JVM Kafka uses this order
+ * when topics are requested by ID.
+ */
 function knownLast(topics: MetadataResponseTopic[]): MetadataResponseTopic[] {
   const isKnown = ({ errorCode }: MetadataResponseTopic): boolean => errorCode === ErrorCode.NONE;
   return [...topics.filter((topic) => !isKnown(topic)), ...topics.filter(isKnown)];
@@ -132,7 +137,10 @@ function describeById(metadata: MetadataCache, context: RequestContext, topicId:
   return newMetadataResponseTopic({ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, name: null, topicId });
 }
 
-/** Describes the topic with this name. If the topic must be created, its name is added to `missing`. `missing` is null if the request must not create topics. */
+/**
+ * Describes the topic with this name. If the topic must be created, its name is added to `missing`. `missing` is null
+ * if the request must not create topics.
+ */
 function describeByName(
   metadata: MetadataCache,
   context: RequestContext,

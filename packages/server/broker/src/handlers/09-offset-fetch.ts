@@ -1,8 +1,8 @@
 /**
  * OffsetFetch (9), versions 1-10: returns the committed offsets of groups.
  *
- * v2 all topics of a group; v5 leader epochs; v6 flexible; v7 KIP-447 requireStable; v8 KIP-709 several groups; v9 KIP-848 member epochs;
- * v10 topic IDs.
+ * v2 all topics of a group; v5 leader epochs; v6 flexible; v7 KIP-447 requireStable; v8 KIP-709 several groups; v9
+ * KIP-848 member epochs; v10 topic IDs.
  */
 import { offsetFetchGroups, offsetFetchResponse, planOffsetFetch, type TopicsView } from '@skarab/coordinator';
 import {

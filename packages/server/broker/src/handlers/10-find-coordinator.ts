@@ -1,8 +1,9 @@
 /**
- * FindCoordinator (10), versions 0-6: finds the broker that coordinates a group, a transactional ID or a share partition. Creates the internal topic
- * if it is missing.
+ * FindCoordinator (10), versions 0-6: finds the broker that coordinates a group, a transactional ID or a share
+ * partition. Creates the internal topic if it is missing.
  *
- * v1 key types; v3 flexible; v4 KIP-699 several keys; v5 KIP-890 TRANSACTION_ABORTABLE; v6 KIP-932 share partition keys.
+ * v1 key types; v3 flexible; v4 KIP-699 several keys; v5 KIP-890 TRANSACTION_ABORTABLE; v6 KIP-932 share partition
+ * keys.
  */
 import { parseSharePartitionKey, type SharePartitionKey } from '@skarab/coordinator';
 import {

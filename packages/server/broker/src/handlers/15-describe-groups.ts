@@ -1,7 +1,8 @@
 /**
  * DescribeGroups (15), versions 0-6: returns the state and the members of classic groups.
  *
- * v3 KIP-430 authorized operations; v4 KIP-345 static members; v5 flexible; v6 KIP-1043 GROUP_ID_NOT_FOUND with a message.
+ * v3 KIP-430 authorized operations; v4 KIP-345 static members; v5 flexible; v6 KIP-1043 GROUP_ID_NOT_FOUND with a
+ * message.
  */
 import {
   describeGroupsApi,

@@ -1,8 +1,9 @@
 /**
  * ApiVersions (18), versions 0-4: returns the APIs and features that this listener serves.
  *
- * v3 flexible (KIP-482), KIP-511 client name and version, KIP-584 features; v4 features whose versions begin at 0 (KIP-896, KAFKA-17011), which older
- * versions omit. An unknown version gets the supported ones in a response of version 0.
+ * v3 flexible (KIP-482), KIP-511 client name and version, KIP-584 features; v4 features whose versions begin at 0
+ * (KIP-896, KAFKA-17011), which older versions omit. An unknown version gets the supported ones in a response of
+ * version 0.
  *
  * Clients need not be authenticated.
  */

@@ -1,8 +1,9 @@
 /**
- * CreateTopics (19), versions 2-7: creates topics with their partitions, replicas and configurations. The controller handles it.
+ * CreateTopics (19), versions 2-7: creates topics with their partitions, replicas and configurations. The controller
+ * handles it.
  *
- * v4 KIP-464 default numbers of partitions and replicas (-1); v5 flexible, KIP-525 configurations in responses; v6 KIP-599
- * THROTTLING_QUOTA_EXCEEDED; v7 KIP-516 topic IDs in responses.
+ * v4 KIP-464 default numbers of partitions and replicas (-1); v5 flexible, KIP-525 configurations in responses; v6
+ * KIP-599 THROTTLING_QUOTA_EXCEEDED; v7 KIP-516 topic IDs in responses.
  *
  * The response contains the configurations of topics for which the client has DESCRIBE_CONFIGS.
  */

@@ -1,7 +1,9 @@
 /**
- * DeleteRecords (21), versions 0-2: deletes the records before an offset, or before the high watermark if the offset is -1 (KIP-107).
+ * DeleteRecords (21), versions 0-2: deletes the records before an offset, or before the high watermark if the offset is
+ * -1 (KIP-107).
  *
- * v2 flexible. Responds once no live replica has the records, or with REQUEST_TIMED_OUT after timeoutMs. Deleted records never reappear after a crash. In JVM Kafka they can, if the crash happens within a minute.
+ * v2 flexible. Responds once no live replica has the records, or with REQUEST_TIMED_OUT after timeoutMs. Deleted
+ * records never reappear after a crash. In JVM Kafka they can, if the crash happens within a minute.
  */
 import type { LogManager } from '@skarab/log';
 import { reasonToKeepRecords } from '@skarab/metadata';
@@ -78,7 +80,10 @@ export function deleteRecordsHandler({
   };
 }
 
-/** Removes duplicate partitions, so that each partition has one result. As in JVM Kafka, the last offset that the request gives for a partition applies. */
+/**
+ * Removes duplicate partitions, so that each partition has one result. As in JVM Kafka, the last offset that the
+ * request gives for a partition applies.
+ */
 function withEachOnce(topics: readonly DeleteRecordsTopic[]): DeleteRecordsTopic[] {
   const merged = new Map<string, Map<number, DeleteRecordsPartition>>();
   for (const { name, partitions } of topics) {

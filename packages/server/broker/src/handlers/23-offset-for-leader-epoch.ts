@@ -1,5 +1,6 @@
 /**
- * OffsetForLeaderEpoch (23), versions 2-4: returns where leader epochs end, so that followers and consumers detect truncation (KIP-101, KIP-320).
+ * OffsetForLeaderEpoch (23), versions 2-4: returns where leader epochs end, so that followers and consumers detect
+ * truncation (KIP-101, KIP-320).
  *
  * v3 replica ID; v4 flexible.
  */

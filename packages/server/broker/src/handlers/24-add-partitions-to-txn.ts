@@ -1,8 +1,9 @@
 /**
- * AddPartitionsToTxn (24), versions 0-5: adds partitions to transactions. If one of them is rejected, no other is added (OPERATION_NOT_ATTEMPTED).
+ * AddPartitionsToTxn (24), versions 0-5: adds partitions to transactions. If one of them is rejected, no other is added
+ * (OPERATION_NOT_ATTEMPTED).
  *
- * v2 PRODUCER_FENCED; v3 flexible; v4 KIP-890 several transactions, and verification without adding; v5 TRANSACTION_ABORTABLE. Producers use
- * versions 0-3, brokers later ones.
+ * v2 PRODUCER_FENCED; v3 flexible; v4 KIP-890 several transactions, and verification without adding; v5
+ * TRANSACTION_ABORTABLE. Producers use versions 0-3, brokers later ones.
  */
 import {
   type AddPartitionsToTxnRequest,

@@ -1,7 +1,8 @@
 /**
  * AddOffsetsToTxn (25), versions 0-4: adds the committed offsets of a group to a transaction.
  *
- * v2 PRODUCER_FENCED; v3 flexible; v4 TRANSACTION_ABORTABLE. Producers of transaction version 2 do not send this request, because TxnOffsetCommit adds their offsets implicitly.
+ * v2 PRODUCER_FENCED; v3 flexible; v4 TRANSACTION_ABORTABLE. Producers of transaction version 2 do not send this
+ * request, because TxnOffsetCommit adds their offsets implicitly.
  */
 import {
   type AddOffsetsToTxnResponse,

@@ -1,7 +1,9 @@
 /**
- * EndTxn (26), versions 0-5: commits or aborts a transaction. Responds once the decision is durable, before the markers are written.
+ * EndTxn (26), versions 0-5: commits or aborts a transaction. Responds once the decision is durable, before the markers
+ * are written.
  *
- * v2 PRODUCER_FENCED; v3 flexible; v4 TRANSACTION_ABORTABLE; v5 KIP-890 returns the producer ID and epoch of the next transaction.
+ * v2 PRODUCER_FENCED; v3 flexible; v4 TRANSACTION_ABORTABLE; v5 KIP-890 returns the producer ID and epoch of the next
+ * transaction.
  */
 import { ErrorCode, endTxnApi, newEndTxnResponse } from '@skarab/protocol';
 import type { TransactionCoordinatorHost } from '../coordinator/transaction-coordinator-host.ts';

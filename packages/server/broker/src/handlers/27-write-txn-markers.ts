@@ -1,5 +1,6 @@
 /**
- * WriteTxnMarkers (27), versions 1-2: writes transaction markers to partitions that this broker leads. Transaction coordinators send it. `kafka-transactions.sh abort` also sends it, to end hanging transactions (KIP-664).
+ * WriteTxnMarkers (27), versions 1-2: writes transaction markers to partitions that this broker leads. Transaction
+ * coordinators send it. `kafka-transactions.sh abort` also sends it, to end hanging transactions (KIP-664).
  *
  * v1 flexible; v2 KIP-1228 transaction version, by which a partition decides which epochs it accepts.
  */
@@ -50,7 +51,8 @@ function withEachOnce(marker: WritableTxnMarker): WritableTxnMarker {
 
 async function write(markers: TransactionMarkers, marker: WritableTxnMarker): Promise<WritableTxnMarkerResult> {
   const { producerId, producerEpoch, coordinatorEpoch, transactionResult, transactionVersion } = marker;
-  // A producer ID outside this range cannot have been assigned. JVM Kafka returns the same error when it cannot write a marker for a producer ID.
+  // A producer ID outside this range cannot have been assigned. JVM Kafka returns the same error when it cannot write a
+  // marker for a producer ID.
   if (producerId < 0n || producerId > MAX_PRODUCER_ID) return resultOf(marker, () => ErrorCode.UNKNOWN_SERVER_ERROR);
   const end = {
     producerId: Number(producerId),

@@ -1,8 +1,8 @@
 /**
  * DescribeConfigs (32), versions 1-4: returns configurations with their sources and synonyms.
  *
- * v3 types and documentation; v4 flexible. Resources: topics, this broker, the defaults of all brokers, client metrics subscriptions, groups, and the
- * loggers of this broker (KIP-412). A request can name at most 20,000 resources.
+ * v3 types and documentation; v4 flexible. Resources: topics, this broker, the defaults of all brokers, client metrics
+ * subscriptions, groups, and the loggers of this broker (KIP-412). A request can name at most 20,000 resources.
  */
 import {
   type Clock,
@@ -87,7 +87,8 @@ export function describeConfigsHandler(deps: DescribeConfigsDependencies): Handl
       return newDescribeConfigsResponse({ results });
     },
     failure: ({ resources }, errorCode) => {
-      // Oversized requests get no error messages, because encoding hundreds of thousands of them would block the event loop.
+      // Oversized requests get no error messages, because encoding hundreds of thousands of them would block the event
+      // loop.
       const errorMessage = resources.length > MAX_RESOURCES ? null : defaultErrorMessage(errorCode);
       return newDescribeConfigsResponse({
         results: resources.map(({ resourceType, resourceName }) =>

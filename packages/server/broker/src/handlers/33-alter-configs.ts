@@ -1,5 +1,6 @@
 /**
- * AlterConfigs (33), versions 0-2: replaces the configurations of resources. This broker validates changes of its own configuration, and the controller handles the rest.
+ * AlterConfigs (33), versions 0-2: replaces the configurations of resources. This broker validates changes of its own
+ * configuration, and the controller handles the rest.
  *
  * v2 flexible.
  */

@@ -1,6 +1,6 @@
 /**
- * AlterReplicaLogDirs (34), versions 1-2: moves replicas between the log directories of this broker (KIP-113). The move continues after the response,
- * and DescribeLogDirs reports its progress.
+ * AlterReplicaLogDirs (34), versions 1-2: moves replicas between the log directories of this broker (KIP-113). The move
+ * continues after the response, and DescribeLogDirs reports its progress.
  *
  * v2 flexible.
  */
@@ -73,7 +73,8 @@ function move(
 
   const partition = replicas.get(topic, index);
   if (partition === undefined) {
-    // Remember the directory for a replica that this broker is about to get, so that it is created there and need not be moved.
+    // Remember the directory for a replica that this broker is about to get, so that it is created there and need not
+    // be moved.
     logs.directories.prefer({ topic, partition: index }, path);
     const isKnown = metadata.topic(topic)?.partitions[index] !== undefined;
     return isKnown ? ErrorCode.REPLICA_NOT_AVAILABLE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;

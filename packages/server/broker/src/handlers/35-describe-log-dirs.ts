@@ -1,7 +1,8 @@
 /**
  * DescribeLogDirs (35), versions 1-5: returns the replicas in each log directory, with their size and lag (KIP-113).
  *
- * v2 flexible; v3 top-level error; v4 KIP-827 total and usable bytes; v5 KIP-1066 cordoned directories. A rebalancer can also request the broker's load counters, in a tagged field that only Skarab knows.
+ * v2 flexible; v3 top-level error; v4 KIP-827 total and usable bytes; v5 KIP-1066 cordoned directories. A rebalancer
+ * can also request the broker's load counters, in a tagged field that only Skarab knows.
  */
 import { getOrInsert } from '@skarab/base';
 import type { LogManager, PartitionLog } from '@skarab/log';
@@ -85,7 +86,10 @@ function describe(
   return result;
 }
 
-/** Returns a partition's traffic counters as a tagged field. The topic metrics maintain them anyway, so they add no overhead. */
+/**
+ * Returns a partition's traffic counters as a tagged field. The topic metrics maintain them anyway, so they add no
+ * overhead.
+ */
 function loadOf(log: PartitionLog, replicas: ReplicaSet): Partial<DescribeLogDirsPartition> {
   const traffic = replicas.get(log.topicPartition.topic, log.topicPartition.partition)?.traffic;
   if (traffic === undefined || log.isFuture || traffic.bytesIn + traffic.bytesOut === 0) return {};
@@ -93,7 +97,10 @@ function loadOf(log: PartitionLog, replicas: ReplicaSet): Partial<DescribeLogDir
   return { unknownTaggedFields: writeCounters(PARTITION_COUNTERS, { bytesIn, bytesOut, appends, records }) };
 }
 
-/** Returns the lag of a log in offsets, or -1 if it is unknown. A future log is compared with the current log, and a current log is compared with its high watermark. */
+/**
+ * Returns the lag of a log in offsets, or -1 if it is unknown. A future log is compared with the current log, and a
+ * current log is compared with its high watermark.
+ */
 function lagOf(log: PartitionLog, replicas: ReplicaSet): number {
   const { topic, partition } = log.topicPartition;
   const current = replicas.get(topic, partition)?.log;

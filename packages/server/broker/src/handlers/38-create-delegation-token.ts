@@ -1,7 +1,9 @@
 /**
- * CreateDelegationToken (38), versions 1-3: creates a token with which clients can act as its owner (KIP-48, KIP-373). The controller handles it.
+ * CreateDelegationToken (38), versions 1-3: creates a token with which clients can act as its owner (KIP-48, KIP-373).
+ * The controller handles it.
  *
- * v2 flexible; v3 KIP-373 tokens for other owners. As in JVM Kafka, clients that are unauthenticated or have authenticated with a token are rejected.
+ * v2 flexible; v3 KIP-373 tokens for other owners. As in JVM Kafka, clients that are unauthenticated or have
+ * authenticated with a token are rejected.
  */
 import { type ControllerApi, tokenOwner, tokenParties } from '@skarab/metadata';
 import {

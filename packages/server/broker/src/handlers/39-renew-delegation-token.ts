@@ -1,5 +1,6 @@
 /**
- * RenewDelegationToken (39), versions 1-2: extends a token's expiry time, at most to its maximum lifetime (KIP-48). The controller handles it.
+ * RenewDelegationToken (39), versions 1-2: extends a token's expiry time, at most to its maximum lifetime (KIP-48). The
+ * controller handles it.
  *
  * v2 flexible. As in Kafka, clients that are unauthenticated or have authenticated with a token are rejected.
  *

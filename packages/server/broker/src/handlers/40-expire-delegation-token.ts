@@ -1,5 +1,6 @@
 /**
- * ExpireDelegationToken (40), versions 1-2: changes when a token expires, or deletes the token if the requested period is negative (KIP-48). The controller handles it.
+ * ExpireDelegationToken (40), versions 1-2: changes when a token expires, or deletes the token if the requested period
+ * is negative (KIP-48). The controller handles it.
  *
  * v2 flexible. As in JVM Kafka, clients that are unauthenticated or have authenticated with a token are rejected.
  *

@@ -1,7 +1,8 @@
 /**
  * DescribeDelegationToken (41), versions 1-3: returns tokens with their HMACs, by owner (KIP-48).
  *
- * v2 flexible; v3 KIP-373 requesters of tokens. As in JVM Kafka, clients that are unauthenticated or have authenticated with a token are rejected.
+ * v2 flexible; v3 KIP-373 requesters of tokens. As in JVM Kafka, clients that are unauthenticated or have authenticated
+ * with a token are rejected.
  *
  * Clients need no ACL for tokens that they own, have requested or can renew.
  */

@@ -1,5 +1,6 @@
 /**
- * DeleteGroups (42), versions 0-2: deletes empty groups with their committed offsets, and the persisted state of share groups.
+ * DeleteGroups (42), versions 0-2: deletes empty groups with their committed offsets, and the persisted state of share
+ * groups.
  *
  * v2 flexible.
  */

@@ -1,5 +1,7 @@
 /**
- * IncrementalAlterConfigs (44), versions 0-1: sets, deletes, appends to or subtracts from single configurations (KIP-339). This broker validates changes of its own configuration and changes the levels of its loggers (KIP-412). The controller handles the rest.
+ * IncrementalAlterConfigs (44), versions 0-1: sets, deletes, appends to or subtracts from single configurations
+ * (KIP-339). This broker validates changes of its own configuration and changes the levels of its loggers (KIP-412).
+ * The controller handles the rest.
  *
  * v1 flexible.
  */

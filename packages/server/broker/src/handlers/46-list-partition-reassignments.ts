@@ -1,5 +1,6 @@
 /**
- * ListPartitionReassignments (46), version 0: lists the partition reassignments in progress (KIP-455). The controller handles it.
+ * ListPartitionReassignments (46), version 0: lists the partition reassignments in progress (KIP-455). The controller
+ * handles it.
  */
 import type { ControllerApi } from '@skarab/metadata';
 import { newListPartitionReassignmentsResponse } from '@skarab/protocol';

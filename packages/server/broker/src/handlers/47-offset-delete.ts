@@ -1,5 +1,6 @@
 /**
- * OffsetDelete (47), version 0: deletes committed offsets of a group for topics to which it is not subscribed (KIP-496).
+ * OffsetDelete (47), version 0: deletes committed offsets of a group for topics to which it is not subscribed
+ * (KIP-496).
  */
 import { planOffsetDelete, type TopicsView } from '@skarab/coordinator';
 import { ErrorCode, offsetDeleteApi } from '@skarab/protocol';

@@ -1,5 +1,6 @@
 /**
- * DescribeClientQuotas (48), versions 0-1: returns the quotas of users, client IDs and IP addresses that match a filter (KIP-546, KIP-612).
+ * DescribeClientQuotas (48), versions 0-1: returns the quotas of users, client IDs and IP addresses that match a filter
+ * (KIP-546, KIP-612).
  *
  * v1 flexible.
  */

@@ -1,8 +1,9 @@
 /**
- * AlterClientQuotas (49), versions 0-1: sets and removes quotas of users, client IDs and IP addresses (KIP-546, KIP-612). The controller handles it.
+ * AlterClientQuotas (49), versions 0-1: sets and removes quotas of users, client IDs and IP addresses (KIP-546,
+ * KIP-612). The controller handles it.
  *
- * v1 flexible. All quotas are enforced: producer_byte_rate and consumer_byte_rate (KIP-13), request_percentage (KIP-124), controller_mutation_rate
- * (KIP-599), connection_creation_rate (KIP-612).
+ * v1 flexible. All quotas are enforced: producer_byte_rate and consumer_byte_rate (KIP-13), request_percentage
+ * (KIP-124), controller_mutation_rate (KIP-599), connection_creation_rate (KIP-612).
  */
 import type { ControllerApi } from '@skarab/metadata';
 import { defaultErrorMessage, newAlterClientQuotasResponse } from '@skarab/protocol';

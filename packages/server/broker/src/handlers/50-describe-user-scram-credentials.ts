@@ -1,5 +1,6 @@
 /**
- * DescribeUserScramCredentials (50), version 0: returns the SCRAM mechanisms and iterations of users, never their keys (KIP-554).
+ * DescribeUserScramCredentials (50), version 0: returns the SCRAM mechanisms and iterations of users, never their keys
+ * (KIP-554).
  */
 import { describeScramCredentials } from '@skarab/metadata';
 import {

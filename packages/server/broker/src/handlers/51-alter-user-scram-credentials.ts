@@ -1,5 +1,6 @@
 /**
- * AlterUserScramCredentials (51), version 0: sets and removes SCRAM credentials of users (KIP-554, KIP-900). The controller handles it.
+ * AlterUserScramCredentials (51), version 0: sets and removes SCRAM credentials of users (KIP-554, KIP-900). The
+ * controller handles it.
  *
  * Clients send salted hashes, never passwords.
  */

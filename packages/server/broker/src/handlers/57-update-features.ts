@@ -1,5 +1,6 @@
 /**
- * UpdateFeatures (57), versions 0-2: changes finalized feature levels (KIP-584, KIP-778, KIP-1022). The controller handles it.
+ * UpdateFeatures (57), versions 0-2: changes finalized feature levels (KIP-584, KIP-778, KIP-1022). The controller
+ * handles it.
  *
  * v1 upgrade types and validateOnly.
  */

@@ -1,7 +1,9 @@
 /**
- * Envelope (58), version 0: a broker forwards a client's request to the controller, with the client's principal (KIP-590).
+ * Envelope (58), version 0: a broker forwards a client's request to the controller, with the client's principal
+ * (KIP-590).
  *
- * The response contains the response to the inner request. Source: kafka.server.EnvelopeUtils, kafka.network.RequestChannel.
+ * The response contains the response to the inner request. Source: kafka.server.EnvelopeUtils,
+ * kafka.network.RequestChannel.
  *
  * The client also needs the ACLs of the API that it calls.
  */
@@ -62,7 +64,8 @@ function respond(deps: EnvelopeDependencies, api: ServedApi, context: RequestCon
   const handled = { handler: api.handler, context, request, logger: deps.logger, encode };
   return new Promise<EnvelopeResponse>((resolve, reject) => {
     runHandler(handled, (chunks, error) => {
-      // NOT_CONTROLLER is reported on the envelope, so that the broker finds the active controller and retries without its client noticing.
+      // NOT_CONTROLLER is reported on the envelope, so that the broker finds the active controller and retries without
+      // its client noticing.
       const isElsewhere = error instanceof ApiError && error.errorCode === ErrorCode.NOT_CONTROLLER;
       if (isElsewhere || chunks === undefined || chunks === null) {
         reject(error ?? new ApiError(ErrorCode.UNKNOWN_SERVER_ERROR));

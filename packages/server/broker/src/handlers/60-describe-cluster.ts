@@ -1,7 +1,8 @@
 /**
  * DescribeCluster (60), versions 0-2: returns the brokers or the controllers of the cluster, with their addresses.
  *
- * v1 KIP-919 endpoint types: broker listeners describe brokers only, controller listeners controllers only; v2 KIP-1073 fenced brokers on request.
+ * v1 KIP-919 endpoint types: broker listeners describe brokers only, controller listeners controllers only; v2 KIP-1073
+ * fenced brokers on request.
  */
 import {
   ApiError,

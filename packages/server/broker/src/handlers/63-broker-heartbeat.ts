@@ -1,5 +1,6 @@
 /**
- * BrokerHeartbeat (63), versions 0-2: keeps a broker alive, and lets it request to be fenced, unfenced or shut down (KIP-631).
+ * BrokerHeartbeat (63), versions 0-2: keeps a broker alive, and lets it request to be fenced, unfenced or shut down
+ * (KIP-631).
  *
  * v1 KIP-858 failed log directories; v2 KIP-1066 cordoned log directories.
  */
@@ -18,7 +19,8 @@ export function brokerHeartbeatHandler(
     api: brokerHeartbeatApi,
     handle: async (context, request) => {
       const response = await call(context, request);
-      // Track the connection only after an accepted heartbeat. Otherwise any peer could make a broker look failed by disconnecting.
+      // Track the connection only after an accepted heartbeat. Otherwise any peer could make a broker look failed by
+      // disconnecting.
       if (response.errorCode === ErrorCode.NONE)
         connections.onHeartbeat(context.connection, request.brokerId, Number(request.brokerEpoch));
       return response;

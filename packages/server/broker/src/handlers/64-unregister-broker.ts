@@ -1,5 +1,6 @@
 /**
- * UnregisterBroker (64), version 0: removes the registration of a broker that will not return (KIP-500). The controller handles it.
+ * UnregisterBroker (64), version 0: removes the registration of a broker that will not return (KIP-500). The controller
+ * handles it.
  */
 import type { ControllerApi } from '@skarab/metadata';
 import { newUnregisterBrokerResponse } from '@skarab/protocol';

@@ -1,5 +1,6 @@
 /**
- * DescribeTransactions (65), version 0: returns the transactions of transactional IDs that this broker coordinates (KIP-664).
+ * DescribeTransactions (65), version 0: returns the transactions of transactional IDs that this broker coordinates
+ * (KIP-664).
  *
  * Topics without DESCRIBE are left out.
  */

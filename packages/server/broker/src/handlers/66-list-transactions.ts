@@ -1,5 +1,6 @@
 /**
- * ListTransactions (66), versions 0-2: lists the transactional IDs that this broker coordinates, by state and producer ID (KIP-664).
+ * ListTransactions (66), versions 0-2: lists the transactional IDs that this broker coordinates, by state and producer
+ * ID (KIP-664).
  *
  * v1 KIP-994 filter by duration; v2 KIP-1152 filter by a regular expression in the syntax of RE2.
  */

@@ -1,8 +1,9 @@
 /**
- * ConsumerGroupHeartbeat (68), versions 0-1: lets a member join, stay in or leave a consumer group, and returns its assignment (KIP-848).
+ * ConsumerGroupHeartbeat (68), versions 0-1: lets a member join, stay in or leave a consumer group, and returns its
+ * assignment (KIP-848).
  *
- * v1 subscription by regular expression, KIP-1082 member IDs from clients. Fails with UNSUPPORTED_VERSION if group.version is 0, or if
- * group.coordinator.rebalance.protocols excludes the protocol.
+ * v1 subscription by regular expression, KIP-1082 member IDs from clients. Fails with UNSUPPORTED_VERSION if
+ * group.version is 0, or if group.coordinator.rebalance.protocols excludes the protocol.
  */
 import { consumerGroupHeartbeatApi, ErrorCode } from '@skarab/protocol';
 import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';

@@ -1,7 +1,8 @@
 /**
  * ConsumerGroupDescribe (69), versions 0-1: returns the epochs, state and members of consumer groups (KIP-848).
  *
- * v1 KIP-1099 member types. Fails with UNSUPPORTED_VERSION if group.version is 0, or if group.coordinator.rebalance.protocols excludes the protocol.
+ * v1 KIP-1099 member types. Fails with UNSUPPORTED_VERSION if group.version is 0, or if
+ * group.coordinator.rebalance.protocols excludes the protocol.
  *
  * The client must also be allowed to DESCRIBE each topic that is assigned to members.
  */

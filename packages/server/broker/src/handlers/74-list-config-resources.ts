@@ -1,7 +1,8 @@
 /**
  * ListConfigResources (74), versions 0-1: lists the resources that have configurations (KIP-714, KIP-1142).
  *
- * v0 client metrics subscriptions only; v1 also topics, brokers, broker loggers and groups, and all of them if no type is requested.
+ * v0 client metrics subscriptions only; v1 also topics, brokers, broker loggers and groups, and all of them if no type
+ * is requested.
  */
 import { ConfigResourceType } from '@skarab/config';
 import { ErrorCode, listConfigResourcesApi, newListConfigResourcesResponse } from '@skarab/protocol';

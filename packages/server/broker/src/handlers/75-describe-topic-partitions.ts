@@ -1,5 +1,6 @@
 /**
- * DescribeTopicPartitions (75), version 0: returns topics with their partitions and eligible leader replicas, in pages (KIP-966).
+ * DescribeTopicPartitions (75), version 0: returns topics with their partitions and eligible leader replicas, in pages
+ * (KIP-966).
  *
  * Source: kafka.server.handlers.DescribeTopicPartitionsRequestHandler.
  */

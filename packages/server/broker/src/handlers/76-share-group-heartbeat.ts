@@ -1,5 +1,6 @@
 /**
- * ShareGroupHeartbeat (76), version 1: lets a member join, stay in or leave a share group, and returns its assignment (KIP-932).
+ * ShareGroupHeartbeat (76), version 1: lets a member join, stay in or leave a share group, and returns its assignment
+ * (KIP-932).
  *
  * Fails with UNSUPPORTED_VERSION if share.version is 0.
  */

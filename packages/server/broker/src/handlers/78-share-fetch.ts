@@ -1,9 +1,10 @@
 /**
- * ShareFetch (78), versions 1-2: acquires records for a member of a share group, and processes its acknowledgements (KIP-932).
+ * ShareFetch (78), versions 1-2: acquires records for a member of a share group, and processes its acknowledgements
+ * (KIP-932).
  *
- * v2 KIP-1206 acquire mode with a strict limit of records, KIP-1222 renewal of acquisition locks, which fetches no records. A member above
- * consumer_byte_rate still gets its records, because they are acquired, and is throttled afterwards (KIP-13, KIP-219). One response never exceeds what the
- * quota allows at once.
+ * v2 KIP-1206 acquire mode with a strict limit of records, KIP-1222 renewal of acquisition locks, which fetches no
+ * records. A member above consumer_byte_rate still gets its records, because they are acquired, and is throttled
+ * afterwards (KIP-13, KIP-219). One response never exceeds what the quota allows at once.
  */
 import {
   EMPTY_BYTES,
@@ -61,7 +62,8 @@ export function shareFetchHandler(consumers: ShareConsumers, quotas: ClientQuota
       });
       if (typeof fetch === 'number') return rejectSession(consumers, fetch, maxWaitMs);
 
-      // Await the authorization decisions here. A pending decision would otherwise run the handler again, which would update the share session twice.
+      // Await the authorization decisions here. A pending decision would otherwise run the handler again, which would
+      // update the share session twice.
       await context.whenDecided('READ', 'TOPIC', () =>
         [...partitions, ...fetch.session.partitions].flatMap(({ topic }) => topic ?? []),
       );
@@ -101,7 +103,10 @@ function failed(errorCode: ErrorCode): ShareFetchResponse {
   return newShareFetchResponse({ errorCode });
 }
 
-/** Rejects a fetch whose share session is not accepted. If the broker has reached its session limit, the response is delayed by `maxWaitMs`, so that the member does not retry constantly. */
+/**
+ * Rejects a fetch whose share session is not accepted. If the broker has reached its session limit, the response is
+ * delayed by `maxWaitMs`, so that the member does not retry constantly.
+ */
 function rejectSession(
   { purgatory }: ShareConsumers,
   error: ErrorCode,

@@ -1,5 +1,6 @@
 /**
- * ShareAcknowledge (79), versions 1-2: accepts, releases or rejects records that a member of a share group has acquired (KIP-932).
+ * ShareAcknowledge (79), versions 1-2: accepts, releases or rejects records that a member of a share group has acquired
+ * (KIP-932).
  *
  * v2 KIP-1222 renewal of acquisition locks.
  */
@@ -33,7 +34,8 @@ export function shareAcknowledgeHandler(consumers: ShareConsumers): HandlerOf<ty
       const session = consumers.sessions.onAcknowledge(groupId, memberId, shareSessionEpoch);
       if (typeof session === 'number') return failed(session);
 
-      // Await the authorization decisions here. A pending decision would otherwise run the handler again, which would update the share session twice.
+      // Await the authorization decisions here. A pending decision would otherwise run the handler again, which would
+      // update the share session twice.
       await context.whenDecided('READ', 'TOPIC', () =>
         request.topics.flatMap(({ topicId }) => consumers.topicIdPartition(topicId, 0).topic ?? []),
       );

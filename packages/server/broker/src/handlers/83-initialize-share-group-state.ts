@@ -1,5 +1,6 @@
 /**
- * InitializeShareGroupState (83), version 0: creates the persisted state of share partitions, or replaces it when offsets are altered (KIP-932).
+ * InitializeShareGroupState (83), version 0: creates the persisted state of share partitions, or replaces it when
+ * offsets are altered (KIP-932).
  */
 import { initializeShareGroupStateApi } from '@skarab/protocol';
 import type { ShareCoordinatorHost } from '../coordinator/share-coordinator-host.ts';

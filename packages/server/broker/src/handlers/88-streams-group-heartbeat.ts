@@ -1,8 +1,9 @@
 /**
- * StreamsGroupHeartbeat (88), version 0: lets a member join, stay in or leave a streams group, and returns its tasks (KIP-1071). Creates missing
- * internal topics of the topology.
+ * StreamsGroupHeartbeat (88), version 0: lets a member join, stay in or leave a streams group, and returns its tasks
+ * (KIP-1071). Creates missing internal topics of the topology.
  *
- * Fails with UNSUPPORTED_VERSION if streams.version is 0, or if group.coordinator.rebalance.protocols excludes the protocol.
+ * Fails with UNSUPPORTED_VERSION if streams.version is 0, or if group.coordinator.rebalance.protocols excludes the
+ * protocol.
  *
  * Missing internal topics need CREATE on the cluster or on each of them.
  */
@@ -67,7 +68,8 @@ export function streamsGroupHeartbeatHandler(
 
       const { response, topicsToCreate } = await deps.groups.send('streamsGroupHeartbeat', context, request);
       if (topicsToCreate.length > 0) {
-        // Await the authorization decisions here. A pending decision would otherwise run the handler again, which would update the group twice.
+        // Await the authorization decisions here. A pending decision would otherwise run the handler again, which would
+        // update the group twice.
         await context.whenDecided('CREATE', 'CLUSTER', () => [CLUSTER_NAME], 'if allowed');
         if (context.isRemotelyAuthorized && !context.isAuthorizedForCluster('CREATE', 'if allowed'))
           await context.whenDecided('CREATE', 'TOPIC', () => topicsToCreate.map(({ name }) => name));

@@ -1,7 +1,8 @@
 /**
  * StreamsGroupDescribe (89), version 0: returns the epochs, topology, state and members of streams groups (KIP-1071).
  *
- * Fails with UNSUPPORTED_VERSION if streams.version is 0, or if group.coordinator.rebalance.protocols excludes the protocol.
+ * Fails with UNSUPPORTED_VERSION if streams.version is 0, or if group.coordinator.rebalance.protocols excludes the
+ * protocol.
  *
  * The client must also be allowed to DESCRIBE each topic of the topology.
  */

@@ -91,7 +91,8 @@ async function describeSome(
   context: RequestContext,
   { groupId, topics }: RequestedGroup,
 ): Promise<DescribedGroup> {
-  // The share coordinator stores nothing for an empty group ID. JVM Kafka has no more specific error code for this case.
+  // The share coordinator stores nothing for an empty group ID. JVM Kafka has no more specific error code for this
+  // case.
   if (groupId === '' && topics?.length !== 0) throw new ApiError(ErrorCode.UNKNOWN_SERVER_ERROR);
   const known: RequestedTopic[] = [];
   const unknown = [];

@@ -83,7 +83,10 @@ function withMessages(topic: TopicResponse): TopicResponse {
   return { ...topic, partitions };
 }
 
-/** Initializes the share partition states at the share coordinator. The group records the states as initialized only if all initializations succeed. */
+/**
+ * Initializes the share partition states at the share coordinator. The group records the states as initialized only if
+ * all initializations succeed.
+ */
 async function initialize(
   { groups, persister }: AlterShareOffsetsDependencies,
   { topics, states }: AlteredOffsets,

@@ -1,4 +1,7 @@
-/** The common part of ConsumerGroupDescribe, ShareGroupDescribe and StreamsGroupDescribe: authorization for groups and for their topics. */
+/**
+ * The common part of ConsumerGroupDescribe, ShareGroupDescribe and StreamsGroupDescribe: authorization for groups and
+ * for their topics.
+ */
 import { ErrorCode } from '@skarab/protocol';
 import { handleSlices } from '../dispatch/handle-slices.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
@@ -20,7 +23,10 @@ interface GroupDescription<Group extends DescribedGroup> {
   readonly topicsMessage: string;
 }
 
-/** Describes each group for which the client has DESCRIBE on the group and on all of its topics. The other groups get an authorization error. */
+/**
+ * Describes each group for which the client has DESCRIBE on the group and on all of its topics. The other groups get an
+ * authorization error.
+ */
 export async function describeAuthorizedGroups<Group extends DescribedGroup>(
   context: RequestContext,
   request: { readonly groupIds: readonly string[]; readonly includeAuthorizedOperations: boolean },

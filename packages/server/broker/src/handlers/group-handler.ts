@@ -4,7 +4,10 @@ import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host
 import type { ApiHandler } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 
-/** Returns a handler for a group request. `reject` builds an error response in the format that the group coordinator uses. */
+/**
+ * Returns a handler for a group request. `reject` builds an error response in the format that the group coordinator
+ * uses.
+ */
 export function groupHandler<K extends GroupRequestKind>(
   api: Api<GroupRequest<K>, GroupResponse<K>>,
   kind: K,

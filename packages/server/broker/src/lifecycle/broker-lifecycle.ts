@@ -28,7 +28,10 @@ export interface BrokerLifecycleOptions {
   readonly isQuorumPossible: () => Promise<boolean>;
   /** Returns the IDs of failed log directories. */
   readonly offlineDirectories: () => Uuid[];
-  /** Returns the IDs of log directories that get no new replicas; null if the cluster's metadata version does not support that. */
+  /**
+   * Returns the IDs of log directories that get no new replicas; null if the cluster's metadata version does not
+   * support that.
+   */
   readonly cordonedDirectories: () => Uuid[] | null;
   /** `broker.heartbeat.interval.ms`. */
   readonly heartbeatIntervalMs: number;
@@ -52,7 +55,10 @@ const URGENT_INTERVAL_MS = 10;
 const URGENT_RETRY_MS = 100;
 /** Interval of the quorum checks during a controlled shutdown. */
 const QUORUM_CHECK_INTERVAL_MS = 250;
-/** How long the quorum must be unavailable before a controlled shutdown gives up. Voters that merely restart are back in less time. */
+/**
+ * How long the quorum must be unavailable before a controlled shutdown gives up. Voters that merely restart are back in
+ * less time.
+ */
 const QUORUM_LOST_MS = 1500;
 
 export class BrokerLifecycle {
@@ -134,7 +140,11 @@ export class BrokerLifecycle {
     });
   }
 
-  /** Sends a heartbeat immediately if the broker is running. Must be called when another controller becomes active and when the heartbeat connection is lost. In both cases, the controller suspects that the broker has failed until a heartbeat arrives. */
+  /**
+   * Sends a heartbeat immediately if the broker is running. Must be called when another controller becomes active and
+   * when the heartbeat connection is lost. In both cases, the controller suspects that the broker has failed until a
+   * heartbeat arrives.
+   */
   sendHeartbeat(): void {
     if (this.#state === 'running') this.#sendNow();
   }
@@ -145,8 +155,9 @@ export class BrokerLifecycle {
   }
 
   /**
-   * Requests a controlled shutdown and waits until the controller grants it or `timeoutMs` has passed. Gives up earlier if there is no quorum any
-   * more, for example because all nodes are being stopped. JVM Kafka waits five minutes in that case.
+   * Requests a controlled shutdown and waits until the controller grants it or `timeoutMs` has passed. Gives up earlier
+   * if there is no quorum any more, for example because all nodes are being stopped. JVM Kafka waits five minutes in
+   * that case.
    */
   async shutDown(timeoutMs: number): Promise<void> {
     if (this.#state === 'running') {
@@ -166,7 +177,10 @@ export class BrokerLifecycle {
     this.#enter('stopped');
   }
 
-  /** Resolves when the quorum is lost, or when this broker has stopped. The quorum counts as lost if, for `QUORUM_LOST_MS`, too few voters have been running and no controller has responded. */
+  /**
+   * Resolves when the quorum is lost, or when this broker has stopped. The quorum counts as lost if, for
+   * `QUORUM_LOST_MS`, too few voters have been running and no controller has responded.
+   */
   async #whenQuorumIsLost(): Promise<void> {
     const { clock, isQuorumPossible, logger } = this.#options;
     let lastPossibleMs = clock.monotonicMs();

@@ -21,7 +21,9 @@ interface BrokerIdentity {
   /** The advertised listeners, with the ports actually bound. */
   readonly listeners: readonly RegisteredEndpoint[];
   readonly logs: Pick<LogManager, 'directories'>;
-  /** True if logs have disappeared since the last shutdown. The controller must then not rely on this broker's replicas. */
+  /**
+   * True if logs have disappeared since the last shutdown. The controller must then not rely on this broker's replicas.
+   */
   readonly hasLostLogs: boolean;
 }
 

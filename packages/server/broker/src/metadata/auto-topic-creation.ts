@@ -1,7 +1,10 @@
 /**
- * Creates missing topics on demand: user topics for Metadata requests, and internal topics for FindCoordinator requests.
+ * Creates missing topics on demand: user topics for Metadata requests, and internal topics for FindCoordinator
+ * requests.
  *
- * Clients get their response immediately and retry. All topics of one request are created together, so that the controller's limit on partitions per request applies to them. A topic is not requested again while its creation is in flight. Source: kafka.server.DefaultAutoTopicCreationManager.
+ * Clients get their response immediately and retry. All topics of one request are created together, so that the
+ * controller's limit on partitions per request applies to them. A topic is not requested again while its creation is in
+ * flight. Source: kafka.server.DefaultAutoTopicCreationManager.
  */
 import { type Logger, listed } from '@skarab/base';
 import { REMOTE_LOG_METADATA_TOPIC } from '@skarab/config';
@@ -16,7 +19,10 @@ import {
   newCreateTopicsRequest,
 } from '@skarab/protocol';
 
-/** The settings of automatically created topics. A partition count or replication factor of -1 lets the controller choose. */
+/**
+ * The settings of automatically created topics. A partition count or replication factor of -1 lets the controller
+ * choose.
+ */
 export interface AutoTopicSettings {
   /** `auto.create.topics.enable`; internal topics are created regardless. */
   readonly isEnabled: boolean;
@@ -57,9 +63,13 @@ export class AutoTopicCreation {
     return this.#settings.isEnabled;
   }
 
-  /** Starts creating the topics, except those whose creation is already in flight. User topics count against the controller mutation quota of `client` (KIP-599). */
+  /**
+   * Starts creating the topics, except those whose creation is already in flight. User topics count against the
+   * controller mutation quota of `client` (KIP-599).
+   */
   request(names: readonly string[], client?: RequestOrigin): void {
-    // Never auto-create the remote log metadata topic. Tiered storage creates it with its own settings, because the normal topic defaults would make the topic unusable or let its records expire.
+    // Never auto-create the remote log metadata topic. Tiered storage creates it with its own settings, because the
+    // normal topic defaults would make the topic unusable or let its records expire.
     const missing = names.filter((name) => !this.#inFlight.has(name) && name !== REMOTE_LOG_METADATA_TOPIC);
     if (missing.length === 0) return;
     const request = newCreateTopicsRequest({

@@ -1,9 +1,15 @@
-/** Reads the settings of automatically created topics from the broker's configuration. Source: kafka.server.DefaultAutoTopicCreationManager. */
+/**
+ * Reads the settings of automatically created topics from the broker's configuration. Source:
+ * kafka.server.DefaultAutoTopicCreationManager.
+ */
 import type { BrokerConfig } from '@skarab/config';
 import type { AutoTopicSettings } from './auto-topic-creation.ts';
 import { internalTopicSettings } from './internal-topic-settings.ts';
 
-/** If the configuration file does not set the partition count or the replication factor, the value is -1, which lets the controller choose. */
+/**
+ * If the configuration file does not set the partition count or the replication factor, the value is -1, which lets the
+ * controller choose.
+ */
 export function autoTopicSettings(config: BrokerConfig): AutoTopicSettings {
   const given = (name: string, value: number): number => (config.originals.has(name) ? value : -1);
   return {

@@ -1,7 +1,9 @@
 /**
- * Applies committed metadata to the broker: configurations, replicas, coordinators, and last the image that requests see.
+ * Applies committed metadata to the broker: configurations, replicas, coordinators, and last the image that requests
+ * see.
  *
- * Updates are applied one after the other. Clients see an image only once its replicas exist, so a new topic can be used as soon as it is visible.
+ * Updates are applied one after the other. Clients see an image only once its replicas exist, so a new topic can be
+ * used as soon as it is visible.
  * Source: kafka.server.metadata.BrokerMetadataPublisher.
  */
 import { type Clock, type Logger, stackOf } from '@skarab/base';
@@ -71,7 +73,10 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     }
   }
 
-  /** Code path: metadata-record, step 8 — applies a change to the broker: configurations and replicas, then the metadata cache that clients see, and the coordinators. */
+  /**
+   * Code path: metadata-record, step 8 — applies a change to the broker: configurations and replicas, then the metadata
+   * cache that clients see, and the coordinators.
+   */
   #apply({ delta, image }: Update): void {
     this.#deps.cache.newestImage = image;
     this.#try('configurations', () => this.#applyConfigs(delta, image));

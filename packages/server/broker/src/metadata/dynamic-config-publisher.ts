@@ -1,7 +1,8 @@
 /**
  * Applies the dynamic configurations in committed metadata to a node.
  *
- * Only nodes without the broker role install this publisher. On brokers, `BrokerMetadataPublisher` applies the configurations.
+ * Only nodes without the broker role install this publisher. On brokers, `BrokerMetadataPublisher` applies the
+ * configurations.
  * Source: kafka.server.metadata.DynamicConfigPublisher.
  */
 import type { Logger } from '@skarab/base';
@@ -26,7 +27,10 @@ export class DynamicConfigPublisher implements MetadataPublisher {
   }
 }
 
-/** Applies the default configurations of all nodes (`name` is empty) or the configurations of this node. The configurations of other nodes are ignored. */
+/**
+ * Applies the default configurations of all nodes (`name` is empty) or the configurations of this node. The
+ * configurations of other nodes are ignored.
+ */
 export function applyBrokerConfigs(
   config: DynamicBrokerConfig,
   image: MetadataImage,

@@ -13,7 +13,9 @@ export function isInternalTopic(name: string): boolean {
   return name === CONSUMER_OFFSETS_TOPIC || name === TRANSACTION_STATE_TOPIC || name === SHARE_GROUP_STATE_TOPIC;
 }
 
-/** False for the internal topics that brokers replay from the beginning. `remote.storage.enable` has no effect on them. */
+/**
+ * False for the internal topics that brokers replay from the beginning. `remote.storage.enable` has no effect on them.
+ */
 export function canBeTiered(name: string): boolean {
   return !isInternalTopic(name) && name !== REMOTE_LOG_METADATA_TOPIC;
 }

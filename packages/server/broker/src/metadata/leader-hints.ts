@@ -18,7 +18,10 @@ export function leaderHint(
   return { leaderId: leader, leaderEpoch };
 }
 
-/** Adds the current leader to the results of partitions that failed because another broker leads them, or because the request had another leader epoch. */
+/**
+ * Adds the current leader to the results of partitions that failed because another broker leads them, or because the
+ * request had another leader epoch.
+ */
 export function hintLeaders(
   metadata: Pick<MetadataCache, 'topicById' | 'endpoint'>,
   listenerName: string,

@@ -1,7 +1,8 @@
 /**
  * The broker's view of the cluster: the metadata image that clients see, and the lookups that requests need.
  *
- * After the logs are loaded, only the metadata publisher updates the cache. If several lookups must agree with each other, read `image` once and use it for all of them.
+ * After the logs are loaded, only the metadata publisher updates the cache. If several lookups must agree with each
+ * other, read `image` once and use it for all of them.
  * Source: org.apache.kafka.metadata.KRaftMetadataCache.
  */
 import { type BrokerRegistration, EMPTY_IMAGE, type MetadataImage, type TopicImage } from '@skarab/metadata';
@@ -53,7 +54,10 @@ export class MetadataCache {
     return broker === undefined || broker.fenced ? undefined : endpointOf(broker, listenerName);
   }
 
-  /** Returns the ID of any unfenced broker, or -1 if there is none. Metadata responses report that broker as the controller, because clients can send controller requests to any broker. */
+  /**
+   * Returns the ID of any unfenced broker, or -1 if there is none. Metadata responses report that broker as the
+   * controller, because clients can send controller requests to any broker.
+   */
   anyAliveBrokerId(): number {
     for (const broker of this.#image.cluster.brokers.values()) if (!broker.fenced) return broker.id;
     return -1;

@@ -1,8 +1,11 @@
 /**
- * Creates the internal topics of streams groups: the repartition and changelog topics that a heartbeat has found missing.
+ * Creates the internal topics of streams groups: the repartition and changelog topics that a heartbeat has found
+ * missing.
  *
- * Members get their response immediately and send another heartbeat. If a creation fails, its error is reported to the members until the error expires. Only then is the creation retried.
- * Source: kafka.server.DefaultAutoTopicCreationManager (createStreamsInternalTopics, getStreamsInternalTopicCreationErrors), ExpiringErrorCache.
+ * Members get their response immediately and send another heartbeat. If a creation fails, its error is reported to the
+ * members until the error expires. Only then is the creation retried.
+ * Source: kafka.server.DefaultAutoTopicCreationManager (createStreamsInternalTopics,
+ * getStreamsInternalTopicCreationErrors), ExpiringErrorCache.
  */
 import type { Clock, Logger } from '@skarab/base';
 import type { RequestOrigin } from '@skarab/metadata';
@@ -31,7 +34,10 @@ export class StreamsTopicCreation {
     this.#logger = logger;
   }
 
-  /** Starts the creation of `topics`, except those in flight and those that failed recently. Errors expire after `errorTtlMs`. */
+  /**
+   * Starts the creation of `topics`, except those in flight and those that failed recently. Errors expire after
+   * `errorTtlMs`.
+   */
   request(topics: readonly CreatableTopic[], client: RequestOrigin, errorTtlMs: number): void {
     const wanted = topics.filter(({ name }) => this.#errorOf(name) === undefined && !this.#inFlight.has(name));
     if (wanted.length === 0) return;

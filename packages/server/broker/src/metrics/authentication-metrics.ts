@@ -9,7 +9,10 @@ interface Counters {
   readonly failed: Counter;
 }
 
-/** Returns a callback that counts authentications. The counters of `listeners` are reported as 0 before the first authentication. */
+/**
+ * Returns a callback that counts authentications. The counters of `listeners` are reported as 0 before the first
+ * authentication.
+ */
 export function countAuthentications(metrics: MetricsRegistry, listeners: readonly string[]): OnAuthenticated {
   for (const listener of listeners) countersOf(metrics, listener);
   return ({ listenerName }, failure) => {

@@ -1,6 +1,6 @@
 /**
- * The metrics of the broker role, under the names that the Prometheus JMX exporter gives Kafka's metrics (see kafka-names.ts). Values are computed on
- * each scrape.
+ * The metrics of the broker role, under the names that the Prometheus JMX exporter gives Kafka's metrics (see
+ * kafka-names.ts). Values are computed on each scrape.
  */
 import type { Clock } from '@skarab/base';
 import type { LogManager } from '@skarab/log';

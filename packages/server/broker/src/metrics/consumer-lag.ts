@@ -1,7 +1,8 @@
 /**
  * Computes the lag, in records and in time, of the groups that this broker coordinates.
  *
- * The end offsets of the partitions are looked up before each scrape, from their leaders if necessary. Their history is kept to estimate the age of an offset. Nothing is computed or stored unless metrics are scraped.
+ * The end offsets of the partitions are looked up before each scrape, from their leaders if necessary. Their history is
+ * kept to estimate the age of an offset. Nothing is computed or stored unless metrics are scraped.
  */
 import { type Clock, nextTurn, withDeadline } from '@skarab/base';
 import type { CommittedOffset, TopicPartition } from '@skarab/coordinator';
@@ -38,7 +39,10 @@ export class ConsumerLag {
     this.#options = options;
   }
 
-  /** Updates the end offsets of the partitions. A partition whose leader does not respond in time keeps its previous end offset. */
+  /**
+   * Updates the end offsets of the partitions. A partition whose leader does not respond in time keeps its previous end
+   * offset.
+   */
   async refresh(): Promise<void> {
     const { committedOffsets, endOffset, clock } = this.#options;
     const ends = new Map<string, End>();

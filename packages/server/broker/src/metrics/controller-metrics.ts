@@ -1,5 +1,6 @@
 /**
- * Metrics of the controller role. Kafka's names: kafka.controller:type=KafkaController, ControllerStats, ControllerEventManager.
+ * Metrics of the controller role. Kafka's names: kafka.controller:type=KafkaController, ControllerStats,
+ * ControllerEventManager.
  * Source: ControllerMetadataMetrics, QuorumControllerMetrics.
  */
 import type { Clock } from '@skarab/base';
@@ -109,7 +110,10 @@ export class ControllerMetrics implements MetadataPublisher {
   }
 }
 
-/** Returns a function that counts the partitions of the current metadata image. The counts are cached until the image changes. */
+/**
+ * Returns a function that counts the partitions of the current metadata image. The counts are cached until the image
+ * changes.
+ */
 function countedOnce(image: () => MetadataImage): () => PartitionCounts {
   let counted: MetadataImage | undefined;
   let counts: PartitionCounts = { all: 0, offline: 0, imbalanced: 0, onOneHost: 0 };

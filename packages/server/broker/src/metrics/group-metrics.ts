@@ -1,7 +1,10 @@
 /**
- * The number of groups by state, and the lag of consumers. Kafka's names: kafka.coordinator.group:type=GroupMetadataManager.
+ * The number of groups by state, and the lag of consumers. Kafka's names:
+ * kafka.coordinator.group:type=GroupMetadataManager.
  *
- * JVM Kafka does not report the lag, so dashboards get it from separate exporters. The lag metrics here have the names of those exporters: `kafka_consumergroup_lag` comes from the Kafka exporter, and `kafka_consumergroup_group_lag` from the Kafka lag exporter. Only the coordinator of a group reports its lag, so each group appears once.
+ * JVM Kafka does not report the lag, so dashboards get it from separate exporters. The lag metrics here have the names
+ * of those exporters: `kafka_consumergroup_lag` comes from the Kafka exporter, and `kafka_consumergroup_group_lag` from
+ * the Kafka lag exporter. Only the coordinator of a group reports its lag, so each group appears once.
  */
 import type { Clock } from '@skarab/base';
 import type { GroupCoordinator } from '@skarab/coordinator';

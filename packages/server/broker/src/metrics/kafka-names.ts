@@ -4,7 +4,8 @@
  * - The JMX exporter with Confluent's public configuration.
  * - Strimzi's metrics reporter.
  *
- * Most names are the same for Strimzi and Confluent: `kafka.server:type=ReplicaManager,name=LeaderCount` is `kafka_server_replicamanager_leadercount`.
+ * Most names are the same for Strimzi and Confluent: `kafka.server:type=ReplicaManager,name=LeaderCount` is
+ * `kafka_server_replicamanager_leadercount`.
  */
 import type { MetricName } from '@skarab/telemetry';
 

@@ -1,4 +1,7 @@
-/** How long coordinators take to load a partition of their topic. Kafka's names: kafka.server:type=group-coordinator-metrics and so on. */
+/**
+ * How long coordinators take to load a partition of their topic. Kafka's names:
+ * kafka.server:type=group-coordinator-metrics and so on.
+ */
 import type { Clock } from '@skarab/base';
 import type { MetricsRegistry, Summary } from '@skarab/telemetry';
 

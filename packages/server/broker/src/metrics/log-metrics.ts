@@ -1,4 +1,7 @@
-/** Metrics of the log directories and the log cleaner. Kafka's names: kafka.log:type=LogManager, LogCleaner, LogCleanerManager. */
+/**
+ * Metrics of the log directories and the log cleaner. Kafka's names: kafka.log:type=LogManager, LogCleaner,
+ * LogCleanerManager.
+ */
 import type { Clock } from '@skarab/base';
 import type { LogManager } from '@skarab/log';
 import type { CollectedSeries, GaugeRead, MetricsRegistry } from '@skarab/telemetry';

@@ -1,4 +1,6 @@
-/** Registers every metric that a node can have, without a node, to generate docs/metrics.md. The values cannot be read. */
+/**
+ * Registers every metric that a node can have, without a node, to generate docs/metrics.md. The values cannot be read.
+ */
 import { systemClock } from '@skarab/base';
 import { type AnyApi, produceApi } from '@skarab/protocol';
 import { MetricsRegistry } from '@skarab/telemetry';

@@ -1,9 +1,11 @@
 /**
  * Records the end offset of a partition over time, to estimate the age of a consumer's next record.
  *
- * Keeps at most ten samples, because there may be thousands of partitions. At that limit, every second sample is dropped, so the oldest samples are the farthest apart.
+ * Keeps at most ten samples, because there may be thousands of partitions. At that limit, every second sample is
+ * dropped, so the oldest samples are the farthest apart.
  *
- * The time of an offset between two samples is interpolated. The time of an offset before the first sample is extrapolated at the average rate. This class does no I/O, and gets the time as an argument.
+ * The time of an offset between two samples is interpolated. The time of an offset before the first sample is
+ * extrapolated at the average rate. This class does no I/O, and gets the time as an argument.
  */
 const MAX_SAMPLES = 10;
 
@@ -30,7 +32,9 @@ export class OffsetHistory {
     this.#samples.push({ offset, firstMs: ms, lastMs: ms });
   }
 
-  /** Returns how long the record at `offset` has been in the log, in milliseconds; 0 if no record has that offset yet. */
+  /**
+   * Returns how long the record at `offset` has been in the log, in milliseconds; 0 if no record has that offset yet.
+   */
   ageOf(offset: number, nowMs: number): number {
     const samples = this.#samples;
     const index = samples.findIndex((sample) => sample.offset > offset);

@@ -1,4 +1,7 @@
-/** The metrics of OpaAuthorizer. They have the names that the JMX exporter gives to the metrics of the OPA plugin for JVM Kafka. */
+/**
+ * The metrics of OpaAuthorizer. They have the names that the JMX exporter gives to the metrics of the OPA plugin for
+ * JVM Kafka.
+ */
 import type { OpaMetrics } from '@skarab/security';
 import { Counter, type MetricsRegistry } from '@skarab/telemetry';
 

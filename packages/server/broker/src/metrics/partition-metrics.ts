@@ -1,7 +1,9 @@
 /**
  * Offsets, sizes and replicas of each partition.
  *
- * Kafka's names: kafka.log:type=Log and kafka.cluster:type=Partition. Dashboards for consumer groups use the metric names of the Kafka exporter instead (`kafka_topic_…`). That exporter reports on the whole cluster. Here only the leader of a partition reports these metrics, so each partition still appears once.
+ * Kafka's names: kafka.log:type=Log and kafka.cluster:type=Partition. Dashboards for consumer groups use the metric
+ * names of the Kafka exporter instead (`kafka_topic_…`). That exporter reports on the whole cluster. Here only the
+ * leader of a partition reports these metrics, so each partition still appears once.
  */
 import type { CollectedSeries, MetricName, MetricsRegistry } from '@skarab/telemetry';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';

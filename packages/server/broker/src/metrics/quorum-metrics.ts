@@ -1,4 +1,7 @@
-/** Metrics of this node's replica in the metadata quorum. Kafka's names: kafka.server:type=raft-metrics and raft-channel-metrics. Source: KafkaRaftMetrics. */
+/**
+ * Metrics of this node's replica in the metadata quorum. Kafka's names: kafka.server:type=raft-metrics and
+ * raft-channel-metrics. Source: KafkaRaftMetrics.
+ */
 import type { Clock } from '@skarab/base';
 import type { QuorumState, QuorumView } from '@skarab/raft';
 import { type GaugeRead, type MetricsRegistry, recentRate } from '@skarab/telemetry';

@@ -48,7 +48,10 @@ function addQuotaMetric<Usage extends Pick<QuotaUsage, 'user' | 'clientId'>>(
   );
 }
 
-/** Returns the `user` and client ID labels. A label is omitted if the quota is shared by all users, or by all client IDs. */
+/**
+ * Returns the `user` and client ID labels. A label is omitted if the quota is shared by all users, or by all client
+ * IDs.
+ */
 function labelsOf({ user, clientId }: Pick<QuotaUsage, 'user' | 'clientId'>): Labels {
   return { ...(user !== null && { user }), ...(clientId !== null && { client_id: clientId }) };
 }

@@ -1,7 +1,8 @@
 /**
  * Counts of replicas and of ISR changes, and the rates of throttled replicas.
  *
- * Kafka's names: kafka.server:type=ReplicaManager, ReplicaFetcherManager, LeaderReplication, FollowerReplication, AlterLogDirsReplication.
+ * Kafka's names: kafka.server:type=ReplicaManager, ReplicaFetcherManager, LeaderReplication, FollowerReplication,
+ * AlterLogDirsReplication.
  */
 import type { Clock } from '@skarab/base';
 import type { MetricsRegistry } from '@skarab/telemetry';
@@ -12,7 +13,10 @@ import type { ReplicationQuotas } from '../replica/replication-quota.ts';
 import { meterName } from './kafka-names.ts';
 import { isUnderReplicated, sparesOf } from './partition-metrics.ts';
 
-/** The label is set in both spellings, because Strimzi's JMX exporter configuration keeps the case of label names, while Confluent's converts them to lower case. */
+/**
+ * The label is set in both spellings, because Strimzi's JMX exporter configuration keeps the case of label names, while
+ * Confluent's converts them to lower case.
+ */
 const FETCHER = { clientId: 'Replica', clientid: 'Replica' };
 
 export function addReplicaMetrics(

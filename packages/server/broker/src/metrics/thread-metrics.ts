@@ -1,4 +1,7 @@
-/** The load of the threads for TLS and compression. Kafka's counterparts are NetworkProcessorAvgIdlePercent and RequestHandlerAvgIdlePercent. */
+/**
+ * The load of the threads for TLS and compression. Kafka's counterparts are NetworkProcessorAvgIdlePercent and
+ * RequestHandlerAvgIdlePercent.
+ */
 import type { MetricsRegistry } from '@skarab/telemetry';
 import type { ThreadLoad } from '@skarab/threads';
 

@@ -1,5 +1,6 @@
 /**
- * Creates the handlers of a broker's APIs, the dispatcher that calls them for connections, and the client that calls them in this process.
+ * Creates the handlers of a broker's APIs, the dispatcher that calls them for connections, and the client that calls
+ * them in this process.
  */
 import { nodeAuthorizer } from '../config/node-authorizer.ts';
 import { whenVisible, withVisibleChanges } from '../controller/visible-changes.ts';

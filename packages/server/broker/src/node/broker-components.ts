@@ -6,7 +6,8 @@
  * 3. The coordinators.
  * 4. The APIs and the listeners.
  *
- * In this order, no component refers to a component that does not exist yet. A new component belongs in the same stage as its dependencies, or in a later stage.
+ * In this order, no component refers to a component that does not exist yet. A new component belongs in the same stage
+ * as its dependencies, or in a later stage.
  */
 
 import type { Uuid } from '@skarab/base';
@@ -147,7 +148,10 @@ function withListeners(options: BrokerOptions, components: CoordinatorDependenci
   return { ...components, ...apis, listeners };
 }
 
-/** Opens tiered storage if it is enabled. Its code is imported on demand, so that a broker without tiered storage does not load it. */
+/**
+ * Opens tiered storage if it is enabled. Its code is imported on demand, so that a broker without tiered storage does
+ * not load it.
+ */
 async function openTiering(options: BrokerTieringOptions): Promise<BrokerTiering | undefined> {
   if (!options.config.current.get('remote.log.storage.system.enable')) return undefined;
   return (await import('../tiering/broker-tiering.ts')).BrokerTiering.open(options);

@@ -1,5 +1,6 @@
 /**
- * Creates the group, transaction and share coordinators of a broker, and connects them to its replicas and to other brokers.
+ * Creates the group, transaction and share coordinators of a broker, and connects them to its replicas and to other
+ * brokers.
  */
 import type { Clock, Logger, Random } from '@skarab/base';
 import type { DynamicBrokerConfig } from '@skarab/config';
@@ -67,7 +68,10 @@ const TRANSACTION_VERSION_FEATURE = 'transaction.version';
 const SHARE_VERSION_FEATURE = 'share.version';
 /** The reconnect backoff is short, because callers also back off between requests. */
 const RECONNECT = { initialMs: 50, maxMs: 50 };
-/** The limit on requests in flight to one share coordinator: one per group of a batch, for each of the five request types. */
+/**
+ * The limit on requests in flight to one share coordinator: one per group of a batch, for each of the five request
+ * types.
+ */
 const SHARE_STATE_REQUESTS_IN_FLIGHT = 5 * MAX_BATCH_ITEMS;
 
 export class BrokerCoordinators {
@@ -317,7 +321,10 @@ function peersFor(
   );
 }
 
-/** Returns the leader of a partition; -1 if it has none or the leader is fenced, undefined if the partition does not exist. */
+/**
+ * Returns the leader of a partition; -1 if it has none or the leader is fenced, undefined if the partition does not
+ * exist.
+ */
 function leaderOf(image: MetadataImage, { topic, partition }: TopicPartition): number | undefined {
   const leader = image.topics.byName.get(topic)?.partitions[partition]?.leader;
   const isUnavailable = leader !== undefined && image.cluster.brokers.get(leader)?.fenced !== false;

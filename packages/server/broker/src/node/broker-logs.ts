@@ -40,7 +40,10 @@ export interface BrokerLogs {
   readonly logs: LogManager;
   /** Returns the configuration in force for a topic. */
   readonly topicConfig: (topic: string) => TopicConfig;
-  /** True if a log is missing that the controller expects this broker to have. The last shutdown then does not count as clean. */
+  /**
+   * True if a log is missing that the controller expects this broker to have. The last shutdown then does not count as
+   * clean.
+   */
   readonly hasLostLogs: boolean;
   readonly shortened: readonly ShortenedReplica[];
 }
@@ -109,7 +112,8 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
 }
 
 /**
- * Called when tiered storage is disabled. Stops the start if this broker has a replica of a tiered topic, because the topic's remote records would appear lost.
+ * Called when tiered storage is disabled. Stops the start if this broker has a replica of a tiered topic, because the
+ * topic's remote records would appear lost.
  *
  * @throws ConfigError
  */

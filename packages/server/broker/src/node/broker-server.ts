@@ -99,8 +99,8 @@ export class BrokerServer {
   }
 
   /**
-   * For tests: removes all records and committed offsets of the given topics, which must have no followers. Their offsets start at 0 again.
-   * Consumers stay in their groups, and continue at their default position.
+   * For tests: removes all records and committed offsets of the given topics, which must have no followers. Their
+   * offsets start at 0 again. Consumers stay in their groups, and continue at their default position.
    */
   emptyTopics(topics: readonly { readonly id: string; readonly name: string }[]): void {
     this.#components.coordinators.groups.onTopicsDeleted(topics);
@@ -165,7 +165,10 @@ export class BrokerServer {
     await this.logs.close(this.#components.lifecycle.brokerEpoch);
   }
 
-  /** Stops like a killed process: notifies no other node and writes nothing. The caller must then detach its storage and clock. */
+  /**
+   * Stops like a killed process: notifies no other node and writes nothing. The caller must then detach its storage and
+   * clock.
+   */
   async kill(): Promise<void> {
     this.#components.lifecycle.stop();
     this.#options.unsubscribe(this.#components.publisher);
@@ -191,11 +194,15 @@ export class BrokerServer {
         ),
       );
     }
-    // Losing the last log directory is fatal. If the failed directory was the metadata log directory, `openBrokerLogs` has already reported the fatal error.
+    // Losing the last log directory is fatal. If the failed directory was the metadata log directory, `openBrokerLogs`
+    // has already reported the fatal error.
     if (this.logs.onlineDirectories().length === 0 && directory !== config.current.metadataLogDir) onFatal(error);
   }
 
-  /** Applies changed dynamic configurations of the broker. They also affect the topics, because broker configurations are the defaults of topic configurations. */
+  /**
+   * Applies changed dynamic configurations of the broker. They also affect the topics, because broker configurations
+   * are the defaults of topic configurations.
+   */
   #onConfigChanged(changed: ReadonlySet<string>): void {
     for (const topic of this.replicas.topics()) this.#components.replication.manager.onTopicConfigChanged(topic);
     this.#components.replication.onConfigChanged(changed);
@@ -214,7 +221,10 @@ export class BrokerServer {
     return this.#components.publisher.whenPublished(offset);
   }
 
-  /** Resolves once the metadata that clients see shows this broker as unfenced. That metadata may lag behind the heartbeat response that unfenced the broker. */
+  /**
+   * Resolves once the metadata that clients see shows this broker as unfenced. That metadata may lag behind the
+   * heartbeat response that unfenced the broker.
+   */
   async #whenUnfenced(): Promise<void> {
     const { nodeId } = this.#options.config.current;
     while (this.#components.metadata.image.cluster.brokers.get(nodeId)?.fenced !== false) {

@@ -39,7 +39,10 @@ export interface BrokerOptions extends Omit<NodeEnvironment, 'directoryIds' | 'd
   readonly clientMetricsUrl?: URL;
   /** See `KafkaNodeOptions`. */
   readonly traces?: TraceSettings | undefined;
-  /** The clock for records, groups, transactions and delayed requests. Tests can advance it separately. Default: `clock`. */
+  /**
+   * The clock for records, groups, transactions and delayed requests. Tests can advance it separately. Default:
+   * `clock`.
+   */
   readonly dataClock?: Clock;
   /** Called when all log directories or the metadata log directory have failed. */
   readonly onFatal: (error: unknown) => void;

@@ -1,8 +1,9 @@
 /**
  * Waits for the metadata with which a starting broker loads its logs: all records committed at that time.
  *
- * The local metadata log may be out of date, or may have lost its end in a power loss. With such metadata, the broker would set aside the logs of new
- * topics as strays and apply outdated configurations. Therefore the active controller determines the offset to wait for.
+ * The local metadata log may be out of date, or may have lost its end in a power loss. With such metadata, the broker
+ * would set aside the logs of new topics as strays and apply outdated configurations. Therefore the active controller
+ * determines the offset to wait for.
  */
 import { type Clock, type Logger, StateError, sleep } from '@skarab/base';
 import type { DynamicBrokerConfig } from '@skarab/config';

@@ -27,9 +27,15 @@ type ChannelPurpose = Pick<
   readonly receiveBufferBytes?: number | undefined;
 };
 
-/** When another node rejects this node's connections, the rejection is logged at most this often, because channels reconnect several times a second. */
+/**
+ * When another node rejects this node's connections, the rejection is logged at most this often, because channels
+ * reconnect several times a second.
+ */
 const REJECTION_LOG_INTERVAL_MS = 10_000;
-/** The size limit of responses from other nodes. `replica.fetch.response.max.bytes` cannot be used as the limit, because a single batch may be larger. */
+/**
+ * The size limit of responses from other nodes. `replica.fetch.response.max.bytes` cannot be used as the limit, because
+ * a single batch may be larger.
+ */
 const MAX_RESPONSE_BYTES = 0x7fffffff;
 
 export class InterNodeChannels {

@@ -51,7 +51,10 @@ export interface KafkaNodeOptions {
   /** Replaces the configured store of tiered storage, for tests. */
   readonly objectStore?: NodeEnvironment['objectStore'];
   readonly clock?: Clock;
-  /** The clock for records, groups, transactions and delayed requests. Tests can advance it separately. Default: `clock`. */
+  /**
+   * The clock for records, groups, transactions and delayed requests. Tests can advance it separately. Default:
+   * `clock`.
+   */
   readonly dataClock?: Clock;
   readonly random?: Random;
   /** Connects to other nodes. Default: TCP. */
@@ -63,8 +66,8 @@ export interface KafkaNodeOptions {
   /** The address of `/metrics`, `/healthz` and `/readyz`. Default: not served. */
   readonly observability?: { readonly host: string; readonly port: number; readonly allowedHosts?: readonly string[] };
   /**
-   * Where client metrics (KIP-714) are sent by OTLP over HTTP, such as `http://localhost:4318/v1/metrics`. Default: the broker doesn't
-   * accept them.
+   * Where client metrics (KIP-714) are sent by OTLP over HTTP, such as `http://localhost:4318/v1/metrics`. Default: the
+   * broker doesn't accept them.
    */
   readonly clientMetricsUrl?: URL;
   /** Where the broker exports its spans of client traces. Default: tracing is off. */
@@ -172,12 +175,18 @@ export class KafkaNode {
     return this.broker?.listeners.port(listener) ?? -1;
   }
 
-  /** Reads the keys and certificates of all listeners again. New connections use the new ones. Keys or certificates that cannot be used are logged. */
+  /**
+   * Reads the keys and certificates of all listeners again. New connections use the new ones. Keys or certificates that
+   * cannot be used are logged.
+   */
   reloadCertificates(): void {
     this.#tls.reload();
   }
 
-  /** What `/readyz` reports: why the node does not serve, or cannot take over from another node yet. Undefined if it is ready. */
+  /**
+   * What `/readyz` reports: why the node does not serve, or cannot take over from another node yet. Undefined if it is
+   * ready.
+   */
   get reasonNotReady(): string | undefined {
     return this.#lifecycle.reasonNotReady();
   }
@@ -230,7 +239,8 @@ async function startComponents(
   const quorum = await joinQuorum(environment, lifecycle);
   let broker: BrokerServer | undefined;
   if (processRoles.has('broker')) {
-    // Release the lock on the metadata log directory if it is also a log directory, because the broker locks all its log directories itself.
+    // Release the lock on the metadata log directory if it is also a log directory, because the broker locks all its
+    // log directories itself.
     if (logDirs.includes(metadataLogDir)) releaseMetadata();
     broker = await startBroker(environment, quorum, lifecycle, options);
   }
@@ -241,7 +251,10 @@ async function startComponents(
   return { metadata: quorum.metadata, broker };
 }
 
-/** Opens the storage. With one directory, small writes are synchronous, which is faster. With several, all writes are asynchronous, so that a slow disk cannot block the others. */
+/**
+ * Opens the storage. With one directory, small writes are synchronous, which is faster. With several, all writes are
+ * asynchronous, so that a slow disk cannot block the others.
+ */
 function openStorage({ processRoles, logDirs, metadataLogDir }: BrokerConfig, lifecycle: NodeLifecycle): Storage {
   const directories = [...new Set([metadataLogDir, ...logDirs])];
   if (directories.length === 1 || !processRoles.has('broker')) return new DiskStorage();

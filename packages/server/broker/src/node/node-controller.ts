@@ -43,7 +43,10 @@ export class NodeController implements MetadataPublisher {
    * @throws the errors of `ControllerChannel.call`.
    */
   readonly committedOffset: () => Promise<number>;
-  /** Called when the heartbeat connection is lost. The controller then suspects that the broker has failed. May be set after construction. */
+  /**
+   * Called when the heartbeat connection is lost. The controller then suspects that the broker has failed. May be set
+   * after construction.
+   */
   onHeartbeatConnectionLost: () => void = () => {};
   readonly #channels: readonly ActiveControllerChannel[];
 

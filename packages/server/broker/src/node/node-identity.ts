@@ -1,9 +1,10 @@
 /**
  * Reads `meta.properties` of all log directories, and checks that they belong to this node and to the same cluster.
  *
- * A directory without that file stops the start: it is usually the mount point of a disk that is not mounted, and must not
- * be taken for an empty disk. A directory that cannot be read has failed. The node runs without it (KIP-112), unless it
- * holds the metadata log. Source: org.apache.kafka.metadata.properties.MetaPropertiesEnsemble, kafka.server.KafkaRaftServer.
+ * A directory without that file stops the start: it is usually the mount point of a disk that is not mounted, and must
+ * not be taken for an empty disk. A directory that cannot be read has failed. The node runs without it (KIP-112),
+ * unless it holds the metadata log. Source: org.apache.kafka.metadata.properties.MetaPropertiesEnsemble,
+ * kafka.server.KafkaRaftServer.
  */
 import {
   type Clock,
@@ -56,7 +57,8 @@ export async function identifyDirectories(
   const { storage } = environment;
   const found = new Map<string, MetaProperties>();
   const failedDirectories = new Map<string, StorageError>();
-  // Freshly formatted directories normally prove that a node is new. A host's additional nodes are an exception, because the launcher formats their directories whenever they are missing.
+  // Freshly formatted directories normally prove that a node is new. A host's additional nodes are an exception,
+  // because the launcher formats their directories whenever they are missing.
   let isNewNode = !config.metadataLogDir.endsWith(`/${FURTHER_NODES_DIRECTORY}/${config.nodeId}`);
 
   for (const directory of new Set([config.metadataLogDir, ...config.logDirs])) {
@@ -169,7 +171,10 @@ function hasMetadataLog(storage: Storage, directory: string): boolean {
   return storage.status(metadataLog) !== null && storage.list(metadataLog).some(({ name }) => name.endsWith('.log'));
 }
 
-/** Gives a directory an ID if it was formatted before KIP-858. Without an ID, a failure of the directory could not be reported to the controller. */
+/**
+ * Gives a directory an ID if it was formatted before KIP-858. Without an ID, a failure of the directory could not be
+ * reported to the controller.
+ */
 async function assignId(
   { storage, clock, random }: IdentityEnvironment,
   directory: string,

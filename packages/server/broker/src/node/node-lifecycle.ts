@@ -1,4 +1,7 @@
-/** Starts and stops a node. A failed start leaves nothing running, and a stop undoes the steps of the start in reverse order. */
+/**
+ * Starts and stops a node. A failed start leaves nothing running, and a stop undoes the steps of the start in reverse
+ * order.
+ */
 import { type Clock, keepingAlive, type Logger, StateError, systemClock } from '@skarab/base';
 
 export interface StartLimits {
@@ -11,7 +14,10 @@ export interface StartLimits {
 export class NodeLifecycle {
   /** Settles when the node has stopped; rejects after a fatal error. */
   readonly ended: Promise<void>;
-  /** Returns why the node is not ready, or undefined if it is ready. This function is replaced once the node has started, and again when the node stops. */
+  /**
+   * Returns why the node is not ready, or undefined if it is ready. This function is replaced once the node has
+   * started, and again when the node stops.
+   */
   reasonNotReady: () => string | undefined = () => 'the node is starting';
   readonly #end = Promise.withResolvers<void>();
   readonly #clock: Clock;
@@ -48,7 +54,10 @@ export class NodeLifecycle {
     });
   }
 
-  /** Adds a shutdown step. `stop` runs the steps in reverse order, so this step runs before all steps that were added earlier. */
+  /**
+   * Adds a shutdown step. `stop` runs the steps in reverse order, so this step runs before all steps that were added
+   * earlier.
+   */
   onStop(step: () => Promise<void> | void): void {
     this.#stopSteps.push(step);
   }
@@ -92,7 +101,10 @@ export class NodeLifecycle {
     }
   }
 
-  /** Keeps the process from exiting while `action` runs. This is only needed with the system clock, because other clocks do not depend on the event loop. */
+  /**
+   * Keeps the process from exiting while `action` runs. This is only needed with the system clock, because other clocks
+   * do not depend on the event loop.
+   */
   #keepingAlive<Result>(action: () => Promise<Result>): Promise<Result> {
     return this.#clock === systemClock ? keepingAlive(action) : action();
   }

@@ -152,7 +152,8 @@ export class NodeListeners {
   }
 
   /**
-   * Opens the listeners that were added to the configuration, and closes those that were removed. The others keep their addresses.
+   * Opens the listeners that were added to the configuration, and closes those that were removed. The others keep their
+   * addresses.
    * Source: kafka.server.DynamicListenerConfig.
    */
   update(): Promise<void> {
@@ -257,13 +258,20 @@ export class NodeListeners {
     return new ConnectionRate(limitPerSecond, quotaWindowsOf(this.#options.config()));
   }
 
-  /** Whether only brokers use the listener. Client connections on other listeners must not use up the connection limits of such a listener. */
+  /**
+   * Whether only brokers use the listener. Client connections on other listeners must not use up the connection limits
+   * of such a listener.
+   */
   #isProtected(listener: string): boolean {
     const { config, endpoints } = this.#options;
     return endpoints().length > 1 && config().listeners.interBroker.name === listener;
   }
 
-  /** Returns the connection rate limits of a listener: the listener's own limit and the broker-wide limit. The inter-broker listener is exempt from the broker-wide limit. Connections that are refused because of an IP address quota count towards neither limit. */
+  /**
+   * Returns the connection rate limits of a listener: the listener's own limit and the broker-wide limit. The
+   * inter-broker listener is exempt from the broker-wide limit. Connections that are refused because of an IP address
+   * quota count towards neither limit.
+   */
   #connectionLimits(listener: string): Pick<ListenerOptions, 'connectionDelayMs' | 'ipThrottleMs'> {
     const { config, image } = this.#options;
     const own = this.#connectionRate(() => config().forListener(listener).get('max.connection.creation.rate'));
@@ -318,8 +326,8 @@ export class NodeListeners {
 const MAX_DEFAULT_REQUEST_BYTES = 512 << 20;
 
 /**
- * Returns the memory limit for requests: `queued.max.request.bytes` or, if that is -1, a quarter of the available memory. JVM Kafka has no limit by
- * default.
+ * Returns the memory limit for requests: `queued.max.request.bytes` or, if that is -1, a quarter of the available
+ * memory. JVM Kafka has no limit by default.
  */
 function requestMemoryBytes(config: BrokerConfig): number {
   const configured = config.get('queued.max.request.bytes');

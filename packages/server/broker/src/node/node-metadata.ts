@@ -95,7 +95,10 @@ export async function openNodeMetadata(options: NodeMetadataOptions): Promise<Me
   });
 }
 
-/** Returns the `controller.quorum.*` settings. Unless a linger time is configured, the leader batches only the appends of one turn of the event loop, which adds no delay. */
+/**
+ * Returns the `controller.quorum.*` settings. Unless a linger time is configured, the leader batches only the appends
+ * of one turn of the event loop, which adds no delay.
+ */
 function quorumSettings({ current: config }: DynamicBrokerConfig) {
   const linger = 'controller.quorum.append.linger.ms';
   return {

@@ -1,4 +1,7 @@
-/** The first stage of a node's start: creates its replica of the metadata log, as a voter or an observer of the quorum, and its route to the active controller. */
+/**
+ * The first stage of a node's start: creates its replica of the metadata log, as a voter or an observer of the quorum,
+ * and its route to the active controller.
+ */
 
 import type { Dialer } from '@skarab/connections';
 import type { BrokerIdAndEpoch, ControllerApi, MetadataNode } from '@skarab/metadata';

@@ -1,7 +1,9 @@
 /**
- * The worker threads that offload TLS and compression from a broker's event loop: `num.network.threads` and `num.io.threads`.
+ * The worker threads that offload TLS and compression from a broker's event loop: `num.network.threads` and
+ * `num.io.threads`.
  *
- * Kafka's sample properties files set these two options to 3 and 8 regardless of the machine. So Skarab treats the options as upper limits, and a machine with few cores gets no worker threads at all.
+ * Kafka's sample properties files set these two options to 3 and 8 regardless of the machine. So Skarab treats the
+ * options as upper limits, and a machine with few cores gets no worker threads at all.
  */
 import type { Clock, Logger, StateError } from '@skarab/base';
 import type { DynamicBrokerConfig } from '@skarab/config';
@@ -37,7 +39,10 @@ export class NodeThreads {
     addThreadMetrics(metrics, () => [...this.#network.running, ...this.inspectors.running]);
   }
 
-  /** Returns the acceptor of a TLS listener. Controller listeners use no threads, because their requests are few and small. */
+  /**
+   * Returns the acceptor of a TLS listener. Controller listeners use no threads, because their requests are few and
+   * small.
+   */
   acceptor(listener: string, settings: TlsSettings): Acceptor {
     const { config, logger } = this.#options;
     if (!config.current.listeners.broker.some((each) => each.listener === listener)) return new TlsAcceptor(settings);

@@ -1,7 +1,8 @@
 /**
  * The configured sizes of socket buffers.
  *
- * A size that equals Kafka's default is treated as not set, even though most properties files repeat the defaults. The kernel then tunes each buffer, which is faster than a fixed size of 100 KiB.
+ * A size that equals Kafka's default is treated as not set, even though most properties files repeat the defaults. The
+ * kernel then tunes each buffer, which is faster than a fixed size of 100 KiB.
  */
 import type { Logger } from '@skarab/base';
 import { type BrokerConfig, brokerConfigDef } from '@skarab/config';

@@ -1,7 +1,9 @@
 /**
  * Measures how long the event loop was blocked by its own work.
  *
- * The measurement starts from the delay of a timer tick. But a busy machine also delays ticks, by not scheduling the thread. To exclude such delays, the result is capped at the CPU time that the thread has used since the previous tick.
+ * The measurement starts from the delay of a timer tick. But a busy machine also delays ticks, by not scheduling the
+ * thread. To exclude such delays, the result is capped at the CPU time that the thread has used since the previous
+ * tick.
  */
 export class EventLoopBlocking {
   readonly #tickMs: number;

@@ -1,7 +1,8 @@
 /**
  * `/metrics`, `/healthz` and `/readyz` over HTTP, on an address of their own.
  *
- * healthz: the process responds. readyz: the node serves its listeners and has rejoined its cluster (`nodeReadiness`); otherwise 503 with the reason.
+ * healthz: the process responds. readyz: the node serves its listeners and has rejoined its cluster (`nodeReadiness`);
+ * otherwise 503 with the reason.
  */
 import { type Logger, systemClock } from '@skarab/base';
 import { HttpServer, healthRoutes, text } from '@skarab/http';

@@ -1,7 +1,9 @@
 /**
  * Memory, CPU time, garbage collections, threads, files and disk traffic of the process.
  *
- * Dashboards for JVM Kafka expect these metrics under the names of the Prometheus JMX exporter (`jvm_…`), so they appear under those names, with the corresponding values of the JavaScript heap. `/proc` is read before each scrape. On systems without `/proc`, the metrics that come from it have no series.
+ * Dashboards for JVM Kafka expect these metrics under the names of the Prometheus JMX exporter (`jvm_…`), so they
+ * appear under those names, with the corresponding values of the JavaScript heap. `/proc` is read before each scrape.
+ * On systems without `/proc`, the metrics that come from it have no series.
  */
 import { readdir, readFile } from 'node:fs/promises';
 import { constants, type PerformanceNodeEntry, PerformanceObserver } from 'node:perf_hooks';

@@ -1,4 +1,7 @@
-/** Waits until the batches of one produce request are written (acks=1) or replicated (acks=all), and completes their results. */
+/**
+ * Waits until the batches of one produce request are written (acks=1) or replicated (acks=all), and completes their
+ * results.
+ */
 import { ErrorCode, type PartitionProduceResponse } from '@skarab/protocol';
 import type { Partition } from '../replica/partition.ts';
 import type { AppendedBatch } from '../replica/partition-append.ts';
@@ -41,7 +44,10 @@ export class Acknowledgements {
     });
   }
 
-  /** Calls `onComplete` once all batches have a result. Call this method after the last `add`, unless `isComplete` is already true. With acks=all, batches that are not replicated after `timeoutMs` fail. */
+  /**
+   * Calls `onComplete` once all batches have a result. Call this method after the last `add`, unless `isComplete` is
+   * already true. With acks=all, batches that are not replicated after `timeoutMs` fail.
+   */
   whenComplete(purgatory: Purgatory, timeoutMs: number, onComplete: () => void): void {
     this.#onComplete = onComplete;
     if (this.#acks === -1) this.#parked = purgatory.park(timeoutMs, () => this.#onTimeout());

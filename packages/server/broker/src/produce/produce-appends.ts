@@ -1,4 +1,7 @@
-/** Appends the batches of one produce request, and builds its response. Source: kafka.server.KafkaApis.handleProduceRequest. */
+/**
+ * Appends the batches of one produce request, and builds its response. Source:
+ * kafka.server.KafkaApis.handleProduceRequest.
+ */
 import { type Clock, TimeSlice, toBytes, ZERO_UUID } from '@skarab/base';
 import type { BatchInspector, Inspection } from '@skarab/log';
 import {
@@ -85,7 +88,8 @@ export class ProduceAppends {
 
   /**
    * Sends compressed batches to worker threads for validation. Batches that the client may not append are skipped.
-   * The caller must await the returned promise before it calls `begin`. Returns undefined if no thread has taken a batch.
+   * The caller must await the returned promise before it calls `begin`. Returns undefined if no thread has taken a
+   * batch.
    */
   inspectAhead(): Promise<unknown> | undefined {
     const { replicas, inspector } = this.#deps;
@@ -107,7 +111,10 @@ export class ProduceAppends {
     return running.length > 0 ? Promise.all(running) : undefined;
   }
 
-  /** Appends the batches that need no inspection, until the time slice is used up. The remaining batches are left for `finish`. */
+  /**
+   * Appends the batches that need no inspection, until the time slice is used up. The remaining batches are left for
+   * `finish`.
+   */
   begin(verdicts?: ReadonlyMap<string, ProduceVerdict>): void {
     const { topicData } = this.#request;
     this.#verdicts = verdicts;
@@ -245,7 +252,8 @@ export class ProduceAppends {
 /** Returns why the client cannot write to a topic, or NONE. `name` is empty for an unknown topic ID. */
 export function checkTopicAccess(context: RequestContext, name: string, audit: Audit = 'always'): ErrorCode {
   if (context.apiVersion >= TOPIC_IDS_VERSION && name === '') return ErrorCode.UNKNOWN_TOPIC_ID;
-  // The topic was created after the authorization decisions were requested. Return a retriable error, because running the handler again would append the other batches twice.
+  // The topic was created after the authorization decisions were requested. Return a retriable error, because running
+  // the handler again would append the other batches twice.
   if (context.isRemotelyAuthorized && context.whenDecided('WRITE', 'TOPIC', () => [name]) !== undefined)
     return ErrorCode.UNKNOWN_TOPIC_ID;
   if (!context.isAuthorized('WRITE', 'TOPIC', name, audit)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;

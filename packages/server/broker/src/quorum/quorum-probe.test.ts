@@ -7,7 +7,8 @@ import { QuorumProbe } from './quorum-probe.ts';
 type Outcome = 'accepted' | 'refused' | 'timeout';
 
 /**
- * Voter n listens at port n. `outcomes` has the outcome of a connection attempt to each voter; `known` is the number of voters with a known address.
+ * Voter n listens at port n. `outcomes` has the outcome of a connection attempt to each voter; `known` is the number of
+ * voters with a known address.
  */
 function quorumProbe(nodeId: number, outcomes: readonly Outcome[], known = outcomes.length): QuorumProbe {
   const dialer: Dialer = {

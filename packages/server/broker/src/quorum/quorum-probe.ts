@@ -1,4 +1,7 @@
-/** Checks whether enough voters are running for a quorum, by connecting to each of them. Only voters that refuse connections count as absent. */
+/**
+ * Checks whether enough voters are running for a quorum, by connecting to each of them. Only voters that refuse
+ * connections count as absent.
+ */
 import type { Clock } from '@skarab/base';
 import { type Dialer, probeAddress } from '@skarab/connections';
 import type { VoterAddress } from '@skarab/metadata';
@@ -23,7 +26,10 @@ export class QuorumProbe {
     this.#options = options;
   }
 
-  /** Resolves with false if so many voters refuse connections that the remaining voters are not a majority. Takes at most half a second. */
+  /**
+   * Resolves with false if so many voters refuse connections that the remaining voters are not a majority. Takes at
+   * most half a second.
+   */
   async isQuorumPossible(): Promise<boolean> {
     const { nodeId, voterCount, addresses, dialer, clock } = this.#options;
     const others = addresses().filter((voter) => voter.nodeId !== nodeId);

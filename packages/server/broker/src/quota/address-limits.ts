@@ -5,7 +5,10 @@ import { canonicalAddress } from '@skarab/security';
 /** Resolves a host name to its addresses. */
 export type HostLookup = (name: string) => Promise<readonly string[]>;
 
-/** Returns the limits by canonical address. A limit for a host name is added later, when the name has been resolved. If the resolved address has a limit of its own, that limit takes precedence. */
+/**
+ * Returns the limits by canonical address. A limit for a host name is added later, when the name has been resolved. If
+ * the resolved address has a limit of its own, that limit takes precedence.
+ */
 export function limitsByAddress(
   limits: Iterable<readonly [host: string, limit: number]>,
   lookUp: HostLookup,

@@ -1,7 +1,9 @@
 /**
  * Limits how fast each address may create connections: `connection_creation_rate` (KIP-612).
  *
- * A connection that exceeds the quota is not counted. The listener keeps that connection open for the throttle time and then closes it, so that the client does not retry immediately. Quota entities may be host names, which are resolved once. Source: kafka.network.ConnectionQuotas.
+ * A connection that exceeds the quota is not counted. The listener keeps that connection open for the throttle time and
+ * then closes it, so that the client does not retry immediately. Quota entities may be host names, which are resolved
+ * once. Source: kafka.network.ConnectionQuotas.
  */
 
 import { type ClientQuotasImage, QuotaEntityType } from '@skarab/metadata';

@@ -1,5 +1,6 @@
 /**
- * Enforces one kind of quota: measures what clients used in the last time windows, and throttles those above their limit.
+ * Enforces one kind of quota: measures what clients used in the last time windows, and throttles those above their
+ * limit.
  *
  * Clients without a quota use no memory. This class does no I/O, and gets the time as an argument.
  * Source: KIP-13, KIP-55, KIP-124, org.apache.kafka.server.quota.ClientQuotaManager.

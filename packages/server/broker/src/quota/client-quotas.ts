@@ -2,7 +2,8 @@
  * Client quotas of requests: bytes produced, bytes fetched, and time on the event loop.
  *
  * A throttled client gets its throttle time in the response, and its connection is muted for that time (KIP-219).
- * Each kind of quota has its own `ClientQuotaManager`. Source: kafka.server.QuotaFactory.QuotaManagers, kafka.server.ClientRequestQuotaManager.
+ * Each kind of quota has its own `ClientQuotaManager`. Source: kafka.server.QuotaFactory.QuotaManagers,
+ * kafka.server.ClientRequestQuotaManager.
  */
 import type { Clock } from '@skarab/base';
 import type { ClientQuotasImage, QuotaClient } from '@skarab/metadata';
@@ -49,7 +50,10 @@ export class ClientQuotas {
     return this.#produce.charge(image(), clientOf(context), context.frameBytes, clock.monotonicMs());
   }
 
-  /** Charges fetched records before they are sent, and returns the throttle time. If the throttle time is not 0, the charge is reversed, and the caller must not send the records. */
+  /**
+   * Charges fetched records before they are sent, and returns the throttle time. If the throttle time is not 0, the
+   * charge is reversed, and the caller must not send the records.
+   */
   onFetching(context: RequestContext, bytes: number): number {
     const client = clientOf(context);
     const image = this.#deps.image();
@@ -70,7 +74,10 @@ export class ClientQuotas {
     return this.#fetch.maxBurst(this.#deps.image(), clientOf(context));
   }
 
-  /** Charges the time for which a request blocked the event loop, and returns the throttle time. The request quota is a percentage of the time of the node's single event loop thread. */
+  /**
+   * Charges the time for which a request blocked the event loop, and returns the throttle time. The request quota is a
+   * percentage of the time of the node's single event loop thread.
+   */
   onHandled(context: RequestContext, busyMs: number): number {
     const { image, clock } = this.#deps;
     return this.#request.charge(image(), clientOf(context), busyMs / 10, clock.monotonicMs());

@@ -14,7 +14,10 @@ interface Start {
   readonly hosts?: readonly string[];
 }
 
-/** Returns a function that starts a node, always on the same disk, and resolves with the seconds that it waits and its reasons. */
+/**
+ * Returns a function that starts a node, always on the same disk, and resolves with the seconds that it waits and its
+ * reasons.
+ */
 function machine() {
   const storage = new MemoryStorage();
   storage.makeDirectory('/data');

@@ -1,8 +1,11 @@
 /**
  * Decides whether other nodes and clients can be expected to reach a started node under its advertised host names.
  *
- * A restarted pod has a new address, while DNS caches keep the old address, or the answer "no such name", for 30 s. A node cannot see the caches of other machines, and its own lookups may not even reach DNS, because a pod has its own name in /etc/hosts. So a node stores the addresses that its names resolved to. If the addresses have changed after a restart, the node waits until the caches have expired.
- * This class has no timers. Each call of `reasonToWait` starts a round of lookups, unless a round is already in flight.
+ * A restarted pod has a new address, while DNS caches keep the old address, or the answer "no such name", for 30 s. A
+ * node cannot see the caches of other machines, and its own lookups may not even reach DNS, because a pod has its own
+ * name in /etc/hosts. So a node stores the addresses that its names resolved to. If the addresses have changed after a
+ * restart, the node waits until the caches have expired. This class has no timers. Each call of `reasonToWait` starts a
+ * round of lookups, unless a round is already in flight.
  */
 import { Buffer } from 'node:buffer';
 import { isIP } from 'node:net';
@@ -38,19 +41,28 @@ interface AdvertisedNameCheckOptions {
 
 /** The file has one line for each name: the name, a space, and its resolution. */
 const FILE = 'advertised-addresses';
-/** A name normally resolves to a list of this machine's addresses. If it does not, one of these two markers is stored instead of the list. */
+/**
+ * A name normally resolves to a list of this machine's addresses. If it does not, one of these two markers is stored
+ * instead of the list.
+ */
 const ELSEWHERE = 'elsewhere';
 const NOWHERE = 'nowhere';
 /** Kubernetes caches names for 30 s, and takes a moment to publish the address of a pod. */
 const CACHES_EXPIRED_MS = 35_000;
-/** How long to wait for a name to resolve to this machine. After this time, the name is assumed to belong to a load balancer or NAT, or to resolve only for clients. */
+/**
+ * How long to wait for a name to resolve to this machine. After this time, the name is assumed to belong to a load
+ * balancer or NAT, or to resolve only for clients.
+ */
 const GIVE_UP_MS = 60_000;
 
 export class AdvertisedNameCheck {
   readonly #options: AdvertisedNameCheckOptions;
   readonly #names: readonly string[];
   readonly #startedAtMs: number;
-  /** The resolution of each name when this node last became ready. `#now` holds the resolution according to the latest lookup. */
+  /**
+   * The resolution of each name when this node last became ready. `#now` holds the resolution according to the latest
+   * lookup.
+   */
   readonly #before: ReadonlyMap<string, string>;
   readonly #now = new Map<string, string>();
   #isLookingUp = false;
@@ -64,7 +76,10 @@ export class AdvertisedNameCheck {
     this.#before = this.#isSettled ? new Map() : this.#read();
   }
 
-  /** Returns why other nodes and clients may not find this node yet. Once it has returned undefined, it always returns undefined. */
+  /**
+   * Returns why other nodes and clients may not find this node yet. Once it has returned undefined, it always returns
+   * undefined.
+   */
   reasonToWait(): string | undefined {
     if (this.#isSettled) return undefined;
     const reason = this.#firstReason();

@@ -13,7 +13,10 @@ export interface LocalReplica {
   readonly log: { readonly logEndOffset: number };
 }
 
-/** A replica that receives no records for this long counts as stuck. Readiness does not wait for stuck replicas, because that would keep clients away from the broker's other partitions. */
+/**
+ * A replica that receives no records for this long counts as stuck. Readiness does not wait for stuck replicas, because
+ * that would keep clients away from the broker's other partitions.
+ */
 const STUCK_MS = 60_000;
 
 export class CatchUp {
@@ -25,7 +28,10 @@ export class CatchUp {
     this.#nodeId = nodeId;
   }
 
-  /** Returns a message that names the replicas that the broker waits for; undefined if every replica is either in sync or stuck. */
+  /**
+   * Returns a message that names the replicas that the broker waits for; undefined if every replica is either in sync
+   * or stuck.
+   */
   reasonToWait(replicas: Iterable<LocalReplica>, nowMs: number): string | undefined {
     const lagging = [...replicas].filter((replica) => this.#isLagging(replica));
     const [first] = lagging;

@@ -1,7 +1,9 @@
 /**
- * Keeps a started node from being ready until it can take over from another node. This matters because a rolling restart stops the next node as soon as this node is ready.
+ * Keeps a started node from being ready until it can take over from another node. This matters because a rolling
+ * restart stops the next node as soon as this node is ready.
  *
- * Once the node has rejoined, the check passes permanently, because a later lag or DNS failure must not take a serving node away from its clients.
+ * Once the node has rejoined, the check passes permanently, because a later lag or DNS failure must not take a serving
+ * node away from its clients.
  */
 import type { Clock } from '@skarab/base';
 import type { AdvertisedNameCheck } from './advertised-name-check.ts';

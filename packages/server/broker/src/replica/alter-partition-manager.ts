@@ -1,8 +1,9 @@
 /**
- * Sends the ISR changes that this broker's leaders propose to the controller, batched, with one AlterPartition request in flight.
+ * Sends the ISR changes that this broker's leaders propose to the controller, batched, with one AlterPartition request
+ * in flight.
  *
- * A request that fails as a whole is retried until a controller accepts it. Errors of single partitions go to the leader that made the proposal. Each
- * partition has at most one proposal pending.
+ * A request that fails as a whole is retried until a controller accepts it. Errors of single partitions go to the
+ * leader that made the proposal. Each partition has at most one proposal pending.
  * Source: org.apache.kafka.server.AlterPartitionManager (DefaultAlterPartitionManager); KIP-497.
  */
 import type { Clock, Logger, Timer } from '@skarab/base';

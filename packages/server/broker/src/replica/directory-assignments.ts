@@ -1,7 +1,9 @@
 /**
- * Reports to the controller which log directory holds each replica (KIP-858), batched, with one AssignReplicasToDirs request in flight.
+ * Reports to the controller which log directory holds each replica (KIP-858), batched, with one AssignReplicasToDirs
+ * request in flight.
  *
- * Only the latest directory of a replica is reported. A request that fails as a whole is retried; errors of single replicas are ignored.
+ * Only the latest directory of a replica is reported. A request that fails as a whole is retried; errors of single
+ * replicas are ignored.
  * Source: org.apache.kafka.server.AssignmentsManager.
  */
 import type { Clock, Logger, Uuid } from '@skarab/base';
@@ -47,7 +49,10 @@ export class DirectoryAssignments {
     this.#options = options;
   }
 
-  /** Reports that a replica is, or will be, in a directory. Calls `onAssigned` once the controller has accepted the assignment. If the replica is assigned to another directory before that, `onAssigned` is never called. */
+  /**
+   * Reports that a replica is, or will be, in a directory. Calls `onAssigned` once the controller has accepted the
+   * assignment. If the replica is assigned to another directory before that, `onAssigned` is never called.
+   */
   assign(partition: AssignedPartition, directoryId: Uuid, onAssigned?: () => void): void {
     this.#queued.set(keyOf(partition), { partition, directoryId, onAssigned });
     this.#sendAfter(0);

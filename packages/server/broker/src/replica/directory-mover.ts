@@ -7,8 +7,9 @@
  * 3. When the controller has accepted the directory, flush the future log once.
  * 4. Pause the current log, copy its last records, and replace it with the future log.
  *
- * Copying continues during steps 2 and 3. It yields to the event loop between chunks, and pauses while the quota is exceeded.
- * Each pair of directories has one move at a time, so a hanging disk stops only its own moves. A move that a restart has interrupted is resumed.
+ * Copying continues during steps 2 and 3. It yields to the event loop between chunks, and pauses while the quota is
+ * exceeded. Each pair of directories has one move at a time, so a hanging disk stops only its own moves. A move that a
+ * restart has interrupted is resumed.
  * Source: kafka.server.ReplicaAlterLogDirsThread, kafka.server.ReplicaManager (alterReplicaLogDirs).
  */
 import { type Clock, type Logger, nextTurn, StateError, StorageError, sleep, stackOf, type Uuid } from '@skarab/base';
@@ -18,7 +19,10 @@ import type { ReplicationQuota } from './replication-quota.ts';
 
 interface DirectoryMoverOptions {
   readonly logs: LogManager;
-  /** Reports the new directory of a replica to the controller; `onAssigned` is called once the controller has accepted it. */
+  /**
+   * Reports the new directory of a replica to the controller; `onAssigned` is called once the controller has accepted
+   * it.
+   */
   readonly assign: (partition: Partition, directoryId: Uuid, onAssigned?: () => void) => void;
   /** Limits the rate of all moves together. */
   readonly quota: Pick<ReplicationQuota, 'record' | 'isExceeded'>;
@@ -35,14 +39,20 @@ interface Move {
   assignment: 'none' | 'reported' | 'accepted';
   /** True once most of the future log has been flushed to disk. */
   isSettled: boolean;
-  /** The number of bytes to copy per step. The number doubles whenever a step fails to reduce the future log's lag, for example because each write to the new disk is slow. */
+  /**
+   * The number of bytes to copy per step. The number doubles whenever a step fails to reduce the future log's lag, for
+   * example because each write to the new disk is slow.
+   */
   chunkBytes: number;
   /** By how many offsets the future log was behind the current log before the last chunk was copied. */
   lag: number;
 }
 
 const CHUNK_BYTES = 1 << 20;
-/** The largest chunk that is copied in one step. Producers get errors when a disk's write backlog reaches twice this size. */
+/**
+ * The largest chunk that is copied in one step. Producers get errors when a disk's write backlog reaches twice this
+ * size.
+ */
 const MAX_CHUNK_BYTES = 8 << 20;
 /** How often a move checks whether the controller has accepted the new directory. */
 const ASSIGNMENT_WAIT_MS = 10;
@@ -178,7 +188,8 @@ export class DirectoryMover {
 
     if (!this.#isCurrent(move)) return false;
     await this.#track(logs.moves.catchUp(topicPartition));
-    // Continue even if the mover was stopped meanwhile. The current log has been paused so that the future log can catch up, and `maybeReplace` resumes it.
+    // Continue even if the mover was stopped meanwhile. The current log has been paused so that the future log can
+    // catch up, and `maybeReplace` resumes it.
     if (logs.getFuture(topicPartition) !== future || partition.isOffline) return false;
 
     const log = logs.moves.maybeReplace(topicPartition);
@@ -191,7 +202,10 @@ export class DirectoryMover {
     return true;
   }
 
-  /** Reports the new directory to the controller before the replica has moved there. Otherwise, if the new directory failed right after the move, the controller would not know that this replica is affected. */
+  /**
+   * Reports the new directory to the controller before the replica has moved there. Otherwise, if the new directory
+   * failed right after the move, the controller would not know that this replica is affected.
+   */
   #assign(move: Move): void {
     if (move.assignment !== 'none') return;
     const { logs, assign } = this.#options;
@@ -200,7 +214,10 @@ export class DirectoryMover {
     if (directoryId !== null) assign(move.partition, directoryId, () => (move.assignment = 'accepted'));
   }
 
-  /** Reports the replica's current directory to the controller again, because the move has ended without moving the replica. */
+  /**
+   * Reports the replica's current directory to the controller again, because the move has ended without moving the
+   * replica.
+   */
   #revertAssignment({ partition, assignment }: Move): void {
     const { logs, assign } = this.#options;
     const directoryId = logs.directoryId(partition.log.logDir);
@@ -218,7 +235,8 @@ export class DirectoryMover {
 /**
  * Returns whether a move must wait for a running move. There are two cases:
  * - Both moves are between the same two directories.
- * - Both moves are of the same replica. A cancelled move must revert its directory assignment before the next move reports a new one.
+ * - Both moves are of the same replica. A cancelled move must revert its directory assignment before the next move
+ *   reports a new one.
  */
 function mustWaitFor({ partition, future }: Move, running: Move): boolean {
   if (partition.topic === running.partition.topic && partition.index === running.partition.index) return true;

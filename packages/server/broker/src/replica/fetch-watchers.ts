@@ -1,12 +1,17 @@
 /**
- * The delayed fetches that wait for more data of one partition. Followers wait for written records, and consumers wait for replicated records.
+ * The delayed fetches that wait for more data of one partition. Followers wait for written records, and consumers wait
+ * for replicated records.
  *
- * Counts the bytes that are written but not yet replicated, so that each watcher learns how many more bytes it can read.
+ * Counts the bytes that are written but not yet replicated, so that each watcher learns how many more bytes it can
+ * read.
  */
 
 /** A delayed fetch of a consumer or follower. */
 export interface FetchWatcher {
-  /** Called when `bytes` more bytes can be read from this partition. `bytes` is 0 after a change other than an append, and Infinity if the number of bytes is unknown. */
+  /**
+   * Called when `bytes` more bytes can be read from this partition. `bytes` is 0 after a change other than an append,
+   * and Infinity if the number of bytes is unknown.
+   */
   onReadable(bytes: number): void;
   /** Called when the partition can no longer be read, or its leader changed: the fetch must complete now. */
   onInvalidated(): void;
@@ -79,7 +84,10 @@ export class FetchWatchers {
     notify(this.#ofReplicated, 0);
   }
 
-  /** Makes all watchers complete their fetches now, because the partition can no longer be read or its leader has changed. */
+  /**
+   * Makes all watchers complete their fetches now, because the partition can no longer be read or its leader has
+   * changed.
+   */
   invalidate(): void {
     this.#unreplicated.length = 0;
     for (const watcher of [...this.#ofWritten, ...this.#ofReplicated]) watcher.onInvalidated();

@@ -1,9 +1,11 @@
 /**
  * The state of one follower as its leader sees it: its log end offset, and when it was last caught up.
  *
- * A follower is in sync if it had all of the leader's records at some time within the last `replica.lag.time.max.ms`. Each fetch can show this in two ways:
+ * A follower is in sync if it had all of the leader's records at some time within the last `replica.lag.time.max.ms`.
+ * Each fetch can show this in two ways:
  * - The fetch offset is the leader's current log end offset. Then the follower is caught up now.
- * - The fetch offset is the log end offset that the leader had at the previous fetch. Then the follower was caught up at the time of that fetch.
+ * - The fetch offset is the log end offset that the leader had at the previous fetch. Then the follower was caught up
+ *   at the time of that fetch.
  *
  * This class does no I/O, and gets the time as an argument. Source: org.apache.kafka.server.replica.Replica.
  */
@@ -66,7 +68,11 @@ export class FollowerState {
     this.#brokerEpoch = brokerEpoch;
   }
 
-  /** Called when a leader epoch begins. A new leader resets the follower's state, while a leader that continues in a new epoch keeps the follower's offsets. In both cases, a follower in the ISR has `replica.lag.time.max.ms` from now to catch up. */
+  /**
+   * Called when a leader epoch begins. A new leader resets the follower's state, while a leader that continues in a new
+   * epoch keeps the follower's offsets. In both cases, a follower in the ISR has `replica.lag.time.max.ms` from now to
+   * catch up.
+   */
   onLeaderEpoch(nowMs: number, leaderEndOffset: number, isNewLeader: boolean, isInSync: boolean): void {
     if (isNewLeader) {
       this.#logEndOffset = UNKNOWN_OFFSET;

@@ -1,13 +1,18 @@
 /**
- * The in-sync replicas of a partition as its leader sees them: the ISR committed by the controller, and the pending change.
+ * The in-sync replicas of a partition as its leader sees them: the ISR committed by the controller, and the pending
+ * change.
  *
- * Only the controller can change the ISR, and it may elect any member as the next leader. Suppose that leader 1 proposes to add replica 3 to the ISR [1, 2], and that the response is lost. The controller may already have [1, 2, 3]. If the leader acknowledged offset 100 while replica 3 is at 90, an election of replica 3 would lose ten acknowledged records.
+ * Only the controller can change the ISR, and it may elect any member as the next leader. Suppose that leader 1
+ * proposes to add replica 3 to the ISR [1, 2], and that the response is lost. The controller may already have [1, 2,
+ * 3]. If the leader acknowledged offset 100 while replica 3 is at 90, an election of replica 3 would lose ten
+ * acknowledged records.
  *
  * To prevent this, the high watermark is computed from the "maximal ISR":
  * - A joining replica belongs to the maximal ISR as soon as it is proposed.
  * - A leaving replica belongs to it until the controller has committed the change.
  *
- * So every ISR member has all records below the high watermark, whether or not the controller accepts the change. The values in this file are immutable. Source: org.apache.kafka.server.partition.PartitionState; KIP-497.
+ * So every ISR member has all records below the high watermark, whether or not the controller accepts the change. The
+ * values in this file are immutable. Source: org.apache.kafka.server.partition.PartitionState; KIP-497.
  */
 import type { ErrorCode } from '@skarab/protocol';
 

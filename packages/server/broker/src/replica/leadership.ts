@@ -1,11 +1,15 @@
 /**
  * The leader's view of a partition: its followers, its in-sync replicas, and the high watermark that results from both.
  *
- * A record is acknowledged to an `acks=all` producer once it is below the high watermark, so every replica that may become the leader must have it by then. Suppose that the leader's log ends at offset 120, and its in-sync followers have fetched up to 120 and 100. The high watermark is 100. If the slow follower stops, it stays there until the controller has removed that follower from the ISR, and then moves to 120.
+ * A record is acknowledged to an `acks=all` producer once it is below the high watermark, so every replica that may
+ * become the leader must have it by then. Suppose that the leader's log ends at offset 120, and its in-sync followers
+ * have fetched up to 120 and 100. The high watermark is 100. If the slow follower stops, it stays there until the
+ * controller has removed that follower from the ISR, and then moves to 120.
  *
  * Proposes changes of the ISR, one at a time. The caller sends them to the controller and passes the results back.
  *
- * The high watermark is the lowest log end offset in the maximal ISR and among followers that are about to join it. It does not advance while the ISR is smaller than `min.insync.replicas` (KIP-966).
+ * The high watermark is the lowest log end offset in the maximal ISR and among followers that are about to join it. It
+ * does not advance while the ISR is smaller than `min.insync.replicas` (KIP-966).
  *
  * A follower joins the ISR when all of these hold (KIP-841, KIP-903):
  * - It has all records below the high watermark.
@@ -37,12 +41,17 @@ interface LedPartition {
   readonly partitionEpoch: number;
 }
 
-/** What became of a proposal after the controller's result. A superseded proposal changes nothing, and a failed proposal is dropped. */
+/**
+ * What became of a proposal after the controller's result. A superseded proposal changes nothing, and a failed proposal
+ * is dropped.
+ */
 type ProposalOutcome = 'superseded' | 'committed' | 'failed' | 'retry';
 
 /** Errors after which the committed ISR is certainly unchanged. */
 const NOT_APPLIED: ReadonlySet<number> = new Set([ErrorCode.OPERATION_NOT_ATTEMPTED, ErrorCode.INELIGIBLE_REPLICA]);
-/** Errors after which the committed ISR is unknown until newer metadata arrives. The proposal stays pending until then. */
+/**
+ * Errors after which the committed ISR is unknown until newer metadata arrives. The proposal stays pending until then.
+ */
 const AWAITING_METADATA: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.UNKNOWN_TOPIC_ID,
@@ -99,7 +108,10 @@ export class Leadership {
     return this.#followers.get(brokerId);
   }
 
-  /** Applies a partition registration. `epochStartOffset` is the leader's log end offset, and is used only if a new leader epoch begins. `isNewLeader` is true if another broker was the leader before. */
+  /**
+   * Applies a partition registration. `epochStartOffset` is the leader's log end offset, and is used only if a new
+   * leader epoch begins. `isNewLeader` is true if another broker was the leader before.
+   */
   apply(partition: LedPartition, epochStartOffset: number, isNewLeader: boolean): void {
     const { nodeId } = this.#environment;
     for (const brokerId of partition.replicas) {
@@ -127,7 +139,9 @@ export class Leadership {
     return this.#isr.isr.length < this.effectiveMinIsr(minInsyncReplicas);
   }
 
-  /** The offset up to which all records are replicated; undefined while the ISR is smaller than `min.insync.replicas`. */
+  /**
+   * The offset up to which all records are replicated; undefined while the ISR is smaller than `min.insync.replicas`.
+   */
   highWatermark(logEndOffset: number, minInsyncReplicas: number): number | undefined {
     if (this.isUnderMinIsr(minInsyncReplicas)) return undefined;
     let highWatermark = logEndOffset;
@@ -146,7 +160,10 @@ export class Leadership {
     return follower.logEndOffset !== previousEndOffset;
   }
 
-  /** Creates a proposal that adds `follower` to the ISR, and marks the proposal as pending. Returns undefined if the follower must not join now. */
+  /**
+   * Creates a proposal that adds `follower` to the ISR, and marks the proposal as pending. Returns undefined if the
+   * follower must not join now.
+   */
   proposeExpansion(
     follower: FollowerState,
     { highWatermark, logStartOffset }: { readonly highWatermark: number; readonly logStartOffset: number },
@@ -154,7 +171,8 @@ export class Leadership {
     const { isr, pending } = this.#isr;
     if (pending !== undefined || isr.includes(follower.brokerId)) return undefined;
     const isInSync = follower.logEndOffset >= highWatermark && follower.logEndOffset >= this.#epochStartOffset;
-    // The follower must first delete the records that the leader has deleted, or those records would reappear if the follower became the leader. The follower reports its new log start offset in its next fetch.
+    // The follower must first delete the records that the leader has deleted, or those records would reappear if the
+    // follower became the leader. The follower reports its new log start offset in its next fetch.
     if (follower.logStartOffset < logStartOffset) return undefined;
     if (!isInSync || !this.#isEligible(follower)) return undefined;
     const proposal = this.#proposal([...isr, follower.brokerId]);
@@ -162,7 +180,10 @@ export class Leadership {
     return proposal;
   }
 
-  /** Creates a proposal that removes the lagging followers from the ISR, and marks the proposal as pending. Returns undefined if no follower lags. */
+  /**
+   * Creates a proposal that removes the lagging followers from the ISR, and marks the proposal as pending. Returns
+   * undefined if no follower lags.
+   */
   proposeShrink(logEndOffset: number): IsrProposal | undefined {
     const { isr, pending } = this.#isr;
     if (pending !== undefined || this.isAlone) return undefined;

@@ -1,7 +1,12 @@
 /**
- * Detects replicas whose log is missing or truncated, so that a broker does not mistake the remainder for the whole log.
+ * Detects replicas whose log is missing or truncated, so that a broker does not mistake the remainder for the whole
+ * log.
  *
- * Suppose that a broker has `orders-0` on its second disk, and starts while that disk is not mounted. A start script formats the mount point, or the operator removes it from `log.dirs`. The metadata still names the ID of the old directory. If another replica has the records, the broker can safely create an empty log, which catches up. If no other replica has them, the empty log would become the leader at offset 0, and assign the offsets of the missing records again.
+ * Suppose that a broker has `orders-0` on its second disk, and starts while that disk is not mounted. A start script
+ * formats the mount point, or the operator removes it from `log.dirs`. The metadata still names the ID of the old
+ * directory. If another replica has the records, the broker can safely create an empty log, which catches up. If no
+ * other replica has them, the empty log would become the leader at offset 0, and assign the offsets of the missing
+ * records again.
  */
 import type { Uuid } from '@skarab/base';
 import type { LogManager } from '@skarab/log';
@@ -21,7 +26,10 @@ export function assignedDirectory({ directories, replicas }: PartitionRegistrati
   return id === undefined || isReservedDirectory(id) ? undefined : id;
 }
 
-/** Returns true if the controller could elect an incomplete replica of this broker. That happens if the controller considers the replica complete, but its log is missing or has a gap. */
+/**
+ * Returns true if the controller could elect an incomplete replica of this broker. That happens if the controller
+ * considers the replica complete, but its log is missing or has a gap.
+ */
 export function lacksCommittedLog({ byId }: TopicsImage, logs: Logs, nodeId: number): boolean {
   for (const { name: topic, partitions } of byId.values()) {
     for (const [partition, { isr, elr }] of partitions.entries()) {
@@ -65,8 +73,9 @@ function isLastCopy({ isr, elr }: PartitionRegistration, nodeId: number): boolea
 }
 
 /**
- * Returns true if a replica has lost records and would still be elected, although other replicas may have more records. The loss may have been detected at this start of the broker or at an earlier start.
- * Returns false for a partition's only replica, because there is no other replica to wait for.
+ * Returns true if a replica has lost records and would still be elected, although other replicas may have more records.
+ * The loss may have been detected at this start of the broker or at an earlier start. Returns false for a partition's
+ * only replica, because there is no other replica to wait for.
  */
 export function isDamagedLastCopy(replica: LocalReplica, logs: Logs, nodeId: number, isShortened: boolean): boolean {
   const { replicas, directories } = replica.registration;
@@ -74,7 +83,10 @@ export function isDamagedLastCopy(replica: LocalReplica, logs: Logs, nodeId: num
   return isShortened || (directories[replicas.indexOf(nodeId)] === LOST_DIRECTORY && logs.get(replica) === undefined);
 }
 
-/** True if the log of a replica has a gap that another replica or remote storage may fill. Normal fetching from the leader does not repair such a gap. */
+/**
+ * True if the log of a replica has a gap that another replica or remote storage may fill. Normal fetching from the
+ * leader does not repair such a gap.
+ */
 export function hasGapThatOthersMayFill(replica: LocalReplica, logs: Logs): boolean {
   const log = logs.get(replica);
   if (log?.hasMissingRecords !== true) return false;
@@ -87,7 +99,8 @@ export function isLastCopyOnMissingDisk(replica: LocalReplica, logs: Logs, nodeI
   const assigned = assignedDirectory(registration, nodeId);
   if (assigned === undefined || logs.directories.find(assigned) !== undefined || logs.get(replica) !== undefined)
     return false;
-  // An offline log directory may be the replica's assigned directory, so the disk does not count as missing. This is safe, because the broker creates no empty log in that case.
+  // An offline log directory may be the replica's assigned directory, so the disk does not count as missing. This is
+  // safe, because the broker creates no empty log in that case.
   if (logs.directories.firstOffline() !== undefined) return false;
   return isLastCopy(registration, nodeId);
 }

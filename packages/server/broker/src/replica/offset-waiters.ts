@@ -1,8 +1,10 @@
 /**
- * Callbacks of produce requests that wait until an offset of one partition is written (acks=1) or replicated (acks=all).
+ * Callbacks of produce requests that wait until an offset of one partition is written (acks=1) or replicated
+ * (acks=all).
  *
- * A queue suffices, because offsets are added in ascending order. A cancelled waiter leaves an empty slot. Empty slots are removed when they make up
- * more than half of the queue, so it stays within twice the number of waiters even if no offset is ever reached.
+ * A queue suffices, because offsets are added in ascending order. A cancelled waiter leaves an empty slot. Empty slots
+ * are removed when they make up more than half of the queue, so it stays within twice the number of waiters even if no
+ * offset is ever reached.
  */
 import type { ErrorCode } from '@skarab/protocol';
 

@@ -43,7 +43,10 @@ export function rejectedAppend(errorCode: ErrorCode, errorMessage: string | null
   return { errorCode, errorMessage, recordErrors: [], logStartOffset: -1 };
 }
 
-/** Returns the error result if this broker is not the leader, or if the ISR is too small for `acks`. Returns undefined if the batch may be appended. */
+/**
+ * Returns the error result if this broker is not the leader, or if the ISR is too small for `acks`. Returns undefined
+ * if the batch may be appended.
+ */
 export function checkAppend(
   leadership: Leadership | undefined,
   acks: number,
@@ -89,12 +92,16 @@ export function appendAsFollower(log: PartitionLog, bytes: Uint8Array, leaderEpo
   const end = log.stagedEndOffset;
   const containsEnd = errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && firstOffset < end && lastOffset >= end;
   if (!containsEnd || !log.isEmpty) return result;
-  // This replica's first batch begins before the leader's log start offset, so restart the log at the batch's base offset.
+  // This replica's first batch begins before the leader's log start offset, so restart the log at the batch's base
+  // offset.
   log.truncateFullyAndStartAt(firstOffset);
   return log.appendAsFollower(bytes, { leaderEpoch });
 }
 
-/** Returns the error code for an acks=-1 request whose records are replicated: the ISR may have become too small after the append. */
+/**
+ * Returns the error code for an acks=-1 request whose records are replicated: the ISR may have become too small after
+ * the append.
+ */
 export function checkReplicated(leadership: Leadership | undefined, minInsyncReplicas: number): ErrorCode {
   if (leadership === undefined) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
   return leadership.maximalIsr.length < leadership.effectiveMinIsr(minInsyncReplicas)

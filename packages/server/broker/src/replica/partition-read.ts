@@ -21,7 +21,10 @@ export interface ReadingFollower {
   /** -1 if the request has none. */
   readonly brokerEpoch: number;
   readonly logStartOffset: number;
-  /** False if the partition was read for the same request before. Only the first read updates the follower's state at the leader. */
+  /**
+   * False if the partition was read for the same request before. Only the first read updates the follower's state at
+   * the leader.
+   */
   readonly isFirstRead: boolean;
 }
 
@@ -32,7 +35,10 @@ export interface PartitionReadRequest {
   /** See `ReadOptions`. */
   readonly mayCopy?: boolean;
   readonly upperBound: UpperBound;
-  /** False if the request has used up its budget for remote reads. The consumer then gets no remote records from this partition. */
+  /**
+   * False if the request has used up its budget for remote reads. The consumer then gets no remote records from this
+   * partition.
+   */
   readonly mayReadRemote?: boolean;
   /** -1 if the request has none. */
   readonly currentLeaderEpoch: number;
@@ -44,7 +50,10 @@ export interface PartitionReadRequest {
   readonly follower: ReadingFollower | undefined;
 }
 
-/** The result of reading a partition. `read` is undefined in three cases: an error occurred, the reader's log has diverged, or the consumer should read from another replica. */
+/**
+ * The result of reading a partition. `read` is undefined in three cases: an error occurred, the reader's log has
+ * diverged, or the consumer should read from another replica.
+ */
 export interface PartitionReadResult {
   readonly errorCode: ErrorCode;
   readonly highWatermark: number;
@@ -54,7 +63,10 @@ export interface PartitionReadResult {
   readonly read: ReadResult | undefined;
   /** The broker that a consumer should read from instead; -1 if none. */
   readonly preferredReadReplica: number;
-  /** Set only if the records are in remote storage. The value is the pending read that the fetch must wait for, or 'read' if the fetch need not wait. */
+  /**
+   * Set only if the records are in remote storage. The value is the pending read that the fetch must wait for, or
+   * 'read' if the fetch need not wait.
+   */
   readonly remote?: PendingRead | 'read' | undefined;
 }
 
@@ -171,7 +183,10 @@ function divergence(
   return end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset ? end : undefined;
 }
 
-/** Returns the same result without its records. This is used when the first batch exceeds the reader's limit, because a partial batch is useless. */
+/**
+ * Returns the same result without its records. This is used when the first batch exceeds the reader's limit, because a
+ * partial batch is useless.
+ */
 function emptied(read: ReadResult): ReadResult {
   releaseBytes(read.records);
   return { ...read, records: EMPTY_BYTES };

@@ -72,7 +72,10 @@ class Scene implements ReplicationEnvironment {
     };
   }
 
-  /** Appends and writes one record with acks=all. The returned array receives the error code once the record is acknowledged. */
+  /**
+   * Appends and writes one record with acks=all. The returned array receives the error code once the record is
+   * acknowledged.
+   */
   produce(): number[] {
     const records = [{ key: null, value: Buffer.from('v'), timestamp: 1, headers: [] }];
     const result = this.partition.append(buildBatch({ records }), -1, 'client');

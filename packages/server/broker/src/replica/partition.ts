@@ -1,8 +1,10 @@
 /**
- * One replica on this broker: its role, the high watermark, and the requests that wait for records to be written, replicated or deleted.
+ * One replica on this broker: its role, the high watermark, and the requests that wait for records to be written,
+ * replicated or deleted.
  *
- * `PartitionLog` owns the records and offsets; `Leadership` owns the state of the followers while this broker is the leader. Expected failures are
- * returned as error codes. Invariant: logStartOffset <= lastStableOffset <= highWatermark <= logEndOffset. Source: kafka.cluster.Partition.
+ * `PartitionLog` owns the records and offsets; `Leadership` owns the state of the followers while this broker is the
+ * leader. Expected failures are returned as error codes. Invariant: logStartOffset <= lastStableOffset <=
+ * highWatermark <= logEndOffset. Source: kafka.cluster.Partition.
  */
 
 import { assert } from '@skarab/base';
@@ -93,7 +95,10 @@ export class Partition {
     return this.#log;
   }
 
-  /** The log start offset that a follower reports to its leader. It is durable, so the log does not start earlier after a crash. */
+  /**
+   * The log start offset that a follower reports to its leader. It is durable, so the log does not start earlier after
+   * a crash.
+   */
   get durableLogStartOffset(): number {
     return this.#durableLogStart.offsetFor(this.log.logStartOffset);
   }
@@ -115,14 +120,18 @@ export class Partition {
     return this.#isOffline;
   }
 
-  /** True while the leader of a tiered partition cannot trust its local log, because the log directory may have been lost or restored with old data. The leader serves no requests until tiered storage has called `resumeAfter`. */
+  /**
+   * True while the leader of a tiered partition cannot trust its local log, because the log directory may have been
+   * lost or restored with old data. The leader serves no requests until tiered storage has called `resumeAfter`.
+   */
   get isAwaitingHistory(): boolean {
     if (this.#history === 'known' || this.#leadership === undefined || !this.log.config.isTiered) return false;
     return this.remote !== undefined && (this.#history !== 'unknown' || this.log.stagedEndOffset === 0);
   }
 
   /**
-   * Brings the replica online with a new log that continues after `history`, or with its existing log if `history` is null.
+   * Brings the replica online with a new log that continues after `history`, or with its existing log if `history` is
+   * null.
    *
    * @throws StorageError
    */
@@ -141,7 +150,10 @@ export class Partition {
     this.#history = 'known';
   }
 
-  /** Asks the controller for a leader epoch of at least `epoch`. Resolves once the controller has responded, even with an error. */
+  /**
+   * Asks the controller for a leader epoch of at least `epoch`. Resolves once the controller has responded, even with
+   * an error.
+   */
   async requestLeaderEpoch(epoch: number): Promise<void> {
     const proposal = this.leadership?.proposeEpoch(epoch);
     if (proposal !== undefined) await new Promise((resolve) => this.#environment.proposeIsr(proposal, resolve));
@@ -159,7 +171,8 @@ export class Partition {
 
   /**
    * Applies a partition registration from the metadata. If this broker was elected, starts a leader epoch in the log.
-   * Returns false if the registration is outdated, because the controller's response to an ISR proposal has already delivered a newer ISR.
+   * Returns false if the registration is outdated, because the controller's response to an ISR proposal has already
+   * delivered a newer ISR.
    */
   applyRegistration(registration: PartitionRegistration): boolean {
     if (registration.partitionEpoch < (this.#leadership?.partitionEpoch ?? this.#registration.partitionEpoch))
@@ -188,8 +201,8 @@ export class Partition {
   }
 
   /**
-   * Stages a producer's batch like `append`. Returns null, without any change, if validating the batch would block the event loop. The caller must
-   * then inspect it with `BatchInspector` and call again with the resulting inspection.
+   * Stages a producer's batch like `append`. Returns null, without any change, if validating the batch would block the
+   * event loop. The caller must then inspect it with `BatchInspector` and call again with the resulting inspection.
    */
   tryAppend(
     bytes: Uint8Array,
@@ -213,7 +226,10 @@ export class Partition {
     return result;
   }
 
-  /** Returns the guard that must accompany the first batch of a transaction, null if the batch needs none, or an error code. */
+  /**
+   * Returns the guard that must accompany the first batch of a transaction, null if the batch needs none, or an error
+   * code.
+   */
   startTransactionVerification(
     producerId: number,
     sequence: number,
@@ -226,8 +242,8 @@ export class Partition {
   }
 
   /**
-   * Calls `waiter` once all records below `nextOffset` are written (acks=1) or replicated (acks=-1). Returns a function that cancels the wait, or
-   * undefined if `waiter` was called synchronously.
+   * Calls `waiter` once all records below `nextOffset` are written (acks=1) or replicated (acks=-1). Returns a function
+   * that cancels the wait, or undefined if `waiter` was called synchronously.
    */
   whenAcknowledged(acks: number, nextOffset: number, waiter: OffsetWaiter): (() => void) | undefined {
     const { highWatermark, logEndOffset } = this.log;
@@ -248,7 +264,8 @@ export class Partition {
     this.log.truncateFullyAndStartAt(0);
     this.#lastSize = 0;
     this.#history = 'known';
-    // Start a new leadership, so that waiting consumers get OFFSET_OUT_OF_RANGE instead of a diverging epoch, which some clients ignore.
+    // Start a new leadership, so that waiting consumers get OFFSET_OUT_OF_RANGE instead of a diverging epoch, which
+    // some clients ignore.
     this.#leadership = undefined;
     this.#lead(false);
     this.log.startLeaderEpoch(this.leaderEpoch);
@@ -266,18 +283,21 @@ export class Partition {
 
   /**
    * Called when the log has written the staged batches and its log end offset has advanced.
-   * Code path: produce, step 11 — advances the high watermark, and with it completes waiting produce and fetch requests.
+   * Code path: produce, step 11 — advances the high watermark, and with it completes waiting produce and fetch
+   * requests.
    */
   onWritten(): void {
     const { log } = this;
     const { size } = log;
-    // If records have been deleted since the last append, the growth of the log does not show the number of new bytes. Watchers then read the log again.
+    // If records have been deleted since the last append, the growth of the log does not show the number of new bytes.
+    // Watchers then read the log again.
     const bytes = size > this.#lastSize ? size - this.#lastSize : Number.POSITIVE_INFINITY;
     this.#lastSize = size;
     this.#written.reach(log.logEndOffset, ErrorCode.NONE);
 
     if (this.#leadership === undefined) {
-      // Apply the leader's high watermark again. With flush.messages, the high watermark can arrive before this follower has flushed the records below it, and the leader may not send it again.
+      // Apply the leader's high watermark again. With flush.messages, the high watermark can arrive before this
+      // follower has flushed the records below it, and the leader may not send it again.
       if (log.highWatermark < this.#leaderHighWatermark)
         this.onLeaderOffsets(this.#leaderHighWatermark, log.logStartOffset);
       return;
@@ -294,8 +314,8 @@ export class Partition {
   }
 
   /**
-   * Proposes to remove lagging followers from the ISR. A lagging follower that was about to join the ISR no longer holds back the high watermark either.
-   * Must be called periodically.
+   * Proposes to remove lagging followers from the ISR. A lagging follower that was about to join the ISR no longer
+   * holds back the high watermark either. Must be called periodically.
    */
   shrinkIsr(): void {
     const proposal = this.leadership?.proposeShrink(this.log.logEndOffset);
@@ -303,12 +323,18 @@ export class Partition {
     this.#onReplicationChanged();
   }
 
-  /** Called when brokers are registered, unregistered, fenced or unfenced: a follower that delayed the high watermark may no longer count. */
+  /**
+   * Called when brokers are registered, unregistered, fenced or unfenced: a follower that delayed the high watermark
+   * may no longer count.
+   */
   onBrokersChanged(): void {
     this.#onReplicationChanged();
   }
 
-  /** Called after the replica has moved to another log directory. `log` is the log in the new directory, and holds the same records. */
+  /**
+   * Called after the replica has moved to another log directory. `log` is the log in the new directory, and holds the
+   * same records.
+   */
   replaceLog(log: PartitionLog): void {
     assert(log.logEndOffset === this.#log.logEndOffset, 'a moved replica has all records');
     this.#log = log;
@@ -337,7 +363,8 @@ export class Partition {
   }
 
   /**
-   * Plans a read up to the offset that the reader may see. The first read of a follower's request updates the follower's state.
+   * Plans a read up to the offset that the reader may see. The first read of a follower's request updates the
+   * follower's state.
    * Code path: fetch, step 5 — checks the leader epoch; the fetch of a follower updates the ISR and the high watermark.
    */
   read(request: PartitionReadRequest): PartitionReadResult {
@@ -349,7 +376,8 @@ export class Partition {
 
     const follower = this.#leadership?.follower(reader.replicaId);
     if (follower === undefined) {
-      // The leader does not know this follower: its replica was added or removed in metadata that one of the two brokers has not applied yet. UNKNOWN_LEADER_EPOCH makes the follower retry.
+      // The leader does not know this follower: its replica was added or removed in metadata that one of the two
+      // brokers has not applied yet. UNKNOWN_LEADER_EPOCH makes the follower retry.
       const hasEpoch = request.currentLeaderEpoch >= 0;
       return failedRead(hasEpoch ? ErrorCode.UNKNOWN_LEADER_EPOCH : ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
@@ -379,8 +407,8 @@ export class Partition {
   }
 
   /**
-   * Returns the first record with at least this timestamp, null if there is none, or KAFKA_STORAGE_ERROR. Negative timestamps have the same meaning
-   * as in ListOffsets.
+   * Returns the first record with at least this timestamp, null if there is none, or KAFKA_STORAGE_ERROR. Negative
+   * timestamps have the same meaning as in ListOffsets.
    */
   offsetForTimestamp(
     timestamp: number,
@@ -394,7 +422,10 @@ export class Partition {
     return (this.#leadership?.epochStartOffset ?? 0) > this.log.highWatermark;
   }
 
-  /** Raises the leader's log start offset for a DeleteRecords request. `lowWatermark` reports when the followers have done the same. */
+  /**
+   * Raises the leader's log start offset for a DeleteRecords request. `lowWatermark` reports when the followers have
+   * done the same.
+   */
   deleteRecordsBefore(offset: number): ErrorCode {
     const errorCode = orStorageError(() => this.log.maybeIncrementLogStartOffset(offset));
     if (errorCode === ErrorCode.NONE) this.watchers.recheck();
@@ -411,7 +442,8 @@ export class Partition {
   #lead(isElected: boolean): void {
     const isNewLeader = this.#leadership === undefined;
     this.#leadership ??= new Leadership(this.topicId, this.index, this.#environment);
-    // The disk of a partition's only replica may have been restored with old data. Only a comparison with the object store can detect that.
+    // The disk of a partition's only replica may have been restored with old data. Only a comparison with the object
+    // store can detect that.
     if (this.#history === 'unknown' && this.#registration.replicas.length === 1) this.#history = 'doubted';
     // The log is known to be complete in two cases:
     // - The leader epoch is 0, so there was no earlier leader.
@@ -431,8 +463,9 @@ export class Partition {
     const proposal = leadership.proposeExpansion(follower, this.log);
     if (proposal !== undefined) this.#propose(proposal);
     if (hasProgressed) this.#onReplicationChanged();
-    // When tiering is disabled, each replica moves its log start offset to its first local record. A follower may then have a higher log start offset than the leader.
-    // The leader adopts the higher offset, so that the replicas agree before the next election.
+    // When tiering is disabled, each replica moves its log start offset to its first local record. A follower may then
+    // have a higher log start offset than the leader. The leader adopts the higher offset, so that the replicas agree
+    // before the next election.
     const { log } = this;
     if (log.config.deletesRemote && fetch.logStartOffset > log.logStartOffset)
       this.deleteRecordsBefore(Math.min(fetch.logStartOffset, log.tier.disabledRemoteEnd));

@@ -3,7 +3,10 @@ import type { IsrProposal } from './isr-state.ts';
 import type { Leadership } from './leadership.ts';
 import type { ReplicationEnvironment } from './replication-environment.ts';
 
-/** Sends an ISR proposal, and retries until the controller has decided or the proposal is superseded. `replica` may stop being the leader meanwhile. */
+/**
+ * Sends an ISR proposal, and retries until the controller has decided or the proposal is superseded. `replica` may stop
+ * being the leader meanwhile.
+ */
 export function proposeIsr(
   environment: ReplicationEnvironment,
   replica: { readonly leadership: Leadership | undefined },

@@ -1,7 +1,9 @@
 /**
  * Expires parked operations, such as delayed produce and fetch requests, at their deadline.
  *
- * The purgatory holds the deadlines in a binary heap with one timer. It does not know what an operation waits for, so the caller of `park` must call `complete`. Completed operations are removed when they reach the top of the heap, or all at once when they make up half of the heap.
+ * The purgatory holds the deadlines in a binary heap with one timer. It does not know what an operation waits for, so
+ * the caller of `park` must call `complete`. Completed operations are removed when they reach the top of the heap, or
+ * all at once when they make up half of the heap.
  * Source: kafka.server.DelayedOperationPurgatory.
  */
 import type { Clock, Timer } from '@skarab/base';

@@ -1,5 +1,6 @@
 /**
- * Creates, updates and removes this broker's replicas according to the metadata, and takes them offline when a log directory fails.
+ * Creates, updates and removes this broker's replicas according to the metadata, and takes them offline when a log
+ * directory fails.
  *
  * Large changes, such as a topic with a thousand partitions, are applied in slices that yield to the event loop.
  * Source: kafka.server.ReplicaManager.applyDelta.
@@ -47,7 +48,10 @@ export interface FollowerFetchers {
 
 export interface ReplicaManagerOptions {
   readonly nodeId: number;
-  /** True if all directories of the node were freshly formatted for this start, so none of its earlier logs can reappear. */
+  /**
+   * True if all directories of the node were freshly formatted for this start, so none of its earlier logs can
+   * reappear.
+   */
   readonly isReplacement: boolean;
   readonly environment: ReplicationEnvironment;
   readonly fetchers: FollowerFetchers;
@@ -60,7 +64,10 @@ export interface ReplicaManagerOptions {
   /** Called when a replica is in a different directory than the metadata says, or the metadata has none yet. */
   readonly onDirectoryChosen: (partition: Pick<Partition, 'topicId' | 'index'>, directoryId: string) => void;
   readonly shortened: readonly ShortenedReplica[];
-  /** Called when a future log is found at startup. That means that a restart has interrupted the replica's move to another directory. */
+  /**
+   * Called when a future log is found at startup. That means that a restart has interrupted the replica's move to
+   * another directory.
+   */
   readonly onFutureFound: (partition: Partition, future: PartitionLog) => void;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -120,7 +127,10 @@ export class ReplicaManager {
     this.#listeners.set(topic, listener);
   }
 
-  /** Returns the steps that apply `delta` to the replicas. They must run in order, but may be spread over several turns of the event loop. */
+  /**
+   * Returns the steps that apply `delta` to the replicas. They must run in order, but may be spread over several turns
+   * of the event loop.
+   */
   stepsOf({ topics, cluster }: Pick<MetadataDelta, 'topics' | 'cluster'>): (() => void)[] {
     const steps: (() => void)[] = [];
     if (topics !== null) {
@@ -128,13 +138,16 @@ export class ReplicaManager {
       for (const partition of deletes) steps.push(() => this.#remove(partition));
       for (const replica of [...leaders, ...followers]) steps.push(() => this.#apply(replica));
     }
-    // Recheck all partitions when brokers change. With many partitions, the metadata update that fences a broker may come after the updates that remove the broker from the ISRs.
+    // Recheck all partitions when brokers change. With many partitions, the metadata update that fences a broker may
+    // come after the updates that remove the broker from the ISRs.
     if (cluster !== null)
       for (const partition of this.#options.replicas.all()) steps.push(() => partition.onBrokersChanged());
     return steps;
   }
 
-  /** Runs the steps in time slices, then calls `done`. If all steps fit into one slice, `done` is called synchronously. */
+  /**
+   * Runs the steps in time slices, then calls `done`. If all steps fit into one slice, `done` is called synchronously.
+   */
   run(steps: readonly (() => void)[], done: () => void): void {
     const { clock } = this.#options;
     const start = clock.monotonicMs();
@@ -145,8 +158,8 @@ export class ReplicaManager {
   }
 
   /**
-   * Called once the first metadata is applied. Logs without a replica in the metadata are strays and are set aside. All other logs now have their
-   * topic's configuration, so retention and compaction may start.
+   * Called once the first metadata is applied. Logs without a replica in the metadata are strays and are set aside. All
+   * other logs now have their topic's configuration, so retention and compaction may start.
    */
   onFirstMetadata(): void {
     const { logs, replicas } = this.#options;
@@ -218,7 +231,10 @@ export class ReplicaManager {
     this.#fetch(partition, isNewEpoch);
   }
 
-  /** Starts or stops fetching from the leader. In controlled shutdown, a replica that has left the ISR must not rejoin it. */
+  /**
+   * Starts or stops fetching from the leader. In controlled shutdown, a replica that has left the ISR must not rejoin
+   * it.
+   */
   #fetch(partition: Partition, isNewEpoch: boolean): void {
     const { fetchers, isShuttingDown, nodeId } = this.#options;
     const { leader, isr } = partition.registration;
@@ -260,7 +276,10 @@ export class ReplicaManager {
     this.#fetch(partition, true);
   }
 
-  /** Returns true if a replica must stay offline because its log has lost records. If it became the leader, its incomplete log would replace the committed records on other replicas. */
+  /**
+   * Returns true if a replica must stay offline because its log has lost records. If it became the leader, its
+   * incomplete log would replace the committed records on other replicas.
+   */
   #waitsForRecords(replica: LocalReplica): boolean {
     const { logs, nodeId, isReplacement, environment, configFor, onDirectoryChosen, logger } = this.#options;
     const { topic, topicId, partition } = replica;
@@ -294,8 +313,9 @@ export class ReplicaManager {
   }
 
   /**
-   * Returns true if it is safe to create an empty log for the replica. It is safe only if the replica cannot have a log in an offline directory.
-   * The metadata alone cannot always prove this, because it may not yet name the directory of a recently created log.
+   * Returns true if it is safe to create an empty log for the replica. It is safe only if the replica cannot have a log
+   * in an offline directory. The metadata alone cannot always prove this, because it may not yet name the directory of
+   * a recently created log.
    */
   #isCertainlyNew({ topic, partition, registration }: LocalReplica, assigned: string): boolean {
     const { logs, nodeId } = this.#options;

@@ -1,7 +1,8 @@
 /**
  * Selects the replica that a consumer should read from: the leader, or a follower in the consumer's rack.
  *
- * Source: KIP-392, org.apache.kafka.common.replica.RackAwareReplicaSelector, kafka.server.ReplicaManager.findPreferredReadReplica.
+ * Source: KIP-392, org.apache.kafka.common.replica.RackAwareReplicaSelector,
+ * kafka.server.ReplicaManager.findPreferredReadReplica.
  */
 import { ConfigError } from '@skarab/base';
 import type { Partition } from './partition.ts';
@@ -22,7 +23,10 @@ export type ReplicaSelector = (
   followers: readonly ReplicaView[],
 ) => ReplicaView | undefined;
 
-/** Selects the leader if it is in the consumer's rack. Otherwise selects the most up-to-date follower in that rack, or the leader if the rack has no follower. */
+/**
+ * Selects the leader if it is in the consumer's rack. Otherwise selects the most up-to-date follower in that rack, or
+ * the leader if the rack has no follower.
+ */
 export const selectRackAware: ReplicaSelector = (rack, leader, followers) => {
   if (rack === '' || leader.rack === rack) return undefined;
   const inRack = followers.filter((replica) => replica.rack === rack);
@@ -45,12 +49,17 @@ export function createReplicaSelector(className: string | null): ReplicaSelector
 /** The configured selector and its sources. */
 interface ReplicaSelection {
   readonly select: ReplicaSelector;
-  /** Rack of a broker, null if it has none; undefined if the broker is fenced, unknown or lacks the consumer's listener. */
+  /**
+   * Rack of a broker, null if it has none; undefined if the broker is fenced, unknown or lacks the consumer's listener.
+   */
   readonly rackOf: (brokerId: number) => string | null | undefined;
   readonly nowMs: () => number;
 }
 
-/** Returns the follower from which a consumer in `rack` should read `fetchOffset`; undefined if it should read from this leader. */
+/**
+ * Returns the follower from which a consumer in `rack` should read `fetchOffset`; undefined if it should read from this
+ * leader.
+ */
 export function preferredReadReplica(
   partition: Partition,
   { select, rackOf, nowMs }: ReplicaSelection,
@@ -65,7 +74,8 @@ export function preferredReadReplica(
   for (const { brokerId, logEndOffset, logStartOffset, lastCaughtUpMs } of leadership.followers) {
     const followerRack = rackOf(brokerId);
     const hasOffset = logEndOffset >= fetchOffset && logStartOffset <= fetchOffset;
-    // Only ISR members qualify, because an out-of-sync follower may fall further behind, and its consumers would fall behind with it.
+    // Only ISR members qualify, because an out-of-sync follower may fall further behind, and its consumers would fall
+    // behind with it.
     if (followerRack === undefined || !hasOffset || !leadership.isr.includes(brokerId)) continue;
     followers.push({ brokerId, rack: followerRack, logEndOffset, lagMs: nowMs() - lastCaughtUpMs });
   }

@@ -1,7 +1,8 @@
 /**
  * A limit for the replication rate of throttled replicas, measured over a sliding series of windows.
  *
- * Callers apply it only to replicas that are out of sync, so throttling never removes a replica from the ISR. This class does no I/O, and gets the time as an argument.
+ * Callers apply it only to replicas that are out of sync, so throttling never removes a replica from the ISR. This
+ * class does no I/O, and gets the time as an argument.
  * Source: KIP-73, kafka.server.ReplicationQuotaManager, org.apache.kafka.common.metrics.stats.SimpleRate.
  */
 import type { ThrottledReplicas } from '@skarab/config';
@@ -30,7 +31,10 @@ export class ReplicationQuota {
     this.#windows = windows;
   }
 
-  /** `leader.replication.throttled.rate`, `follower.replication.throttled.rate` or `replica.alter.log.dirs.io.max.bytes.per.second`. */
+  /**
+   * `leader.replication.throttled.rate`, `follower.replication.throttled.rate` or
+   * `replica.alter.log.dirs.io.max.bytes.per.second`.
+   */
   setRate(bytesPerSecond: number): void {
     this.#bytesPerSecond = bytesPerSecond;
   }

@@ -1,4 +1,7 @@
-/** Turns storage failures into the error code of one partition, so that other partitions of the same request are unaffected. */
+/**
+ * Turns storage failures into the error code of one partition, so that other partitions of the same request are
+ * unaffected.
+ */
 import { StorageError } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
 

@@ -39,7 +39,10 @@ export class Traffic {
 /** The name of a count. */
 export type TrafficCount = { [K in keyof Traffic]: Traffic[K] extends number ? K : never }[keyof Traffic];
 
-/** Errors that clients cause, or that they resolve by finding the new leader. Source: ReplicaManager.appendToLocalLog, readFromLog. */
+/**
+ * Errors that clients cause, or that they resolve by finding the new leader. Source: ReplicaManager.appendToLocalLog,
+ * readFromLog.
+ */
 const EXPECTED: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,

@@ -1,7 +1,10 @@
 /**
  * The credentials with which a node authenticates to the listeners of other nodes.
  *
- * The credentials are options of the same JAAS login module that configures this node's own listener. If they are missing, connections to other nodes fail, but the node still starts, because a single node needs no credentials. Source: org.apache.kafka.common.security.authenticator.SaslClientCallbackHandler, PlainLoginModule, ScramLoginModule.
+ * The credentials are options of the same JAAS login module that configures this node's own listener. If they are
+ * missing, connections to other nodes fail, but the node still starts, because a single node needs no
+ * credentials. Source: org.apache.kafka.common.security.authenticator.SaslClientCallbackHandler, PlainLoginModule,
+ * ScramLoginModule.
  */
 import { type Clock, ConfigError, type Logger, type Random, StateError } from '@skarab/base';
 import type { BrokerConfig } from '@skarab/config';

@@ -1,4 +1,7 @@
-/** TLS for outgoing connections to a listener of other nodes, configured by this node's `ssl.*` settings for that listener. */
+/**
+ * TLS for outgoing connections to a listener of other nodes, configured by this node's `ssl.*` settings for that
+ * listener.
+ */
 import type { BrokerConfig } from '@skarab/config';
 import { type ClientTls, type Dialer, tlsDialer } from '@skarab/connections';
 import { clientTlsContext, type FileReader } from '@skarab/security';
@@ -10,7 +13,9 @@ export class InterNodeTls implements TlsUse {
   readonly #readFile: FileReader;
   #settings: ClientTls;
 
-  /** @throws ConfigError if the stores cannot be used, or if nodes with this configuration would not trust each other. */
+  /**
+   * @throws ConfigError if the stores cannot be used, or if nodes with this configuration would not trust each other.
+   */
   constructor(listener: string, config: BrokerConfig, readFile: FileReader) {
     this.listener = listener;
     this.#readFile = readFile;

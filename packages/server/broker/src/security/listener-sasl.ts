@@ -1,7 +1,8 @@
 /**
  * Creates the SASL authenticators of a listener from its configuration.
  *
- * As in Kafka, the configuration is read when the node starts; users with SCRAM credentials and delegation tokens come from the current metadata.
+ * As in Kafka, the configuration is read when the node starts; users with SCRAM credentials and delegation tokens come
+ * from the current metadata.
  * Source: org.apache.kafka.common.network.SaslChannelBuilder.
  */
 import { type Clock, ConfigError, type Logger, type Random } from '@skarab/base';

@@ -74,7 +74,10 @@ export class ListenerTls implements TlsUse {
   }
 }
 
-/** Returns whether clients must present a certificate. A SASL listener requests a certificate only if the setting has that listener's prefix. It ignores the setting without a prefix. */
+/**
+ * Returns whether clients must present a certificate. A SASL listener requests a certificate only if the setting has
+ * that listener's prefix. It ignores the setting without a prefix.
+ */
 function clientAuthOf({ listener, securityProtocol }: Endpoint, config: BrokerConfig): ClientAuth {
   const configs = config.forListener(listener);
   const isOwn = config.originals.has(`${configs.prefix}ssl.client.auth`);

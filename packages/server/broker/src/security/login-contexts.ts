@@ -1,5 +1,6 @@
 /**
- * Finds the JAAS login modules of a listener: in its configuration, or in the file that the system property `java.security.auth.login.config` names.
+ * Finds the JAAS login modules of a listener: in its configuration, or in the file that the system property
+ * `java.security.auth.login.config` names.
  *
  * Source: org.apache.kafka.common.security.JaasContext.loadServerContext.
  */

@@ -1,7 +1,9 @@
 /**
- * All uses of TLS by a node: its listeners, and its connections to other nodes. Changed configurations and certificates apply to new connections, while open connections continue unchanged.
+ * All uses of TLS by a node: its listeners, and its connections to other nodes. Changed configurations and certificates
+ * apply to new connections, while open connections continue unchanged.
  *
- * Certificates are read again when an `ssl.*` configuration changes, and when a keystore or truststore file changes. JVM Kafka notices a changed file only when the broker's configuration is altered.
+ * Certificates are read again when an `ssl.*` configuration changes, and when a keystore or truststore file changes.
+ * JVM Kafka notices a changed file only when the broker's configuration is altered.
  */
 
 import { type Clock, ConfigError, getOrInsert, type Logger, StateError, type Timer } from '@skarab/base';
@@ -36,9 +38,16 @@ export class NodeTls {
   readonly #files = new StoreFiles();
   /** The remaining steps of a `reload` in progress. */
   #reloading: Generator<void> | undefined;
-  /** The state of each store file, taken just before the file was first loaded. Loading the same file for another listener does not update the state. An update could hide a change from the listeners that still use the old content. */
+  /**
+   * The state of each store file, taken just before the file was first loaded. Loading the same file for another
+   * listener does not update the state. An update could hide a change from the listeners that still use the old
+   * content.
+   */
   readonly #loadedFiles = new Map<string, string>();
-  /** The state of the changed store files at the last check. The files are loaded only once they have stopped changing, because they may be written in several steps. */
+  /**
+   * The state of the changed store files at the last check. The files are loaded only once they have stopped changing,
+   * because they may be written in several steps.
+   */
   #changedFiles = '';
   #nextExpiryCheckMs = 0;
   #timer: Timer | undefined;
@@ -55,7 +64,8 @@ export class NodeTls {
 
   /**
    * Returns the TLS transport of one of this node's listeners, or undefined if the listener has no TLS.
-   * `onAuthenticated` is called after each failed handshake. After a successful handshake, it is called only if no SASL authentication follows.
+   * `onAuthenticated` is called after each failed handshake. After a successful handshake, it is called only if no SASL
+   * authentication follows.
    *
    * @throws ConfigError
    */
@@ -96,7 +106,10 @@ export class NodeTls {
     return tls.dialer;
   }
 
-  /** Reads all keys and certificates again, in the next turns of the event loop. If some cannot be read, the previous keys and certificates remain in use for all listeners with that keystore. */
+  /**
+   * Reads all keys and certificates again, in the next turns of the event loop. If some cannot be read, the previous
+   * keys and certificates remain in use for all listeners with that keystore.
+   */
   reload(): void {
     this.#loadedFiles.clear();
     for (const { listener } of this.#uses) this.#noteFilesOf(listener);
@@ -112,8 +125,9 @@ export class NodeTls {
   }
 
   /**
-   * Reloads each keystore for all of its users together, or for none of them. The users are listeners and inter-node connections.
-   * Only the inter-broker connection can detect that a new certificate has an untrusted issuer. In that case, the listeners must not serve the certificate either.
+   * Reloads each keystore for all of its users together, or for none of them. The users are listeners and inter-node
+   * connections. Only the inter-broker connection can detect that a new certificate has an untrusted issuer. In that
+   * case, the listeners must not serve the certificate either.
    */
   *#reloadSteps(): Generator<void> {
     const { config, logger } = this.#options;
@@ -141,7 +155,10 @@ export class NodeTls {
     this.#checkExpiry();
   }
 
-  /** Returns the function that applies the new certificates. Each step decrypts at most one store, which takes tens of milliseconds. */
+  /**
+   * Returns the function that applies the new certificates. Each step decrypts at most one store, which takes tens of
+   * milliseconds.
+   */
   *#prepareSteps(use: TlsUse): Generator<void, () => void> {
     const { config, clock } = this.#options;
     const configs = config.current.forListener(use.listener);

@@ -1,4 +1,6 @@
-/** Finds listeners that clients on other machines can use without authentication, so that the node can warn about them. */
+/**
+ * Finds listeners that clients on other machines can use without authentication, so that the node can warn about them.
+ */
 import type { BrokerConfig, Endpoint } from '@skarab/config';
 
 const LOOPBACK = /^(?:127\.[\d.]+|::1|localhost)$/i;

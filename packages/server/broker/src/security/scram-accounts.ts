@@ -1,8 +1,10 @@
 /**
  * The SCRAM credentials of users and delegation tokens, from the current cluster metadata.
  *
- * The metadata has no SCRAM credential for a token. The credential is derived from the token's HMAC, which serves as the password, and is cached until the token is removed.
- * Source: org.apache.kafka.common.security.scram.internals.ScramServerCallbackHandler, org.apache.kafka.security.DelegationTokenManager.
+ * The metadata has no SCRAM credential for a token. The credential is derived from the token's HMAC, which serves as
+ * the password, and is cached until the token is removed.
+ * Source: org.apache.kafka.common.security.scram.internals.ScramServerCallbackHandler,
+ * org.apache.kafka.security.DelegationTokenManager.
  */
 import { Buffer } from 'node:buffer';
 import type { Clock, Random } from '@skarab/base';
@@ -44,7 +46,8 @@ export class ScramAccounts {
   find(name: string, isToken: boolean, onFound: (account: ScramAccount | undefined) => void): void {
     if (!isToken) {
       const credential = this.#userCredential(name);
-      // Only the removal of the credential revokes a session. As in JVM Kafka, sessions outlast a password change, so that passwords can be rotated.
+      // Only the removal of the credential revokes a session. As in JVM Kafka, sessions outlast a password change, so
+      // that passwords can be rotated.
       const isRevoked = (): boolean => this.#userCredential(name) === undefined;
       onFound(credential && { credential, principal: { type: USER_TYPE, name }, isRevoked });
       return;

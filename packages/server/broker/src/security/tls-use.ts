@@ -4,7 +4,10 @@ import type { BrokerConfig } from '@skarab/config';
 /** A listener, or the outgoing connections to a listener, configured by that listener's `ssl.*` settings. */
 export interface TlsUse {
   readonly listener: string;
-  /** The earliest expiry time of the certificates that this node presents; undefined if another `TlsUse` presents the same certificates. */
+  /**
+   * The earliest expiry time of the certificates that this node presents; undefined if another `TlsUse` presents the
+   * same certificates.
+   */
   readonly validUntilMs?: number;
   /**
    * Reads keys and certificates. Returns a function that applies them to new connections.

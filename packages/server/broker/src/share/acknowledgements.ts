@@ -37,7 +37,8 @@ export interface AcknowledgementResult {
 }
 
 /**
- * Passes acknowledgements to the share partitions. Returns one result per partition; if a partition occurs repeatedly, its last occurrence counts.
+ * Passes acknowledgements to the share partitions. Returns one result per partition; if a partition occurs repeatedly,
+ * its last occurrence counts.
  */
 export async function acknowledgeAll(
   manager: SharePartitionManager,

@@ -6,7 +6,10 @@ import { ErrorCode, type ListOffsetsRequest, newListOffsetsPartitionResponse } f
 import { ReplicaSet } from '../replica/replica-set.ts';
 import { EndOffsets } from './end-offsets.ts';
 
-/** Broker 1 is the leader of partition 1, broker 2 of partitions 2 and 3. `resultFor` returns the result of broker 2; undefined omits it. */
+/**
+ * Broker 1 is the leader of partition 1, broker 2 of partitions 2 and 3. `resultFor` returns the result of broker 2;
+ * undefined omits it.
+ */
 function fixture(resultFor: (partitionIndex: number) => { errorCode?: ErrorCode; offset?: bigint } | undefined) {
   const requests: ListOffsetsRequest[] = [];
 

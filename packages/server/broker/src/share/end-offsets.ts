@@ -1,5 +1,6 @@
 /**
- * Looks up the high watermarks of partitions, either on this broker or with ListOffsets at their leaders. One request per broker is in flight, and further lookups are batched into the next request.
+ * Looks up the high watermarks of partitions, either on this broker or with ListOffsets at their leaders. One request
+ * per broker is in flight, and further lookups are batched into the next request.
  *
  * Source: org.apache.kafka.coordinator.group.NetworkPartitionMetadataClient (KIP-1226).
  */

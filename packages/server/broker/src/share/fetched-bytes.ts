@@ -1,7 +1,8 @@
 /**
  * Finds the batches in the bytes read for a share fetch, and the slice that contains the acquired records.
  *
- * The slice consists of whole batches; the member skips records that it has not acquired. Source: ShareFetchUtils.maybeSliceFetchRecords.
+ * The slice consists of whole batches; the member skips records that it has not acquired. Source:
+ * ShareFetchUtils.maybeSliceFetchRecords.
  */
 import type { AcquiredRecords, FetchedBatch } from '@skarab/coordinator';
 import { ControlRecordType, iterateBatches, parseControlRecordType, type RecordBatch } from '@skarab/records';

@@ -1,8 +1,10 @@
 /**
- * Fetches records for one member of a share group: waits until `minBytes` can be acquired or `maxWaitMs` has passed, then reads and acquires them.
+ * Fetches records for one member of a share group: waits until `minBytes` can be acquired or `maxWaitMs` has passed,
+ * then reads and acquires them.
  *
- * Records are acquired only when the fetch completes, so other members can acquire them while it waits. A waiting fetch checks again whenever a
- * partition has new records and whenever acquired records are released. Source: kafka.server.share.DelayedShareFetch, ShareFetchUtils.
+ * Records are acquired only when the fetch completes, so other members can acquire them while it waits. A waiting fetch
+ * checks again whenever a partition has new records and whenever acquired records are released. Source:
+ * kafka.server.share.DelayedShareFetch, ShareFetchUtils.
  */
 import { toBytes } from '@skarab/base';
 import type { AcquiredRecords, FetchedRecords } from '@skarab/coordinator';
@@ -167,7 +169,8 @@ export class ShareFetch implements FetchWatcher {
   #acquire({ at, host, fetchOffset, errorCode, bytes, abortedTransactions }: Read, maxRecords: number) {
     const nothing = { at, errorCode, records: EMPTY_BYTES, acquired: [] };
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-      // The requested records were deleted. At its next fetch, the member gets the records from the new log start offset on.
+      // The requested records were deleted. At its next fetch, the member gets the records from the new log start
+      // offset on.
       host.apply((shares) => shares.onLogStart(host.replica.log.logStartOffset));
       return { result: { ...nothing, errorCode: ErrorCode.NONE }, count: 0 };
     }

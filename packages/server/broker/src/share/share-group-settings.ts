@@ -1,5 +1,6 @@
 /**
- * Resolves the settings that share partitions use for a group (KIP-1240). A group's own setting applies within the broker's limits. If the group has no setting of its own, the broker's setting applies.
+ * Resolves the settings that share partitions use for a group (KIP-1240). A group's own setting applies within the
+ * broker's limits. If the group has no setting of its own, the broker's setting applies.
  *
  * Source: org.apache.kafka.coordinator.group.modern.share.ShareGroupConfigProvider.
  */

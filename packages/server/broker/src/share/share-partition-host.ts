@@ -1,7 +1,10 @@
 /**
- * Hosts one share partition during one leader epoch: reads and persists its state, runs its timer and wakes the fetches that wait for it.
+ * Hosts one share partition during one leader epoch: reads and persists its state, runs its timer and wakes the fetches
+ * that wait for it.
  *
- * Writes are persisted one at a time, so a retried write cannot overwrite a later one. Two hosts in the same leader epoch cannot fence each other's writes. So a new host waits for the previous host's writes to complete before it reads the state. Source: kafka.server.share.SharePartition, SharePartitionManager.
+ * Writes are persisted one at a time, so a retried write cannot overwrite a later one. Two hosts in the same leader
+ * epoch cannot fence each other's writes. So a new host waits for the previous host's writes to complete before it
+ * reads the state. Source: kafka.server.share.SharePartition, SharePartitionManager.
  */
 import type { Clock, Timer } from '@skarab/base';
 import {
@@ -152,7 +155,10 @@ export class SharePartitionHost {
     this.apply((shares) => shares.onWritten(effect.writeId, problem));
   }
 
-  /** Finds the start offset for a group that has no state yet. This search is needed only if the offset may be in remote storage. */
+  /**
+   * Finds the start offset for a group that has no state yet. This search is needed only if the offset may be in remote
+   * storage.
+   */
   async #searchRemote(): Promise<void> {
     const { replica, settings, clock } = this.#options;
     const { autoOffsetReset } = settings();

@@ -1,7 +1,8 @@
 /**
  * The share partitions of this broker, by group.
  *
- * A share partition is created by the first fetch of a member, and removed when the broker is no longer the leader or no member is connected.
+ * A share partition is created by the first fetch of a member, and removed when the broker is no longer the leader or
+ * no member is connected.
  * Source: kafka.server.share.SharePartitionManager, SharePartitionCache.
  */
 import { type Clock, getOrInsert } from '@skarab/base';
@@ -20,7 +21,10 @@ interface SharePartitionManagerOptions {
   readonly clock: Clock;
 }
 
-/** The errors that show that a share partition's state is stale. After such an error, the next fetch creates the share partition again. */
+/**
+ * The errors that show that a share partition's state is stale. After such an error, the next fetch creates the share
+ * partition again.
+ */
 const FENCING_ERRORS: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.FENCED_STATE_EPOCH,
@@ -54,7 +58,9 @@ export class SharePartitionManager {
     return undefined;
   }
 
-  /** Returns the share partition, created if necessary, or an error code if this broker is not the partition's leader. */
+  /**
+   * Returns the share partition, created if necessary, or an error code if this broker is not the partition's leader.
+   */
   getOrCreate(groupId: string, at: TopicIdPartition): SharePartitionHost | ErrorCode {
     const known = this.get(groupId, at);
     if (known !== undefined) return known;
@@ -79,7 +85,10 @@ export class SharePartitionManager {
     return host;
   }
 
-  /** Acknowledges records of one partition. Resolves with null once the acknowledgement is persisted, or with the problem if it fails. */
+  /**
+   * Acknowledges records of one partition. Resolves with null once the acknowledgement is persisted, or with the
+   * problem if it fails.
+   */
   acknowledge(
     groupId: string,
     memberId: string,

@@ -29,7 +29,10 @@ interface SharePersisterOptions {
   readonly local: Pick<ShareCoordinatorHost, 'partitionFor' | 'send'>;
   /** The share coordinators of other brokers. */
   readonly remote: RequestShareState;
-  /** Returns the leader of a partition of `__share_group_state`; -1 if it has none that is available, undefined if the partition is unknown. */
+  /**
+   * Returns the leader of a partition of `__share_group_state`; -1 if it has none that is available, undefined if the
+   * partition is unknown.
+   */
   readonly leaderOf: (partition: number) => number | undefined;
   /** Starts creating `__share_group_state` if it is missing. */
   readonly ensureTopic: () => void;
@@ -63,7 +66,8 @@ export class SharePersister {
       firstOffset: Number(batch.firstOffset),
       lastOffset: Number(batch.lastOffset),
     }));
-    // Clamp the offset, because AlterShareGroupOffsets accepts any 64-bit value. No log reaches offsets above MAX_SAFE_INTEGER.
+    // Clamp the offset, because AlterShareGroupOffsets accepts any 64-bit value. No log reaches offsets above
+    // MAX_SAFE_INTEGER.
     const startOffset = Math.min(Number(result.startOffset), Number.MAX_SAFE_INTEGER);
     return { stateEpoch: result.stateEpoch, startOffset, stateBatches };
   }
@@ -82,7 +86,10 @@ export class SharePersister {
     return result.errorCode === ErrorCode.NONE ? null : problemOf(result);
   }
 
-  /** Initializes or resets the state of a share partition. With a start offset of -1, the first read determines the start offset. */
+  /**
+   * Initializes or resets the state of a share partition. With a start offset of -1, the first read determines the
+   * start offset.
+   */
   initialize(
     key: SharePartitionKey,
     stateEpoch: number,

@@ -1,7 +1,8 @@
 /**
  * The share sessions of this broker: at most one per member, which ends with the member's connection.
  *
- * Source: org.apache.kafka.server.share.session.ShareSessionCache, SharePartitionManager.newContext and acknowledgeSessionUpdate.
+ * Source: org.apache.kafka.server.share.session.ShareSessionCache, SharePartitionManager.newContext and
+ * acknowledgeSessionUpdate.
  */
 import { ErrorCode } from '@skarab/protocol';
 import { FINAL_EPOCH, INITIAL_EPOCH, nextEpoch, ShareSession } from './share-session.ts';
@@ -45,7 +46,9 @@ export class ShareSessionCache {
     this.#listener = listener;
   }
 
-  /** Creates, updates or looks up the session of a fetch; returns an error code if the request does not fit the session. */
+  /**
+   * Creates, updates or looks up the session of a fetch; returns an error code if the request does not fit the session.
+   */
   onFetch(request: SessionRequest): SessionFetch | ErrorCode {
     const { groupId, memberId, epoch } = request;
     const known = this.#sessions.get(keyOf(groupId, memberId));

@@ -1,5 +1,6 @@
 /**
- * The partitions that a member fetches in its share session, in order, and which of them the next response must include.
+ * The partitions that a member fetches in its share session, in order, and which of them the next response must
+ * include.
  *
  * Source: org.apache.kafka.server.share.session.ShareSession, CachedSharePartition, ShareSessionContext.
  */
@@ -45,7 +46,10 @@ export class ShareSession {
     for (const at of forgotten) this.#partitions.delete(partitionKeyOf(at));
   }
 
-  /** Returns whether a response includes a partition. Moves partitions with records to the end, so that the others are served first next time. */
+  /**
+   * Returns whether a response includes a partition. Moves partitions with records to the end, so that the others are
+   * served first next time.
+   */
   include(at: TopicIdPartition, hasRecords: boolean, isError: boolean): boolean {
     const key = partitionKeyOf(at);
     const known = this.#partitions.get(key);

@@ -1,8 +1,8 @@
 /**
  * The network between the nodes of an in-process cluster. Links between nodes can be cut, and nodes can be paused.
  *
- * A cut link silently drops all bytes and connection attempts, like a real network failure. After `heal`, connections that have lost bytes are reset.
- * A paused node receives its pending events when it resumes.
+ * A cut link silently drops all bytes and connection attempts, like a real network failure. After `heal`, connections
+ * that have lost bytes are reset. A paused node receives its pending events when it resumes.
  */
 import { Buffer } from 'node:buffer';
 import type { Address, Dialer, SocketChannel, SocketEvents } from '@skarab/connections';

@@ -1,8 +1,8 @@
 /**
  * A cluster of brokers in one process, in which tests can cut connections and stop, pause or kill brokers.
  *
- * The brokers are real `BrokerServer`s with storage in memory. They communicate over loopback unless `network` is given. The single controller is
- * called directly and never fails.
+ * The brokers are real `BrokerServer`s with storage in memory. They communicate over loopback unless `network` is
+ * given. The single controller is called directly and never fails.
  */
 
 import {
@@ -34,7 +34,9 @@ export interface BrokerClusterOptions {
   /** Configurations of single brokers. They override `properties`. */
   readonly propertiesOf?: (id: number) => Readonly<Record<string, string>>;
   readonly storageOf?: (id: number) => MemoryStorage;
-  /** Replaces the configured store of tiered storage. Called at each start of a broker, with the clock of its process. */
+  /**
+   * Replaces the configured store of tiered storage. Called at each start of a broker, with the clock of its process.
+   */
   readonly objectStoreOf?: (id: number, clock: Clock) => ObjectStore;
   /** Default: loopback. */
   readonly network?: Dialer & { listen(options: ListenerOptions, brokerId: number): ServerListener };
@@ -44,14 +46,20 @@ export interface BrokerClusterOptions {
   /** See `KafkaNodeOptions`. */
   readonly topicsOnDemand?: boolean;
   readonly clock?: Clock;
-  /** The clock for records, groups, transactions and delayed requests. Tests can advance it separately. Default: `clock`. */
+  /**
+   * The clock for records, groups, transactions and delayed requests. Tests can advance it separately. Default:
+   * `clock`.
+   */
   readonly dataClock?: Clock;
   readonly random?: Random;
   readonly logger?: Logger;
 }
 
 export interface ClusterTopic {
-  /** The broker IDs of each partition's replicas, with the leader first. If set, it replaces `partitions` and `replicationFactor`. */
+  /**
+   * The broker IDs of each partition's replicas, with the leader first. If set, it replaces `partitions` and
+   * `replicationFactor`.
+   */
   readonly replicas?: readonly (readonly number[])[];
   readonly topic: string;
   readonly partitions: number;

@@ -1,6 +1,6 @@
 /**
- * One broker of an in-process cluster: a `BrokerServer` with its own storage, clock and network, so that it can be stopped, paused or killed
- * separately.
+ * One broker of an in-process cluster: a `BrokerServer` with its own storage, clock and network, so that it can be
+ * stopped, paused or killed separately.
  */
 import { type Clock, LevelledLogger, type Logger, type Random, StateError } from '@skarab/base';
 import { BrokerConfig, DynamicBrokerConfig } from '@skarab/config';
@@ -34,7 +34,10 @@ export interface ClusterBrokerOptions {
   readonly intercept?: RequestInterceptor;
   readonly topicsOnDemand?: boolean;
   readonly clock: Clock;
-  /** The clock for records, groups, transactions and delayed requests. Tests can advance it separately. Default: `clock`. */
+  /**
+   * The clock for records, groups, transactions and delayed requests. Tests can advance it separately. Default:
+   * `clock`.
+   */
   readonly dataClock?: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -128,7 +131,10 @@ export class ClusterBroker {
     await server.start();
   }
 
-  /** Runs a controlled and clean shutdown. A paused broker is resumed first, because it cannot shut down while it is paused. */
+  /**
+   * Runs a controlled and clean shutdown. A paused broker is resumed first, because it cannot shut down while it is
+   * paused.
+   */
   async stop(): Promise<void> {
     const { server } = this;
     if (this.#isPaused) this.resume();

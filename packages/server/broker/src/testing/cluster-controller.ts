@@ -1,5 +1,6 @@
 /**
- * The controller of an in-process cluster: a quorum with one voter and storage in memory, which the brokers call directly.
+ * The controller of an in-process cluster: a quorum with one voter and storage in memory, which the brokers call
+ * directly.
  */
 import { type Clock, type Logger, type Random, randomUuid } from '@skarab/base';
 import { BrokerConfig, DynamicBrokerConfig } from '@skarab/config';

@@ -1,7 +1,8 @@
 /**
  * The link between a broker and the controller of its in-process cluster, for calls and metadata.
  *
- * While the link is cut, calls fail, including those in flight, and metadata is held until `heal`. After `kill`, calls in flight never settle.
+ * While the link is cut, calls fail, including those in flight, and metadata is held until `heal`. After `kill`, calls
+ * in flight never settle.
  */
 import { sleep } from '@skarab/base';
 import type { ControllerApi, MetadataImage, MetadataPublisher } from '@skarab/metadata';

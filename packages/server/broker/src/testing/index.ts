@@ -15,7 +15,10 @@ export { type BoundPort, MemoryListener } from './memory-listener.ts';
 export { MemoryNetwork } from './memory-network.ts';
 export { ProcessClock } from './process-clock.ts';
 
-/** Loads the modules that a broker imports on demand for tiered storage. Call it before a simulated run, because an import in the middle of the run would take real time. */
+/**
+ * Loads the modules that a broker imports on demand for tiered storage. Call it before a simulated run, because an
+ * import in the middle of the run would take real time.
+ */
 export async function loadTiering(): Promise<void> {
   await import('../tiering/broker-tiering.ts');
 }

@@ -1,7 +1,8 @@
 /**
  * The clock of one simulated process. Its timers can be paused and killed together with the process.
  *
- * Timers that expire during a pause fire on `resume`. After `kill` no timer fires, so pending operations of the dead process never continue.
+ * Timers that expire during a pause fire on `resume`. After `kill` no timer fires, so pending operations of the dead
+ * process never continue.
  */
 import type { Clock, Timer } from '@skarab/base';
 

@@ -1,5 +1,6 @@
 /**
- * Creates the tiered storage of a broker, and connects it to the broker's metadata, logs and inter-node channels. Loaded only if tiered storage is enabled.
+ * Creates the tiered storage of a broker, and connects it to the broker's metadata, logs and inter-node channels.
+ * Loaded only if tiered storage is enabled.
  *
  * Source: kafka.server.BrokerServer.createRemoteLogManager.
  */
@@ -47,7 +48,10 @@ const MAX_IN_FLIGHT = 32;
 const RECONNECT = { initialMs: 50, maxMs: 1000 };
 const STORE_CHECK_RETRY = { initialMs: 100, maxMs: 60_000 };
 const MAX_CREATION_DELAY_MS = 5000;
-/** A failure to create the metadata topic is a warning only after this time, because the other brokers of a new cluster may still be starting. */
+/**
+ * A failure to create the metadata topic is a warning only after this time, because the other brokers of a new cluster
+ * may still be starting.
+ */
 const CREATION_WARNING_MS = 30_000;
 
 export class BrokerTiering {
@@ -78,7 +82,8 @@ export class BrokerTiering {
       logger.warn({ names: settings.unused }, `these configurations have no effect: ${reason}`);
     }
     const ofStore = parseStoreSettings(current.originals, current.get('remote.log.storage.manager.impl.prefix'));
-    // The disk cache needs its own storage, because it lies outside the log directories, to which the node's storage may be limited.
+    // The disk cache needs its own storage, because it lies outside the log directories, to which the node's storage
+    // may be limited.
     const storage = options.storage.isOnDisk === true ? new DiskStorage() : options.storage;
     const store = await openSegmentStore(withIndexRetention(ofStore, current), { ...options, storage, logger });
     return new BrokerTiering({ ...options, logger }, settings, store);
@@ -116,7 +121,10 @@ export class BrokerTiering {
     addTieringMetrics(options.metrics, this);
   }
 
-  /** Must be called once the broker's listeners are open, because the broker connects to itself to read the metadata topic. */
+  /**
+   * Must be called once the broker's listeners are open, because the broker connects to itself to read the metadata
+   * topic.
+   */
   start(broker: RunningBroker): void {
     this.#broker = broker;
     this.onMetadataChanged();
@@ -148,13 +156,17 @@ export class BrokerTiering {
     await this.store.close();
   }
 
-  /** Checks the object store in the background. A node starts even if the store is unavailable, because the node can serve its local records meanwhile. */
+  /**
+   * Checks the object store in the background. A node starts even if the store is unavailable, because the node can
+   * serve its local records meanwhile.
+   */
   async #checkStore(): Promise<void> {
     const { signal } = this.#stopping;
     const { config, clock, logger } = this.#options;
     const { nodeId } = config.current;
 
-    // The node uses the same name for its probe object at every start. So if a crash has left a probe object behind, the next check deletes it.
+    // The node uses the same name for its probe object at every start. So if a crash has left a probe object behind,
+    // the next check deletes it.
     const name = `${this.#options.clusterId}-${nodeId}`;
     let hasReported = false;
 
@@ -174,7 +186,10 @@ export class BrokerTiering {
     }
   }
 
-  /** Creates `__remote_log_metadata` whenever it is missing. Without that topic no segment can be offloaded, and the disks would fill up. */
+  /**
+   * Creates `__remote_log_metadata` whenever it is missing. Without that topic no segment can be offloaded, and the
+   * disks would fill up.
+   */
   #checkTopic(): void {
     const { metadata, logger } = this.#options;
     const { name, numPartitions } = this.#settings.topic;
@@ -248,7 +263,10 @@ export class BrokerTiering {
   }
 }
 
-/** Applies `remote.log.index.file.cache.ttl.ms`. In JVM Kafka the setting applies to a cache on disk. Here the index cache is in memory, so the setting can only shorten the retention time in the store's own settings. */
+/**
+ * Applies `remote.log.index.file.cache.ttl.ms`. In JVM Kafka the setting applies to a cache on disk. Here the index
+ * cache is in memory, so the setting can only shorten the retention time in the store's own settings.
+ */
 function withIndexRetention(settings: StoreSettings, config: BrokerConfig): StoreSettings {
   const { caches } = settings;
   const ttlMs = config.get('remote.log.index.file.cache.ttl.ms');

@@ -1,4 +1,7 @@
-/** The settings of `__remote_log_metadata`, which follow the prefix `rlmm.config.`. Source: TopicBasedRemoteLogMetadataManagerConfig. */
+/**
+ * The settings of `__remote_log_metadata`, which follow the prefix `rlmm.config.`. Source:
+ * TopicBasedRemoteLogMetadataManagerConfig.
+ */
 import { type BrokerConfig, misspelledName } from '@skarab/config';
 import { integer, readSettings, type SettingsOf, withFullName } from '@skarab/config/settings';
 import { type CreatableTopic, newCreatableTopic } from '@skarab/protocol';
@@ -18,7 +21,10 @@ export interface MetadataTopicSettings {
   readonly appendTimeoutMs: number;
   /** The first delay after a failure to create the topic. */
   readonly retryIntervalMs: number;
-  /** The configured settings that have no effect. Each entry has the setting's full name and, if there is one, the name that was probably meant. */
+  /**
+   * The configured settings that have no effect. Each entry has the setting's full name and, if there is one, the name
+   * that was probably meant.
+   */
   readonly unused: readonly string[];
 }
 
@@ -32,7 +38,8 @@ export function metadataTopicSettings(config: BrokerConfig): MetadataTopicSettin
     ...KEEP_ALL,
     'remote.storage.enable': 'false',
     'min.insync.replicas': String(minIsr),
-    // Replicas delete local segments based on the records in this topic, so neither a power loss nor an election may lose those records.
+    // Replicas delete local segments based on the records in this topic, so neither a power loss nor an election may
+    // lose those records.
     'flush.messages': '1',
     ...NO_UNCLEAN_ELECTION,
   };
@@ -40,7 +47,8 @@ export function metadataTopicSettings(config: BrokerConfig): MetadataTopicSettin
   const topic = newCreatableTopic({
     name: REMOTE_LOG_METADATA_TOPIC,
     numPartitions: partitionCount,
-    // The default is the replication factor of the offsets topic. In JVM Kafka, both factors default to 3. A cluster with fewer than 3 brokers has already lowered the factor of the offsets topic, so it needs no second setting.
+    // The default is the replication factor of the offsets topic. In JVM Kafka, both factors default to 3. A cluster
+    // with fewer than 3 brokers has already lowered the factor of the offsets topic, so it needs no second setting.
     replicationFactor: replicationFactor ?? config.get('offsets.topic.replication.factor'),
     configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
   });

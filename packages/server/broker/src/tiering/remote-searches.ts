@@ -49,7 +49,8 @@ export class RemoteSearches {
     const { remote } = partition;
     if (remote === undefined) throw new KafkaError('UNSUPPORTED', 'Tiered storage is not enabled on this broker');
     if (timestamp !== MAX_TIMESTAMP) return remote.search(partition, timestamp, signal);
-    // Remote segments count for MAX_TIMESTAMP too. JVM Kafka searches only local segments, and so finds nothing if all records are in remote storage.
+    // Remote segments count for MAX_TIMESTAMP too. JVM Kafka searches only local segments, and so finds nothing if all
+    // records are in remote storage.
     const largest = await remote.maxTimestamp(partition, signal);
     return largest < 0 || largest < partition.log.tier.maxTimestamp ? null : remote.search(partition, largest, signal);
   }

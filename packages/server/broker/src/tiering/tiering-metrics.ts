@@ -1,6 +1,7 @@
 /**
- * The metrics of tiered storage. Kafka's names: kafka.server:type=BrokerTopicMetrics, kafka.log.remote:type=RemoteLogManager and
- * RemoteStorageThreadPool. Only the leader of a partition reports its sizes and lags.
+ * The metrics of tiered storage. Kafka's names: kafka.server:type=BrokerTopicMetrics,
+ * kafka.log.remote:type=RemoteLogManager and RemoteStorageThreadPool. Only the leader of a partition reports its sizes
+ * and lags.
  */
 import { getOrInsert } from '@skarab/base';
 import type { CollectedSeries, MetricsRegistry } from '@skarab/telemetry';

@@ -1,7 +1,8 @@
 /**
  * Finds the trace contexts that producers have added to the headers of records, by the standard W3C Trace Context.
  *
- * Compressed batches are skipped, because decompressing them would cost more than everything else that a broker does with them.
+ * Compressed batches are skipped, because decompressing them would cost more than everything else that a broker does
+ * with them.
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
@@ -18,7 +19,10 @@ export interface RecordContext {
 
 const PARENT = 'traceparent';
 const STATE = 'tracestate';
-/** The first bytes of a `traceparent` header: the length of its name as a varint, and the start of the name. The pattern is cut short, because Node finds a pattern of up to 7 bytes ten times faster than a longer one. */
+/**
+ * The first bytes of a `traceparent` header: the length of its name as a varint, and the start of the name. The pattern
+ * is cut short, because Node finds a pattern of up to 7 bytes ten times faster than a longer one.
+ */
 const PARENT_START = Buffer.from([2 * PARENT.length, ...Buffer.from(PARENT)]).subarray(0, 7);
 /** Version, trace ID, span ID, flags. Later versions may have more fields. */
 const FORMAT = /^(?!ff)[0-9a-f]{2}-(?!0{32})([0-9a-f]{32})-(?!0{16})([0-9a-f]{16})-([0-9a-f]{2})(?:-|$)/;
@@ -27,7 +31,10 @@ const SAMPLED = 1;
 const LAST_FLAGS_DIGIT = 54;
 const NONE = Number.POSITIVE_INFINITY;
 
-/** Returns the trace contexts of the first `max` records that have a sampled context. A malformed record ends the search. */
+/**
+ * Returns the trace contexts of the first `max` records that have a sampled context. A malformed record ends the
+ * search.
+ */
 export function recordContexts(bytes: Uint8Array, max: number): RecordContext[] {
   const found: RecordContext[] = [];
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -59,7 +66,8 @@ export function recordContexts(bytes: Uint8Array, max: number): RecordContext[] 
 function nextSampled(buffer: Buffer, from: number): number {
   for (let at = buffer.indexOf(PARENT_START, from); at >= 0; at = buffer.indexOf(PARENT_START, at + 1)) {
     const sizeAt = at + 1 + PARENT.length;
-    // The value's length is a varint. It takes two bytes for values of 64 bytes or more, which later trace context versions may have.
+    // The value's length is a varint. It takes two bytes for values of 64 bytes or more, which later trace context
+    // versions may have.
     const valueAt = sizeAt + 1 + (buffer[sizeAt]! >> 7);
     const lastDigit = String.fromCharCode(buffer[valueAt + LAST_FLAGS_DIGIT]!);
     if ((Number.parseInt(lastDigit, 16) & SAMPLED) !== 0) return at;

@@ -1,7 +1,9 @@
 /**
- * Adds the broker's spans to client traces: one for each produced record that has a sampled trace context, and one whenever a consumer fetches such a record.
+ * Adds the broker's spans to client traces: one for each produced record that has a sampled trace context, and one
+ * whenever a consumer fetches such a record.
  *
- * The Produce and Fetch handlers know nothing of this. They are wrapped when the broker starts, if a collector is configured.
+ * The Produce and Fetch handlers know nothing of this. They are wrapped when the broker starts, if a collector is
+ * configured.
  */
 import { type Clock, toBytes } from '@skarab/base';
 import {
@@ -131,7 +133,8 @@ function tracedFetch(handler: AnyApiHandler, deps: TracingDependencies): AnyApiH
     const result = handler.handle(context, request);
     return whenFinished(result, (response) => {
       const endMs = now();
-      // If the fetch was parked, the span starts when the fetch ends, because the time spent waiting for records is not part of the records' trace.
+      // If the fetch was parked, the span starts when the fetch ends, because the time spent waiting for records is not
+      // part of the records' trace.
       addFetches(deps, context, response as FetchResponse, result instanceof Promise ? endMs : startMs, endMs);
     });
   };

@@ -1,6 +1,7 @@
 /**
- * Sends the requests of all access rules to both listeners, each as a user without ACLs, as users with a part of the ACLs, and as one with all of
- * them. Records the error codes, whether lists have elements, and the denials in the audit log.
+ * Sends the requests of all access rules to both listeners, each as a user without ACLs, as users with a part of the
+ * ACLs, and as one with all of them. Records the error codes, whether lists have elements, and the denials in the audit
+ * log.
  */
 import { readFile } from 'node:fs/promises';
 import {

@@ -1,4 +1,7 @@
-/** A server that responds like Open Policy Agent with a policy that gives each user of the authorization script its set of ACLs. */
+/**
+ * A server that responds like Open Policy Agent with a policy that gives each user of the authorization script its set
+ * of ACLs.
+ */
 import { createServer } from 'node:http';
 import type { TestContext } from 'node:test';
 import { aclSets, userOf } from './authorization-script.ts';

@@ -1,4 +1,7 @@
-/** Listeners that are added and removed while the broker runs. `tests/interop/security/reload.test.ts` compares them with JVM Kafka. */
+/**
+ * Listeners that are added and removed while the broker runs. `tests/interop/security/reload.test.ts` compares them
+ * with JVM Kafka.
+ */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:net';

@@ -1,9 +1,9 @@
 /**
- * Clients transfer money between accounts in transactions, while brokers are killed, paused and disconnected at random. The accounts are
- * partitions on three brokers.
+ * Clients transfer money between accounts in transactions, while brokers are killed, paused and disconnected at random.
+ * The accounts are partitions on three brokers.
  *
- * In the end, committed transactions are visible as a whole, aborted ones not at all, and nothing hangs. SEED=… repeats a run, ROUNDS=… makes it
- * longer, DEBUG=1 prints the logs of the brokers.
+ * In the end, committed transactions are visible as a whole, aborted ones not at all, and nothing hangs. SEED=… repeats
+ * a run, ROUNDS=… makes it longer, DEBUG=1 prints the logs of the brokers.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

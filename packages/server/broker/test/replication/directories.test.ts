@@ -1,4 +1,7 @@
-/** Brokers with two log directories: a failed one takes only its own replicas offline, and replicas move between them while records are appended. */
+/**
+ * Brokers with two log directories: a failed one takes only its own replicas offline, and replicas move between them
+ * while records are appended.
+ */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { seededRandom } from '@skarab/base';
@@ -136,7 +139,8 @@ test('fails only the partitions of a log directory that fails during a request',
   const largeBatch = () =>
     buildBatch({ records: [{ timestamp: Date.now(), key: null, value: Buffer.alloc(300_000) }] });
   failing.log.appendAsLeader(largeBatch(), { leaderEpoch: failing.leaderEpoch });
-  // A batch of this size is written right after the current task. Then the directory is offline, but the partition has not been notified yet.
+  // A batch of this size is written right after the current task. Then the directory is offline, but the partition has
+  // not been notified yet.
   await Promise.resolve();
   const expected = failing.isLeader ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NOT_LEADER_OR_FOLLOWER;
   assert.equal(failing.append(largeBatch(), -1, 'client').errorCode, expected);

@@ -1,8 +1,10 @@
 /**
- * Brokers are killed, paused, disconnected, lose power and get partitions reassigned at random, while producers write with acks=all.
+ * Brokers are killed, paused, disconnected, lose power and get partitions reassigned at random, while producers write
+ * with acks=all.
  *
- * In the end all replicas are equal byte by byte. They contain every acknowledged record once, at its acknowledged offset, and every other record
- * that was ever visible to a consumer. SEED=… repeats a run, ROUNDS=… makes it longer, DEBUG=1 prints what happens.
+ * In the end all replicas are equal byte by byte. They contain every acknowledged record once, at its acknowledged
+ * offset, and every other record that was ever visible to a consumer. SEED=… repeats a run, ROUNDS=… makes it longer,
+ * DEBUG=1 prints what happens.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -157,8 +159,8 @@ class Run {
   }
 
   /**
-   * True if every partition has another live broker that can lead it; Kafka does not promise more. A broker that dies is out of ISR and ELR from its
-   * next registration until it has caught up.
+   * True if every partition has another live broker that can lead it; Kafka does not promise more. A broker that dies
+   * is out of ISR and ELR from its next registration until it has caught up.
    */
   #mayDie(id: number): boolean {
     const holds = (other: number): boolean => {
@@ -240,7 +242,8 @@ for (const seed of SEEDS) {
     t.diagnostic(
       `${count} records, ${Math.round(run.simulation.clock.monotonicMs())} ms, ${run.history.length} faults`,
     );
-    // With some seeds, the clients' first broker is cut off from the controller, which assigns producer IDs, for almost the whole run.
+    // With some seeds, the clients' first broker is cut off from the controller, which assigns producer IDs, for almost
+    // the whole run.
     assert.ok(count > 0, 'producers made progress');
   });
 }

@@ -1,4 +1,7 @@
-/** Replication between three brokers over loopback: acknowledgements, the ISR, changes of the leader, and replicas that fell behind. */
+/**
+ * Replication between three brokers over loopback: acknowledgements, the ISR, changes of the leader, and replicas that
+ * fell behind.
+ */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { ZERO_UUID } from '@skarab/base';

@@ -1,4 +1,7 @@
-/** A restarted broker loads its logs by the metadata, and deletes nothing before it knows the configuration of their topics. */
+/**
+ * A restarted broker loads its logs by the metadata, and deletes nothing before it knows the configuration of their
+ * topics.
+ */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { ConfigResourceType } from '@skarab/config';

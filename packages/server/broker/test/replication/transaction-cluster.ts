@@ -1,4 +1,7 @@
-/** A simulated cluster for tests of transactions, in which every broker leads partitions. Provides clients, faults and committed records. */
+/**
+ * A simulated cluster for tests of transactions, in which every broker leads partitions. Provides clients, faults and
+ * committed records.
+ */
 import assert from 'node:assert/strict';
 import type { ClusterClient } from '@skarab/connections';
 import { committedRecords, PartitionFetcher, READ_COMMITTED } from '@skarab/sim/clients';

@@ -1,4 +1,7 @@
-/** Transactions across partitions, coordinators and groups while a broker dies: consumers see all of a transaction or nothing. */
+/**
+ * Transactions across partitions, coordinators and groups while a broker dies: consumers see all of a transaction or
+ * nothing.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CoordinatorType } from '@skarab/connections';

@@ -1,4 +1,6 @@
-/** A client sees its change in the next response of the same broker, however long metadata takes to reach the brokers. */
+/**
+ * A client sees its change in the next response of the same broker, however long metadata takes to reach the brokers.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';

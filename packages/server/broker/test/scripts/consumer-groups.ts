@@ -1,5 +1,6 @@
 /**
- * Consumer groups (KIP-848): the lifecycle of a member, invalid heartbeats, descriptions, regular expressions, and a group with members of both protocols.
+ * Consumer groups (KIP-848): the lifecycle of a member, invalid heartbeats, descriptions, regular expressions, and a
+ * group with members of both protocols.
  */
 import {
   ApiKey,

@@ -1,5 +1,6 @@
 /**
- * Requests from nodes to the controller: envelopes, registration and heartbeats of brokers, ISR changes, producer IDs, directories.
+ * Requests from nodes to the controller: envelopes, registration and heartbeats of brokers, ISR changes, producer IDs,
+ * directories.
  *
  * None of them may disturb the broker under test: they are rejected, only validated, or name an unknown broker.
  */

@@ -1,5 +1,6 @@
 /**
- * Texts, numbers and counts at the limits of the protocol, for APIs that the controller handles, or with several elements in a request.
+ * Texts, numbers and counts at the limits of the protocol, for APIs that the controller handles, or with several
+ * elements in a request.
  *
  * They may cause errors for the client that sends them, and nothing else.
  */

@@ -1,5 +1,6 @@
 /**
- * Classic groups: FindCoordinator, and the lifecycle of one member with all errors on the way. Commits and fetches are in group-offsets.ts.
+ * Classic groups: FindCoordinator, and the lifecycle of one member with all errors on the way. Commits and fetches are
+ * in group-offsets.ts.
  */
 import {
   ApiKey,

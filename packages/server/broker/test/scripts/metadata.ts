@@ -1,5 +1,6 @@
 /**
- * Metadata v0–v13 and DescribeTopicPartitions: all, some and no topics, unknown topics by name and ID, automatic creation, invalid names.
+ * Metadata v0–v13 and DescribeTopicPartitions: all, some and no topics, unknown topics by name and ID, automatic
+ * creation, invalid names.
  */
 import {
   ApiKey,

@@ -1,5 +1,6 @@
 /**
- * A script of random requests, from a seed: records, offsets, groups and configurations of a few topics, valid and invalid, in any order.
+ * A script of random requests, from a seed: records, offsets, groups and configurations of a few topics, valid and
+ * invalid, in any order.
  *
  * No request depends on a response, so every broker gets the same ones.
  */
@@ -49,10 +50,16 @@ const topicConfigs: readonly Readonly<Record<string, string>>[] = [
 /** Index of the topic whose batches are never recompressed. */
 const AS_SENT = 1;
 
-/** Index of the topic with many segments. Only there, JVM Kafka rolls a segment for a batch that it then rejects as out of sequence. */
+/**
+ * Index of the topic with many segments. Only there, JVM Kafka rolls a segment for a batch that it then rejects as out
+ * of sequence.
+ */
 const ROLLING = 3;
 
-/** The first one is not for the topic AS_SENT, because the size of a compressed batch depends on the implementation of the codec. */
+/**
+ * The first one is not for the topic AS_SENT, because the size of a compressed batch depends on the implementation of
+ * the codec.
+ */
 const changes: readonly (readonly [string, readonly string[]])[] = [
   ['compression.type', ['producer', 'gzip', 'lz4', 'snappy', 'uncompressed', 'none']],
   ['max.message.bytes', ['20', '1000000', '1000000', '-5']],

@@ -1,6 +1,6 @@
 /**
- * The persisted state of share groups (APIs 83–87), and fetches and acknowledgements of their members (78, 79). There is no group coordinator: the
- * script creates the state of the partitions.
+ * The persisted state of share groups (APIs 83–87), and fetches and acknowledgements of their members (78, 79). There
+ * is no group coordinator: the script creates the state of the partitions.
  */
 import {
   ApiKey,

@@ -1,5 +1,6 @@
 /**
- * Streams groups (KIP-1071): the lifecycle of a member, invalid heartbeats, topologies, internal topics, descriptions, configurations.
+ * Streams groups (KIP-1071): the lifecycle of a member, invalid heartbeats, topologies, internal topics, descriptions,
+ * configurations.
  */
 import {
   ApiKey,

@@ -1,5 +1,6 @@
 /**
- * Delegation tokens. Plaintext connections are rejected, except for requests that a node forwards, so most requests here are in envelopes.
+ * Delegation tokens. Plaintext connections are rejected, except for requests that a node forwards, so most requests
+ * here are in envelopes.
  */
 import { createHmac } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';

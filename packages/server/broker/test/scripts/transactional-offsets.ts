@@ -1,5 +1,6 @@
 /**
- * AddOffsetsToTxn v0–v4 and TxnOffsetCommit v0–v5, and the offsets that are visible during a transaction; part of the transactions script.
+ * AddOffsetsToTxn v0–v4 and TxnOffsetCommit v0–v5, and the offsets that are visible during a transaction; part of the
+ * transactions script.
  */
 import {
   ApiKey,

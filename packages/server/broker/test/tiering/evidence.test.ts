@@ -1,4 +1,7 @@
-/** What brokers do while they do not know enough: after restarts, and after the loss of epochs, metadata, directories or the store. */
+/**
+ * What brokers do while they do not know enough: after restarts, and after the loss of epochs, metadata, directories or
+ * the store.
+ */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { ConfigResourceType, REMOTE_LOG_METADATA_TOPIC as METADATA } from '@skarab/config';

@@ -27,7 +27,8 @@ const DIFFERENCES: Readonly<Record<string, string>> = {
   ...Object.fromEntries(refusals('rlmm.config.remote.log.metadata.topic.num.partitions', 5)),
   // Kafka looks for the largest timestamp only in local segments.
   'only remote: offset for -3': 'NONE 5 at 1700000000005 in epoch 0',
-  // Kafka does not copy the local segments again whose copies it has deleted. Local retention then loses the offsets 8 to 19.
+  // Kafka does not copy the local segments again whose copies it has deleted. Local retention then loses the offsets 8
+  // to 19.
   'enabled again: fetch from 9': 'NONE from 8 of 8 26 26',
   'enabled again: offset for 0': 'NONE 8 at 1700000000008 in epoch 0',
   'enabled again: offset for 1700000000007': 'NONE 8 at 1700000000008 in epoch 0',

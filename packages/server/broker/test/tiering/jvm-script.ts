@@ -33,7 +33,9 @@ const ON = 'remote.storage.enable=true';
 /** Two batches fill a segment. */
 const SMALL = 'internal.segment.bytes=2500 retention.ms=-1';
 
-/** Each is used for a new topic, and as a change of a tiered topic and of another one. `NAME=` deletes a configuration. */
+/**
+ * Each is used for a new topic, and as a change of a tiered topic and of another one. `NAME=` deletes a configuration.
+ */
 const TOPIC_CASES = [
   ON,
   'remote.storage.enable=yes',

@@ -1,4 +1,7 @@
-/** Followers that start from remote storage, changes of the leader, moves between directories, and the metadata after a restart. */
+/**
+ * Followers that start from remote storage, changes of the leader, moves between directories, and the metadata after a
+ * restart.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sleep } from '@skarab/base';

@@ -26,7 +26,10 @@ const properties = {
 };
 const configs = { 'local.retention.bytes': '1' };
 
-/** Creates a group without a start offset. Returns a function that acquires values up to an offset, and the errors that it has got. */
+/**
+ * Creates a group without a start offset. Returns a function that acquires values up to an offset, and the errors that
+ * it has got.
+ */
 async function join(tiered: TieredCluster, settings: Readonly<Record<string, string>>) {
   const topicId = tiered.log().topicId!;
   await tiered.alter(settings, ConfigResourceType.GROUP, GROUP);

@@ -1,4 +1,7 @@
-/** A simulated cluster with tiered storage, a store that fails on purpose, and the topic `orders`. Its requests call the brokers directly. */
+/**
+ * A simulated cluster with tiered storage, a store that fails on purpose, and the topic `orders`. Its requests call the
+ * brokers directly.
+ */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { type LogFields, type Logger, seededRandom, toBytes } from '@skarab/base';
@@ -161,7 +164,10 @@ export class TieredCluster {
     return response!.responses[0]!.partitionResponses[0]!;
   }
 
-  /** Fetches from the offsets of partitions, and returns their results with the records in memory. The caller must let time pass. */
+  /**
+   * Fetches from the offsets of partitions, and returns their results with the records in memory. The caller must let
+   * time pass.
+   */
   async startFetch(offsets: Readonly<Record<number, number>>, fields: Partial<FetchRequest> = {}, id = this.leader) {
     const partitions = Object.entries(offsets).map(([partition, offset]) =>
       newFetchRequestFetchPartition({

@@ -1,6 +1,6 @@
 /**
- * Replaces values that differ from run to run, so that whole responses of two brokers can be compared. IDs are numbered in the order in which they
- * appear, the current time becomes `<now>`, and record bytes become their batches.
+ * Replaces values that differ from run to run, so that whole responses of two brokers can be compared. IDs are numbered
+ * in the order in which they appear, the current time becomes `<now>`, and record bytes become their batches.
  *
  * An ID keeps its number for the whole script, so equal numbers stand for equal IDs.
  */

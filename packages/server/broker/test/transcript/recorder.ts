@@ -1,8 +1,8 @@
 /**
  * Sends the requests of a script to one broker and records the results, block by block.
  *
- * A block is a titled request in one version or several. Consecutive versions with the same result share a paragraph. A result is a response, a
- * closed connection, or a timeout.
+ * A block is a titled request in one version or several. Consecutive versions with the same result share a paragraph. A
+ * result is a response, a closed connection, or a timeout.
  */
 import { ApiError, apiInfo } from '@skarab/protocol';
 import { until } from '../../../../../tests/harness/eventually.ts';
@@ -14,11 +14,13 @@ import { render } from './render.ts';
 export type Versions = number | readonly [number, number];
 
 export interface CallOptions<Response> {
-  /** Repeats the request, unrecorded, until its response meets this condition. Metadata and coordinators take some time. */
+  /**
+   * Repeats the request, unrecorded, until its response meets this condition. Metadata and coordinators take some time.
+   */
   readonly until?: (response: Response) => boolean;
   /**
-   * The name of the connection, 'main' by default. Names that begin with 'controller' connect to the controller listener. A closed connection is
-   * opened again.
+   * The name of the connection, 'main' by default. Names that begin with 'controller' connect to the controller
+   * listener. A closed connection is opened again.
    */
   readonly on?: string;
   /** Selects what to record; the whole response by default. */

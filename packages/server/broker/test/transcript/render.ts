@@ -1,4 +1,6 @@
-/** Formats values for review in a diff: on one line if that is short, otherwise with a line for each field or element. */
+/**
+ * Formats values for review in a diff: on one line if that is short, otherwise with a line for each field or element.
+ */
 
 const WIDTH = 170;
 

@@ -1,7 +1,10 @@
 /**
- * Tracks which members of a group own each partition or task. Each ownership is a claim, derived from the member's hard state.
+ * Tracks which members of a group own each partition or task. Each ownership is a claim, derived from the member's hard
+ * state.
  *
- * A partition or task usually has one claim. While a compacted log is being loaded it can have several claims, because compaction may have removed the record in which a member gave it up. The result does not depend on the order in which claims are added and removed, so it is correct once all records are replayed.
+ * A partition or task usually has one claim. While a compacted log is being loaded it can have several claims, because
+ * compaction may have removed the record in which a member gave it up. The result does not depend on the order in which
+ * claims are added and removed, so it is correct once all records are replayed.
  */
 import type { Timeline } from '../runtime/timeline.ts';
 import { TimelineMap } from '../runtime/timeline-map.ts';

@@ -1,5 +1,6 @@
 /**
- * Routes requests of the classic protocol by the type of their group, because members of a consumer group may use the classic protocol as well.
+ * Routes requests of the classic protocol by the type of their group, because members of a consumer group may use the
+ * classic protocol as well.
  *
  * Source: GroupMetadataManager (classicGroupJoin, classicGroupSync, classicGroupHeartbeat, classicGroupLeave).
  */

@@ -1,8 +1,8 @@
 /**
  * The group coordinator of one broker: takes requests about groups, and returns effects for the host to execute.
  *
- * Routes each request to the shard of its group, and passes events of a partition to its shard. The package's README lists what the host must
- * do. Source: org.apache.kafka.coordinator.group.GroupCoordinatorService.
+ * Routes each request to the shard of its group, and passes events of a partition to its shard. The package's README
+ * lists what the host must do. Source: org.apache.kafka.coordinator.group.GroupCoordinatorService.
  */
 import { assert, type Logger, type Random } from '@skarab/base';
 import { type AlterShareGroupOffsetsRequest, type DeleteShareGroupOffsetsRequest, ErrorCode } from '@skarab/protocol';
@@ -173,7 +173,8 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
 
   /**
    * Handles a request; a 'respond' effect with the same token follows exactly once, immediately or later.
-   * Code path: group-heartbeat, step 3 — passes the request to the handler of its type, which finds the partition that holds the group.
+   * Code path: group-heartbeat, step 3 — passes the request to the handler of its type, which finds the partition that
+   * holds the group.
    */
   handleRequest<K extends GroupRequestKind>(
     kind: K,
@@ -183,7 +184,8 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
     nowMs: number,
   ): void {
     const reply = new Reply<GroupResponse<K>>((response) => {
-      // The cast is safe: the parameter types pair `kind` with `response`, which the compiler cannot infer for the union.
+      // The cast is safe: the parameter types pair `kind` with `response`, which the compiler cannot infer for the
+      // union.
       this.emit({ type: 'respond', kind, token, response } as RespondEffect);
     });
     if (this.isShutDown)
@@ -196,7 +198,10 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
     shareGroupStates(this.#router, groupId, (result) => this.#emitStates(token, result), nowMs);
   }
 
-  /** Starts to delete a group. A 'shareStates' effect follows, and lists the share states that must be deleted first. The list is empty unless the group is a share group. */
+  /**
+   * Starts to delete a group. A 'shareStates' effect follows, and lists the share states that must be deleted first.
+   * The list is empty unless the group is a share group.
+   */
   beginShareGroupDeletion(groupId: string, token: number, nowMs: number): void {
     deleteShareGroupStates(this.#router, groupId, (result) => this.#emitStates(token, result), nowMs);
   }
@@ -211,7 +216,10 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
     beginShareOffsetsDeletion(this.#router, request, (begun) => this.#emitStates(token, begun), nowMs);
   }
 
-  /** Called when the share coordinator has deleted the share states of topics. A 'shareStates' effect follows, with NONE or an error code. */
+  /**
+   * Called when the share coordinator has deleted the share states of topics. A 'shareStates' effect follows, with NONE
+   * or an error code.
+   */
   endShareOffsetsDeletion(forgotten: ForgottenTopics, token: number, nowMs: number): void {
     endShareOffsetsDeletion(this.#router, forgotten, (errorCode) => this.#emitStates(token, errorCode), nowMs);
   }
@@ -237,7 +245,10 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
       );
   }
 
-  /** Ends a producer's transaction in a partition of `__consumer_offsets`; a 'transactionEnded' effect with this token follows. */
+  /**
+   * Ends a producer's transaction in a partition of `__consumer_offsets`; a 'transactionEnded' effect with this token
+   * follows.
+   */
   endTransaction(partition: number, end: TransactionEnd, token: number, nowMs: number): void {
     const finish = (errorCode: ErrorCode): void => this.emit({ type: 'transactionEnded', token, errorCode });
     if (this.isShutDown) finish(ErrorCode.COORDINATOR_NOT_AVAILABLE);

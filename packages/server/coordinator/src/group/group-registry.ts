@@ -1,7 +1,8 @@
 /**
  * The groups of one shard, by ID.
  *
- * The set of groups follows the log, and is reverted if a write fails. The contents of a classic group change directly in memory (see ClassicGroup).
+ * The set of groups follows the log, and is reverted if a write fails. The contents of a classic group change directly
+ * in memory (see ClassicGroup).
  */
 import type { Timeline } from '../runtime/timeline.ts';
 import { TimelineMap } from '../runtime/timeline-map.ts';
@@ -30,7 +31,10 @@ export class GroupRegistry {
     return group instanceof ClassicGroup ? group : undefined;
   }
 
-  /** Returns the group, of any type, or creates an empty classic group for offsets that are committed without membership. */
+  /**
+   * Returns the group, of any type, or creates an empty classic group for offsets that are committed without
+   * membership.
+   */
   getOrCreateSimple(groupId: string): Group {
     return this.get(groupId) ?? this.create(groupId, null);
   }

@@ -1,7 +1,8 @@
 /**
  * The state machine of one partition of `__consumer_offsets`: groups of every type, and their offsets.
  *
- * Replays records, starts timers when the partition is loaded, and expires offsets and empty groups. The deciders are in files of their own.
+ * Replays records, starts timers when the partition is loaded, and expires offsets and empty groups. The deciders are
+ * in files of their own.
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorShard.
  */
 import {
@@ -149,7 +150,8 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
     const { groupId } = group;
     const size = group.members.size;
     if (size <= config.maxSize) return;
-    // The group is too large, because `group.max.size` was lowered since it was last loaded. Start a rebalance. No member has rejoined yet, so the rebalance produces no records to append.
+    // The group is too large, because `group.max.size` was lowered since it was last loaded. Start a rebalance. No
+    // member has rejoined yet, so the rebalance produces no records to append.
     const reason = `Freshly-loaded group ${groupId} (size ${size}) is over capacity ${config.maxSize}. Rebalancing in order to give a chance for consumers to commit offsets`;
     prepareRebalance(this.deps, group, reason, nowMs);
   }

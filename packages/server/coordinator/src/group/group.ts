@@ -1,5 +1,6 @@
 /**
- * The interface that all types of groups implement for the code that treats them alike: registry, offsets, deletion and expiry.
+ * The interface that all types of groups implement for the code that treats them alike: registry, offsets, deletion and
+ * expiry.
  *
  * Source: org.apache.kafka.coordinator.group.Group.
  */
@@ -32,7 +33,9 @@ export interface Group {
   asListedGroup(): ListedGroup;
   /** Returns NONE, or the error that rejects the commit. */
   validateOffsetCommit(origin: CommitOrigin): ErrorCode;
-  /** Returns NONE, or the error of one partition, which rejects the whole commit. Call it after `validateOffsetCommit`. */
+  /**
+   * Returns NONE, or the error of one partition, which rejects the whole commit. Call it after `validateOffsetCommit`.
+   */
   validatePartitionCommit(origin: CommitOrigin, topicId: Uuid, partition: number, topic: string): ErrorCode;
   /** Returns NONE, or the error that rejects the fetch. */
   validateOffsetFetch(memberId: string | null, memberEpoch: number, isCommittedRead: boolean): ErrorCode;
@@ -41,7 +44,10 @@ export interface Group {
   /** Makes the next heartbeat check the subscribed topics for changes. */
   requestMetadataRefresh(): void;
   isSubscribedToTopic(topic: string): boolean;
-  /** Returns a function that gives the start of an offset's retention period. Returns null if no offset of the group may expire now. */
+  /**
+   * Returns a function that gives the start of an offset's retention period. Returns null if no offset of the group may
+   * expire now.
+   */
   retentionBase(): RetentionBase | null;
   /** Returns the records that delete the group. */
   tombstones(): GroupRecord[];

@@ -33,7 +33,10 @@ export function listGroups(
   return listed;
 }
 
-/** Returns the name by which a ListGroups filter refers to a state. For one state of streams groups, this name differs from the name in the response. */
+/**
+ * Returns the name by which a ListGroups filter refers to a state. For one state of streams groups, this name differs
+ * from the name in the response.
+ */
 function filterNameOf(stateName: string): string {
   return stateName === 'NotReady' ? 'not_ready' : stateName.toLowerCase();
 }

@@ -1,5 +1,6 @@
 /**
- * The base of consumer, share and streams groups: members on the timeline, and when to check the group's topics for changes.
+ * The base of consumer, share and streams groups: members on the timeline, and when to check the group's topics for
+ * changes.
  *
  * Source: org.apache.kafka.coordinator.group.modern.ModernGroup.
  */

@@ -1,5 +1,6 @@
 /**
- * The common part of the members of consumer and streams groups: identity, client, and progress towards their target assignment.
+ * The common part of the members of consumer and streams groups: identity, client, and progress towards their target
+ * assignment.
  */
 
 export interface ReconcilingMember {

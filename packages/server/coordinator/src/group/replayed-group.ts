@@ -1,7 +1,9 @@
 /**
  * Finds, creates and removes the groups of replayed records.
  *
- * Compaction always keeps the last record of each key, and may keep any of the earlier records. So during replay, a record may meet a different state than when it was written. For example, a group of another type may still exist under the same ID, because its tombstones are gone. In such a conflict the record wins, because it is newer.
+ * Compaction always keeps the last record of each key, and may keep any of the earlier records. So during replay, a
+ * record may meet a different state than when it was written. For example, a group of another type may still exist
+ * under the same ID, because its tombstones are gone. In such a conflict the record wins, because it is newer.
  */
 import type { Timeline } from '../runtime/timeline.ts';
 import type { Group } from './group.ts';
@@ -17,7 +19,10 @@ interface GroupRecordEntry {
   readonly value: unknown;
 }
 
-/** Returns the group that a record belongs to. If a group of another type has the same ID, that group is removed first. Returns null if the record is a tombstone and its group is missing. */
+/**
+ * Returns the group that a record belongs to. If a group of another type has the same ID, that group is removed first.
+ * Returns null if the record is a tombstone and its group is missing.
+ */
 export function replayedGroup<G extends Group>(
   deps: ReplayDependencies,
   GroupClass: new (groupId: string, timeline: Timeline) => G,
@@ -32,7 +37,10 @@ export function replayedGroup<G extends Group>(
   return group;
 }
 
-/** Removes a group with all that is left of its members and subscriptions. The group's offsets stay, because they have their own records. */
+/**
+ * Removes a group with all that is left of its members and subscriptions. The group's offsets stay, because they have
+ * their own records.
+ */
 export function removeGroup({ registry, topics }: ReplayDependencies, groupId: string): void {
   const group = registry.get(groupId);
   if (group instanceof ModernGroup) topics.onSubscriptionChanged(groupId, new Set(group.watchedTopics()), new Set());

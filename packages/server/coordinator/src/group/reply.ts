@@ -1,4 +1,7 @@
-/** The response callback of a request. For a parked JoinGroup or SyncGroup, the member that has sent the request holds the callback. */
+/**
+ * The response callback of a request. For a parked JoinGroup or SyncGroup, the member that has sent the request holds
+ * the callback.
+ */
 
 /** Sends the first response; later ones are ignored. */
 export class Reply<R> {

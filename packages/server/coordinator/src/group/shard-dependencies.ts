@@ -24,7 +24,10 @@ export interface ShardDependencies {
   readonly groupConfigs: GroupConfigs;
   /** The configured assignors by name. The first is the default. */
   readonly assignors: ReadonlyMap<string, Assignor>;
-  /** For each share group whose states are being initialized, the time at which the initialization was requested. This map is not persisted. */
+  /**
+   * For each share group whose states are being initialized, the time at which the initialization was requested. This
+   * map is not persisted.
+   */
   readonly initializationsSinceMs: Map<string, number>;
   readonly random: Random;
   readonly logger: Logger;

@@ -12,7 +12,10 @@ export interface TargetMetadata {
 /** The target metadata of a group that is being deleted. */
 const NO_TARGET: TargetMetadata = { epoch: -1, timestampMs: 0 };
 
-/** Whether the next target assignment may be computed. An interval of 0 always allows it, even after the clock was set back. */
+/**
+ * Whether the next target assignment may be computed. An interval of 0 always allows it, even after the clock was set
+ * back.
+ */
 export function isNextTargetDue({ timestampMs }: TargetMetadata, intervalMs: number, nowMs: number): boolean {
   return timestampMs === 0 || intervalMs === 0 || nowMs >= timestampMs + intervalMs;
 }

@@ -2,7 +2,8 @@
 import { javaHashCode } from '@skarab/base/java';
 
 /**
- * The iteration order of the hash table behind JVM Kafka's timeline maps: by the highest bits of a Fibonacci hash, newest first within a bucket.
+ * The iteration order of the hash table behind JVM Kafka's timeline maps: by the highest bits of a Fibonacci hash,
+ * newest first within a bucket.
  *
  * This class tracks only the table's capacity, which grows with the map and never shrinks.
  */

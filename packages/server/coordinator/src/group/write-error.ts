@@ -1,7 +1,8 @@
 /**
  * Maps errors of the log and the runtime to errors that clients can act on.
  *
- * Source: org.apache.kafka.coordinator.common.runtime.CoordinatorOperationExceptionHelper, GroupMetadataManager.appendGroupMetadataErrorToResponseError.
+ * Source: org.apache.kafka.coordinator.common.runtime.CoordinatorOperationExceptionHelper,
+ * GroupMetadataManager.appendGroupMetadataErrorToResponseError.
  */
 import { ErrorCode } from '@skarab/protocol';
 

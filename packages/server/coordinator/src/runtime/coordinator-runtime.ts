@@ -1,7 +1,8 @@
 /**
  * Runs one state machine per partition of a coordinator's topic, without threads, clocks or files.
  *
- * It owns the set of partitions served by this broker. Each coordinator (groups, transactions, share state) runs its own shard type on it.
+ * It owns the set of partitions served by this broker. Each coordinator (groups, transactions, share state) runs its
+ * own shard type on it.
  * Source: org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime.
  */
 import { ErrorCode } from '@skarab/protocol';
@@ -38,7 +39,10 @@ export class CoordinatorRuntime<S extends CoordinatorShard<U>, U> {
     return [...this.#contexts.values()].some((context) => context.state === 'loading');
   }
 
-  /** Called when this broker has become the leader of a partition in `leaderEpoch`. An epoch that is not newer than the known epoch is ignored. */
+  /**
+   * Called when this broker has become the leader of a partition in `leaderEpoch`. An epoch that is not newer than the
+   * known epoch is ignored.
+   */
   onElected(partition: number, leaderEpoch: number): void {
     let context = this.#contexts.get(partition);
     if (context === undefined) {
@@ -49,7 +53,10 @@ export class CoordinatorRuntime<S extends CoordinatorShard<U>, U> {
     if (context.state === 'failed' || context.state === 'closed') context.startLoad();
   }
 
-  /** Called when this broker has lost the leadership of a partition in `leaderEpoch`. If `leaderEpoch` is null, the resignation applies regardless of the epoch. */
+  /**
+   * Called when this broker has lost the leadership of a partition in `leaderEpoch`. If `leaderEpoch` is null, the
+   * resignation applies regardless of the epoch.
+   */
   onResigned(partition: number, leaderEpoch: number | null, nowMs: number): void {
     const context = this.#contexts.get(partition);
     if (context === undefined || (leaderEpoch !== null && context.leaderEpoch >= leaderEpoch)) return;
@@ -57,7 +64,10 @@ export class CoordinatorRuntime<S extends CoordinatorShard<U>, U> {
     context.unload(nowMs);
   }
 
-  /** Runs `decide`, appends its records, and completes when they are committed. Completes immediately if the partition is not served. */
+  /**
+   * Runs `decide`, appends its records, and completes when they are committed. Completes immediately if the partition
+   * is not served.
+   */
   write<R>(
     partition: number,
     decide: (shard: S) => Verdict<R, U>,
@@ -73,7 +83,10 @@ export class CoordinatorRuntime<S extends CoordinatorShard<U>, U> {
     this.write(partition, decide, () => {}, nowMs);
   }
 
-  /** Appends the end of a transaction and completes when it is committed. Completes immediately if the partition is not served. */
+  /**
+   * Appends the end of a transaction and completes when it is committed. Completes immediately if the partition is not
+   * served.
+   */
   endTransaction(partition: number, end: TransactionEnd, complete: Completion<null>, nowMs: number): void {
     this.#activeContext(partition, complete, nowMs)?.endTransaction(end, complete, nowMs);
   }

@@ -47,7 +47,9 @@ export type TimerOperation<U> = (nowMs: number) => Verdict<null, U>;
 
 /** The timers of one shard; unloading the shard cancels them all. */
 export interface ShardTimers<U> {
-  /** Replaces the key's previous timer. A failed write is retried after `retryBackoffMs`, or dropped if that is null. */
+  /**
+   * Replaces the key's previous timer. A failed write is retried after `retryBackoffMs`, or dropped if that is null.
+   */
   schedule(key: string, deadlineMs: number, retryBackoffMs: number | null, operation: TimerOperation<U>): void;
   cancel(key: string): void;
   isScheduled(key: string): boolean;

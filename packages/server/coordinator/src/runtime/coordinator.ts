@@ -1,6 +1,6 @@
 /**
- * The interface between a coordinator and its host: the host reports events of the coordinator's partitions and the time, then executes the
- * effects that the coordinator returns.
+ * The interface between a coordinator and its host: the host reports events of the coordinator's partitions and the
+ * time, then executes the effects that the coordinator returns.
  *
  * The group, transaction and share coordinators extend this class with their requests.
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorService and its siblings.
@@ -25,17 +25,26 @@ export abstract class Coordinator<S extends CoordinatorShard<U>, U, E> {
     this.#effects.push(effect);
   }
 
-  /** Called when this broker has become the leader of a partition of the coordinator's topic, in `leaderEpoch`. A 'load' effect follows. */
+  /**
+   * Called when this broker has become the leader of a partition of the coordinator's topic, in `leaderEpoch`. A 'load'
+   * effect follows.
+   */
   onElected(partition: number, leaderEpoch: number): void {
     this.runtime.onElected(partition, leaderEpoch);
   }
 
-  /** Called when this broker has lost the leadership of a partition in `leaderEpoch`. If `leaderEpoch` is null, the resignation applies regardless of the epoch. Pending requests fail with NOT_COORDINATOR. */
+  /**
+   * Called when this broker has lost the leadership of a partition in `leaderEpoch`. If `leaderEpoch` is null, the
+   * resignation applies regardless of the epoch. Pending requests fail with NOT_COORDINATOR.
+   */
   onResigned(partition: number, leaderEpoch: number | null, nowMs: number): void {
     this.runtime.onResigned(partition, leaderEpoch, nowMs);
   }
 
-  /** Called when the batch of an 'append' effect is in the log. `nextOffset` is the offset after the batch's last record. */
+  /**
+   * Called when the batch of an 'append' effect is in the log. `nextOffset` is the offset after the batch's last
+   * record.
+   */
   onAppended(partition: number, appendId: number, nextOffset: number, nowMs: number): void {
     this.runtime.onAppended(partition, appendId, nextOffset, nowMs);
   }
@@ -55,7 +64,10 @@ export abstract class Coordinator<S extends CoordinatorShard<U>, U, E> {
     this.runtime.onTimer(nowMs);
   }
 
-  /** Called when the wall clock has jumped by `byMs`, which is negative for a jump back. Deadlines move by the same amount, so that waits keep their length. */
+  /**
+   * Called when the wall clock has jumped by `byMs`, which is negative for a jump back. Deadlines move by the same
+   * amount, so that waits keep their length.
+   */
   onClockJump(byMs: number): void {
     this.runtime.onClockJump(byMs);
   }

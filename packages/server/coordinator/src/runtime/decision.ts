@@ -13,12 +13,16 @@ export interface Decision<R, U> {
   readonly response: R;
   /**
    * True if the records change the state by being replayed when they are appended.
-   * False if the decider has already changed the state, and the record is only a checkpoint of it. Classic groups work this way. If the write of a checkpoint fails, `onWritten` must repair the state.
+   * False if the decider has already changed the state, and the record is only a checkpoint of it. Classic groups work
+   * this way. If the write of a checkpoint fails, `onWritten` must repair the state.
    */
   readonly replayRecords: boolean;
   /** Whether all records must go into one batch. */
   readonly isAtomic: boolean;
-  /** Called once, before the response is sent. It receives NONE when the records are committed, and otherwise the error. After a timeout error, the records may still be committed. */
+  /**
+   * Called once, before the response is sent. It receives NONE when the records are committed, and otherwise the error.
+   * After a timeout error, the records may still be committed.
+   */
   readonly onWritten: WriteListener | null;
 }
 

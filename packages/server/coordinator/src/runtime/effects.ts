@@ -23,7 +23,8 @@ export interface TransactionEnd {
 
 /**
  * Append one batch as the leader of `leaderEpoch` with acks=all, then call `onAppended` or `onAppendFailed`.
- * The batch need not be fsynced before that call. The appends of a partition must be executed in the order of their effects.
+ * The batch need not be fsynced before that call. The appends of a partition must be executed in the order of their
+ * effects.
  */
 export interface AppendEffect {
   readonly type: 'append';
@@ -37,7 +38,10 @@ export interface AppendEffect {
   readonly producer: BatchProducer | null;
 }
 
-/** Append the marker that ends a transaction. It must be executed in order with the 'append' effects, and is also completed with `onAppended` or `onAppendFailed`. */
+/**
+ * Append the marker that ends a transaction. It must be executed in order with the 'append' effects, and is also
+ * completed with `onAppended` or `onAppendFailed`.
+ */
 export interface AppendMarkerEffect {
   readonly type: 'appendMarker';
   readonly partition: number;

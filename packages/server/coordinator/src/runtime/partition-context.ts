@@ -1,5 +1,6 @@
 /**
- * One partition of a coordinator: its state machine, the batch under construction, and the writes that await their commit.
+ * One partition of a coordinator: its state machine, the batch under construction, and the writes that await their
+ * commit.
  *
  * A write takes these steps:
  * 1. A decider returns records.
@@ -8,9 +9,12 @@
  * 4. The host calls `onAppended`, and later `onCommitted`.
  * 5. The decision's `onWritten` is called, and the response is sent.
  *
- * If the host calls `onAppendFailed` instead, the state is reverted to the batch's base offset, and all writes that depend on the batch fail.
+ * If the host calls `onAppendFailed` instead, the state is reverted to the batch's base offset, and all writes that
+ * depend on the batch fail.
  *
- * Invariant: if all appends in flight succeed, the newest state equals a replay of the log up to `timeline.nextOffset`. After each append, the log's offsets are compared with the expected offsets. If they differ, the partition is reloaded.
+ * Invariant: if all appends in flight succeed, the newest state equals a replay of the log up to `timeline.nextOffset`.
+ * After each append, the log's offsets are compared with the expected offsets. If they differ, the partition is
+ * reloaded.
  *
  * Only `CoordinatorRuntime` uses this class.
  * Source: org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime.CoordinatorContext.
@@ -134,7 +138,10 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     this.#activate(nowMs);
   }
 
-  /** Starts serving the partition once all loaded records are committed. Serving earlier could return older state than clients have already seen, because this leader may not yet know which records the previous leader committed. */
+  /**
+   * Starts serving the partition once all loaded records are committed. Serving earlier could return older state than
+   * clients have already seen, because this leader may not yet know which records the previous leader committed.
+   */
   #activate(nowMs: number): void {
     if (this.#load !== null || this.#timeline.committedOffset < this.#timeline.nextOffset) return;
     this.#state = 'active';
@@ -155,8 +162,8 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
   }
 
   /**
-   * Runs a decider, appends what it decided, and completes when the records are committed. May be called only while the partition is active.
-   * Records of a transactional `producer` get a batch of their own.
+   * Runs a decider, appends what it decided, and completes when the records are committed. May be called only while the
+   * partition is active. Records of a transactional `producer` get a batch of their own.
    * Code path: group-heartbeat, step 4 — runs the decider and collects its records into a batch.
    */
   write<R>(
@@ -200,7 +207,10 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     this.#complete(complete, ErrorCode.NONE, response, nowMs);
   }
 
-  /** Calls `complete`. If `complete` throws, it is called again with an error code, and the exception does not affect the requests that complete afterwards. */
+  /**
+   * Calls `complete`. If `complete` throws, it is called again with an error code, and the exception does not affect
+   * the requests that complete afterwards.
+   */
   #complete<R>(
     complete: Completion<R>,
     error: ErrorCode,
@@ -217,12 +227,18 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     }
   }
 
-  /** Logs an exception that is caused by a bug. Such an exception fails the request that triggered it, but not the partition. */
+  /**
+   * Logs an exception that is caused by a bug. Such an exception fails the request that triggered it, but not the
+   * partition.
+   */
   #onFault(fault: unknown, what: string): void {
     this.#options.logger.error({ partition: this.partition, error: stackOf(fault) }, what);
   }
 
-  /** Discards the open batch and everything that was decided on top of it, because a decision that was replayed only in part must not stay in the state. */
+  /**
+   * Discards the open batch and everything that was decided on top of it, because a decision that was replayed only in
+   * part must not stay in the state.
+   */
   #revertOpenBatch(nowMs: number): void {
     if (this.#open === null) return;
     const { baseOffset } = this.#open;
@@ -231,7 +247,10 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     this.#deferred.failFrom(baseOffset, ErrorCode.UNKNOWN_SERVER_ERROR, nowMs);
   }
 
-  /** Appends the end of a transaction after everything decided so far, and completes when the marker is committed. May be called only while the partition is active. */
+  /**
+   * Appends the end of a transaction after everything decided so far, and completes when the marker is committed. May
+   * be called only while the partition is active.
+   */
   endTransaction(end: TransactionEnd, complete: Completion<null>, nowMs: number): void {
     this.flush();
     const { partition, leaderEpoch } = this;
@@ -288,7 +307,9 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     };
   }
 
-  /** Completes a decision once all records written so far are committed. If they already are, completes it immediately. */
+  /**
+   * Completes a decision once all records written so far are committed. If they already are, completes it immediately.
+   */
   #defer<R>(decision: Decision<R, U>, complete: Completion<R>, nowMs: number): void {
     const listener = this.#listenerOf(decision, complete);
     const offset = this.#timeline.nextOffset;

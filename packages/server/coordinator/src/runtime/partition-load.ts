@@ -1,7 +1,9 @@
 /**
  * The load of one partition, as driven by the host: `replay` for each batch, then `complete` or `fail`.
  *
- * Only records above the high watermark can still be reverted, so the timeline tracks only their changes. A load is superseded if this broker resigns from the partition or starts to load it again. A superseded load ignores further calls. Source: org.apache.kafka.coordinator.common.runtime.CoordinatorLoaderImpl.
+ * Only records above the high watermark can still be reverted, so the timeline tracks only their changes. A load is
+ * superseded if this broker resigns from the partition or starts to load it again. A superseded load ignores further
+ * calls. Source: org.apache.kafka.coordinator.common.runtime.CoordinatorLoaderImpl.
  */
 import { CorruptDataError, type Logger } from '@skarab/base';
 import { ControlRecordType, parseControlRecordType, type RecordBatch } from '@skarab/records';

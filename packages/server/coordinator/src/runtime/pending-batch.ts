@@ -45,7 +45,10 @@ export class PendingBatch implements InFlightAppend {
     return this.baseOffset + this.records.length;
   }
 
-  /** Returns whether `size` more bytes fit. An empty batch accepts any size, and the log then decides whether the batch is too large. */
+  /**
+   * Returns whether `size` more bytes fit. An empty batch accepts any size, and the log then decides whether the batch
+   * is too large.
+   */
   hasRoomFor(size: number): boolean {
     return this.records.length === 0 || this.#size + size <= this.#maxBytes;
   }

@@ -1,9 +1,9 @@
 /**
  * A map that can be read as of now or as of the last commit.
  *
- * `get`, `has` and iteration return the newest state. `getCommitted` and `committedEntries` return the state without the uncommitted
- * changes, at no extra cost for keys that have none. Values are replaced, not mutated (a value may itself be a TimelineMap on the same
- * timeline). Source: org.apache.kafka.timeline.TimelineHashMap.
+ * `get`, `has` and iteration return the newest state. `getCommitted` and `committedEntries` return the state without
+ * the uncommitted changes, at no extra cost for keys that have none. Values are replaced, not mutated (a value may
+ * itself be a TimelineMap on the same timeline). Source: org.apache.kafka.timeline.TimelineHashMap.
  */
 import type { Timeline, TimelineChange } from './timeline.ts';
 
@@ -28,7 +28,10 @@ class MapChange<K, V> implements TimelineChange {
   }
 }
 
-/** The empty map that all timeline maps share until their first write. Sharing saves memory, because each of thousands of groups has several maps. */
+/**
+ * The empty map that all timeline maps share until their first write. Sharing saves memory, because each of thousands
+ * of groups has several maps.
+ */
 const EMPTY = new Map<never, never>();
 
 /** A map whose uncommitted changes can be reverted. `undefined` is not a valid value. */

@@ -1,13 +1,14 @@
 /**
  * The undo log of the timeline collections of one shard: reverts their changes when a write fails.
  *
- * Each change is stamped with the log offset of the record that caused it (or of the next record, for a change without one):
+ * Each change is stamped with the log offset of the record that caused it (or of the next record, for a change without
+ * one):
  * ```
  *      stamps < committed        committed <= stamps < next         next
  *   ── no longer tracked ──┼── tracked, can be reverted ──────────┼── stamp of a change made now
  * ```
- * A change is committed once the high watermark is above its stamp. Readers see either the newest or the committed state
- * (`TimelineMap`). Source: org.apache.kafka.timeline.SnapshotRegistry.
+ * A change is committed once the high watermark is above its stamp. Readers see either the newest or the committed
+ * state (`TimelineMap`). Source: org.apache.kafka.timeline.SnapshotRegistry.
  */
 import { assert } from '@skarab/base';
 

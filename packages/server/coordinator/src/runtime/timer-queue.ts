@@ -1,7 +1,9 @@
 /**
  * The timers of one shard, by key. Each key has at most one timer, and scheduling a key again replaces its timer.
  *
- * The timers are in a binary heap ordered by deadline. Postponing a timer, as every heartbeat does, only updates its entry. The entry's position in the heap is corrected when it reaches the top. Postponing is therefore O(1), and the heap holds one live entry per key. Timers with equal deadlines fire in the order in which they were scheduled.
+ * The timers are in a binary heap ordered by deadline. Postponing a timer, as every heartbeat does, only updates its
+ * entry. The entry's position in the heap is corrected when it reaches the top. Postponing is therefore O(1), and the
+ * heap holds one live entry per key. Timers with equal deadlines fire in the order in which they were scheduled.
  */
 import { PriorityQueue } from '@skarab/base';
 
@@ -11,7 +13,10 @@ interface Entry<T> {
   deadlineMs: number;
   /** Orders timers with equal deadlines by the time at which they were scheduled. */
   sequence: number;
-  /** The heap is ordered by `heapDeadlineMs` and `heapSequence`, which are copies of `deadlineMs` and `sequence`. Postponing a timer does not update the copies, so they may be earlier than the originals, but never later. */
+  /**
+   * The heap is ordered by `heapDeadlineMs` and `heapSequence`, which are copies of `deadlineMs` and `sequence`.
+   * Postponing a timer does not update the copies, so they may be earlier than the originals, but never later.
+   */
   heapDeadlineMs: number;
   heapSequence: number;
   isCancelled: boolean;

@@ -10,7 +10,10 @@ import { InFlightBatch } from './in-flight-batch.ts';
 import { InFlightState } from './in-flight-state.ts';
 import { RecordState } from './record-state.ts';
 
-/** Acquires the records from `firstOffset` to `lastOffset`. Stops early once `maxRecords` records are acquired, but always finishes the current log batch. */
+/**
+ * Acquires the records from `firstOffset` to `lastOffset`. Stops early once `maxRecords` records are acquired, but
+ * always finishes the current log batch.
+ */
 export function acquireNew(run: AcquisitionRun, firstOffset: number, lastOffset: number, maxRecords: number): Acquired {
   const { inFlightRecords, batches } = run;
   const first = inFlightRecords.batches.size === 0 ? Math.max(firstOffset, inFlightRecords.endOffset) : firstOffset;

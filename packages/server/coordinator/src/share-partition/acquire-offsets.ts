@@ -8,7 +8,10 @@ import type { Acquired, AcquisitionRun } from './acquisition.ts';
 import { isLastDelivery, throttledCount, throttleLimit } from './delivery-limits.ts';
 import type { InFlightBatch } from './in-flight-batch.ts';
 
-/** Acquires the available offsets from `firstOffset` to `lastOffset`. Offsets that have already been delivered often are acquired in smaller numbers at a time. */
+/**
+ * Acquires the available offsets from `firstOffset` to `lastOffset`. Offsets that have already been delivered often are
+ * acquired in smaller numbers at a time.
+ */
 export function acquireOffsets(
   { inFlightRecords, memberId, isRecordLimit, nowMs }: AcquisitionRun,
   batch: InFlightBatch,

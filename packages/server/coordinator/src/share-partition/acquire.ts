@@ -31,7 +31,8 @@ export function acquire(
   const run = { ...acquisition, maxRecords, inFlightRecords, batches: fetched.batches, nowMs };
   archiveStale(inFlightRecords, acquisition.fetchOffset, first.baseOffset);
   const baseOffset = adjustedBase(inFlightRecords, first.baseOffset);
-  // When the limit of record locks is reached, only records that are already in flight may be acquired. If the fetch returned none of those records, they are gone from the log.
+  // When the limit of record locks is reached, only records that are already in flight may be acquired. If the fetch
+  // returned none of those records, they are gone from the log.
   if (lastOffset < baseOffset) return nothingAcquired;
 
   const inFlight = inFlightRecords.batches.range(Math.min(first.baseOffset, baseOffset), lastOffset);
@@ -52,12 +53,16 @@ function limits(
 ): { maxRecords: number; lastOffset: number } {
   const allowed = Math.min(maxRecords, inFlightRecords.settings.maxRecordLocks - inFlightRecords.inFlightRecordCount);
   if (allowed > 0 || fetchOffset > inFlightRecords.endOffset) return { maxRecords: allowed, lastOffset };
-  // The limit of record locks is reached, so acquire only among the records already in flight, which may be available again.
+  // The limit of record locks is reached, so acquire only among the records already in flight, which may be available
+  // again.
   const before = inFlightRecords.endOffset - fetchOffset + 1;
   return { maxRecords: Math.min(maxRecords, before), lastOffset: Math.min(lastOffset, inFlightRecords.endOffset) };
 }
 
-/** Returns the first offset to acquire. It is at least the start offset. If it lies inside an in-flight batch, the beginning of that batch is returned instead. */
+/**
+ * Returns the first offset to acquire. It is at least the start offset. If it lies inside an in-flight batch, the
+ * beginning of that batch is returned instead.
+ */
 function adjustedBase({ batches, startOffset }: InFlightRecords, baseOffset: number): number {
   const floor = batches.floor(baseOffset);
   if (floor === undefined) return Math.max(baseOffset, startOffset);

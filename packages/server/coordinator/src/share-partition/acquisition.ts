@@ -7,7 +7,10 @@ import type { InFlightRecords } from './in-flight-records.ts';
 
 export interface Acquisition {
   readonly memberId: string;
-  /** If true, `maxRecords` is a strict limit (KIP-1206). Otherwise the limit may be exceeded, because log batches are not split. */
+  /**
+   * If true, `maxRecords` is a strict limit (KIP-1206). Otherwise the limit may be exceeded, because log batches are
+   * not split.
+   */
   readonly isRecordLimit: boolean;
   /** The minimum number of records in a new in-flight batch. */
   readonly batchSize: number;

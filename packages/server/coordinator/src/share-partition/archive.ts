@@ -1,5 +1,6 @@
 /**
- * Archives records that can no longer be delivered: deleted from the log, compacted away, or part of an aborted transaction.
+ * Archives records that can no longer be delivered: deleted from the log, compacted away, or part of an aborted
+ * transaction.
  *
  * Source: SharePartition.archiveRecords, updateCacheAndOffsets, maybeArchiveStaleBatches.
  */
@@ -34,7 +35,10 @@ export function archiveRecords(
   return isAny;
 }
 
-/** Archives available records between `fetchOffset` and `baseOffset`: a fetch found no batch there, so they are gone from the log. */
+/**
+ * Archives available records between `fetchOffset` and `baseOffset`: a fetch found no batch there, so they are gone
+ * from the log.
+ */
 export function archiveStale(inFlightRecords: InFlightRecords, fetchOffset: number, baseOffset: number): void {
   const { batches } = inFlightRecords;
   if (batches.size === 0 || fetchOffset >= baseOffset) return;

@@ -1,5 +1,7 @@
 /**
- * Limits the redelivery of records that were already delivered often. Such records are delivered in smaller numbers at a time, so that a bad record is isolated without using up the delivery attempts of the good records. For its last delivery attempt, a record is delivered alone.
+ * Limits the redelivery of records that were already delivered often. Such records are delivered in smaller numbers at
+ * a time, so that a bad record is isolated without using up the delivery attempts of the good records. For its last
+ * delivery attempt, a record is delivered alone.
  *
  * Source: SharePartition.throttleRecordsDeliveryLimit, shouldThrottleRecordsDelivery.
  */
@@ -22,7 +24,10 @@ export function isThrottled(batch: InFlightBatch, firstOffset: number, lastOffse
   return false;
 }
 
-/** Returns how many of a batch's `length` records to deliver at a time, if the first one has been delivered `deliveryCount` times. */
+/**
+ * Returns how many of a batch's `length` records to deliver at a time, if the first one has been delivered
+ * `deliveryCount` times.
+ */
 export function throttledCount(length: number, deliveryCount: number, limit: number): number {
   return Math.max(1, Math.floor(length / 2 ** (deliveryCount - limit + 1)));
 }

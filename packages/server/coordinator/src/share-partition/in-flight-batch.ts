@@ -1,5 +1,6 @@
 /**
- * A range of in-flight offsets. All offsets share one state, until the batch is split and each offset gets its own state.
+ * A range of in-flight offsets. All offsets share one state, until the batch is split and each offset gets its own
+ * state.
  *
  * Source: org.apache.kafka.server.share.fetch.InFlightBatch.
  */
@@ -46,7 +47,10 @@ export class InFlightBatch {
     });
   }
 
-  /** Splits a newly acquired batch: its member keeps the offsets up to `lastAcquired`, locked until `expirationMs`; the rest becomes available. */
+  /**
+   * Splits a newly acquired batch: its member keeps the offsets up to `lastAcquired`, locked until `expirationMs`; the
+   * rest becomes available.
+   */
   splitAfter(locks: AcquisitionLocks, lastAcquired: number, expirationMs: number): void {
     const { state, deliveryCount, memberId } = this.#takeWhole();
     this.#fill((offset) => {

@@ -1,8 +1,8 @@
 /**
  * The in-flight batches of a share partition, sorted by offset. They do not overlap.
  *
- * A sorted array is enough, because batches are added at the end and removed at the beginning, and the maximum number of record locks bounds the number of batches.
- * JVM Kafka uses a java.util.NavigableMap.
+ * A sorted array is enough, because batches are added at the end and removed at the beginning, and the maximum number
+ * of record locks bounds the number of batches. JVM Kafka uses a java.util.NavigableMap.
  */
 import type { InFlightBatch } from './in-flight-batch.ts';
 

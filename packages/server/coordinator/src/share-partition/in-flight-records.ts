@@ -25,7 +25,10 @@ export interface SharePartitionSettings {
   readonly renewAcknowledgeEnable: boolean;
 }
 
-/** The offset range in which the persisted state may have gaps between its batches. The offsets in a gap can still be acquired, from `startOffset` on. The window closes once a record after `endOffset` has been acquired. */
+/**
+ * The offset range in which the persisted state may have gaps between its batches. The offsets in a gap can still be
+ * acquired, from `startOffset` on. The window closes once a record after `endOffset` has been acquired.
+ */
 export interface GapWindow {
   readonly endOffset: number;
   startOffset: number;
@@ -121,7 +124,9 @@ export class InFlightRecords {
     else this.gap = null;
   }
 
-  /** Moves the start offset past the completed records and drops those records. Returns whether the start offset moved. */
+  /**
+   * Moves the start offset past the completed records and drops those records. Returns whether the start offset moved.
+   */
   moveStart(): boolean {
     if (!this.#canMoveStart()) return false;
     const { lastOffset, count } = this.#completedPrefix();
@@ -155,7 +160,10 @@ export class InFlightRecords {
     return state !== undefined && !state.isChanging && isTerminal(state.state);
   }
 
-  /** Finds the run of completed records at the beginning of the in-flight batches. Returns the last offset of that run, or -1 if the run is empty. Also returns how many of its records are at or after the start offset. */
+  /**
+   * Finds the run of completed records at the beginning of the in-flight batches. Returns the last offset of that run,
+   * or -1 if the run is empty. Also returns how many of its records are at or after the start offset.
+   */
   #completedPrefix(): { lastOffset: number; count: number } {
     let lastOffset = -1;
     let count = 0;

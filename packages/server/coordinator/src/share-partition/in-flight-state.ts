@@ -1,7 +1,9 @@
 /**
  * The state of one record, or of a batch of records that share one state, including a change that is being persisted.
  *
- * While a change is pending, no other change may start. A pending change ends by being persisted or reverted. Records that were archived because they are gone from the log stay archived. Source: org.apache.kafka.server.share.fetch.InFlightState.
+ * While a change is pending, no other change may start. A pending change ends by being persisted or reverted. Records
+ * that were archived because they are gone from the log stay archived. Source:
+ * org.apache.kafka.server.share.fetch.InFlightState.
  */
 import { assert } from '@skarab/base';
 import type { AcquisitionLock, AcquisitionLocks } from './acquisition-locks.ts';
@@ -57,7 +59,10 @@ export class InFlightState {
     return true;
   }
 
-  /** Moves to a state without an owner. A record that reached `maxDeliveryCount` is archived instead of becoming available. */
+  /**
+   * Moves to a state without an owner. A record that reached `maxDeliveryCount` is archived instead of becoming
+   * available.
+   */
   tryLeave(state: RecordState, maxDeliveryCount: number): boolean {
     if (this.isChanging) return false;
     const isSpent = state === RecordState.AVAILABLE && this.deliveryCount >= maxDeliveryCount;
@@ -68,7 +73,10 @@ export class InFlightState {
     return true;
   }
 
-  /** Like `tryLeave`, but the change stays pending until `endChange` is called. The acquisition lock stays active until then. */
+  /**
+   * Like `tryLeave`, but the change stays pending until `endChange` is called. The acquisition lock stays active until
+   * then.
+   */
   startLeaving(state: RecordState, maxDeliveryCount: number): boolean {
     const before = { state: this.state, memberId: this.memberId, maxDeliveryCount };
     if (!this.tryLeave(state, maxDeliveryCount)) return false;

@@ -1,9 +1,13 @@
 /**
- * One topic partition as seen by one share group: which member has acquired which records, until when, and how much of that state is persisted.
+ * One topic partition as seen by one share group: which member has acquired which records, until when, and how much of
+ * that state is persisted.
  *
- * A share partition starts empty. `initialize` makes it initializing, and `onRead` makes it active, or failed if the persisted state cannot be read. `fence` makes an active partition fenced.
+ * A share partition starts empty. `initialize` makes it initializing, and `onRead` makes it active, or failed if the
+ * persisted state cannot be read. `fence` makes an active partition fenced.
  *
- * A state change is visible immediately, but the record is not delivered again until the change is persisted. If persisting fails, the change is reverted. The broker creates an instance per leader epoch; a new leader starts from the persisted state. This class does no I/O itself. It returns effects for its host to execute.
+ * A state change is visible immediately, but the record is not delivered again until the change is persisted. If
+ * persisting fails, the change is reverted. The broker creates an instance per leader epoch; a new leader starts from
+ * the persisted state. This class does no I/O itself. It returns effects for its host to execute.
  * Source: kafka.server.share.SharePartition (KIP-932).
  */
 import { assert } from '@skarab/base';
@@ -33,7 +37,9 @@ export interface WriteStateEffect {
   /**
    * The start offset before these changes.
    *
-   * The changes move the start offset only once they are persisted, so the new value first appears in the next write. As a result, the persisted start offset can lag behind, depending on how acknowledgements were batched. The group's lag is still correct, because `deliveryCompleteCount` makes up the difference.
+   * The changes move the start offset only once they are persisted, so the new value first appears in the next write.
+   * As a result, the persisted start offset can lag behind, depending on how acknowledgements were batched. The group's
+   * lag is still correct, because `deliveryCompleteCount` makes up the difference.
    */
   readonly startOffset: number;
   readonly deliveryCompleteCount: number;
@@ -54,13 +60,19 @@ export type ChangeCompletion = (problem: ShareProblem | null) => void;
 
 interface PendingWrite {
   readonly changes: readonly StateChange[];
-  /** Called when the write has finished. Null for a write caused by expired locks, because its changes are never reverted. */
+  /**
+   * Called when the write has finished. Null for a write caused by expired locks, because its changes are never
+   * reverted.
+   */
   readonly complete: ChangeCompletion | null;
 }
 
 export interface SharePartitionOptions {
   readonly settings: () => SharePartitionSettings;
-  /** Returns the start offset for a group without state, by `share.auto.offset.reset`, or a problem if it cannot be determined. */
+  /**
+   * Returns the start offset for a group without state, by `share.auto.offset.reset`, or a problem if it cannot be
+   * determined.
+   */
   readonly resetOffset: () => number | ShareProblem;
 }
 
@@ -126,7 +138,10 @@ export class SharePartition {
     this.#effects.push({ type: 'read' });
   }
 
-  /** Called with the persisted state, or with the problem that occurred while reading it. Returns null if the partition is now active. Otherwise returns why it failed. */
+  /**
+   * Called with the persisted state, or with the problem that occurred while reading it. Returns null if the partition
+   * is now active. Otherwise returns why it failed.
+   */
   onRead(result: PersistedState | ShareProblem): ShareProblem | null {
     if (this.#status !== 'initializing') return null;
     const problem = 'error' in result ? persisterProblem(result) : this.#fill(result);
@@ -148,7 +163,10 @@ export class SharePartition {
     return acquire(this.#inFlightRecords, acquisition, fetched, nowMs);
   }
 
-  /** Completes, releases or renews records of a member. Either all records are acknowledged or, if there is a problem, none. */
+  /**
+   * Completes, releases or renews records of a member. Either all records are acknowledged or, if there is a problem,
+   * none.
+   */
   acknowledge(
     memberId: string,
     batches: readonly AcknowledgementBatch[],

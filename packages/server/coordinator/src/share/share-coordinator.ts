@@ -1,8 +1,9 @@
 /**
  * The share coordinator of one broker: the entry point for all requests about the persisted state of share groups.
  *
- * It splits requests by partition, routes each part to the shard that its key hashes to, and combines the results in the order of the request.
- * While share groups are enabled, it periodically writes snapshots of cold states and prunes the logs.
+ * It splits requests by partition, routes each part to the shard that its key hashes to, and combines the results in
+ * the order of the request. While share groups are enabled, it periodically writes snapshots of cold states and prunes
+ * the logs.
  * Source: org.apache.kafka.coordinator.share.ShareCoordinatorService.
  */
 import type { Logger, Uuid } from '@skarab/base';
@@ -36,7 +37,10 @@ export interface ShareRespondEffect {
   readonly response: ShareStateResponse<ShareStateRequestKind>;
 }
 
-/** Delete the partition's records below `offset`. They are merely no longer needed, so a failure to delete them may be ignored. */
+/**
+ * Delete the partition's records below `offset`. They are merely no longer needed, so a failure to delete them may be
+ * ignored.
+ */
 export interface PruneEffect {
   readonly type: 'prune';
   readonly partition: number;
@@ -161,7 +165,10 @@ export class ShareCoordinator extends Coordinator<ShareStateShard, ShareRecord, 
     this.#nextSnapshotMs = isEnabled ? nowMs + coldPartitionSnapshotIntervalMs : null;
   }
 
-  /** Called when this broker has lost the leadership of a partition in `leaderEpoch`. If `leaderEpoch` is null, the resignation applies regardless of the epoch. Pending requests fail with NOT_COORDINATOR. */
+  /**
+   * Called when this broker has lost the leadership of a partition in `leaderEpoch`. If `leaderEpoch` is null, the
+   * resignation applies regardless of the epoch. Pending requests fail with NOT_COORDINATOR.
+   */
   override onResigned(partition: number, leaderEpoch: number | null, nowMs: number): void {
     this.#pruned.delete(partition);
     super.onResigned(partition, leaderEpoch, nowMs);
@@ -188,7 +195,10 @@ export class ShareCoordinator extends Coordinator<ShareStateShard, ShareRecord, 
     }
   }
 
-  /** Emits a 'prune' effect once all earlier writes are committed. Older records may be deleted only when the snapshots that replace them are committed. */
+  /**
+   * Emits a 'prune' effect once all earlier writes are committed. Older records may be deleted only when the snapshots
+   * that replace them are committed.
+   */
   #prune(partition: number, nowMs: number): void {
     const complete = (_error: ErrorCode, offset: number | null): void => {
       if (offset === null || this.#pruned.get(partition) === offset) return;

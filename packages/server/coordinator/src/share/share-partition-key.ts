@@ -1,7 +1,8 @@
 /**
  * The key under which the share coordinator stores the state of one topic partition for one share group.
  *
- * Its string form, `groupId:topicId:partition`, is the key in FindCoordinator requests and the input of the partition hash.
+ * Its string form, `groupId:topicId:partition`, is the key in FindCoordinator requests and the input of the partition
+ * hash.
  * Source: org.apache.kafka.server.share.SharePartitionKey.
  */
 import { isUuid, type Uuid } from '@skarab/base';
@@ -14,7 +15,10 @@ export interface SharePartitionKey {
   readonly partition: number;
 }
 
-/** Parses the string form of a key; returns null if it is invalid. The string is parsed from the right, because a group ID may contain colons. */
+/**
+ * Parses the string form of a key; returns null if it is invalid. The string is parsed from the right, because a group
+ * ID may contain colons.
+ */
 export function parseSharePartitionKey(text: string): SharePartitionKey | null {
   // Ignore trailing colons, because Java's `split` drops empty parts at the end.
   const parts = text.replace(/:+$/, '').split(':');
@@ -26,7 +30,10 @@ export function parseSharePartitionKey(text: string): SharePartitionKey | null {
   return number > 0x7fffffff || number < -0x80000000 ? null : { groupId, topicId, partition: number };
 }
 
-/** The last group ID with its hash. Caching it helps because a request has one group, whose ID may be long, and may have thousands of partitions. */
+/**
+ * The last group ID with its hash. Caching it helps because a request has one group, whose ID may be long, and may have
+ * thousands of partitions.
+ */
 let lastGroup = { id: '', hash: 0 };
 
 /** Returns the partition of `__share_group_state` that stores the state of `key`. */

@@ -30,7 +30,10 @@ import type { ShareStateShard } from './share-state-shard.ts';
 export interface ShareStateOperation<K extends ShareStateRequestKind> {
   /** Kafka's prefix for the message of a failed write. */
   readonly description: string;
-  /** Whether topics without partitions are skipped. If false, a single topic without partitions makes the whole response empty. */
+  /**
+   * Whether topics without partitions are skipped. If false, a single topic without partitions makes the whole response
+   * empty.
+   */
   readonly skipsEmptyTopics: boolean;
   decide(
     shard: ShareStateShard,
@@ -74,7 +77,11 @@ export const shareStateOperations: { readonly [K in ShareStateRequestKind]: Shar
   },
 };
 
-/** Splits a request into pieces of at most `size` partitions, so that a large request does not block the event loop. Returns the request itself if it has no more than `size` partitions. Concatenating the responses to the pieces gives the order of the original request. */
+/**
+ * Splits a request into pieces of at most `size` partitions, so that a large request does not block the event loop.
+ * Returns the request itself if it has no more than `size` partitions. Concatenating the responses to the pieces gives
+ * the order of the original request.
+ */
 export function shareStatePieces<K extends ShareStateRequestKind>(
   kind: K,
   request: ShareStateRequest<K>,

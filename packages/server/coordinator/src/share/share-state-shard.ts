@@ -1,7 +1,9 @@
 /**
- * The state machine of one partition of `__share_group_state`: the persisted states of the share partitions that hash to it.
+ * The state machine of one partition of `__share_group_state`: the persisted states of the share partitions that hash
+ * to it.
  *
- * All state is persisted in the log. A snapshot replaces the state of its key, an update is merged into that state, and a tombstone removes it. Deciders have their own files.
+ * All state is persisted in the log. A snapshot replaces the state of its key, an update is merged into that state, and
+ * a tombstone removes it. Deciders have their own files.
  * Source: org.apache.kafka.coordinator.share.ShareCoordinatorShard.
  */
 import { getOrInsert, type Uuid } from '@skarab/base';
@@ -25,10 +27,16 @@ export interface SharePartitionState {
   /** The key of the state. It stays the same object for as long as the key has a state. */
   readonly key: SharePartitionKey;
   readonly offset: ShareGroupOffset;
-  /** The highest leader epoch and state epoch seen; requests with lower epochs are fenced. The state epoch is null until there is a snapshot. */
+  /**
+   * The highest leader epoch and state epoch seen; requests with lower epochs are fenced. The state epoch is null until
+   * there is a snapshot.
+   */
   readonly leaderEpoch: number;
   readonly stateEpoch: number | null;
-  /** The number of updates that count towards the limit of updates per snapshot. Reaching the limit causes a snapshot, which resets the count. Snapshots that are written for other reasons do not reset it. */
+  /**
+   * The number of updates that count towards the limit of updates per snapshot. Reaching the limit causes a snapshot,
+   * which resets the count. Snapshots that are written for other reasons do not reset it.
+   */
   readonly updateCount: number;
 }
 
@@ -37,7 +45,10 @@ export class ShareStateShard implements CoordinatorShard<ShareRecord> {
   readonly topics: ShareTopicsView;
   readonly redundantOffsets: RedundantOffsets;
   readonly #timeline: Timeline;
-  /** The states by group, then by `partitionOf`. A single string key would be slow: a group ID may have 32,767 characters, and V8 hashes long strings by their length alone. */
+  /**
+   * The states by group, then by `partitionOf`. A single string key would be slow: a group ID may have 32,767
+   * characters, and V8 hashes long strings by their length alone.
+   */
   readonly #groups: TimelineMap<string, TimelineMap<string, SharePartitionState>>;
 
   constructor(environment: ShardEnvironment<ShareRecord>, config: ShareCoordinatorConfig, topics: ShareTopicsView) {

@@ -1,8 +1,15 @@
-/** Removes records from a coordinator's log as compaction could, also on a replica that has copied parts of it from different leaders. */
+/**
+ * Removes records from a coordinator's log as compaction could, also on a replica that has copied parts of it from
+ * different leaders.
+ */
 import type { Random } from '@skarab/base';
 import { buildBatch, RecordBatch } from '@skarab/records';
 
-/** Returns the batches with a random selection of superseded records removed. A record is superseded if a later, committed record has the same key. Records in transactions supersede nothing, because their transaction may be aborted. */
+/**
+ * Returns the batches with a random selection of superseded records removed. A record is superseded if a later,
+ * committed record has the same key. Records in transactions supersede nothing, because their transaction may be
+ * aborted.
+ */
 export function compactAtRandom(batches: readonly RecordBatch[], highWatermark: number, random: Random): RecordBatch[] {
   const keyOf = (key: Uint8Array | null): string => String(key);
   const lastOffsets = new Map<string, number>();
@@ -11,7 +18,8 @@ export function compactAtRandom(batches: readonly RecordBatch[], highWatermark: 
     for (const { key, offset } of batch.records()) lastOffsets.set(keyOf(key), offset);
   }
   const share = random.next();
-  // Simulate a replica that was offline. It has its own uncompacted records up to some offset, and the leader's compacted records after that offset.
+  // Simulate a replica that was offline. It has its own uncompacted records up to some offset, and the leader's
+  // compacted records after that offset.
   const intactEnd = random.int(2) === 0 ? 0 : random.next() * highWatermark;
   const isKept = ({ key, offset }: { key: Uint8Array | null; offset: number }): boolean =>
     offset < intactEnd || offset >= (lastOffsets.get(keyOf(key)) ?? 0) || (intactEnd === 0 && random.next() >= share);

@@ -1,5 +1,6 @@
 /**
- * Decides the aborts of transactions that are open longer than their timeout. Two-phase commit transactions have no timeout.
+ * Decides the aborts of transactions that are open longer than their timeout. Two-phase commit transactions have no
+ * timeout.
  *
  * Source: TransactionCoordinator.abortTimedOutTransactions.
  */
@@ -13,7 +14,8 @@ import type { TransactionView } from './transaction-store.ts';
 
 /**
  * Fences the producers of timed-out transactions, and aborts those transactions.
- * This function also handles a commit or abort decision whose write timed out but was committed later. Nothing has started the markers of such a transaction, so they are started here.
+ * This function also handles a commit or abort decision whose write timed out but was committed later. Nothing has
+ * started the markers of such a transaction, so they are started here.
  */
 export function abortTimedOut(deps: TransactionDependencies, nowMs: number): Decision<null, TransactionRecord> {
   startAllMarkers(deps, nowMs);

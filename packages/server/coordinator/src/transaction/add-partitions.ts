@@ -22,7 +22,8 @@ export function addPartitions(
   const view = deps.store.get(transactionalId);
   if (view === undefined) return rejected(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
   const { metadata, isPending } = view;
-  // Check for a pending change before the producer ID: the producer may have received its new ID before that change is committed.
+  // Check for a pending change before the producer ID: the producer may have received its new ID before that change is
+  // committed.
   if (isPending) return rejected(ErrorCode.CONCURRENT_TRANSACTIONS);
   if (metadata.producerId !== producerId) return rejected(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
   if (metadata.producerEpoch !== producerEpoch) return rejected(ErrorCode.PRODUCER_FENCED);

@@ -1,6 +1,6 @@
 /**
- * Takes a transaction from its prepared state to completion: the markers are written once the decision is committed, and the transaction
- * completes once all markers are written.
+ * Takes a transaction from its prepared state to completion: the markers are written once the decision is committed,
+ * and the transaction completes once all markers are written.
  *
  * Source: kafka.coordinator.transaction.TransactionMarkerChannelManager, TransactionMarkerRequestCompletionHandler.
  */
@@ -13,12 +13,18 @@ import type { MarkerResult } from './transaction-effects.ts';
 import { completed, type TransactionMetadata } from './transaction-metadata.ts';
 import { isPrepared } from './transaction-state.ts';
 
-/** Marker errors that mean that the producer or the coordinator was superseded. The newer producer or coordinator then ends the transaction. */
+/**
+ * Marker errors that mean that the producer or the coordinator was superseded. The newer producer or coordinator then
+ * ends the transaction.
+ */
 const fencedErrors: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.INVALID_PRODUCER_EPOCH,
   ErrorCode.TRANSACTION_COORDINATOR_FENCED,
 ]);
-/** The results after which a partition needs no further marker: NONE, and the errors of partitions that cannot hold transactional records. */
+/**
+ * The results after which a partition needs no further marker: NONE, and the errors of partitions that cannot hold
+ * transactional records.
+ */
 const doneErrors: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.NONE,
   ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT,
@@ -47,7 +53,8 @@ function startMarkers(deps: TransactionDependencies, transactionalId: string, no
   const { store, markers } = deps;
   const metadata = store.getCommitted(transactionalId);
   if (metadata === undefined || !isPrepared(metadata.state) || markers.has(transactionalId, metadata)) return;
-  // If the newest state differs, the record that completes this transaction is already in the log. No further marker may be written then, because it could end the producer's next transaction.
+  // If the newest state differs, the record that completes this transaction is already in the log. No further marker
+  // may be written then, because it could end the producer's next transaction.
   if (store.getNewest(transactionalId) !== metadata) return;
   store.dropFailedFence(transactionalId);
   markers.begin(transactionalId, metadata);
@@ -65,7 +72,10 @@ export function startAllMarkers(deps: TransactionDependencies, nowMs: number): v
     if (isPrepared(metadata.state)) startMarkers(deps, transactionalId, nowMs);
 }
 
-/** Handles the results of an attempt to write markers: completes the transaction, schedules a retry, or gives up if fenced. */
+/**
+ * Handles the results of an attempt to write markers: completes the transaction, schedules a retry, or gives up if
+ * fenced.
+ */
 export function onMarkersWritten(
   deps: TransactionDependencies,
   transactionalId: string,
@@ -98,7 +108,10 @@ export function onMarkersWritten(
   return nothing;
 }
 
-/** Decides the completion of a transaction with all markers written. Does nothing if it is already complete or was reverted. */
+/**
+ * Decides the completion of a transaction with all markers written. Does nothing if it is already complete or was
+ * reverted.
+ */
 function completeTransaction(
   deps: TransactionDependencies,
   transactionalId: string,
@@ -123,7 +136,8 @@ function scheduleCompletion(
 ): void {
   deps.timers.schedule(markersTimer(transactionalId), atMs, null, (nowMs) => {
     const verdict = completeTransaction(deps, transactionalId, metadata, nowMs);
-    // Nothing is left to write if an earlier attempt to complete the transaction timed out, but its record is in the log.
+    // Nothing is left to write if an earlier attempt to complete the transaction timed out, but its record is in the
+    // log.
     if (verdict === nothing) deps.markers.end(transactionalId, metadata);
     return verdict;
   });

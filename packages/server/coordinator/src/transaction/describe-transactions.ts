@@ -1,5 +1,6 @@
 /**
- * Serves DescribeTransactions for one transactional ID, and one shard's part of ListTransactions (KIP-664, KIP-994, KIP-1152).
+ * Serves DescribeTransactions for one transactional ID, and one shard's part of ListTransactions (KIP-664, KIP-994,
+ * KIP-1152).
  *
  * Source: TransactionCoordinator.handleDescribeTransactions, TransactionStateManager.listTransactionStates.
  */

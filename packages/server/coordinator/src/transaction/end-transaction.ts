@@ -1,7 +1,8 @@
 /**
  * Decides EndTxn from a client: the outcome is written, the client gets its response, then the markers are written.
  *
- * With epoch bump (transaction version 2), each end of a transaction raises the producer epoch. The epoch then distinguishes a repeated request from a request for the next transaction:
+ * With epoch bump (transaction version 2), each end of a transaction raises the producer epoch. The epoch then
+ * distinguishes a repeated request from a request for the next transaction:
  * ```
  *                    abort                    commit
  *                    repeated     next        repeated     next
@@ -9,7 +10,8 @@
  *   CompleteAbort    NONE         abort       INVALID_…    INVALID_…
  *   CompleteCommit   INVALID_…    abort       NONE         INVALID_…
  * ```
- * Without epoch bump, the request must have the current epoch, and a repeated request gets NONE if the outcome is the same.
+ * Without epoch bump, the request must have the current epoch, and a repeated request gets NONE if the outcome is the
+ * same.
  * Source: TransactionCoordinator.endTransaction, endTransactionWithTV1.
  */
 import { ErrorCode, errorName } from '@skarab/protocol';
@@ -60,7 +62,8 @@ function endWithEpochBump(deps: TransactionDependencies, call: EndTransactionCal
   if (view === undefined) return rejected(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
 
   const { metadata, isPending } = view;
-  // Check for a pending change before the producer ID: the producer may have received its new ID before that change is committed.
+  // Check for a pending change before the producer ID: the producer may have received its new ID before that change is
+  // committed.
   if (isPending) return rejected(ErrorCode.CONCURRENT_TRANSACTIONS);
 
   const isEnded = metadata.state === 'CompleteCommit' || metadata.state === 'CompleteAbort';
@@ -82,7 +85,8 @@ function endWithEpochBump(deps: TransactionDependencies, call: EndTransactionCal
     });
   }
 
-  // Accept an abort even without an open transaction. A client that does not know whether its transaction has begun aborts it to be safe.
+  // Accept an abort even without an open transaction. A client that does not know whether its transaction has begun
+  // aborts it to be safe.
   if (!isCommit && !(isEnded && isRepeated)) return bumpAndEnd(deps, call, metadata, nowMs);
   return rejectInvalidState(deps, call, metadata);
 }

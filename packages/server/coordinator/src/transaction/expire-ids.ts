@@ -1,5 +1,6 @@
 /**
- * Decides which transactional IDs expire: those without an open transaction that have been unused for `transactional.id.expiration.ms`.
+ * Decides which transactional IDs expire: those without an open transaction that have been unused for
+ * `transactional.id.expiration.ms`.
  *
  * Source: kafka.coordinator.transaction.TransactionStateManager.removeExpiredTransactionalIds.
  */

@@ -1,8 +1,10 @@
 /**
  * Decides the abort of an open transaction on behalf of the coordinator. A higher epoch fences the producer.
  *
- * - Before transaction version 2, the epoch is raised only to fence the producer. The raised epoch stays in memory even if it cannot be written.
- * - From transaction version 2 on, every end of a transaction raises the epoch anyway. If the epochs are exhausted, the producer gets a new ID.
+ * - Before transaction version 2, the epoch is raised only to fence the producer. The raised epoch stays in memory even
+ *   if it cannot be written.
+ * - From transaction version 2 on, every end of a transaction raises the epoch anyway. If the epochs are exhausted, the
+ *   producer gets a new ID.
  *
  * Source: TransactionMetadata.prepareFenceProducerEpoch, TransactionCoordinator.endTransaction (isFromClient = false).
  */

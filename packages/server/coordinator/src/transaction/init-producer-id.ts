@@ -1,7 +1,10 @@
 /**
- * Decides InitProducerId for a transactional ID. A producer sends it when it starts or recovers from an error (KIP-360), and all earlier producers with that transactional ID are fenced.
+ * Decides InitProducerId for a transactional ID. A producer sends it when it starts or recovers from an error
+ * (KIP-360), and all earlier producers with that transactional ID are fenced.
  *
- * An open transaction is aborted first; the producer gets CONCURRENT_TRANSACTIONS and retries. When the epochs of the producer ID are exhausted, a new ID replaces it. Source: kafka.coordinator.transaction.TransactionCoordinator.handleInitProducerId.
+ * An open transaction is aborted first; the producer gets CONCURRENT_TRANSACTIONS and retries. When the epochs of the
+ * producer ID are exhausted, a new ID replaces it. Source:
+ * kafka.coordinator.transaction.TransactionCoordinator.handleInitProducerId.
  */
 import { ErrorCode } from '@skarab/protocol';
 import { decided, rejected, type Verdict } from '../runtime/decision.ts';
@@ -80,7 +83,8 @@ function nextProducer(
   const { producerId, producerEpoch, lastProducerEpoch } = metadata;
   const isCurrent = expected?.producerEpoch === producerEpoch;
   if (isEpochExhausted(producerEpoch)) {
-    // The epochs are exhausted, and the request expects an epoch other than the current one. JVM Kafka fails an assertion in this case, so the error is UNKNOWN_SERVER_ERROR.
+    // The epochs are exhausted, and the request expects an epoch other than the current one. JVM Kafka fails an
+    // assertion in this case, so the error is UNKNOWN_SERVER_ERROR.
     if (expected !== null && !isCurrent) return ErrorCode.UNKNOWN_SERVER_ERROR;
     const fresh = deps.takeProducerId();
     if (fresh === null) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;

@@ -25,7 +25,10 @@ interface PendingTransaction {
 export interface PendingMarkersOptions {
   readonly partition: number;
   readonly leaderEpoch: () => number;
-  /** Returns an attempt number that is unique in this process, even if the partition moves to another broker and back. Late results of an old attempt must not match a new attempt. */
+  /**
+   * Returns an attempt number that is unique in this process, even if the partition moves to another broker and back.
+   * Late results of an old attempt must not match a new attempt.
+   */
   readonly nextAttempt: () => number;
   readonly emit: (effect: WriteMarkersEffect) => void;
 }
@@ -38,12 +41,17 @@ export class PendingMarkers {
     this.#options = options;
   }
 
-  /** Returns true if the markers of this transaction are being written. Markers of an earlier transaction with the same transactional ID do not count. */
+  /**
+   * Returns true if the markers of this transaction are being written. Markers of an earlier transaction with the same
+   * transactional ID do not count.
+   */
   has(transactionalId: string, metadata: TransactionMetadata): boolean {
     return this.#byId.get(transactionalId)?.metadata === metadata;
   }
 
-  /** Returns the partitions that have no marker yet. If the writing of markers has not started, returns all partitions. */
+  /**
+   * Returns the partitions that have no marker yet. If the writing of markers has not started, returns all partitions.
+   */
   remaining(transactionalId: string, metadata: TransactionMetadata): PartitionSet {
     const markers = this.#byId.get(transactionalId);
     return markers?.metadata === metadata ? markers.remaining : metadata.partitions;

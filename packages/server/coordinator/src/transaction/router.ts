@@ -1,7 +1,9 @@
 /**
- * Handles requests around their deciders: validates them, routes them to their shard, and translates failed writes into responses.
+ * Handles requests around their deciders: validates them, routes them to their shard, and translates failed writes into
+ * responses.
  *
- * Source: kafka.coordinator.transaction.TransactionCoordinator, TransactionStateManager.appendTransactionToLog (error codes).
+ * Source: kafka.coordinator.transaction.TransactionCoordinator, TransactionStateManager.appendTransactionToLog (error
+ * codes).
  */
 
 import {

@@ -1,8 +1,8 @@
 /**
  * The transaction coordinator of one broker: the entry point for all requests about transactions.
  *
- * It validates requests and routes them to the shard of their transactional ID. Its host drives it the same way as the group coordinator (see
- * the package's README).
+ * It validates requests and routes them to the shard of their transactional ID. Its host drives it the same way as the
+ * group coordinator (see the package's README).
  * Source: kafka.coordinator.transaction.TransactionCoordinator.
  */
 import type { Logger } from '@skarab/base';
@@ -78,7 +78,8 @@ export class TransactionCoordinator extends Coordinator<
   ): void {
     const { handle, failure } = transactionHandlers[kind];
     const respond = (response: TransactionResponse<K>): void => {
-      // The cast is safe: the parameter types pair `kind` with `response`, which the compiler cannot infer for the union.
+      // The cast is safe: the parameter types pair `kind` with `response`, which the compiler cannot infer for the
+      // union.
       this.emit({ type: 'respond', kind, token, response } as TransactionRespondEffect);
     };
     const fail = (error: ErrorCode): void => respond(failure(request, error));

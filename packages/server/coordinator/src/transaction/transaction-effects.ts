@@ -7,8 +7,10 @@ import type { TopicPartition } from './partition-set.ts';
 import type { TransactionRequestKind, TransactionResponse } from './transaction-requests.ts';
 
 /**
- * Write the markers that end a transaction to the leaders of these partitions, then call `onMarkersWritten` with one result per partition.
- * The decision to commit or abort is already committed. A marker may be written twice, but not after the transaction has completed. Before transaction version 2, such a late marker would end the producer's next transaction.
+ * Write the markers that end a transaction to the leaders of these partitions, then call `onMarkersWritten` with one
+ * result per partition. The decision to commit or abort is already committed. A marker may be written twice, but not
+ * after the transaction has completed. Before transaction version 2, such a late marker would end the producer's next
+ * transaction.
  */
 export interface WriteMarkersEffect {
   readonly type: 'writeMarkers';

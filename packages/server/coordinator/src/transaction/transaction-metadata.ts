@@ -16,9 +16,15 @@ export const NO_TIMEOUT_MS = 0x7fffffff;
 
 export interface TransactionMetadata {
   readonly producerId: number;
-  /** The producer ID that was in use before the last change. If the ID has been replaced, this value still lets the coordinator recognize a repeated EndTxn. */
+  /**
+   * The producer ID that was in use before the last change. If the ID has been replaced, this value still lets the
+   * coordinator recognize a repeated EndTxn.
+   */
   readonly previousProducerId: number;
-  /** If the epochs of the current producer ID are exhausted, this is the ID that replaces it when the transaction completes. Otherwise it is -1. */
+  /**
+   * If the epochs of the current producer ID are exhausted, this is the ID that replaces it when the transaction
+   * completes. Otherwise it is -1.
+   */
   readonly nextProducerId: number;
   readonly producerEpoch: number;
   /** The epoch before the last InitProducerId or EndTxn; not written to the log. */
@@ -91,7 +97,10 @@ export function extended(
   });
 }
 
-/** Returns the state after the decision to commit or abort. The producer epoch is raised if the transaction version uses epoch bump. */
+/**
+ * Returns the state after the decision to commit or abort. The producer epoch is raised if the transaction version uses
+ * epoch bump.
+ */
 export function prepared(
   current: TransactionMetadata,
   end: {

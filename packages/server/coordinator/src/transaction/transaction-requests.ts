@@ -14,7 +14,10 @@ export interface ProducerIdAndEpoch {
   readonly producerEpoch: number;
 }
 
-/** A result with a producer ID and epoch. Both are -1 if there is an error, or if the transaction version does not return them. */
+/**
+ * A result with a producer ID and epoch. Both are -1 if there is an error, or if the transaction version does not
+ * return them.
+ */
 export interface ProducerResult extends ProducerIdAndEpoch {
   readonly errorCode: ErrorCode;
 }

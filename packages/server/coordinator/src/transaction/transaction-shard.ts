@@ -1,7 +1,8 @@
 /**
  * The state machine of one partition of `__transaction_state`.
  *
- * It replays records, resumes pending transactions after a load, and runs the periodic aborts and expirations. Deciders have their own files.
+ * It replays records, resumes pending transactions after a load, and runs the periodic aborts and expirations. Deciders
+ * have their own files.
  * Source: kafka.coordinator.transaction.TransactionStateManager.
  */
 import type { CoordinatorShard, ShardEnvironment } from '../runtime/coordinator-shard.ts';

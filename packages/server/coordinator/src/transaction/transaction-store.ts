@@ -1,7 +1,10 @@
 /**
- * The transactional IDs of a shard. Requests are decided on the committed state; an ID with an uncommitted change is pending.
+ * The transactional IDs of a shard. Requests are decided on the committed state; an ID with an uncommitted change is
+ * pending.
  *
- * The state changes only when records are replayed, with one exception that JVM Kafka has too. Before transaction version 2, an epoch that fences a producer stays in memory even if its write fails. The producer then remains fenced, and the next attempt to abort uses the same epoch.
+ * The state changes only when records are replayed, with one exception that JVM Kafka has too. Before transaction
+ * version 2, an epoch that fences a producer stays in memory even if its write fails. The producer then remains fenced,
+ * and the next attempt to abort uses the same epoch.
  */
 import type { Timeline } from '../runtime/timeline.ts';
 import { TimelineMap } from '../runtime/timeline-map.ts';
@@ -45,7 +48,9 @@ export class TransactionStore {
     return { metadata: fenced, isPending, hasFailedFence: true };
   }
 
-  /** Returns the state including uncommitted changes; undefined if the ID is unknown or its tombstone is uncommitted. */
+  /**
+   * Returns the state including uncommitted changes; undefined if the ID is unknown or its tombstone is uncommitted.
+   */
   getNewest(transactionalId: string): TransactionMetadata | undefined {
     return this.#byId.get(transactionalId);
   }

@@ -1,5 +1,6 @@
 /**
- * Translates the inputs of a test host into commands for the JVM's group coordinator (java/GroupCoordinatorOracle.java).
+ * Translates the inputs of a test host into commands for the JVM's group coordinator
+ * (java/GroupCoordinatorOracle.java).
  */
 import { Buffer } from 'node:buffer';
 import {

@@ -5,7 +5,10 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { KafkaJvm } from '../../../../../tests/harness/kafka-jvm/jvm.ts';
 
-/** Returns the output lines of each command. Commands are written one per line; a line with a single dot ends the output of each. */
+/**
+ * Returns the output lines of each command. Commands are written one per line; a line with a single dot ends the output
+ * of each.
+ */
 export async function runOracle(
   jvm: KafkaJvm,
   className: string,

@@ -5,19 +5,25 @@
  * 2. Another thread writes them to the file.
  * 3. When the write has ended, the batches are added to the indexes and the written end offset advances.
  *
- * If an operation needs the file up to date during step 2, `writeStaged` writes the same batches synchronously, and step 3 has nothing left to do. The background write still finishes later, and writes the same bytes to the same position. So the log must not be truncated until the background write has finished.
+ * If an operation needs the file up to date during step 2, `writeStaged` writes the same batches synchronously, and
+ * step 3 has nothing left to do. The background write still finishes later, and writes the same bytes to the same
+ * position. So the log must not be truncated until the background write has finished.
  */
 import { holdMemory, releaseMemory } from '@skarab/base';
 import type { BackgroundWrite, LogState } from './log-state.ts';
 import { onWritten } from './writing.ts';
 
-/** Begins a background write and returns it, or null if nothing is staged. The caller must call `endWrite` when the write has ended. */
+/**
+ * Begins a background write and returns it, or null if nothing is staged. The caller must call `endWrite` when the
+ * write has ended.
+ */
 export function beginWrite(state: LogState): BackgroundWrite | null {
   const { staged, segments } = state;
   if (staged.isEmpty) return null;
   const { log: file, size: position } = segments.active;
   const write = { file, chunks: staged.begin(), position };
-  // Hold the buffers. If this write is superseded, the staged batches release their buffers while the writing thread still needs them.
+  // Hold the buffers. If this write is superseded, the staged batches release their buffers while the writing thread
+  // still needs them.
   for (const chunk of write.chunks) holdMemory(chunk);
   state.backgroundWrite = write;
   state.unfinishedWrites++;

@@ -19,7 +19,10 @@ import type { StorageFile } from '@skarab/storage';
 export const SCAN_BLOCK_SIZE = 4096;
 const MIN_RECORD_SIZE = 14;
 
-/** A scan of the batches between two positions of a file. Its properties describe the current batch until the next call of `next`. */
+/**
+ * A scan of the batches between two positions of a file. Its properties describe the current batch until the next call
+ * of `next`.
+ */
 export class BatchScan {
   /** Position of the current batch. */
   position = 0;
@@ -33,7 +36,10 @@ export class BatchScan {
   #block: Uint8Array = new Uint8Array(0);
   #blockStart = 0;
 
-  /** `buffer` may be shared by scans that do not run at the same time. Without `buffer`, the scan allocates its own buffer when needed. */
+  /**
+   * `buffer` may be shared by scans that do not run at the same time. Without `buffer`, the scan allocates its own
+   * buffer when needed.
+   */
   constructor(file: StorageFile, start: number, end: number, buffer?: Uint8Array) {
     this.#file = file;
     this.#next = start;
@@ -46,7 +52,10 @@ export class BatchScan {
     return this.#next;
   }
 
-  /** Checks the index entry that gave this scan its start position. The position must hold a batch that begins between the segment's base offset and `offset`. Returns false if it does not, which means that the index entry is wrong. */
+  /**
+   * Checks the index entry that gave this scan its start position. The position must hold a batch that begins between
+   * the segment's base offset and `offset`. Returns false if it does not, which means that the index entry is wrong.
+   */
   beginsAtOrBefore(offset: number, segmentBaseOffset: number): boolean {
     const position = this.#next;
     if (position === 0) return true;
@@ -104,7 +113,10 @@ export class BatchScan {
     return this.#block[at + 16]! >= MAGIC_V2 ? offset + readInt32(this.#block, at + 23) : offset;
   }
 
-  /** The first offset of the batch. For a message of an older format it is the last offset, because those formats store no other. */
+  /**
+   * The first offset of the batch. For a message of an older format it is the last offset, because those formats store
+   * no other.
+   */
   get baseOffset(): number {
     return readSaturatedInt64(this.#block, this.position - this.#blockStart);
   }
@@ -114,7 +126,10 @@ export class BatchScan {
     return this.header?.maxTimestamp ?? legacyTimestamp(this.#block, this.position - this.#blockStart);
   }
 
-  /** Returns where the header at a file position lies in the read buffer, and reads that block of the file if necessary. Returns -1 if the file ends before the header. */
+  /**
+   * Returns where the header at a file position lies in the read buffer, and reads that block of the file if necessary.
+   * Returns -1 if the file ends before the header.
+   */
   #locate(position: number): number {
     const left = this.#end - position;
     if (left < HEADER_SIZE_UP_TO_MAGIC) return -1;

@@ -1,7 +1,9 @@
 /**
  * Compares the checkpoints of a log with its segments while the log is loaded.
  *
- * The checkpoints are text files without a checksum, and they can be restored or copied separately from the segments. Yet a wrong checkpoint can destroy data: a log start offset deletes the records before it, and leader epochs decide what followers truncate.
+ * The checkpoints are text files without a checksum, and they can be restored or copied separately from the segments.
+ * Yet a wrong checkpoint can destroy data: a log start offset deletes the records before it, and leader epochs decide
+ * what followers truncate.
  */
 import { BatchScan } from './batch-scan.ts';
 import { LEADER_EPOCH_CHECKPOINT } from './file-names.ts';
@@ -11,7 +13,10 @@ import { isIntact, unlessCorrupt } from './unless-corrupt.ts';
 interface FoundOffsets {
   /** The log start offset from `log-start-offset-checkpoint`. */
   readonly checkpointed: number;
-  /** The start offset of the first entry in `leader-epoch-checkpoint`, before recovery has added entries; undefined if the file has no entries. */
+  /**
+   * The start offset of the first entry in `leader-epoch-checkpoint`, before recovery has added entries; undefined if
+   * the file has no entries.
+   */
   readonly firstEpochOffset: number | undefined;
   /** True if `leader-epoch-checkpoint` is unreadable. */
   readonly hasLostEpochs: boolean;
@@ -19,9 +24,11 @@ interface FoundOffsets {
 }
 
 /**
- * Returns the log start offset. The offset in `log-start-offset-checkpoint` is used only if the leader epoch checkpoint confirms it.
+ * Returns the log start offset. The offset in `log-start-offset-checkpoint` is used only if the leader epoch checkpoint
+ * confirms it.
  *
- * A DeleteRecords request is acknowledged only once both checkpoint files reflect it. So a checkpointed offset that is ignored here was never acknowledged to a client.
+ * A DeleteRecords request is acknowledged only once both checkpoint files reflect it. So a checkpointed offset that is
+ * ignored here was never acknowledged to a client.
  */
 export function confirmedStartOffset(state: LogState, found: FoundOffsets): number {
   const { segments, environment, name, config } = state;
@@ -40,7 +47,9 @@ export function confirmedStartOffset(state: LogState, found: FoundOffsets): numb
   return confirmed;
 }
 
-/** Warns if a loaded log starts before its checkpointed leader epochs, as after a move to another log directory by hand. */
+/**
+ * Warns if a loaded log starts before its checkpointed leader epochs, as after a move to another log directory by hand.
+ */
 export function warnOfLostStartOffset(state: LogState, firstEpochOffset: number | undefined): void {
   const { epochs, environment, name, logStartOffset } = state;
   if ((epochs.earliest?.startOffset ?? Number.POSITIVE_INFINITY) >= (firstEpochOffset ?? 0)) return;
@@ -50,12 +59,18 @@ export function warnOfLostStartOffset(state: LogState, firstEpochOffset: number 
   );
 }
 
-/** True if the leader epoch checkpoint has been written without entries. That happens when all records of the log have been deleted. */
+/**
+ * True if the leader epoch checkpoint has been written without entries. That happens when all records of the log have
+ * been deleted.
+ */
 function wereEpochsEmptied({ environment, directory }: LogState, { hasLostEpochs }: FoundOffsets): boolean {
   return !hasLostEpochs && (environment.storage.status(`${directory}/${LEADER_EPOCH_CHECKPOINT}`)?.size ?? 0) > 0;
 }
 
-/** True if the checkpointed leader epochs agree with the first and the last batch of the log. False if the checkpoint is missing or outdated. */
+/**
+ * True if the checkpointed leader epochs agree with the first and the last batch of the log. False if the checkpoint is
+ * missing or outdated.
+ */
 export function areEpochsConfirmed({ segments, epochs }: LogState, logStartOffset: number): boolean {
   const last = segments.all().findLast(({ size }) => size > 0);
   if (last === undefined) return true;
@@ -65,7 +80,8 @@ export function areEpochsConfirmed({ segments, epochs }: LogState, logStartOffse
     if (epoch < 0 || nextOffset <= logStartOffset) return true;
     if (epochs.epochAt(nextOffset - 1) !== epoch) return false;
 
-    // The epochs need not cover the first segment's base offset: compaction may have removed the segment's first batches, and batches of the oldest formats have no epoch. So check the first actual batch too.
+    // The epochs need not cover the first segment's base offset: compaction may have removed the segment's first
+    // batches, and batches of the oldest formats have no epoch. So check the first actual batch too.
     const first = segments.first!;
     if (epochs.epochAt(Math.max(logStartOffset, first.baseOffset)) !== null) return true;
     const scan = new BatchScan(first.log, 0, first.size);

@@ -1,9 +1,11 @@
 /**
- * Encodes and decodes the text files of a log directory: offset and epoch checkpoints, `partition.metadata`, `.kafka_cleanshutdown`.
+ * Encodes and decodes the text files of a log directory: offset and epoch checkpoints, `partition.metadata`,
+ * `.kafka_cleanshutdown`.
  *
- * A checkpoint file contains version 0, the number of entries, then one entry per line with fields separated by a space.
- * Source: org.apache.kafka.server.common.CheckpointFile, OffsetCheckpointFile, LeaderEpochCheckpointFile, PartitionMetadata,
- * CleanShutdownFileHandler.
+ * A checkpoint file contains version 0, the number of entries, then one entry per line with fields separated by a
+ * space.
+ * Source: org.apache.kafka.server.common.CheckpointFile, OffsetCheckpointFile, LeaderEpochCheckpointFile,
+ * PartitionMetadata, CleanShutdownFileHandler.
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError, isUuid, type Uuid, ZERO_UUID } from '@skarab/base';

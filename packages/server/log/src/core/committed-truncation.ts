@@ -1,7 +1,9 @@
 /**
  * Prepares a truncation below the high watermark.
  *
- * The records above the high watermark were never committed, so a follower may remove them whenever its leader lacks them. The records below the high watermark were committed. A leader that lacks such records has lost data or was elected uncleanly, and this replica may have the last copy.
+ * The records above the high watermark were never committed, so a follower may remove them whenever its leader lacks
+ * them. The records below the high watermark were committed. A leader that lacks such records has lost data or was
+ * elected uncleanly, and this replica may have the last copy.
  */
 import { StorageError } from '@skarab/base';
 import type { LogSegment } from './log-segment.ts';
@@ -11,7 +13,10 @@ import type { Steps } from './steps.ts';
 
 const REASON = 'they were committed, but the leader does not have them';
 
-/** Returns true if the log can be truncated without losing committed records. Otherwise starts to quarantine those records, and returns false. */
+/**
+ * Returns true if the log can be truncated without losing committed records. Otherwise starts to quarantine those
+ * records, and returns false.
+ */
 export function prepareTruncation(state: LogState, offset: number): boolean {
   if (Math.max(offset, state.localStartOffset) >= state.highWatermark) return true;
   const known = preparedFor(state, offset);

@@ -1,4 +1,7 @@
-/** Lookups in the indexes of a segment that was copied elsewhere, such as to remote storage. The bytes of the indexes are in memory. */
+/**
+ * Lookups in the indexes of a segment that was copied elsewhere, such as to remote storage. The bytes of the indexes
+ * are in memory.
+ */
 import type { StorageFile } from '@skarab/storage';
 import { OffsetIndex } from './offset-index.ts';
 import { TimeIndex } from './time-index.ts';
@@ -26,7 +29,10 @@ export function collectAbortedIn(
   return index.collect(startOffset, upperBoundOffset, found);
 }
 
-/** Wraps index bytes in the part of the `StorageFile` interface that lookups use. Truncating such an index changes only its count of entries, not the bytes. */
+/**
+ * Wraps index bytes in the part of the `StorageFile` interface that lookups use. Truncating such an index changes only
+ * its count of entries, not the bytes.
+ */
 function fileOf(bytes: Uint8Array): StorageFile {
   const file: Pick<StorageFile, 'path' | 'size' | 'read' | 'truncate'> = {
     path: 'a copied index',

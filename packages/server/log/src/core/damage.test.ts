@@ -11,7 +11,10 @@ const SEGMENT_BYTES = 900;
 const VALUES = 30;
 const allValues = Array.from({ length: VALUES }, (_, i) => `${i}:v${i}`);
 
-/** A log of one-record batches in several segments, with complete files. All batches but the first of each segment are indexed. */
+/**
+ * A log of one-record batches in several segments, with complete files. All batches but the first of each segment are
+ * indexed.
+ */
 function filled(): { fixture: LogFixture; log: PartitionLog } {
   const fixture = new LogFixture({ config: { segmentBytes: SEGMENT_BYTES, indexIntervalBytes: 1 } });
   const log = fixture.open();

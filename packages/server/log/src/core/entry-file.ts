@@ -5,8 +5,8 @@
  *  slot   0 … … … … … … | tailStart … … persisted … … count
  *         on file only  | also in memory          | in memory only, until `writePending`
  * ```
- * Inactive files keep nothing in memory; lookups read them in blocks. The file contains nothing but entries, so a JVM broker can read it.
- * Recovery can rebuild entries that were only in memory. Reads may wait for the disk.
+ * Inactive files keep nothing in memory; lookups read them in blocks. The file contains nothing but entries, so a JVM
+ * broker can read it. Recovery can rebuild entries that were only in memory. Reads may wait for the disk.
  */
 import { assert, readInt32, readSaturatedInt64 } from '@skarab/base';
 import type { StorageFile } from '@skarab/storage';
@@ -65,7 +65,10 @@ export class EntryFile {
     return readSaturatedInt64(slot >= this.#tailStart ? this.#tail : block.bytes, position);
   }
 
-  /** Returns the greatest slot for which `isNotBeyond` is true, or -1. The predicate must be true for all slots up to some point, and false for all later slots. */
+  /**
+   * Returns the greatest slot for which `isNotBeyond` is true, or -1. The predicate must be true for all slots up to
+   * some point, and false for all later slots.
+   */
   lastSlotWhere(isNotBeyond: (slot: number) => boolean): number {
     const count = this.count;
     let low = -1;
@@ -113,8 +116,9 @@ export class EntryFile {
   }
 
   /**
-   * Like `reset`, but does not truncate the file. The next `writePending` overwrites the file instead, so the file keeps its disk blocks.
-   * This matters during recovery, which starts the indexes of every log over, because freeing disk blocks can block the event loop.
+   * Like `reset`, but does not truncate the file. The next `writePending` overwrites the file instead, so the file
+   * keeps its disk blocks. This matters during recovery, which starts the indexes of every log over, because freeing
+   * disk blocks can block the event loop.
    */
   startOver(): void {
     this.#invalidateBlock();
@@ -161,7 +165,10 @@ export class EntryFile {
     this.#tailStart = this.#count;
   }
 
-  /** Returns the position of an entry in memory: among the newest entries, or in the shared block, which is read from the file if necessary. */
+  /**
+   * Returns the position of an entry in memory: among the newest entries, or in the shared block, which is read from
+   * the file if necessary.
+   */
   #positionOf(slot: number): number {
     assert(slot >= 0 && slot < this.count, `slot ${slot} out of range, count ${this.#count}`);
     if (slot >= this.#tailStart) return (slot - this.#tailStart) * this.entrySize;
@@ -185,7 +192,10 @@ export class EntryFile {
     if (block.owner === this) block.owner = null;
   }
 
-  /** Makes room for another entry in memory by doubling the buffer, up to two blocks. At that size, drops the older block, which has been written to the file by then. */
+  /**
+   * Makes room for another entry in memory by doubling the buffer, up to two blocks. At that size, drops the older
+   * block, which has been written to the file by then.
+   */
   #makeRoom(): void {
     const inMemory = this.#count - this.#tailStart;
     if (inMemory >= 2 * BLOCK_ENTRIES) {

@@ -1,8 +1,9 @@
 /**
  * The names of files and directories in a log directory, as Kafka defines them.
  *
- * A partition directory `<topic>-<partition>` contains `<20 digits>.log`, `.index`, `.timeindex`, `.txnindex` and `.snapshot`. A second
- * suffix marks a file in transition. Source: org.apache.kafka.storage.internals.log.LogFileUtils, LocalLog.
+ * A partition directory `<topic>-<partition>` contains `<20 digits>.log`, `.index`, `.timeindex`, `.txnindex` and
+ * `.snapshot`. A second suffix marks a file in transition. Source: org.apache.kafka.storage.internals.log.LogFileUtils,
+ * LocalLog.
  */
 import { Buffer } from 'node:buffer';
 import type { Random } from '@skarab/base';
@@ -39,7 +40,10 @@ export interface TopicPartition {
 /** The state of a partition directory, from the suffix of its name. */
 export type DirectoryState = 'current' | 'future' | 'delete' | 'stray';
 
-/** Returns the name of the file of kind `suffix` that starts at `offset`; `transition` is '', `.deleted`, `.cleaned` or `.swap`. */
+/**
+ * Returns the name of the file of kind `suffix` that starts at `offset`; `transition` is '', `.deleted`, `.cleaned` or
+ * `.swap`.
+ */
 export function segmentFileName(offset: number, suffix: string, transition = ''): string {
   return `${offset.toString().padStart(20, '0')}${suffix}${transition}`;
 }
@@ -59,7 +63,10 @@ export function logDirectoryName({ topic, partition }: TopicPartition): string {
 
 const MAX_NAME_LENGTH = 255;
 
-/** Returns a unique directory name for a partition in a state other than `current`: `<topic>-<partition>.<unique>-<state>`. */
+/**
+ * Returns a unique directory name for a partition in a state other than `current`:
+ * `<topic>-<partition>.<unique>-<state>`.
+ */
 export function transientDirectoryName(
   { topic, partition }: TopicPartition,
   state: Exclude<DirectoryState, 'current'>,
@@ -72,7 +79,10 @@ export function transientDirectoryName(
   return `${kept}${end}`;
 }
 
-/** False if the topic name is too long for the name of a future directory, so the log cannot be moved to another log directory. */
+/**
+ * False if the topic name is too long for the name of a future directory, so the log cannot be moved to another log
+ * directory.
+ */
 export function canHaveFuture(topicPartition: TopicPartition): boolean {
   return (
     transientDirectoryName(topicPartition, 'future', { bytes: (length) => new Uint8Array(length) }).length <=
@@ -96,9 +106,15 @@ export function isIndexFileName(name: string): boolean {
   return name.endsWith(INDEX_SUFFIX) || name.endsWith(TIME_INDEX_SUFFIX) || name.endsWith(TXN_INDEX_SUFFIX);
 }
 
-/** A marker file in a partition directory. It means that the checkpoints may describe an earlier log of the same name. JVM Kafka removes the file because of its `.deleted` suffix. */
+/**
+ * A marker file in a partition directory. It means that the checkpoints may describe an earlier log of the same name.
+ * JVM Kafka removes the file because of its `.deleted` suffix.
+ */
 export const STALE_CHECKPOINTS_MARKER = `stale-checkpoints${DELETED_SUFFIX}`;
-/** A file in a log directory that holds the time at which Skarab opened the directory, in milliseconds since the epoch. A clean shutdown removes the file. */
+/**
+ * A file in a log directory that holds the time at which Skarab opened the directory, in milliseconds since the epoch.
+ * A clean shutdown removes the file.
+ */
 export const OPENED_FILE = '.skarab_opened';
 /** A file in a log directory with the sizes of its logs at the last clean shutdown. */
 export const SUMMARIES_FILE = '.skarab_logs';

@@ -1,11 +1,13 @@
 /**
- * The rules between the current log of a partition and its future log, the copy that is being made in another log directory.
+ * The rules between the current log of a partition and its future log, the copy that is being made in another log
+ * directory.
  *
  * ```
  *  current  start ═══════════════════════════════ end        receives appends, truncations and deletions; is not compacted
  *  future   start ═══════════════ end ┄ copied ┄►            always contains a prefix of the same records from the same start offset
  * ```
- * When both end at the same offset, the future log replaces the current one and takes over the state that is not in the records.
+ * When both end at the same offset, the future log replaces the current one and takes over the state that is not in the
+ * records.
  * Source: kafka.cluster.Partition (maybeReplaceCurrentWithFutureReplica), kafka.server.ReplicaAlterLogDirsThread.
  */
 import { assert, StateError } from '@skarab/base';
@@ -13,7 +15,10 @@ import type { LogState } from './log-state.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { findOffset } from './reading.ts';
 
-/** Returns whether two logs have the same topic ID. A log without a topic ID matches any topic, because it lost its ID in a crash before any of its records was durable. */
+/**
+ * Returns whether two logs have the same topic ID. A log without a topic ID matches any topic, because it lost its ID
+ * in a crash before any of its records was durable.
+ */
 export function areOfSameTopic(log: PartitionLog, other: PartitionLog): boolean {
   return log.topicId === other.topicId || log.topicId === null || other.topicId === null;
 }
@@ -28,9 +33,11 @@ export function checkSameTopic(log: PartitionLog, other: PartitionLog): void {
 }
 
 /**
- * Returns true if a log is more recent than another log of the same partition. The log with the later leader epoch is more recent. If the epochs are equal or one is unknown, the log with more records is more recent.
+ * Returns true if a log is more recent than another log of the same partition. The log with the later leader epoch is
+ * more recent. If the epochs are equal or one is unknown, the log with more records is more recent.
  *
- * After a crash or a directory failure during a move, the result shows which of the two logs was replaced or incompletely copied.
+ * After a crash or a directory failure during a move, the result shows which of the two logs was replaced or
+ * incompletely copied.
  */
 export function isAhead({ state, isEmpty }: PartitionLog, { state: other }: PartitionLog): boolean {
   const [epoch, otherEpoch] = [state.epochs.latestEpoch, other.epochs.latestEpoch];
@@ -40,7 +47,8 @@ export function isAhead({ state, isEmpty }: PartitionLog, { state: other }: Part
 }
 
 /**
- * Returns true if every record of `other` is in `log`, or was deliberately deleted from `log`. That holds if `other` is empty. Otherwise it requires both of these:
+ * Returns true if every record of `other` is in `log`, or was deliberately deleted from `log`. That holds if `other` is
+ * empty. Otherwise it requires both of these:
  * - `log` reaches the end of `other`.
  * - The last record of `other` has the same leader epoch in both logs, and that epoch is known.
  */
@@ -58,21 +66,26 @@ export function keepBounds(log: PartitionLog, replaced: PartitionLog): void {
 }
 
 /**
- * Truncates a future log to the prefix it shares with the current log, which may have been truncated while the future log was offline.
+ * Truncates a future log to the prefix it shares with the current log, which may have been truncated while the future
+ * log was offline.
  *
  * @throws StorageError
  */
 export function alignFuture(future: PartitionLog, log: PartitionLog): void {
   const endOffset = Math.min(future.logEndOffset, log.logEndOffset);
   const commonEndOffset = future.state.epochs.commonEndOffset(log.state.epochs, endOffset);
-  // The future log always starts over if some of the log's records are only in remote storage. A power loss may have destroyed the future log's producer state for those records.
+  // The future log always starts over if some of the log's records are only in remote storage. A power loss may have
+  // destroyed the future log's producer state for those records.
   const hasRemote = log.localStartOffset > log.logStartOffset;
   if (commonEndOffset <= future.logStartOffset || hasRemote) future.truncateFullyAndStartAt(log.logStartOffset);
   else if (commonEndOffset < future.logEndOffset) future.truncateTo(commonEndOffset);
   future.followStart(log);
 }
 
-/** Returns true if a future log can replace the current log. It must contain everything that was written to the current log. The records that clients can see must also be at least as durable as in the current log. */
+/**
+ * Returns true if a future log can replace the current log. It must contain everything that was written to the current
+ * log. The records that clients can see must also be at least as durable as in the current log.
+ */
 export function isComplete({ state: future }: PartitionLog, { state: log }: PartitionLog): boolean {
   const hasAll = future.writtenEndOffset === log.writtenEndOffset && future.staged.isEmpty && log.staged.isEmpty;
   return hasAll && future.logEnd.offset >= log.logEnd.offset && future.recoveryPoint >= promisedDurable(log);
@@ -80,7 +93,8 @@ export function isComplete({ state: future }: PartitionLog, { state: log }: Part
 
 /** Returns the offset below which clients may rely on the records of a log to survive a power loss. */
 export function promisedDurable({ recoveryPoint, logEnd, logStartOffset, localStartOffset }: LogState): number {
-  // A tiered log must be durable up to its local start offset, because the epochs of remote records cannot be recovered from batches.
+  // A tiered log must be durable up to its local start offset, because the epochs of remote records cannot be recovered
+  // from batches.
   return Math.min(Math.max(recoveryPoint, localStartOffset > logStartOffset ? localStartOffset : 0), logEnd.offset);
 }
 
@@ -95,7 +109,8 @@ export function takeOver(future: PartitionLog, log: PartitionLog): void {
   state.config = log.config;
   state.highestRemoteOffset = log.state.highestRemoteOffset;
   state.epochs.replaceWith(log.epochEntries);
-  // Take over the producer state of the current log. Unlike the state built from the copied records, it includes producers whose records were deleted, and pending transaction verifications.
+  // Take over the producer state of the current log. Unlike the state built from the copied records, it includes
+  // producers whose records were deleted, and pending transaction verifications.
   state.producers = log.state.producers;
   // Unsynced records stay invisible until they are synced.
   state.logEnd = state.writtenEnd();

@@ -1,7 +1,9 @@
 /**
  * Rebuilds the indexes of a segment, with entries at the same distances as during appends.
  *
- * Recovery rebuilds the indexes while it validates every batch. `indexBatches` reads only the batch headers. It is used when an index turns out to be wrong while the log is being served. Without the rebuild, reads would return records from the wrong position.
+ * Recovery rebuilds the indexes while it validates every batch. `indexBatches` reads only the batch headers. It is used
+ * when an index turns out to be wrong while the log is being served. Without the rebuild, reads would return records
+ * from the wrong position.
  */
 import type { StorageFile } from '@skarab/storage';
 import { BatchScan } from './batch-scan.ts';
@@ -40,7 +42,8 @@ export class IndexBuilder {
     if (maxTimestamp > segment.maxTimestamp.timestamp)
       segment.maxTimestamp = { timestamp: maxTimestamp, offset: lastOffset };
     if (position - this.#lastEntryPosition <= this.#intervalBytes) return;
-    // Segments of very old brokers may contain offsets that are out of range for the index. Such batches get no index entry, and reads find them by scanning.
+    // Segments of very old brokers may contain offsets that are out of range for the index. Such batches get no index
+    // entry, and reads find them by scanning.
     if (!segment.offsetIndex.canAppendOffset(lastOffset)) return;
     segment.appendIndexEntry(lastOffset, position);
     this.#lastEntryPosition = position;

@@ -1,9 +1,13 @@
 /**
  * The start offset of each leader epoch, with which replicas find the point where their logs diverge.
  *
- * Two replicas can have different records at the same offset, but never at the same offset and leader epoch. Suppose that a log ends at offset 50, and has the entries (epoch 0, offset 0), (3, 20) and (4, 45). Epoch 3 then ends at 45. A follower whose last epoch is 2 learns that this log has nothing of that epoch, and that epoch 0, the latest before it, ends at 20.
+ * Two replicas can have different records at the same offset, but never at the same offset and leader epoch. Suppose
+ * that a log ends at offset 50, and has the entries (epoch 0, offset 0), (3, 20) and (4, 45). Epoch 3 then ends at 45.
+ * A follower whose last epoch is 2 learns that this log has nothing of that epoch, and that epoch 0, the latest before
+ * it, ends at 20.
  *
- * Entries are sorted by epoch and by start offset. The owner is notified of every change and updates `leader-epoch-checkpoint`.
+ * Entries are sorted by epoch and by start offset. The owner is notified of every change and updates
+ * `leader-epoch-checkpoint`.
  * Source: org.apache.kafka.storage.internals.epoch.LeaderEpochFileCache.
  */
 import { assert } from '@skarab/base';
@@ -52,7 +56,8 @@ export class LeaderEpochs {
   /**
    * Corrects the entries with a batch that recovery has read. The checkpoint can be wrong in two ways:
    * - It lacks the batch's epoch.
-   * - It still has a later epoch that was truncated before the crash. A leader with such an entry would make its followers truncate the same records again and again.
+   * - It still has a later epoch that was truncated before the crash. A leader with such an entry would make its
+   *   followers truncate the same records again and again.
    */
   recover(epoch: number, baseOffset: number, lastOffset: number): void {
     if (this.epochAt(lastOffset) === epoch) return;
@@ -63,8 +68,8 @@ export class LeaderEpochs {
   }
 
   /**
-   * Returns the end offset of the greatest epoch that is at most `requestedEpoch`. An epoch ends where the next epoch starts, and the latest epoch ends at the log end offset.
-   * Returns null if the end offset is unknown.
+   * Returns the end offset of the greatest epoch that is at most `requestedEpoch`. An epoch ends where the next epoch
+   * starts, and the latest epoch ends at the log end offset. Returns null if the end offset is unknown.
    */
   endOffsetFor(requestedEpoch: number, logEndOffset: number): EpochEndOffset | null {
     if (requestedEpoch < 0) return null;
@@ -75,7 +80,10 @@ export class LeaderEpochs {
     return { epoch: floor?.epoch ?? requestedEpoch, endOffset: higher.startOffset };
   }
 
-  /** Returns the offset up to which two logs have the same records, but at most `endOffset`. The logs are equal up to the last record that has the same offset and the same epoch in both. */
+  /**
+   * Returns the offset up to which two logs have the same records, but at most `endOffset`. The logs are equal up to
+   * the last record that has the same offset and the same epoch in both.
+   */
   commonEndOffset(other: LeaderEpochs, endOffset: number): number {
     let common = endOffset;
     while (common > 0) {
@@ -102,7 +110,10 @@ export class LeaderEpochs {
     this.#onChange();
   }
 
-  /** Removes epochs that end at or before the new log start offset. The oldest remaining epoch then starts at the new log start offset. */
+  /**
+   * Removes epochs that end at or before the new log start offset. The oldest remaining epoch then starts at the new
+   * log start offset.
+   */
   truncateFromStart(startOffset: number): void {
     const last = this.#entries.findLastIndex((entry) => entry.startOffset <= startOffset);
     if (last < 0 || (last === 0 && this.#entries[0]!.startOffset === startOffset)) return;

@@ -379,7 +379,8 @@ describe('after an unclean shutdown', () => {
     assert.deepEqual(fixture.open().epochEntries, log.epochEntries);
   });
 
-  // A replica starts an epoch as leader, truncates it as follower, and is killed before it has written the checkpoint again.
+  // A replica starts an epoch as leader, truncates it as follower, and is killed before it has written the checkpoint
+  // again.
   for (const [name, stale] of Object.entries({
     'in the middle of an older one': ['0 0', '1 5', '2 8'],
     'before an older one': ['0 0', '2 3'],

@@ -1,5 +1,6 @@
 /**
- * Loads a log from its directory: finishes interrupted segment swaps, recovers segments that may not be durable, and restores producer state.
+ * Loads a log from its directory: finishes interrupted segment swaps, recovers segments that may not be durable, and
+ * restores producer state.
  *
  * 1. Remove the `.deleted` and `.cleaned` files.
  * 2. Complete or undo interrupted swaps.
@@ -8,7 +9,8 @@
  * 5. Adjust the leader epochs and the log start offset.
  * 6. Restore the producer state from the newest snapshot.
  *
- * After a clean shutdown, only the names and sizes of the files and the end of the last segment are read. The last segment must end with a complete batch.
+ * After a clean shutdown, only the names and sizes of the files and the end of the last segment are read. The last
+ * segment must end with a complete batch.
  * Source: org.apache.kafka.storage.internals.log.LogLoader.
  */
 
@@ -76,11 +78,13 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   if (segments.isEmpty)
     segments.add(createSegment(state, logStartOffset, { isDirectoryNew: options.fileNames.length === 0 }));
   const nextOffset = endOffset ?? segments.active.baseOffset;
-  // Only a flush advances the recovery point. A clean shutdown ends with a flush, so the recovery point is then the log end offset.
+  // Only a flush advances the recovery point. A clean shutdown ends with a flush, so the recovery point is then the log
+  // end offset.
   state.recoveryPoint = options.isClean && endOffset !== null ? nextOffset : options.recoveryPoint;
 
   if (options.hasLostEpochs || !areEpochsConfirmed(state, logStartOffset)) readEpochsFromBatches(state);
-  // An empty tiered log keeps its epoch entry. The entry distinguishes a log that never had records from a log that has lost its directory.
+  // An empty tiered log keeps its epoch entry. The entry distinguishes a log that never had records from a log that has
+  // lost its directory.
   epochs.truncateFromEnd(Math.max(nextOffset, state.config.isTiered ? 1 : 0));
   state.logStartOffset = Math.max(logStartOffset, state.config.isTiered ? 0 : segments.first!.baseOffset);
   epochs.truncateFromStart(state.logStartOffset);
@@ -88,20 +92,27 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   state.setEnd(nextOffset);
   checkSize(state, options, firstEpochOffset);
   state.snapshots.deleteStray(segments.all().map((segment) => segment.baseOffset));
-  // A clean shutdown leaves a producer snapshot, unless the log is empty or predates leader epochs and producer IDs. Such a log has no producers to rebuild.
+  // A clean shutdown leaves a producer snapshot, unless the log is empty or predates leader epochs and producer IDs.
+  // Such a log has no producers to rebuild.
   const isCleanReload = options.isClean && (segments.sizeInBytes === 0 || epochs.earliest === null);
   rebuildProducers(state, nextOffset, { isCleanReload, removesExpired: !options.isClean });
   state.setHighWatermark(state.logStartOffset);
 }
 
-/** Returns true if a log was initialized from remote storage, and has since lost the producer snapshot that it downloaded. The caller then drops the log's leader epochs. A follower without epochs initializes its log from remote storage again. */
+/**
+ * Returns true if a log was initialized from remote storage, and has since lost the producer snapshot that it
+ * downloaded. The caller then drops the log's leader epochs. A follower without epochs initializes its log from remote
+ * storage again.
+ */
 function hasLostProducers({ config, segments, snapshots }: LogState, { logStartOffset }: LoadOptions): boolean {
   if (!config.isTiered || segments.isEmpty || segments.sizeInBytes > 0) return false;
   const { baseOffset } = segments.first!;
   return baseOffset > logStartOffset && snapshots.readIntact(baseOffset) === null;
 }
 
-/** Removes obsolete files and completes or undoes interrupted segment swaps; returns the names of the remaining files. */
+/**
+ * Removes obsolete files and completes or undoes interrupted segment swaps; returns the names of the remaining files.
+ */
 function finishSwaps(state: LogState, names: readonly string[]): readonly string[] {
   const { storage } = state.environment;
   const transient = names.filter((name) => /\.(deleted|cleaned|swap)$/.test(name));
@@ -115,7 +126,8 @@ function finishSwaps(state: LogState, names: readonly string[]): readonly string
     name.endsWith(CHECKPOINT_DELETED_SUFFIX) || name === STALE_CHECKPOINTS_MARKER;
   names.filter((name) => name.endsWith(DELETED_SUFFIX) && !isKept(name)).forEach(remove);
 
-  // Files are renamed to .swap from the last to the first. So a .swap file that follows a .cleaned file belongs to an incomplete swap.
+  // Files are renamed to .swap from the last to the first. So a .swap file that follows a .cleaned file belongs to an
+  // incomplete swap.
   swaps.filter((name) => (offsetOfFileName(name) ?? -1) >= firstCleaned).forEach(remove);
   cleaned.forEach(remove);
   completeSwaps(
@@ -185,7 +197,8 @@ function* openSegments(
       (hasTxnIndex && !isIntact(() => segment.txnIndex.check(offset)));
     if (!names.has(segmentFileName(offset, TIME_INDEX_SUFFIX))) segment.timeIndex.reset();
 
-    // Rebuild the indexes here only for segments that recovery will not reach. Recovery rebuilds the indexes of the other segments anyway.
+    // Rebuild the indexes here only for segments that recovery will not reach. Recovery rebuilds the indexes of the
+    // other segments anyway.
     if (isDamaged && (options.isClean || offset < options.recoveryPoint)) {
       logger.warn({ log: state.name, baseOffset: offset }, 'rebuilding missing or damaged segment indexes');
       if (hasTxnIndex) segment.txnIndex.entries.reset();
@@ -198,7 +211,8 @@ function* openSegments(
 
 /**
  * Quarantines each segment whose offsets all lie within an earlier segment.
- * This happens when compaction has merged several segments, and someone then restores one of the old files. If the old file stayed, reads would skip the records that only the merged segment has.
+ * This happens when compaction has merged several segments, and someone then restores one of the old files. If the old
+ * file stayed, reads would skip the records that only the merged segment has.
  */
 function quarantineCoveredSegments(state: LogState): void {
   let endOffset = 0;
@@ -255,7 +269,8 @@ function* recover(state: LogState, options: LoadOptions, damaged: Quarantine): S
 }
 
 /**
- * Truncates an incomplete batch at the end of a cleanly closed log, because appends must not follow it. Such a batch remains if the files were truncated or copied incompletely.
+ * Truncates an incomplete batch at the end of a cleanly closed log, because appends must not follow it. Such a batch
+ * remains if the files were truncated or copied incompletely.
  *
  * @throws CorruptDataError if the end of the log is unreadable.
  */
@@ -272,9 +287,11 @@ function* truncateIncompleteTail(state: LogState, { logStartOffset }: LoadOption
 }
 
 /**
- * True if a power loss has left a gap between a segment and the next segment. A new segment can survive although the last writes to the previous segment did not. The new segment is then not a continuation of the log.
+ * True if a power loss has left a gap between a segment and the next segment. A new segment can survive although the
+ * last writes to the previous segment did not. The new segment is then not a continuation of the log.
  *
- * The result is not meaningful for a log that has ever been compacted, here or on the replica that the records came from, because compaction leaves gaps as well.
+ * The result is not meaningful for a log that has ever been compacted, here or on the replica that the records came
+ * from, because compaction leaves gaps as well.
  */
 function isFollowedByGap(segment: LogSegment, next: LogSegment | undefined): boolean {
   return next !== undefined && segment.readNextOffset() < next.baseOffset;
@@ -324,7 +341,8 @@ function* recoverOne(
     if (!isTornWrite(segment, position, state.config.maxMessageBytes)) yield* damaged.copyTail(segment, position);
   }
 
-  // Delete later snapshots in the background. `rebuildProducers` would delete them synchronously, which can block on the disk.
+  // Delete later snapshots in the background. `rebuildProducers` would delete them synchronously, which can block on
+  // the disk.
   for (const offset of snapshots.offsets.filter((offset) => offset > segment.baseOffset))
     deleteSnapshotLater(state, offset);
   const targets = { logStartOffset, epochs, indexIntervalBytes, nowMs, beforeTruncation };
@@ -337,7 +355,8 @@ function* recoverOne(
     isSparse = recovered.isSparse;
     isDone = !recovered.mustRepeat;
     // Take a snapshot, because the next segment starts with this producer state.
-    // Unlike JVM Kafka, do not take and reload a snapshot after the last segment. A snapshot has only each producer's last batch. The recovered state also has the earlier batches, which clients may resend after a crash.
+    // Unlike JVM Kafka, do not take and reload a snapshot after the last segment. A snapshot has only each producer's
+    // last batch. The recovered state also has the earlier batches, which clients may resend after a crash.
     if (isDone && !isLast) snapshots.take(producers);
   }
 
@@ -348,7 +367,8 @@ function* recoverOne(
 /**
  * Returns the checkpointed log start offset, and the log end offset, which is null if the log has no segments.
  *
- * A power loss can lose the end of a log after the log start offset has advanced past that end. The log then continues, empty, at its start offset.
+ * A power loss can lose the end of a log after the log start offset has advanced past that end. The log then continues,
+ * empty, at its start offset.
  */
 function findBounds(
   state: LogState,

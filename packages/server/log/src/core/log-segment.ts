@@ -1,8 +1,8 @@
 /**
  * One segment of a log: a `.log` file and its three indexes.
  *
- * The log's writer appends to the file and then calls `onBatchWritten` for each batch. New index entries stay in memory until `writeIndexes`,
- * which must precede every sync. Source: org.apache.kafka.storage.internals.log.LogSegment.
+ * The log's writer appends to the file and then calls `onBatchWritten` for each batch. New index entries stay in memory
+ * until `writeIndexes`, which must precede every sync. Source: org.apache.kafka.storage.internals.log.LogSegment.
  */
 import { CorruptDataError, StorageError } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
@@ -130,7 +130,10 @@ export class LogSegment {
     this.timeIndex.maybeAppend(this.maxTimestamp.timestamp, this.maxTimestamp.offset);
   }
 
-  /** The largest timestamp, and the last offset of the batch that contains it. If no record has a timestamp, the values are -1 and the segment's base offset. */
+  /**
+   * The largest timestamp, and the last offset of the batch that contains it. If no record has a timestamp, the values
+   * are -1 and the segment's base offset.
+   */
   get maxTimestamp(): TimestampOffset {
     return this.timestamps.value;
   }
@@ -139,7 +142,10 @@ export class LogSegment {
     this.timestamps.value = found;
   }
 
-  /** The timestamp that retention by time uses: the largest timestamp of the records. The file's modification time is used instead if the records have no timestamp, or if damage has made records unreadable. */
+  /**
+   * The timestamp that retention by time uses: the largest timestamp of the records. The file's modification time is
+   * used instead if the records have no timestamp, or if damage has made records unreadable.
+   */
   get largestTimestamp(): number {
     const { timestamp } = this.maxTimestamp;
     return timestamp >= 0 && !this.timestamps.isLowerBound ? timestamp : Math.max(timestamp, this.modifiedMs);
@@ -159,8 +165,9 @@ export class LogSegment {
   }
 
   /**
-   * Returns a value of `RecentWrites.total` from before the bytes at `position` were written. `RecentWrites` uses it to estimate whether those bytes are still in the page cache.
-   * Returns -Infinity if the bytes were written before this segment was opened.
+   * Returns a value of `RecentWrites.total` from before the bytes at `position` were written. `RecentWrites` uses it to
+   * estimate whether those bytes are still in the page cache. Returns -Infinity if the bytes were written before this
+   * segment was opened.
    */
   writesBefore(position: number): number {
     if (position < this.#existingSize) return Number.NEGATIVE_INFINITY;
@@ -186,7 +193,8 @@ export class LogSegment {
   }
 
   /**
-   * Returns a scan that starts at or before the batch that contains `offset`. If the offset index points to a wrong position, the indexes are rebuilt.
+   * Returns a scan that starts at or before the batch that contains `offset`. If the offset index points to a wrong
+   * position, the indexes are rebuilt.
    *
    * @throws CorruptDataError
    * @throws StorageError
@@ -266,7 +274,10 @@ export class LogSegment {
     this.txnIndex.entries.writePending();
   }
 
-  /** Writes the pending index entries, so that tools can read them, and then closes the index files. Returns true if any entries were pending. */
+  /**
+   * Writes the pending index entries, so that tools can read them, and then closes the index files. Returns true if any
+   * entries were pending.
+   */
   exposeIndexes(): boolean {
     const pending = this.#indexes.filter(({ entries }) => entries.hasPending);
     for (const { entries } of pending) {
@@ -276,7 +287,10 @@ export class LogSegment {
     return pending.length > 0;
   }
 
-  /** Completes a segment that receives no more appends: adds the last time index entry, releases memory and preallocated space. */
+  /**
+   * Completes a segment that receives no more appends: adds the last time index entry, releases memory and preallocated
+   * space.
+   */
   becomeInactive(): void {
     this.timeIndex.maybeAppend(this.maxTimestamp.timestamp, this.maxTimestamp.offset);
     this.writeIndexes();
@@ -284,7 +298,10 @@ export class LogSegment {
     if (this.#isPreallocated) this.log.truncate(this.size);
   }
 
-  /** Like `becomeInactive`, for shutdown. Does nothing and returns false if the segment has not changed since it was opened. */
+  /**
+   * Like `becomeInactive`, for shutdown. Does nothing and returns false if the segment has not changed since it was
+   * opened.
+   */
   complete(): boolean {
     if (!this.#hasChanged && !this.#isPreallocated) return false;
     this.becomeInactive();
@@ -331,7 +348,10 @@ export class LogSegment {
     for (const file of this.files) file.delete();
   }
 
-  /** Sets the modification time of the files. Compaction uses it to keep the modification time of the segments that it replaces. */
+  /**
+   * Sets the modification time of the files. Compaction uses it to keep the modification time of the segments that it
+   * replaces.
+   */
   setModifiedMs(modifiedMs: number): void {
     for (const file of [this.log, this.offsetIndex.entries.file, this.timeIndex.entries.file]) {
       this.#storage.setModifiedMs(file.path, modifiedMs);
@@ -375,7 +395,10 @@ export class LogSegment {
   }
 }
 
-/** Returns the longest time for which a segment may receive appends. In a compacted log, a segment must be closed within `max.compaction.lag.ms`, because the active segment is never cleaned. */
+/**
+ * Returns the longest time for which a segment may receive appends. In a compacted log, a segment must be closed within
+ * `max.compaction.lag.ms`, because the active segment is never cleaned.
+ */
 export function maxSegmentMs(config: LogConfig): number {
   return config.compact && config.maxCompactionLagMs > 0
     ? Math.min(config.maxCompactionLagMs, config.segmentMs)

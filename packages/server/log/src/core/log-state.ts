@@ -1,5 +1,6 @@
 /**
- * The state of one partition's log, shared by the functions that operate on it. Nothing outside this package may modify it.
+ * The state of one partition's log, shared by the functions that operate on it. Nothing outside this package may modify
+ * it.
  *
  * ```
  *  logStartOffset ≤ lastStableOffset ≤ highWatermark ≤ logEndOffset ≤ writtenEndOffset ≤ stagedEndOffset
@@ -41,7 +42,10 @@ interface LogStateOptions {
 /** A truncation below the high watermark whose records are quarantined first. See committed-truncation.ts. */
 export interface PreparedTruncation {
   readonly offset: number;
-  /** `endOffset` and `truncationCount` record the state of the log when the copy to quarantine began. The log must still be in that state when it is truncated. */
+  /**
+   * `endOffset` and `truncationCount` record the state of the log when the copy to quarantine began. The log must still
+   * be in that state when it is truncated.
+   */
   readonly endOffset: number;
   readonly truncationCount: number;
   readonly quarantine: { take(segments: readonly LogSegment[]): void };
@@ -55,7 +59,9 @@ export class LogState {
   readonly environment: LogEnvironment;
   readonly segments = new LogSegments();
   readonly epochs: LeaderEpochs;
-  /** The state of the producers. When a future log replaces the current log, it takes over this object from that log. */
+  /**
+   * The state of the producers. When a future log replaces the current log, it takes over this object from that log.
+   */
   producers: ProducerState;
   readonly snapshots: ProducerSnapshots;
   readonly tail: LogTail;
@@ -78,9 +84,16 @@ export class LogState {
   highestRemoteOffset: number | 'unknown' = 'unknown';
   /** Local retention deletes the segments below this offset as soon as the store has confirmed their copies. */
   dueOffset = 0;
-  /** The end offset of the remote records that were dropped when tiering was disabled. It is 0 if tiering has not been disabled since the log was loaded. */
+  /**
+   * The end offset of the remote records that were dropped when tiering was disabled. It is 0 if tiering has not been
+   * disabled since the log was loaded.
+   */
   disabledRemoteEnd = 0;
-  /** The base offset of the latest segment that is known to survive a power loss, together with its producer snapshot. The recovery point cannot replace this field, because a segment that begins exactly at the recovery point may not be durable yet. */
+  /**
+   * The base offset of the latest segment that is known to survive a power loss, together with its producer snapshot.
+   * The recovery point cannot replace this field, because a segment that begins exactly at the recovery point may not
+   * be durable yet.
+   */
   durableBaseOffset = 0;
   /** The visible end of the log and its position. */
   logEnd: LogOffsetMetadata = { offset: 0, segmentBaseOffset: 0, position: 0 };
@@ -94,9 +107,15 @@ export class LogState {
   isClosed = false;
   /** True if the log has lost records before its end. See missing-records.ts. */
   hasMissingRecords = false;
-  /** Normally 0. If the log has lost committed records at its end, this is the offset after the last lost record. It returns to 0 when an operator accepts the loss. */
+  /**
+   * Normally 0. If the log has lost committed records at its end, this is the offset after the last lost record. It
+   * returns to 0 when an operator accepts the loss.
+   */
   lostEndOffset = 0;
-  /** True during the last step of a move to another log directory. No further records become visible, so that the copy can catch up. */
+  /**
+   * True during the last step of a move to another log directory. No further records become visible, so that the copy
+   * can catch up.
+   */
   isPaused = false;
   /** Positions of the upper bounds of recent reads. */
   knownBounds: readonly LogOffsetMetadata[] = [];
@@ -145,7 +164,10 @@ export class LogState {
     return baseName(this.directory).endsWith('-future');
   }
 
-  /** True if written records become visible only after the storage has completed the write. False for the metadata log, whose records must be synced before they count. */
+  /**
+   * True if written records become visible only after the storage has completed the write. False for the metadata log,
+   * whose records must be synced before they count.
+   */
   get waitsForStorage(): boolean {
     return this.#allowsBackgroundWrites;
   }

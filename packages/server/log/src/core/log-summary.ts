@@ -1,7 +1,10 @@
 /**
- * `.skarab_logs`: what each log of a directory held at a clean shutdown, so that the next start notices files that are gone.
+ * `.skarab_logs`: what each log of a directory held at a clean shutdown, so that the next start notices files that are
+ * gone.
  *
- * A log whose segment or `.txnindex` has disappeared still looks valid, because compaction leaves gaps too, and most segments have no aborted transactions. JVM Kafka ignores `.skarab_logs` and does not update it. So the file counts only if its broker epoch matches the one in `.kafka_cleanshutdown`.
+ * A log whose segment or `.txnindex` has disappeared still looks valid, because compaction leaves gaps too, and most
+ * segments have no aborted transactions. JVM Kafka ignores `.skarab_logs` and does not update it. So the file counts
+ * only if its broker epoch matches the one in `.kafka_cleanshutdown`.
  *
  * Example: `{"version":0,"brokerEpoch":17,"logs":{"orders-0":[1048576,34,0]}}`.
  */
@@ -22,7 +25,9 @@ export function encodeSummaries(brokerEpoch: number, logs: ReadonlyMap<string, L
   return Buffer.from(JSON.stringify({ version: VERSION, brokerEpoch, logs: Object.fromEntries(logs) }));
 }
 
-/** Returns the summaries by the names of the logs. There are none if the file is damaged or belongs to another shutdown. */
+/**
+ * Returns the summaries by the names of the logs. There are none if the file is damaged or belongs to another shutdown.
+ */
 export function decodeSummaries(bytes: Uint8Array | null, brokerEpoch: number): ReadonlyMap<string, LogSummary> {
   try {
     const found = JSON.parse(Buffer.from(bytes ?? []).toString());

@@ -1,5 +1,6 @@
 /**
- * What tiered storage needs of a log besides its offsets: closed segments to copy, and the part of a remote read that is local.
+ * What tiered storage needs of a log besides its offsets: closed segments to copy, and the part of a remote read that
+ * is local.
  *
  * Source: org.apache.kafka.storage.internals.log.UnifiedLog, LogSegment.
  */
@@ -30,7 +31,10 @@ export interface ClosedSegment {
   readonly hasAborts: boolean;
 }
 
-/** The files of a closed segment. Each source must be released, and stays readable until then even if the segment is deleted. */
+/**
+ * The files of a closed segment. Each source must be released, and stays readable until then even if the segment is
+ * deleted.
+ */
 interface OpenedSegment {
   readonly log: ByteSource;
   readonly offsetIndex: ByteSource;
@@ -48,7 +52,10 @@ export class LogTier {
     this.#state = state;
   }
 
-  /** Changes when the log is truncated or closed. Data that was read under an earlier version may no longer be in the log. */
+  /**
+   * Changes when the log is truncated or closed. Data that was read under an earlier version may no longer be in the
+   * log.
+   */
   get version(): number {
     return this.#state.isClosed ? -1 : this.#state.truncationCount;
   }
@@ -62,7 +69,10 @@ export class LogTier {
     this.#state.highestRemoteOffset = offset;
   }
 
-  /** The offset below which local segments are due for deletion. They are deleted once `deleteOldSegments` gets the store's confirmation. */
+  /**
+   * The offset below which local segments are due for deletion. They are deleted once `deleteOldSegments` gets the
+   * store's confirmation.
+   */
   get dueOffset(): number {
     const { isClosed, config, dueOffset } = this.#state;
     return isClosed || !config.copiesToRemote ? 0 : dueOffset;
@@ -89,7 +99,9 @@ export class LogTier {
     return this.copyLag.bytes + this.#state.segments.active.size;
   }
 
-  /** Returns the size of the local records from `offset` on. A segment that begins earlier is prorated by its offsets. */
+  /**
+   * Returns the size of the local records from `offset` on. A segment that begins earlier is prorated by its offsets.
+   */
   bytesFrom(offset: number): number {
     const { segments, writtenEndOffset } = this.#state;
     return segments.all().reduce((sum, { baseOffset, size }, index, all) => {
@@ -140,7 +152,10 @@ export class LogTier {
     });
   }
 
-  /** Returns whether the log can tell where an epoch ends. A log that has lost its leader epoch checkpoint knows only the epochs of its local records. `restoreEpochs` adds the earlier epochs again. */
+  /**
+   * Returns whether the log can tell where an epoch ends. A log that has lost its leader epoch checkpoint knows only
+   * the epochs of its local records. `restoreEpochs` adds the earlier epochs again.
+   */
   knowsEpoch(epoch: number): boolean {
     const { epochs, logStartOffset, localStartOffset } = this.#state;
     const { earliest } = epochs;
@@ -170,11 +185,13 @@ export class LogTier {
     const startOffset = segment.baseOffset;
     const nextOffset = segments.higher(startOffset)?.baseOffset;
     if (nextOffset === undefined || nextOffset > lastStableOffset) return undefined;
-    // Wait until the segment's timestamps are verified, because its largest timestamp decides when remote retention deletes the copy.
+    // Wait until the segment's timestamps are verified, because its largest timestamp decides when remote retention
+    // deletes the copy.
     if (!this.#state.onStorage(() => hasVerifiedTimestamps(this.#state, segment))) return undefined;
 
     const later = epochs.entries.filter((entry) => entry.startOffset > startOffset && entry.startOffset < nextOffset);
-    // The segment's first offset may have no epoch: records of the oldest formats have none, and deleted records no longer have an epoch entry.
+    // The segment's first offset may have no epoch: records of the oldest formats have none, and deleted records no
+    // longer have an epoch entry.
     const firstEpoch = epochs.epochAt(startOffset) ?? (later.length === 0 ? 0 : null);
 
     return this.#state.onStorage(() => ({

@@ -1,7 +1,9 @@
 /**
  * The largest timestamp of a segment, which decides when retention deletes the segment.
  *
- * A process knows the timestamps of the segments that it has written. For older segments it has only the last entry of the time index, and no checksum covers that entry. Suppose that a segment has batches with the timestamps 100, 900 and 200:
+ * A process knows the timestamps of the segments that it has written. For older segments it has only the last entry of
+ * the time index, and no checksum covers that entry. Suppose that a segment has batches with the timestamps 100, 900
+ * and 200:
  *
  * ```
  *  last entry   cause                               found by
@@ -9,7 +11,9 @@
  *  (100, 0)     the end of the index is missing     the last batch has a larger timestamp
  *  (900, 1)     none                                -
  * ```
- * The two checks in the table take a few reads, and run before the entry is first used. A missing entry can still hide a large timestamp in the middle of the segment. So a deletion also waits for `verify`, which reads all batch headers after the batch of the last entry. Indexes that fail a check are rebuilt.
+ * The two checks in the table take a few reads, and run before the entry is first used. A missing entry can still hide
+ * a large timestamp in the middle of the segment. So a deletion also waits for `verify`, which reads all batch headers
+ * after the batch of the last entry. Indexes that fail a check are rebuilt.
  */
 import type { StorageFile } from '@skarab/storage';
 import { BatchScan } from './batch-scan.ts';
@@ -43,7 +47,10 @@ export class MaxTimestamp {
     this.#segment = segment;
   }
 
-  /** The largest timestamp, and the last offset of the batch that contains it. If no record has a timestamp, the values are -1 and the segment's base offset. */
+  /**
+   * The largest timestamp, and the last offset of the batch that contains it. If no record has a timestamp, the values
+   * are -1 and the segment's base offset.
+   */
   get value(): TimestampOffset {
     return this.#value ?? this.#load();
   }
@@ -76,7 +83,8 @@ export class MaxTimestamp {
   }
 
   /**
-   * Checks the timestamps of the next few batches. Returns true once all have been checked; `value` may have increased by then.
+   * Checks the timestamps of the next few batches. Returns true once all have been checked; `value` may have increased
+   * by then.
    *
    * @throws StorageError
    */
@@ -107,7 +115,10 @@ export class MaxTimestamp {
     return this.#value;
   }
 
-  /** Returns a scan of the batches that follow the batch of the last time index entry, or null if no batch matches that entry. */
+  /**
+   * Returns a scan of the batches that follow the batch of the last time index entry, or null if no batch matches that
+   * entry.
+   */
   #scanAfterEntry(): BatchScan | null {
     const { timeIndex, log, size } = this.#segment;
     if (timeIndex.entries.count === 0) return new BatchScan(log, 0, size);

@@ -1,7 +1,8 @@
 /**
  * `meta.properties`: the cluster and node that a log directory belongs to.
  *
- * It is a Java properties file. Comments and the order of lines are ignored. Version 1 requires the node ID and the cluster ID.
+ * It is a Java properties file. Comments and the order of lines are ignored. Version 1 requires the node ID and the
+ * cluster ID.
  * Source: org.apache.kafka.metadata.properties.MetaProperties, java.util.Properties.
  */
 import { Buffer } from 'node:buffer';

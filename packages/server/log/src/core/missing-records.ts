@@ -1,13 +1,17 @@
 /**
  * Recognizes a log that has lost records before its end, and marks it until an operator has decided what to do.
  *
- * Suppose that a file system check removes the first segment of a replica. JVM Kafka starts that log at the next segment. Once the replica becomes the leader, its followers adopt the new log start offset, and delete the only copies that were left:
+ * Suppose that a file system check removes the first segment of a replica. JVM Kafka starts that log at the next
+ * segment. Once the replica becomes the leader, its followers adopt the new log start offset, and delete the only
+ * copies that were left:
  *
  * ```
  *  leader                            10.log ══════   20.log ═══
  *  follower        0.log ══════      10.log ══════   20.log ═══       deletes 0.log
  * ```
- * Records that are lost at the end of a log are different, because the replica fetches them again. So only a gap before the end is marked, with the file `missing-records` in the partition directory. The evidence of the loss is gone after one start, but the marker stays.
+ * Records that are lost at the end of a log are different, because the replica fetches them again. So only a gap before
+ * the end is marked, with the file `missing-records` in the partition directory. The evidence of the loss is gone after
+ * one start, but the marker stays.
  */
 import { Buffer } from 'node:buffer';
 import {
@@ -38,7 +42,8 @@ export interface FoundFiles {
 }
 
 /**
- * Marks the log as missing records if an index file has no segment. Call this function before such index files are removed.
+ * Marks the log as missing records if an index file has no segment. Call this function before such index files are
+ * removed.
  *
  * @throws StorageError
  */

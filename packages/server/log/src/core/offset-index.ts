@@ -33,7 +33,10 @@ export class OffsetIndex {
     return count === 0 ? this.#baseOffset : this.#offsetAt(count - 1);
   }
 
-  /** True if the file ends with zeros instead of an entry. A real entry never has position 0, because the first batch of a segment is not indexed. */
+  /**
+   * True if the file ends with zeros instead of an entry. A real entry never has position 0, because the first batch of
+   * a segment is not indexed.
+   */
   get isPadded(): boolean {
     const { count } = this.entries;
     return count > 0 && this.entries.int32(count - 1, 4) === 0;
@@ -55,7 +58,10 @@ export class OffsetIndex {
     return slot < 0 ? 0 : this.entries.int32(slot, 4);
   }
 
-  /** Returns an offset whose record certainly lies after `position` in the file. It is not necessarily the first such offset. Returns null if the index has no such entry. */
+  /**
+   * Returns an offset whose record certainly lies after `position` in the file. It is not necessarily the first such
+   * offset. Returns null if the index has no such entry.
+   */
   upperBoundOffset(position: number): number | null {
     const slot = this.entries.lastSlotWhere((candidate) => this.entries.int32(candidate, 4) < position);
     return slot + 1 < this.entries.count ? this.#offsetAt(slot + 1) : null;

@@ -1,8 +1,8 @@
 /**
  * The log of one partition, as used by the broker and the raft layer.
  *
- * A facade: each method checks that the log directory is online, delegates to a function of this package, and reports storage failures.
- * All methods are synchronous. Source: org.apache.kafka.storage.internals.log.UnifiedLog.
+ * A facade: each method checks that the log directory is online, delegates to a function of this package, and reports
+ * storage failures. All methods are synchronous. Source: org.apache.kafka.storage.internals.log.UnifiedLog.
  */
 import { assert, StorageError, type Uuid } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
@@ -28,16 +28,23 @@ import { writeStaged } from './writing.ts';
 
 /** The services for whole logs. */
 interface LogScheduler {
-  /** Called when batches have been staged. The scheduler must write and publish them by the end of the event-loop turn. */
+  /**
+   * Called when batches have been staged. The scheduler must write and publish them by the end of the event-loop turn.
+   */
   onStaged(log: PartitionLog): void;
-  /** Makes everything appended so far durable, then calls back. Calls that arrive during a flush share the next flush. */
+  /**
+   * Makes everything appended so far durable, then calls back. Calls that arrive during a flush share the next flush.
+   */
   flush(log: PartitionLog, onFlushed: (error: StorageError | null) => void): void;
 }
 
 export class PartitionLog {
   /** The internal state. Only functions of this package may use it. */
   readonly state: LogState;
-  /** The future log, a copy that is being made in another log directory, or null. Truncations and deletions also apply to it. */
+  /**
+   * The future log, a copy that is being made in another log directory, or null. Truncations and deletions also apply
+   * to it.
+   */
   future: PartitionLog | null = null;
   readonly #scheduler: LogScheduler;
 
@@ -87,7 +94,9 @@ export class PartitionLog {
     return this.state.logStartOffset;
   }
 
-  /** The first offset in the local segments. In a tiered log, the records below this offset are only in remote storage. */
+  /**
+   * The first offset in the local segments. In a tiered log, the records below this offset are only in remote storage.
+   */
   get localStartOffset(): number {
     return this.state.localStartOffset;
   }
@@ -97,7 +106,10 @@ export class PartitionLog {
     return this.state.logEnd.offset;
   }
 
-  /** The offset of the next appended record. Records below it are accepted, but may not be written, synced and visible yet. */
+  /**
+   * The offset of the next appended record. Records below it are accepted, but may not be written, synced and visible
+   * yet.
+   */
   get stagedEndOffset(): number {
     return this.state.stagedEndOffset;
   }
@@ -140,7 +152,9 @@ export class PartitionLog {
     return this.state.hasMissingRecords;
   }
 
-  /** Remembers across restarts that the log has lost its records up to `offset`, until `acceptMissingRecords` is called. */
+  /**
+   * Remembers across restarts that the log has lost its records up to `offset`, until `acceptMissingRecords` is called.
+   */
   rememberLostEnd(offset: number): void {
     this.state.lostEndOffset = offset;
   }
@@ -191,7 +205,8 @@ export class PartitionLog {
   }
 
   /**
-   * Appends a batch from a producer, a coordinator or the raft leader. An accepted batch is only staged: see `AppendResult`.
+   * Appends a batch from a producer, a coordinator or the raft leader. An accepted batch is only staged: see
+   * `AppendResult`.
    *
    * Code path: produce, step 6 — fails if the log directory is offline; has the batch staged and schedules the writer.
    *
@@ -289,7 +304,8 @@ export class PartitionLog {
   /**
    * Removes everything; the log continues, locally empty, after records that are in remote storage.
    *
-   * The log must have been emptied and flushed before this call. Otherwise a power loss could leave the new segment together with the old leader epochs.
+   * The log must have been emptied and flushed before this call. Otherwise a power loss could leave the new segment
+   * together with the old leader epochs.
    *
    * @throws StorageError
    */
@@ -309,7 +325,8 @@ export class PartitionLog {
 
   /**
    * Deletes segments according to retention, and returns how many were deleted.
-   * `confirmedOffset` applies only to a tiered log: the object store has just confirmed its copies up to this offset, and local retention stops there.
+   * `confirmedOffset` applies only to a tiered log: the object store has just confirmed its copies up to this offset,
+   * and local retention stops there.
    *
    * @throws StorageError
    */
@@ -320,9 +337,11 @@ export class PartitionLog {
   }
 
   /**
-   * Returns the first record with at least this timestamp, or the result for a special timestamp; null if there is none.
+   * Returns the first record with at least this timestamp, or the result for a special timestamp; null if there is
+   * none.
    *
-   * Skips batches before `fromOffset`. A record in a batch that takes too long to search is not located exactly: see `TimestampAndOffset.within`.
+   * Skips batches before `fromOffset`. A record in a batch that takes too long to search is not located exactly: see
+   * `TimestampAndOffset.within`.
    *
    * @throws StorageError
    * @throws CorruptDataError
@@ -341,7 +360,8 @@ export class PartitionLog {
   }
 
   /**
-   * Starts a leader epoch of this replica after all batches accepted so far, even if no record will be written in the epoch. Returns the epoch's start offset.
+   * Starts a leader epoch of this replica after all batches accepted so far, even if no record will be written in the
+   * epoch. Returns the epoch's start offset.
    *
    * @throws StorageError
    */
@@ -367,7 +387,10 @@ export class PartitionLog {
     return [...this.state.producers.producers.values()].map((entry) => entry.describe());
   }
 
-  /** Starts the verification of a transaction. Returns the guard to append with, null if the transaction is already ongoing and needs no guard, or INVALID_PRODUCER_EPOCH. */
+  /**
+   * Starts the verification of a transaction. Returns the guard to append with, null if the transaction is already
+   * ongoing and needs no guard, or INVALID_PRODUCER_EPOCH.
+   */
   startTransactionVerification(
     producerId: number,
     sequence: number,
@@ -412,7 +435,8 @@ export class PartitionLog {
   }
 
   /**
-   * Writes indexes and producer snapshot, so that the next start is fast. Must be followed by a flush and `abandon`, as in `closePartitionLog`.
+   * Writes indexes and producer snapshot, so that the next start is fast. Must be followed by a flush and `abandon`, as
+   * in `closePartitionLog`.
    *
    * @throws StorageError
    */
@@ -426,7 +450,10 @@ export class PartitionLog {
     });
   }
 
-  /** Closes the log without writing anything. Call this method only if the log is durable, if it is being deleted, or if its log directory is offline. */
+  /**
+   * Closes the log without writing anything. Call this method only if the log is durable, if it is being deleted, or if
+   * its log directory is offline.
+   */
   abandon(): void {
     const { state } = this;
     state.isClosed = true;
@@ -459,7 +486,10 @@ export class PartitionLog {
     return result;
   }
 
-  /** Applies an operation on this log to its future log. A storage failure there ends the move and does not affect this log. */
+  /**
+   * Applies an operation on this log to its future log. A storage failure there ends the move and does not affect this
+   * log.
+   */
   #onFuture(run: (future: PartitionLog) => void): void {
     if (this.future === null) return;
     try {

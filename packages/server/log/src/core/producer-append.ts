@@ -1,7 +1,8 @@
 /**
  * Validates one producer's part of an append and prepares the update of its state. Changes nothing by itself.
  *
- * The checks depend on the origin: epoch and sequence for clients, only the epoch for coordinators, none for replication.
+ * The checks depend on the origin: epoch and sequence for clients, only the epoch for coordinators, none for
+ * replication.
  * Source: org.apache.kafka.storage.internals.log.ProducerAppendInfo.
  */
 import { ErrorCode } from '@skarab/protocol';
@@ -72,7 +73,10 @@ export class ProducerAppend {
     this.#verification = verification;
   }
 
-  /** Adds the producer's next batch, and returns null if the batch is valid. `completedTxn` is then the transaction that the batch has ended, or null. */
+  /**
+   * Adds the producer's next batch, and returns null if the batch is valid. `completedTxn` is then the transaction that
+   * the batch has ended, or null.
+   */
   append(batch: RecordBatch, transactionVersion: number): ProducerFailure | null {
     this.completedTxn = null;
     if (!batch.isControlBatch) return this.#appendData(batch);
@@ -123,7 +127,8 @@ export class ProducerAppend {
   }
 
   #appendMarker(marker: Marker, transactionVersion: number): ProducerFailure | null {
-    // The leader has already validated a replicated marker by the epoch rule of its transaction version. Followers do not know that version, so they apply the weaker rule of version 0.
+    // The leader has already validated a replicated marker by the epoch rule of its transaction version. Followers do
+    // not know that version, so they apply the weaker rule of version 0.
     const version = transactionVersion === TRANSACTION_VERSION_UNKNOWN ? 0 : transactionVersion;
     const failure =
       this.#epochFailure(marker.producerEpoch, marker.offset, version) ?? this.#coordinatorFailure(marker);

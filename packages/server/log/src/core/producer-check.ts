@@ -95,7 +95,10 @@ function findDuplicate(state: LogState, producerId: number, batch: RecordBatch):
   return entry?.findDuplicate(batch.producerEpoch, batch.baseSequence, batch.lastSequence);
 }
 
-/** The first batch of a transaction needs a verification guard as proof that the transaction coordinator knows the transaction. */
+/**
+ * The first batch of a transaction needs a verification guard as proof that the transaction coordinator knows the
+ * transaction.
+ */
 function verificationFailure(
   state: LogState,
   producerId: number,

@@ -27,7 +27,10 @@ interface RebuildTarget {
 interface RebuildOptions extends Partial<RebuildTarget> {
   /** True if a log without snapshots is known to have no producers. */
   readonly isCleanReload?: boolean;
-  /** If true, all expired producers are removed. If false, expired producers are removed only if they come from a snapshot, and are kept if they come from batches. */
+  /**
+   * If true, all expired producers are removed. If false, expired producers are removed only if they come from a
+   * snapshot, and are kept if they come from batches.
+   */
   readonly removesExpired?: boolean;
 }
 
@@ -69,7 +72,11 @@ export function rebuildProducers(state: LogState, endOffset: number, options: Re
   if (options.removesExpired === true) producers.removeExpired(nowMs, environment.settings.producerIdExpirationMs);
 }
 
-/** Returns the bytes of the producer snapshot at the base offset of a segment. A missing or damaged snapshot is written again from an earlier snapshot and the batches in between. Snapshots can be missing because recovery deletes them, and because a log that was not tiered has not synced all of them. */
+/**
+ * Returns the bytes of the producer snapshot at the base offset of a segment. A missing or damaged snapshot is written
+ * again from an earlier snapshot and the batches in between. Snapshots can be missing because recovery deletes them,
+ * and because a log that was not tiered has not synced all of them.
+ */
 export function snapshotAt(state: LogState, offset: number): Uint8Array {
   const { segments, snapshots, localStartOffset } = state;
   const intact = snapshots.readIntact(offset);

@@ -1,7 +1,11 @@
 /**
- * Restores the recent batches of producers that a snapshot does not contain, by reading the log before the snapshot's offset.
+ * Restores the recent batches of producers that a snapshot does not contain, by reading the log before the snapshot's
+ * offset.
  *
- * A snapshot has only the last batch of each producer. A client has up to five batches in flight, and resends all batches that got no response before the broker stopped. If the log does not recognize them as duplicates, it rejects them as out of order. The client then fails, or starts a new epoch in which it writes records that the log already has.
+ * A snapshot has only the last batch of each producer. A client has up to five batches in flight, and resends all
+ * batches that got no response before the broker stopped. If the log does not recognize them as duplicates, it rejects
+ * them as out of order. The client then fails, or starts a new epoch in which it writes records that the log already
+ * has.
  *
  * JVM Kafka restores only the last batch.
  */
@@ -14,7 +18,10 @@ import { BATCHES_TO_RETAIN, type BatchMetadata, firstSequence } from './producer
 import type { LogSegments } from './segments.ts';
 import { unlessCorrupt } from './unless-corrupt.ts';
 
-/** How many bytes before the snapshot are read. That is enough for the in-flight batches of a dozen producers with Kafka's default batch size. */
+/**
+ * How many bytes before the snapshot are read. That is enough for the in-flight batches of a dozen producers with
+ * Kafka's default batch size.
+ */
 const RECALLED_BYTES = 1 << 20;
 
 /**
@@ -61,7 +68,10 @@ function scanEnd(segment: LogSegment, offset: number, bytes: number): { scan: Ba
   return { scan, bytes: Math.max(0, end - scan.end) };
 }
 
-/** True if the sequence numbers of `next` continue those of `batches`. If they do not, the producer expired in between. The earlier batches must then not be restored, because new records may use the same sequence numbers. */
+/**
+ * True if the sequence numbers of `next` continue those of `batches`. If they do not, the producer expired in between.
+ * The earlier batches must then not be restored, because new records may use the same sequence numbers.
+ */
 function isFollowedBy(batches: readonly BatchMetadata[], next: BatchMetadata): boolean {
   const last = batches.at(-1);
   return last === undefined || incrementSequence(last.lastSequence, 1) === firstSequence(next);

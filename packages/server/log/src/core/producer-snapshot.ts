@@ -1,7 +1,8 @@
 /**
  * Encodes and decodes producer snapshots (`.snapshot`): the producers known at an offset, with the last batch of each.
  *
- * Layout: version int16, crc uint32 (CRC-32C of what follows it), then the entries; see the generated `ProducerSnapshot`.
+ * Layout: version int16, crc uint32 (CRC-32C of what follows it), then the entries; see the generated
+ * `ProducerSnapshot`.
  * Source: org.apache.kafka.storage.internals.log.ProducerStateManager (readSnapshot, writeSnapshot).
  */
 import { CorruptDataError, KafkaError, readInt16, readInt32, writeInt32 } from '@skarab/base';

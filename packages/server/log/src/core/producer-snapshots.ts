@@ -1,5 +1,6 @@
 /**
- * The producer snapshot files of one log. They are taken when a segment begins and when the log is closed, so that loading need not read all batches.
+ * The producer snapshot files of one log. They are taken when a segment begins and when the log is closed, so that
+ * loading need not read all batches.
  *
  * Source: org.apache.kafka.storage.internals.log.ProducerStateManager (the part about files).
  */
@@ -70,7 +71,10 @@ export class ProducerSnapshots {
     return path;
   }
 
-  /** Loads the newest readable snapshot into an empty state. If no snapshot is readable, the state begins at `logStartOffset`. */
+  /**
+   * Loads the newest readable snapshot into an empty state. If no snapshot is readable, the state begins at
+   * `logStartOffset`.
+   */
   loadLatest(state: ProducerState, logStartOffset: number, nowMs: number, expirationMs: number): void {
     for (let offset = this.latestOffset; offset !== null; offset = this.latestOffset) {
       const path = this.pathOf(offset);
@@ -110,7 +114,10 @@ export class ProducerSnapshots {
     this.#lastSnapshotOffset = 0;
   }
 
-  /** Deletes the snapshots whose offset is not the base offset of a segment. The newest such snapshot is kept if it lies after the last segment's base offset. */
+  /**
+   * Deletes the snapshots whose offset is not the base offset of a segment. The newest such snapshot is kept if it lies
+   * after the last segment's base offset.
+   */
   deleteStray(segmentBaseOffsets: readonly number[]): void {
     const bases = new Set(segmentBaseOffsets);
     const lastBase = segmentBaseOffsets.at(-1) ?? -1;

@@ -1,7 +1,10 @@
 /**
  * The producers known to a partition, and the transactions that hold back its last stable offset.
  *
- * A `read_committed` consumer must not see a record before it is known whether its transaction commits. Suppose that producer A begins a transaction at offset 10, and producer B writes offsets 11 to 14 and commits. The last stable offset stays at 10, so even B's records are invisible. A then writes its marker at offset 16. Once the high watermark has reached 17, no failover can lose that marker, and the last stable offset moves to 17.
+ * A `read_committed` consumer must not see a record before it is known whether its transaction commits. Suppose that
+ * producer A begins a transaction at offset 10, and producer B writes offsets 11 to 14 and commits. The last stable
+ * offset stays at 10, so even B's records are invisible. A then writes its marker at offset 16. Once the high watermark
+ * has reached 17, no failover can lose that marker, and the last stable offset moves to 17.
  *
  * ```
  *  first record ──► ongoing ──marker──► unreplicated ──high watermark passes the marker──► removed
@@ -49,7 +52,9 @@ export class ProducerState {
     return this.#producers.size === 0 && this.#unreplicated.length === 0;
   }
 
-  /** First offset of the oldest transaction that is open or whose marker is not replicated yet; null if there is none. */
+  /**
+   * First offset of the oldest transaction that is open or whose marker is not replicated yet; null if there is none.
+   */
   get firstUnstableOffset(): number | null {
     const ongoing = this.#ongoing[0]?.firstOffset;
     const unreplicated = this.#unreplicated[0]?.firstOffset;
@@ -116,7 +121,10 @@ export class ProducerState {
     this.mapEndOffset = mapEndOffset;
   }
 
-  /** Removes producers that have no open transaction and have been inactive for `expirationMs`. Also removes verifications that are older than `expirationMs`. */
+  /**
+   * Removes producers that have no open transaction and have been inactive for `expirationMs`. Also removes
+   * verifications that are older than `expirationMs`.
+   */
   removeExpired(nowMs: number, expirationMs: number): void {
     for (const [producerId, entry] of this.#producers) {
       if (isExpired(entry, nowMs, expirationMs)) this.#producers.delete(producerId);
@@ -160,7 +168,10 @@ export class ProducerState {
     return guard !== VerificationGuard.none && this.#verifications.get(producerId)?.guard === guard;
   }
 
-  /** Ends the producer's pending verification when a transactional batch is accepted. The verification continues if the batch is a marker and the verification is for the producer's next transaction. */
+  /**
+   * Ends the producer's pending verification when a transactional batch is accepted. The verification continues if the
+   * batch is a marker and the verification is for the producer's next transaction.
+   */
   onTransactionalBatch(producerId: number, producerEpoch: number, isControlBatch: boolean): void {
     const verification = this.#verifications.get(producerId);
     if (verification === undefined) return;

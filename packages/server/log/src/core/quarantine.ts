@@ -1,14 +1,17 @@
 /**
  * Keeps records that must leave a log although nothing proves that they are redundant.
  *
- * Suppose that recovery finds one flipped bit in the first of three segments. The log must end before the damaged batch, because consumers and followers cannot skip a gap. JVM Kafka deletes all records that follow, although they may be the only copy:
+ * Suppose that recovery finds one flipped bit in the first of three segments. The log must end before the damaged
+ * batch, because consumers and followers cannot skip a gap. JVM Kafka deletes all records that follow, although they
+ * may be the only copy:
  *
  * ```
  *  orders-0/                       0.log ══════╳═════   40.log ══════════   80.log ═════
  *  orders-0/                       0.log ══════
  *  orders-0.<unique>-stray/        0.log       ╳═════   40.log ══════════   80.log ═════
  * ```
- * Whole segments are moved to the quarantine directory. Only the end of the damaged segment is copied. Neither Skarab nor JVM Kafka serves or deletes a directory with the suffix `-stray`, and `kafka-dump-log.sh` can read its files.
+ * Whole segments are moved to the quarantine directory. Only the end of the damaged segment is copied. Neither Skarab
+ * nor JVM Kafka serves or deletes a directory with the suffix `-stray`, and `kafka-dump-log.sh` can read its files.
  */
 import { Buffer } from 'node:buffer';
 import { encodePartitionMetadata } from './checkpoint-text.ts';

@@ -1,9 +1,11 @@
 /**
  * Plans a read: finds the segment and the byte range, and decides where the bytes come from.
  *
- * 1. Find the segment and the position of the batch at the start offset. The tail cache is tried first, then the index and a scan of the batch headers.
+ * 1. Find the segment and the position of the batch at the start offset. The tail cache is tried first, then the index
+ *    and a scan of the batch headers.
  * 2. Find the position of the upper bound.
- * 3. If one range of the tail cache has all the bytes, return a view of that range. Otherwise return a slice of the file.
+ * 3. If one range of the tail cache has all the bytes, return a view of that range. Otherwise return a slice of the
+ *    file.
  *
  * Source: org.apache.kafka.storage.internals.log.LocalLog (read), LogSegment (read).
  */
@@ -30,7 +32,8 @@ const noTransactions: readonly AbortedTxn[] = [];
 /**
  * Reads from the batch that contains the start offset up to `maxBytes` or the upper bound.
  *
- * Code path: fetch, step 7 — finds the batch in the tail cache, or by index and header scan; applies the upper bound; adds aborted transactions.
+ * Code path: fetch, step 7 — finds the batch in the tail cache, or by index and header scan; applies the upper bound;
+ * adds aborted transactions.
  *
  * @throws StorageError. Damage found by the search is logged and returned as CORRUPT_MESSAGE.
  */
@@ -50,7 +53,9 @@ function planWholeRead(state: LogState, options: ReadOptions): ReadResult {
     return newResult(state, ErrorCode.OFFSET_OUT_OF_RANGE, unknownPlace(startOffset));
   }
 
-  // The offset is beyond the records that this replica has made visible, so the reader got the preceding records from another replica. This replica has already staged those records and will soon make them visible. So the offset is not out of range.
+  // The offset is beyond the records that this replica has made visible, so the reader got the preceding records from
+  // another replica. This replica has already staged those records and will soon make them visible. So the offset is
+  // not out of range.
   if (upperBound !== 'written' && startOffset > state.logEnd.offset)
     return noRecords(state, unknownPlace(startOffset), upperBound);
 
@@ -94,7 +99,11 @@ function readFrom(state: LogState, start: Start, bound: LogOffsetMetadata, optio
   };
 }
 
-/** Returns the bytes of a read. A small amount of recent data is copied, so that the response is one write and one packet instead of two per partition. Many small packets can overflow the client's receive buffer, which costs a retransmission after 200 ms. */
+/**
+ * Returns the bytes of a read. A small amount of recent data is copied, so that the response is one write and one
+ * packet instead of two per partition. Many small packets can overflow the client's receive buffer, which costs a
+ * retransmission after 200 ms.
+ */
 function bytesOf(state: LogState, { segment, place }: Start, length: number, mayCopy: boolean): RecordsPayload {
   const isCopied = mayCopy && length <= MAX_COPIED_BYTES;
   const cached = 'range' in place ? (isCopied ? copyOfCachedBytes : cachedBytes)(place, length) : null;
@@ -109,7 +118,10 @@ function bytesOf(state: LogState, { segment, place }: Start, length: number, may
   return new FileSlice(segment.log, place.position, length, isRecent);
 }
 
-/** Returns the first batch that ends at or after `offset`. It is in the segment of that offset, or in a later segment if compaction has left no such batch there. */
+/**
+ * Returns the first batch that ends at or after `offset`. It is in the segment of that offset, or in a later segment if
+ * compaction has left no such batch there.
+ */
 function findStart(state: LogState, offset: number): Start | null {
   let segment = state.segments.floor(offset);
   const cached = state.tail.find(offset);
@@ -135,7 +147,10 @@ function boundOffset(state: LogState, upperBound: UpperBound): number {
   }
 }
 
-/** Returns the position of a read's upper bound. The positions of recent bounds are cached, because many reads have the same bound. */
+/**
+ * Returns the position of a read's upper bound. The positions of recent bounds are cached, because many reads have the
+ * same bound.
+ */
 function boundPlace(state: LogState, offset: number): LogOffsetMetadata {
   if (offset === state.logEnd.offset) return state.logEnd;
   if (offset === state.writtenEndOffset) return state.writtenEnd();
@@ -170,7 +185,10 @@ function findAborted(state: LogState, { segment, place }: Start, startOffset: nu
   return collectAborted(state, segment, startOffset, upperBound);
 }
 
-/** Returns the aborted transactions that overlap [startOffset, upperBoundOffset), from the index of `segment` and later ones. */
+/**
+ * Returns the aborted transactions that overlap [startOffset, upperBoundOffset), from the index of `segment` and later
+ * ones.
+ */
 export function collectAborted(
   state: LogState,
   segment: LogSegment,

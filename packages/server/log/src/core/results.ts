@@ -9,7 +9,10 @@ import type { VerificationGuard } from './verification-state.ts';
 
 /** The result of validating a batch outside its append: in slices, or in another thread. */
 export interface Inspection {
-  /** The configuration with which the batch was validated. The result is valid only while the log has this configuration. */
+  /**
+   * The configuration with which the batch was validated. The result is valid only while the log has this
+   * configuration.
+   */
   readonly config: LogConfig;
   readonly outcome: InspectedBatch | ValidationFailure;
 }
@@ -25,7 +28,8 @@ export interface AppendOptions {
   /**
    * Controls how an expensive batch is validated:
    * - undefined: the batch is always validated synchronously.
-   * - null: if validation would block the event loop, the batch is not appended and the result has `needsInspection` set. The caller then has `BatchInspector` inspect the batch, and repeats the append.
+   * - null: if validation would block the event loop, the batch is not appended and the result has `needsInspection`
+   *   set. The caller then has `BatchInspector` inspect the batch, and repeats the append.
    * - An inspection: the result of `BatchInspector` for this batch, which replaces the validation.
    */
   readonly inspection?: Inspection | null;
@@ -42,7 +46,10 @@ export interface AppendResult {
   readonly lastOffset: number;
   /** Largest timestamp of the batches; -1 if there is none. */
   readonly maxTimestamp: number;
-  /** The timestamp assigned to the records; -1 if they keep their own. For a duplicate, the timestamp of the original batch. */
+  /**
+   * The timestamp assigned to the records; -1 if they keep their own. For a duplicate, the timestamp of the original
+   * batch.
+   */
   readonly logAppendTimeMs: number;
   readonly logStartOffset: number;
   /** True if the batch was already in the log. */
@@ -77,7 +84,10 @@ export interface ReadOptions {
   readonly maxBytes: number;
   /** Return the first batch even if it is larger than `maxBytes`. */
   readonly minOneMessage: boolean;
-  /** True if a small amount of recent data may be returned as a copy. The copy costs the caller memory until the caller has sent it. */
+  /**
+   * True if a small amount of recent data may be returned as a copy. The copy costs the caller memory until the caller
+   * has sent it.
+   */
   readonly mayCopy?: boolean;
   readonly upperBound: UpperBound;
 }

@@ -1,15 +1,19 @@
 /**
- * Deletes old segments: those before the log start offset, in excess of `retention.bytes`, or older than `retention.ms`.
+ * Deletes old segments: those before the log start offset, in excess of `retention.bytes`, or older than
+ * `retention.ms`.
  *
- * Retention can only delete whole segments, and must never leave a gap. So it goes through them from the oldest, and stops at the first that must stay. Suppose that `retention.bytes` is 250 MB, and the log has 340 MB:
+ * Retention can only delete whole segments, and must never leave a gap. So it goes through them from the oldest, and
+ * stops at the first that must stay. Suppose that `retention.bytes` is 250 MB, and the log has 340 MB:
  *
  * ```
  *  0.log (100 MB)    100.log (100 MB)    200.log (100 MB)    300.log (40 MB)
  * ```
- * The excess is 90 MB, which is less than the first segment, so nothing is deleted. At 350 MB, `0.log` is deleted and the log start offset becomes 100, provided that the high watermark has reached 100.
+ * The excess is 90 MB, which is less than the first segment, so nothing is deleted. At 350 MB, `0.log` is deleted and
+ * the log start offset becomes 100, provided that the high watermark has reached 100.
  *
- * Never deletes records above the high watermark, nor an empty last segment. A log that copies to remote storage applies `local.retention.*`
- * instead, deletes only segments whose copies the store has just confirmed, and keeps its log start offset.
+ * Never deletes records above the high watermark, nor an empty last segment. A log that copies to remote storage
+ * applies `local.retention.*` instead, deletes only segments whose copies the store has just confirmed, and keeps its
+ * log start offset.
  * Source: org.apache.kafka.storage.internals.log.UnifiedLog (deleteOldSegments).
  */
 import { ErrorCode } from '@skarab/protocol';
@@ -22,7 +26,10 @@ import { hasVerifiedTimestamps } from './verified-timestamps.ts';
 /** The reason for a deletion, as logged. */
 type Reason = 'log start offset' | 'retention size' | 'retention time';
 
-/** The store confirms at most this many segments at a time, so that each confirmation is recent when its segment is deleted. */
+/**
+ * The store confirms at most this many segments at a time, so that each confirmation is recent when its segment is
+ * deleted.
+ */
 const MAX_DUE_SEGMENTS = 100;
 
 /** Deletes the segments that the configuration no longer retains; returns their number. */
@@ -35,7 +42,9 @@ export function deleteOldSegments(state: LogState, confirmedOffset: number): num
   const [bytes, ms] = config.copiesToRemote
     ? [config.localRetentionBytes, config.localRetentionMs]
     : [config.retentionBytes, config.retentionMs];
-  // Skip retention by time if the log has remote segments but no longer copies to remote storage. Deleting a local segment would also drop all remote segments, because it raises the log start offset past them. The local segment's age does not show that they have expired too.
+  // Skip retention by time if the log has remote segments but no longer copies to remote storage. Deleting a local
+  // segment would also drop all remote segments, because it raises the log start offset past them. The local segment's
+  // age does not show that they have expired too.
   const passesRemote = !config.copiesToRemote && state.localStartOffset > state.logStartOffset;
   const bySize = deleteBeyondSize(state, bytes, confirmedOffset);
   return deleted + bySize + (passesRemote ? 0 : deleteOlder(state, ms, confirmedOffset));
@@ -49,8 +58,8 @@ export function endTiering(state: LogState): void {
 }
 
 /**
- * Advances the log start offset, because records were deleted on request or by the leader. Does nothing if it is already as high.
- * Returns OFFSET_OUT_OF_RANGE above the high watermark.
+ * Advances the log start offset, because records were deleted on request or by the leader. Does nothing if it is
+ * already as high. Returns OFFSET_OUT_OF_RANGE above the high watermark.
  */
 export function maybeIncrementLogStartOffset(state: LogState, offset: number): ErrorCode {
   if (offset > state.highWatermark) return ErrorCode.OFFSET_OUT_OF_RANGE;
@@ -84,7 +93,8 @@ function deleteBeyondSize(state: LogState, retentionBytes: number, confirmedOffs
 function deleteOlder(state: LogState, retentionMs: number, confirmedOffset: number): number {
   if (retentionMs < 0) return 0;
   const nowMs = state.environment.clock.nowMs();
-  // In a tiered log, use the file's modification time if the segment's timestamp lies in the future. Otherwise this segment would not expire, and would keep all later segments on the local disk too (KAFKA-20609).
+  // In a tiered log, use the file's modification time if the segment's timestamp lies in the future. Otherwise this
+  // segment would not expire, and would keep all later segments on the local disk too (KAFKA-20609).
   const timeOf = (segment: LogSegment): number =>
     state.config.copiesToRemote && segment.largestTimestamp > nowMs ? segment.modifiedMs : segment.largestTimestamp;
   const isExpired = (segment: LogSegment): boolean => nowMs - timeOf(segment) > retentionMs;
@@ -117,12 +127,16 @@ function deleteWhile(
   return deletable.length > 0 && deleteSegments(state, deletable, reason) ? deletable.length : 0;
 }
 
-/** Returns whether the local segment that ends at `endOffset` can be deleted according to the remote log metadata. If it cannot, starts the step that is still needed, such as a roll or a flush. */
+/**
+ * Returns whether the local segment that ends at `endOffset` can be deleted according to the remote log metadata. If it
+ * cannot, starts the step that is still needed, such as a roll or a flush.
+ */
 function isSafeInRemote(state: LogState, endOffset: number, isActive: boolean): boolean {
   // Roll the active segment, because only closed segments are copied to remote storage.
   if (isActive) roll(state);
   if (isActive || endOffset > state.pendingUploadOffset) return false;
-  // The epochs and the producer snapshot after the segment must be durable first. Otherwise a power loss would leave a log that knows nothing of its remote records.
+  // The epochs and the producer snapshot after the segment must be durable first. Otherwise a power loss would leave a
+  // log that knows nothing of its remote records.
   if (endOffset > state.logStartOffset) snapshotAt(state, endOffset);
   if (state.snapshots.unsynced.has(endOffset)) state.durableBaseOffset = 0;
   if (endOffset <= state.durableBaseOffset) return true;

@@ -8,7 +8,10 @@ export interface SegmentContent {
   readonly intactSize: number;
   /** The offset after the last batch of the intact prefix. */
   readonly nextOffset: number;
-  /** True if the intact prefix has a record at every offset from the base offset on, so that it shows no sign of compaction. */
+  /**
+   * True if the intact prefix has a record at every offset from the base offset on, so that it shows no sign of
+   * compaction.
+   */
   readonly isDense: boolean;
 }
 

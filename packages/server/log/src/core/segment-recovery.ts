@@ -1,7 +1,11 @@
 /**
- * Recovers a segment after an unclean shutdown: validates every batch, rebuilds the indexes, and truncates at the first invalid batch.
+ * Recovers a segment after an unclean shutdown: validates every batch, rebuilds the indexes, and truncates at the first
+ * invalid batch.
  *
- * A power loss can leave any part of the data that was not synced: half a batch, zeros, or index entries that point past the end. Suppose that a segment has batches at the positions 0, 4096 and 8192, and that the checksum of the third is wrong. The segment is truncated to 8192 bytes, and its indexes are rebuilt from the first two batches. A follower then fetches the rest from its leader.
+ * A power loss can leave any part of the data that was not synced: half a batch, zeros, or index entries that point
+ * past the end. Suppose that a segment has batches at the positions 0, 4096 and 8192, and that the checksum of the
+ * third is wrong. The segment is truncated to 8192 bytes, and its indexes are rebuilt from the first two batches. A
+ * follower then fetches the rest from its leader.
  *
  * Source: org.apache.kafka.storage.internals.log.LogSegment (recover).
  */
@@ -38,16 +42,23 @@ interface RecoveryTargets {
 export interface RecoveredSegment {
   /** Number of invalid bytes removed from the end. */
   readonly removedBytes: number;
-  /** True if a batch that was already applied turned out to have a wrong offset. That batch has been removed, and the segment must be recovered again. */
+  /**
+   * True if a batch that was already applied turned out to have a wrong offset. That batch has been removed, and the
+   * segment must be recovered again.
+   */
   readonly mustRepeat: boolean;
-  /** True if offsets are missing between or within batches, which is typical of a compacted log. Gaps before the log start offset do not count. */
+  /**
+   * True if offsets are missing between or within batches, which is typical of a compacted log. Gaps before the log
+   * start offset do not count.
+   */
   readonly isSparse: boolean;
 }
 
 /**
  * Recovers a segment.
  *
- * @throws CorruptDataError if offsets decrease, so that nothing in the segment can be trusted; `SegmentOverflow`, before anything is truncated.
+ * @throws CorruptDataError if offsets decrease, so that nothing in the segment can be trusted; `SegmentOverflow`,
+ * before anything is truncated.
  */
 export function* recoverSegment(segment: LogSegment, targets: RecoveryTargets): Steps<RecoveredSegment> {
   segment.resetIndexes();
@@ -72,7 +83,8 @@ export function* recoverSegment(segment: LogSegment, targets: RecoveryTargets): 
 
     if (overflow !== null) throw overflow;
     if (!segment.offsetIndex.canAppendOffset(batch.lastOffset)) {
-      // Do not throw the overflow error yet, because the next batch may show that this batch's offset is merely corrupt.
+      // Do not throw the overflow error yet, because the next batch may show that this batch's offset is merely
+      // corrupt.
       overflow = new SegmentOverflow(segment, batch.lastOffset);
       order.add(batch, position);
       return true;
@@ -97,7 +109,11 @@ export function* recoverSegment(segment: LogSegment, targets: RecoveryTargets): 
   return { removedBytes: fileSize - segment.size, mustRepeat: cut !== null, isSparse: order.isSparse };
 }
 
-/** True if the segment ends with one partial batch at `position`, which is what a crash during a write leaves. No reader can have seen the records of that batch. A corrupt length field looks similar, but is recognized by the batches that follow it. */
+/**
+ * True if the segment ends with one partial batch at `position`, which is what a crash during a write leaves. No reader
+ * can have seen the records of that batch. A corrupt length field looks similar, but is recognized by the batches that
+ * follow it.
+ */
 export function isTornWrite({ log, size }: LogSegment, position: number, maxBatchBytes: number): boolean {
   const left = size - position;
   if (left < RECORD_BATCH_OVERHEAD) return true;
@@ -134,12 +150,19 @@ class OffsetOrder {
     this.#lastOffset = segment.baseOffset - 1;
   }
 
-  /** True if the batch starts after the previous batch. This must be checked separately, because the CRC does not cover the base offset. */
+  /**
+   * True if the batch starts after the previous batch. This must be checked separately, because the CRC does not cover
+   * the base offset.
+   */
   isAfterLast({ baseOffset }: RecordBatch): boolean {
     return baseOffset > this.#lastOffset;
   }
 
-  /** Called for a batch that is out of order, to find out which batch has the wrong offset. If this batch fits into the offset gap before the previous batch, the previous batch is the wrong one. In that case, returns the start of the gap. */
+  /**
+   * Called for a batch that is out of order, to find out which batch has the wrong offset. If this batch fits into the
+   * offset gap before the previous batch, the previous batch is the wrong one. In that case, returns the start of the
+   * gap.
+   */
   gapBefore({ baseOffset }: RecordBatch): { readonly position: number; readonly offset: number } | null {
     return this.#gap !== null && baseOffset >= this.#gap.offset ? this.#gap : null;
   }
@@ -154,7 +177,8 @@ class OffsetOrder {
   }
 
   add({ baseOffset, lastOffset, recordCount }: RecordBatch, position: number): void {
-    // Before the log start offset, a truncation can leave a batch whose first records were deleted, which looks like a gap.
+    // Before the log start offset, a truncation can leave a batch whose first records were deleted, which looks like a
+    // gap.
     const isOfLog = baseOffset > this.#logStartOffset || lastOffset - baseOffset >= recordCount;
     if (isOfLog && lastOffset - this.#lastOffset > recordCount) this.isSparse = true;
     this.#gap = baseOffset > this.#lastOffset + 1 ? { position, offset: this.#lastOffset + 1 } : null;
@@ -162,7 +186,10 @@ class OffsetOrder {
   }
 }
 
-/** Applies a batch to producers and epochs; returns false if it is a control batch without a valid marker, despite its correct CRC. */
+/**
+ * Applies a batch to producers and epochs; returns false if it is a control batch without a valid marker, despite its
+ * correct CRC.
+ */
 function applyBatch(batch: RecordBatch, segment: LogSegment, { producers, epochs }: RecoveryTargets): boolean {
   if (!isIntact(() => applyReplicated(batch, producers, segment))) return false;
   const epoch = batch.partitionLeaderEpoch;
@@ -170,7 +197,10 @@ function applyBatch(batch: RecordBatch, segment: LogSegment, { producers, epochs
   return true;
 }
 
-/** Applies a batch of the log to the producer state, and adds an aborted transaction to the index of `segment`, if given. */
+/**
+ * Applies a batch of the log to the producer state, and adds an aborted transaction to the index of `segment`, if
+ * given.
+ */
 export function applyReplicated(batch: RecordBatch, producers: ProducerState, segment: LogSegment | null): void {
   if (batch.hasProducerId) {
     const append = producers.prepareUpdate(batch.producerId, 'replication');

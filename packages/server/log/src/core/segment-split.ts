@@ -6,7 +6,8 @@
  * ```
  * All bytes are copied unchanged, including those after the last complete batch, which recovery will truncate.
  *
- * The first new segment keeps the old segment's base offset, even if it receives no batch. A swap replaces only the segments within the offset range of the new files, so that range must include the old segment.
+ * The first new segment keeps the old segment's base offset, even if it receives no batch. A swap replaces only the
+ * segments within the offset range of the new files, so that range must include the old segment.
  *
  * This file only writes the new segments; the callers swap them in. The work runs as a generator (see `steps.ts`).
  * Source: org.apache.kafka.storage.internals.log.LocalLog (splitOverflowedSegment).

@@ -1,7 +1,8 @@
 /**
  * Batches that have their offsets and will be written to the active segment together.
  *
- * Keeps the batches' buffers from being reused until the write, because the request that contained a batch may be completed before the batch is written.
+ * Keeps the batches' buffers from being reused until the write, because the request that contained a batch may be
+ * completed before the batch is written.
  *
  * ```
  *  [ being written in the background │ staged since ]     begin ─► takeWritten

@@ -1,7 +1,8 @@
 /**
  * Stages an append: validates it completely before anything is changed.
  *
- * 1. A leader validates the batch, assigns its offsets and checks its size. A follower checks the CRCs, epochs and offsets of all complete batches.
+ * 1. A leader validates the batch, assigns its offsets and checks its size. A follower checks the CRCs, epochs and
+ *    offsets of all complete batches.
  * 2. The producer state is checked.
  * 3. A new segment is started if necessary.
  * 4. The batches are staged.
@@ -29,7 +30,10 @@ import type { BatchMetadata } from './producer-state-entry.ts';
 import type { AppendOptions, AppendResult } from './results.ts';
 import { roll } from './rolling.ts';
 
-/** A disk counts as hanging once a write takes `HANGING_MS`. The backlog of a hanging disk is limited, because the backlog holds request memory that appends to other disks need. */
+/**
+ * A disk counts as hanging once a write takes `HANGING_MS`. The backlog of a hanging disk is limited, because the
+ * backlog holds request memory that appends to other disks need.
+ */
 const HANGING_MS = 1000;
 const MAX_HANGING_BYTES = 16 * 1024 * 1024;
 
@@ -47,7 +51,8 @@ interface Accepted {
 /**
  * Validates the batch of a producer or coordinator, assigns its offsets and stages it.
  *
- * Code path: produce, step 7 — validates, assigns offsets, checks producer state, rolls the segment; changes nothing unless everything is accepted.
+ * Code path: produce, step 7 — validates, assigns offsets, checks producer state, rolls the segment; changes nothing
+ * unless everything is accepted.
  *
  * @throws StorageError if a new segment is needed and cannot be created.
  */
@@ -141,7 +146,10 @@ export function stageWithOffsets(
   return stageOneByOne(state, accepted, origin);
 }
 
-/** Stages batches one at a time, because together they exceed one segment in bytes or offsets. A follower may fetch such batches from a leader with larger segments, or from several of the leader's segments at once. */
+/**
+ * Stages batches one at a time, because together they exceed one segment in bytes or offsets. A follower may fetch such
+ * batches from a leader with larger segments, or from several of the leader's segments at once.
+ */
 function stageOneByOne(state: LogState, accepted: Accepted, origin: AppendOrigin): AppendResult {
   let result = rejected(state, ErrorCode.NONE, null);
   for (const batch of accepted.batches) {

@@ -1,7 +1,9 @@
 /**
- * Long-running work as a generator that yields the reads it needs, so that the same code runs synchronously or without blocking the event loop.
+ * Long-running work as a generator that yields the reads it needs, so that the same code runs synchronously or without
+ * blocking the event loop.
  *
- * The host resumes the generator with the number of bytes read: `runSteps` in `host` waits for each read, `runStepsNow` reads synchronously.
+ * The host resumes the generator with the number of bytes read: `runSteps` in `host` waits for each read, `runStepsNow`
+ * reads synchronously.
  */
 import type { StorageFile } from '@skarab/storage';
 

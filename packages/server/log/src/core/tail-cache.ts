@@ -1,5 +1,6 @@
 /**
- * Caches the newest batches of all logs within one memory budget: the positions of all of them, and the bytes of the small ones.
+ * Caches the newest batches of all logs within one memory budget: the positions of all of them, and the bytes of the
+ * small ones.
  *
  * ```
  *  log A   [range with bytes] [range without] [range with bytes]     a range: adjacent batches of a segment
@@ -7,9 +8,13 @@
  * ```
  * A reader near the log end finds its batch here without using the index or the file.
  *
- * Batches up to `MAX_COPIED_BATCH` are copied when they are staged. Many such batches can then be read as one view and written as one chunk, and the request's buffer can be reused immediately. Larger batches are written from the request's buffer, because copying them costs more than reading them back from the page cache.
+ * Batches up to `MAX_COPIED_BATCH` are copied when they are staged. Many such batches can then be read as one view and
+ * written as one chunk, and the request's buffer can be reused immediately. Larger batches are written from the
+ * request's buffer, because copying them costs more than reading them back from the page cache.
  *
- * The buffer of a range is reused only if all its batches were written and no view of it was handed out. Reuse matters, because the buffers live long enough to reach V8's old generation, where every few megabytes of them cost a full garbage collection.
+ * The buffer of a range is reused only if all its batches were written and no view of it was handed out. Reuse matters,
+ * because the buffers live long enough to reach V8's old generation, where every few megabytes of them cost a full
+ * garbage collection.
  */
 import { Buffer } from 'node:buffer';
 import type { BatchPlace } from './batch-scan.ts';
@@ -22,7 +27,10 @@ const MAX_BUFFER_BYTES = 64 * 1024;
 /** Maximum number of batches in a range without bytes, and the size that is counted for such a range. */
 const MAX_POSITIONS = 64;
 const POSITIONS_BYTES = 4 * 1024;
-/** Evicted buffers are kept for reuse. Together they may take the unused part of the cache's budget, plus this fraction of the budget. */
+/**
+ * Evicted buffers are kept for reuse. Together they may take the unused part of the cache's budget, plus this fraction
+ * of the budget.
+ */
 const SPARE_SHARE = 0.125;
 
 /** The default budget of a process in bytes. */
@@ -181,7 +189,10 @@ export class LogTail {
   readonly #writtenEndOffset: () => number;
   #ranges: CachedRange[] = [];
 
-  /** `writtenEndOffset` returns the offset up to which the log is written to its files. Below that offset, no write needs the cached bytes any more. */
+  /**
+   * `writtenEndOffset` returns the offset up to which the log is written to its files. Below that offset, no write
+   * needs the cached bytes any more.
+   */
   constructor(cache: TailCache, writtenEndOffset: () => number) {
     this.#cache = cache;
     this.#writtenEndOffset = writtenEndOffset;
@@ -191,7 +202,10 @@ export class LogTail {
     return this.#writtenEndOffset();
   }
 
-  /** Adds a batch that will be written at `position` of a segment; returns its copy, or `bytes` itself if it is not copied. */
+  /**
+   * Adds a batch that will be written at `position` of a segment; returns its copy, or `bytes` itself if it is not
+   * copied.
+   */
   add(
     bytes: Uint8Array,
     baseOffset: number,

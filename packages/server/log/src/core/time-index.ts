@@ -1,7 +1,8 @@
 /**
  * `.timeindex`: maps a timestamp to an offset; no record before that offset has a greater timestamp.
  *
- * Layout: timestamp int64, relative offset int32. The last entry of a closed segment has the segment's largest timestamp, and one slot is reserved for that entry. Source: org.apache.kafka.storage.internals.log.TimeIndex.
+ * Layout: timestamp int64, relative offset int32. The last entry of a closed segment has the segment's largest
+ * timestamp, and one slot is reserved for that entry. Source: org.apache.kafka.storage.internals.log.TimeIndex.
  */
 import { CorruptDataError, writeInt32, writeInt64 } from '@skarab/base';
 import { NO_TIMESTAMP } from '@skarab/records';

@@ -1,7 +1,8 @@
 /**
  * Finds records by timestamp: the first one at or after a time, or the one with the largest timestamp.
  *
- * Source: org.apache.kafka.storage.internals.log.UnifiedLog (fetchOffsetByTimestamp), LogSegment (findOffsetByTimestamp), FileRecords.
+ * Source: org.apache.kafka.storage.internals.log.UnifiedLog (fetchOffsetByTimestamp), LogSegment
+ * (findOffsetByTimestamp), FileRecords.
  */
 
 import {
@@ -36,7 +37,10 @@ export interface TimestampAndOffset {
   readonly timestamp: number;
   readonly offset: number;
   readonly leaderEpoch: number | null;
-  /** Set if the record is in a batch that takes too long to search. The timestamp, offset and epoch then describe the start of that batch. */
+  /**
+   * Set if the record is in a batch that takes too long to search. The timestamp, offset and epoch then describe the
+   * start of that batch.
+   */
   readonly within?: LargeBatch;
 }
 
@@ -49,7 +53,10 @@ interface LargeBatch {
 /** The properties by which records are searched. */
 type Candidate = Pick<RecordOutline, 'timestamp' | 'offset'>;
 
-/** Returns the local record for a timestamp, or the result for a special timestamp; null if there is none. Skips batches that end before `fromOffset`. */
+/**
+ * Returns the local record for a timestamp, or the result for a special timestamp; null if there is none. Skips batches
+ * that end before `fromOffset`.
+ */
 export function offsetForTimestamp(state: LogState, timestamp: number, fromOffset: number): TimestampAndOffset | null {
   const { epochs, segments, logStartOffset, localStartOffset, highestRemoteOffset, logEnd } = state;
   const at = (offset: number): TimestampAndOffset => ({
@@ -80,7 +87,8 @@ export function offsetForTimestamp(state: LogState, timestamp: number, fromOffse
       for (const segment of segments.all()) {
         if (segment.largestTimestamp < timestamp) continue;
         const found = findByTimestamp(segment, timestamp, Math.max(logStartOffset, fromOffset));
-        // JVM Kafka stops at this segment even if all its matching records are below the log start offset. A tiered log often has such segments until retention runs, so its search continues.
+        // JVM Kafka stops at this segment even if all its matching records are below the log start offset. A tiered log
+        // often has such segments until retention runs, so its search continues.
         if (found !== null || !state.config.isTiered) return found;
       }
       return null;

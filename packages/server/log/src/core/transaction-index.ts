@@ -1,7 +1,9 @@
 /**
- * `.txnindex`: the aborted transactions whose markers are in a segment, in the order of the markers. Most segments have none, and no such file.
+ * `.txnindex`: the aborted transactions whose markers are in a segment, in the order of the markers. Most segments have
+ * none, and no such file.
  *
- * Layout: version int16 (0), producerId int64, firstOffset int64, lastOffset int64 (the marker's), lastStableOffset int64.
+ * Layout: version int16 (0), producerId int64, firstOffset int64, lastOffset int64 (the marker's), lastStableOffset
+ * int64.
  * Source: org.apache.kafka.storage.internals.log.TransactionIndex and AbortedTxn.
  */
 import { assert, CorruptDataError, writeInt16, writeInt64 } from '@skarab/base';
@@ -16,7 +18,10 @@ export interface AbortedTxn {
   readonly firstOffset: number;
   /** Offset of the abort marker. */
   readonly lastOffset: number;
-  /** The last stable offset determined when the marker was written. Transactions in later entries do not begin before it. */
+  /**
+   * The last stable offset determined when the marker was written. Transactions in later entries do not begin before
+   * it.
+   */
   readonly lastStableOffset: number;
 }
 
@@ -49,7 +54,8 @@ export class TransactionIndex {
   }
 
   /**
-   * Adds the transactions that overlap [fetchOffset, upperBoundOffset) to `found`. Returns true if later segments cannot have any more.
+   * Adds the transactions that overlap [fetchOffset, upperBoundOffset) to `found`. Returns true if later segments
+   * cannot have any more.
    */
   collect(fetchOffset: number, upperBoundOffset: number, found: AbortedTxn[]): boolean {
     const { count } = this.entries;

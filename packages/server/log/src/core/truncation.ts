@@ -17,7 +17,8 @@ import { writeStaged } from './writing.ts';
 export function truncateTo(state: LogState, targetOffset: number): boolean {
   writeStaged(state);
   if (targetOffset >= state.writtenEndOffset) {
-    // Remove an epoch that has started at the log end without a record, because the leader may have started a different epoch at that offset.
+    // Remove an epoch that has started at the log end without a record, because the leader may have started a different
+    // epoch at that offset.
     state.epochs.truncateFromEnd(state.writtenEndOffset);
     return false;
   }
@@ -25,7 +26,8 @@ export function truncateTo(state: LogState, targetOffset: number): boolean {
   const removed = state.segments.all().filter((segment) => segment.baseOffset > targetOffset);
   preparedFor(state, targetOffset)?.quarantine.take(removed);
   if (state.segments.first!.baseOffset > targetOffset) {
-    // The target offset is below the first local segment, so a tiered log cannot rebuild its producer state there. The log starts over, and restores that state from remote storage.
+    // The target offset is below the first local segment, so a tiered log cannot rebuild its producer state there. The
+    // log starts over, and restores that state from remote storage.
     startAfter(state, noHistory(Math.min(targetOffset, state.logStartOffset)));
     return true;
   }
@@ -47,7 +49,10 @@ export function truncateTo(state: LogState, targetOffset: number): boolean {
 /** The leader epochs and producer state of the records before a log's first local segment. */
 export interface LogHistory {
   readonly logStartOffset: number;
-  /** The offset after the records that precede the first local segment. If it is above the log start offset, those records are in remote storage. */
+  /**
+   * The offset after the records that precede the first local segment. If it is above the log start offset, those
+   * records are in remote storage.
+   */
   readonly endOffset: number;
   readonly epochs: readonly EpochEntry[];
   /** The bytes of a producer snapshot as of `endOffset`. */
@@ -75,7 +80,8 @@ export function startAfter(state: LogState, history: LogHistory): void {
   removeSegments(state, removed.toReversed());
   state.snapshots.deleteAll();
 
-  // Write the producer snapshot and the epochs before creating the segment, so that a crash in between never leaves a segment without them.
+  // Write the producer snapshot and the epochs before creating the segment, so that a crash in between never leaves a
+  // segment without them.
   if (producerSnapshot !== null) state.snapshots.put(endOffset, producerSnapshot);
   state.epochs.replaceWith(history.epochs.filter(({ startOffset }) => startOffset < endOffset));
   state.epochs.truncateFromStart(logStartOffset);

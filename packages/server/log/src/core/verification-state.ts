@@ -1,7 +1,9 @@
 /**
- * Proves that the transaction coordinator knows a transaction before the transaction's first record is written to a partition (KIP-890).
+ * Proves that the transaction coordinator knows a transaction before the transaction's first record is written to a
+ * partition (KIP-890).
  *
- * A guard is created when the verification starts, and must still be the producer's current guard when the records are appended. Otherwise the transaction may have been aborted, and another transaction started, during the verification.
+ * A guard is created when the verification starts, and must still be the producer's current guard when the records are
+ * appended. Otherwise the transaction may have been aborted, and another transaction started, during the verification.
  * Source: org.apache.kafka.storage.internals.log.VerificationStateEntry and VerificationGuard.
  */
 
@@ -25,7 +27,10 @@ export class VerificationState {
     this.supportsEpochBump = supportsEpochBump;
   }
 
-  /** Remembers the lowest sequence number received in the latest epoch. Until the batch with that sequence number is written, batches with higher numbers are rejected. */
+  /**
+   * Remembers the lowest sequence number received in the latest epoch. Until the batch with that sequence number is
+   * written, batches with higher numbers are rejected.
+   */
   onSequence(sequence: number, epoch: number): void {
     if (epoch === this.epoch && sequence < this.lowestSequence) this.lowestSequence = sequence;
     if (epoch > this.epoch) {

@@ -1,7 +1,8 @@
 /**
  * Reads a range of a segment in large pieces and visits each batch.
  *
- * Use it for operations that need the records or check the CRC. Operations that need only the batch headers use `BatchScan`.
+ * Use it for operations that need the records or check the CRC. Operations that need only the batch headers use
+ * `BatchScan`.
  */
 
 import { checkMessageCrc, MAGIC_V2, nextBatchSize, RecordBatch } from '@skarab/records';
@@ -12,7 +13,10 @@ import { isIntact, unlessCorrupt } from './unless-corrupt.ts';
 const PIECE_SIZE = 1024 * 1024;
 const MAGIC_POSITION = 16;
 
-/** Visits the batch in `size` bytes from `at` on; `batch` is null for a valid message of an older format. Returns false to stop reading before this batch. */
+/**
+ * Visits the batch in `size` bytes from `at` on; `batch` is null for a valid message of an older format. Returns false
+ * to stop reading before this batch.
+ */
 type BatchVisitor = (
   batch: RecordBatch | null,
   position: number,
@@ -24,8 +28,8 @@ type BatchVisitor = (
 /**
  * Passes each complete batch in [start, end) to `visit`; returns the position after the last one that it accepted.
  *
- * Stops without an error at bytes that are not a complete batch, and at a message of an older format with a wrong CRC. The batches are views of a
- * buffer that is reused.
+ * Stops without an error at bytes that are not a complete batch, and at a message of an older format with a wrong CRC.
+ * The batches are views of a buffer that is reused.
  */
 export function* eachWholeBatch(file: StorageFile, start: number, end: number, visit: BatchVisitor): Steps<number> {
   let buffer = new Uint8Array(Math.min(PIECE_SIZE, end - start));

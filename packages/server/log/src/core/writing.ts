@@ -1,9 +1,11 @@
 /**
  * Writes staged batches and makes them visible.
  *
- * The log writer calls `writeStaged` for every log with staged batches, then `publish`. Publishing normally makes the written records visible immediately.
+ * The log writer calls `writeStaged` for every log with staged batches, then `publish`. Publishing normally makes the
+ * written records visible immediately.
  *
- * If `flush.messages` or more records are not synced yet, publishing flushes the log first. Only the records that were written before the flush began then become visible.
+ * If `flush.messages` or more records are not synced yet, publishing flushes the log first. Only the records that were
+ * written before the flush began then become visible.
  */
 import type { StorageFile } from '@skarab/storage';
 import { PARTITION_METADATA } from './file-names.ts';
@@ -23,7 +25,8 @@ export function writeStaged(state: LogState): void {
   if (staged.isEmpty) return;
   const segment = state.segments.active;
   segment.log.write(staged.chunks, segment.size);
-  // This write supersedes a background write of the same batches. The background write still writes the same bytes to the same position, which is harmless.
+  // This write supersedes a background write of the same batches. The background write still writes the same bytes to
+  // the same position, which is harmless.
   state.backgroundWrite = null;
   onWritten(state, staged.batches);
   staged.clear();
@@ -76,7 +79,8 @@ export function planFlush(state: LogState): FlushPlan | null {
   state.isDirectoryDirty ||= state.config.isTiered && state.snapshots.unsynced.size > 0;
   if (end.offset <= state.recoveryPoint && !state.isDirectoryDirty) return null;
   const files: StorageFile[] = [];
-  // Start one offset earlier, because a roll since the last flush may have changed the segment that ends at the recovery point.
+  // Start one offset earlier, because a roll since the last flush may have changed the segment that ends at the
+  // recovery point.
   const from = Math.max(state.recoveryPoint - 1, 0);
   for (const segment of state.segments.range(from, Math.max(end.offset, state.recoveryPoint) + 1)) {
     segment.writeIndexes();
@@ -88,7 +92,10 @@ export function planFlush(state: LogState): FlushPlan | null {
   return { end, files, smallFiles, directory, truncationCount: state.truncationCount };
 }
 
-/** Returns the small files that were written without a sync: `partition.metadata`, and the newest producer snapshot. For a tiered log, returns all unsynced snapshots. */
+/**
+ * Returns the small files that were written without a sync: `partition.metadata`, and the newest producer snapshot. For
+ * a tiered log, returns all unsynced snapshots.
+ */
 function filesOfDirectory({ environment, snapshots, directory, config }: LogState): StorageFile[] {
   const offsets = new Set(snapshots.offsets.slice(-1)).union(config.isTiered ? snapshots.unsynced : new Set<number>());
   if (config.isTiered) snapshots.unsynced.clear();
@@ -98,7 +105,8 @@ function filesOfDirectory({ environment, snapshots, directory, config }: LogStat
 
 /** Advances the recovery point after the files of a plan have been synced. */
 export function completeFlush(state: LogState, plan: FlushPlan): void {
-  // Do not advance the recovery point if the log was truncated during the flush, because the synced offsets may now hold other records.
+  // Do not advance the recovery point if the log was truncated during the flush, because the synced offsets may now
+  // hold other records.
   if (plan.truncationCount !== state.truncationCount) return;
   state.durableBaseOffset = plan.end.segmentBaseOffset;
   if (plan.end.offset <= state.recoveryPoint) return;

@@ -1,7 +1,8 @@
 /**
  * Writes large amounts of staged batches in the thread pool while the disk is too slow for synchronous writes.
  *
- * This writer handles a log until the disk is fast again or little is left to write. Meanwhile, it also writes all further batches of that log.
+ * This writer handles a log until the disk is fast again or little is left to write. Meanwhile, it also writes all
+ * further batches of that log.
  */
 
 import { ConcurrencyLimit, memoryShare, StorageError } from '@skarab/base';
@@ -10,12 +11,21 @@ import type { LogEnvironment } from '../core/log-environment.ts';
 import type { BackgroundWrite, LogState } from '../core/log-state.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 
-/** How many threads of the pool may wait for the disk at a time. The other threads stay free for syncs, reads and name resolution. */
+/**
+ * How many threads of the pool may wait for the disk at a time. The other threads stay free for syncs, reads and name
+ * resolution.
+ */
 const MAX_WRITES = 2;
-/** Once this many logs are queued, another log is accepted only if it has at least `CROWD_MIN_BYTES` staged. A long queue drains slowly, because only `MAX_WRITES` writes finish per event-loop turn. */
+/**
+ * Once this many logs are queued, another log is accepted only if it has at least `CROWD_MIN_BYTES` staged. A long
+ * queue drains slowly, because only `MAX_WRITES` writes finish per event-loop turn.
+ */
 const CROWD_LOGS = 16;
 const CROWD_MIN_BYTES = 32 * 1024;
-/** The maximum number of staged bytes that may wait for this writer. Above it, the caller must write synchronously, which slows clients down. */
+/**
+ * The maximum number of staged bytes that may wait for this writer. Above it, the caller must write synchronously,
+ * which slows clients down.
+ */
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
 
 interface BackgroundWriterOwner extends Pick<LogEnvironment, 'storage' | 'isOnline' | 'onStorageError'> {

@@ -1,7 +1,8 @@
 /**
  * Copies a log to its future log, piece by piece, while the log remains in use.
  *
- * Reads that may wait for the disk are asynchronous. Their result is discarded if one of the logs was truncated in the meantime.
+ * Reads that may wait for the disk are asynchronous. Their result is discarded if one of the logs was truncated in the
+ * meantime.
  */
 import { readBytes, StateError, StorageError, toBytes } from '@skarab/base';
 import { EMPTY_BYTES, ErrorCode, errorName, type RecordsPayload } from '@skarab/protocol';
@@ -19,7 +20,9 @@ export interface LogCopy {
 }
 
 /**
- * Copies the next bytes: up to `maxBytes`, but at least one batch. Returns the number of bytes copied; 0 if the future log is currently complete. Each call waits for the future log's disk only once, so a larger `maxBytes` is faster on a disk whose writes take long.
+ * Copies the next bytes: up to `maxBytes`, but at least one batch. Returns the number of bytes copied; 0 if the future
+ * log is currently complete. Each call waits for the future log's disk only once, so a larger `maxBytes` is faster on a
+ * disk whose writes take long.
  *
  * @throws StateError if the log is damaged, with `StorageError`.
  */
@@ -62,7 +65,10 @@ export function copyRemaining(host: LogHost, copy: LogCopy, maxBytes: number): v
   appendCopy(host, copy, toBytes(records));
 }
 
-/** Returns a value that changes when the log or its future log is truncated or closed. Bytes that were read before such a change must not be appended. */
+/**
+ * Returns a value that changes when the log or its future log is truncated or closed. Bytes that were read before such
+ * a change must not be appended.
+ */
 function versionOf({ log, future }: LogCopy): number {
   if (log.state.isClosed || future.state.isClosed) return -1;
   return log.state.truncationCount + future.state.truncationCount;
@@ -99,7 +105,9 @@ function appendCopy(host: LogHost, { log, future }: LogCopy, bytes: Uint8Array):
   if (bytes.length > 0) {
     const append = (): AppendResult => future.appendAsFollower(bytes, { leaderEpoch: log.latestEpoch ?? 0 });
     let result = append();
-    // The log starts or ends in the middle of this batch, so the future log gets the whole batch too. The batch's first offset is taken from the append result, because the header of a compressed v0 or v1 message has only the last offset.
+    // The log starts or ends in the middle of this batch, so the future log gets the whole batch too. The batch's first
+    // offset is taken from the append result, because the header of a compressed v0 or v1 message has only the last
+    // offset.
     if (result.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       if (future.isEmpty) future.truncateFullyAndStartAt(result.firstOffset);
       else future.truncateTo(result.firstOffset);
@@ -114,7 +122,8 @@ function appendCopy(host: LogHost, { log, future }: LogCopy, bytes: Uint8Array):
 
     host.writer.writeNow(future);
   } else if (future.stagedEndOffset < log.state.writtenEndOffset) {
-    // Compaction or a truncation has removed all remaining records before the log's end, so move the future log's end there directly.
+    // Compaction or a truncation has removed all remaining records before the log's end, so move the future log's end
+    // there directly.
     future.state.setEnd(log.state.writtenEndOffset);
   }
 

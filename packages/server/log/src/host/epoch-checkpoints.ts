@@ -1,9 +1,12 @@
 /**
- * Writes changed leader epochs to `leader-epoch-checkpoint`: durably, in the background, with one write per log at a time.
+ * Writes changed leader epochs to `leader-epoch-checkpoint`: durably, in the background, with one write per log at a
+ * time.
  *
- * The file may lag behind the log end, because recovery can read the epochs from the batches. It must not lag behind the recovery point. So the flusher starts the write early and waits for `settled`.
+ * The file may lag behind the log end, because recovery can read the epochs from the batches. It must not lag behind
+ * the recovery point. So the flusher starts the write early and waits for `settled`.
  *
- * All other writes are delayed a little, which helps when a thousand partitions are created or recovered. Requests are then served first. One write can also cover the changes of both the recovery and the following election.
+ * All other writes are delayed a little, which helps when a thousand partitions are created or recovered. Requests are
+ * then served first. One write can also cover the changes of both the recovery and the following election.
  */
 import { ConcurrencyLimits, StorageError } from '@skarab/base';
 import { encodeEpochs } from '../core/checkpoint-text.ts';

@@ -1,8 +1,8 @@
 /**
  * Loads all logs of one log directory.
  *
- * After a clean shutdown, a thousand logs are loaded in a fraction of a second, in slices. Otherwise the logs are recovered one after the other, with
- * asynchronous reads. Source: kafka.log.LogManager (loadLogs).
+ * After a clean shutdown, a thousand logs are loaded in a fraction of a second, in slices. Otherwise the logs are
+ * recovered one after the other, with asynchronous reads. Source: kafka.log.LogManager (loadLogs).
  */
 import { finishInTurns, getOrInsert, mapSliced } from '@skarab/base';
 import { FURTHER_NODES_DIRECTORY, type LogConfig } from '@skarab/config';
@@ -62,7 +62,8 @@ export async function loadDirectory(
     return getOrInsert(configs, topic, () => options.configFor(topic));
   };
 
-  // Ignore the checkpoints of a log that has the stale checkpoints marker. After a clean shutdown they can still be used, because a clean shutdown rewrites them.
+  // Ignore the checkpoints of a log that has the stale checkpoints marker. After a clean shutdown they can still be
+  // used, because a clean shutdown rewrites them.
   const checkpointed = (path: string, log: string): CheckpointedOffsets =>
     directory.wasClean || host.storage.status(markerOf(path)) === null ? offsetsOf(log) : NOT_CHECKPOINTED;
 

@@ -11,7 +11,10 @@ export interface LogDirectoryDescription {
   readonly isOnline: boolean;
 }
 
-/** The maximum number of remembered directory preferences. Beyond it, the oldest preference is dropped, because its log may never be created. */
+/**
+ * The maximum number of remembered directory preferences. Beyond it, the oldest preference is dropped, because its log
+ * may never be created.
+ */
 const MAX_PREFERENCES = 10_000;
 
 export class LogDirectories {
@@ -48,7 +51,10 @@ export class LogDirectories {
     return this.all.map(({ path, id }) => ({ path, id, isOnline: this.#isOnline(path) }));
   }
 
-  /** Returns the IDs of the online or of the offline log directories. The ID of an offline directory is known only if it was read before the directory failed. */
+  /**
+   * Returns the IDs of the online or of the offline log directories. The ID of an offline directory is known only if it
+   * was read before the directory failed.
+   */
   ids(which: 'online' | 'offline'): Uuid[] {
     const isOnline = which === 'online';
     return this.all.flatMap(({ path, id }) => (id !== null && this.#isOnline(path) === isOnline ? [id] : []));
@@ -65,7 +71,9 @@ export class LogDirectories {
     if (this.#preferred.size > MAX_PREFERENCES) this.#preferred.delete(this.#preferred.keys().next().value!);
   }
 
-  /** Returns the preferred log directory of a new log if that directory still accepts logs, and forgets the preference. */
+  /**
+   * Returns the preferred log directory of a new log if that directory still accepts logs, and forgets the preference.
+   */
   takePreferred(name: string): LogDirectory | undefined {
     const path = this.#preferred.get(name);
     this.#preferred.delete(name);
@@ -86,8 +94,10 @@ export class LogDirectories {
   }
 
   /**
-   * Returns a lookup of each log's committed offset: the offset up to which the log was both committed and durable at the last clean shutdown. The lookup uses the high watermark and recovery point checkpoints, and returns 0 if the offset is unknown.
-   * Only the first call of this method has the checkpoints, because that call releases them from memory.
+   * Returns a lookup of each log's committed offset: the offset up to which the log was both committed and durable at
+   * the last clean shutdown. The lookup uses the high watermark and recovery point checkpoints, and returns 0 if the
+   * offset is unknown. Only the first call of this method has the checkpoints, because that call releases them from
+   * memory.
    */
   takeCommittedOffsets(): (topicPartition: TopicPartition) => number {
     const lookups = this.online().flatMap(({ closedOffsets }) => closedOffsets ?? []);

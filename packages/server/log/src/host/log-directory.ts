@@ -55,11 +55,17 @@ export class LogDirectory {
   id: Uuid | null = null;
   /** True if the previous process shut down cleanly. */
   wasClean = false;
-  /** True if the machine has been restarted since Skarab last opened the directory. If that is unknown, the value is false, which is also what JVM Kafka assumes. */
+  /**
+   * True if the machine has been restarted since Skarab last opened the directory. If that is unknown, the value is
+   * false, which is also what JVM Kafka assumes.
+   */
   mayHaveLostPower = false;
   /** The broker epoch of the previous process, if it was recorded. */
   previousBrokerEpoch: number | null = null;
-  /** Looks up a log in the checkpoints of the last clean shutdown. This field is set when the logs are loaded, and cleared by `takeCommittedOffsets`. */
+  /**
+   * Looks up a log in the checkpoints of the last clean shutdown. This field is set when the logs are loaded, and
+   * cleared by `takeCommittedOffsets`.
+   */
   closedOffsets: ((log: string) => CheckpointedOffsets) | undefined;
   /** True once all logs have been loaded, so that the next shutdown can be marked as clean. */
   isLoaded = false;
@@ -106,7 +112,8 @@ export class LogDirectory {
   }
 
   /**
-   * Checks that a formatted directory is still mounted. If the disk is not mounted, a new log would be created in the empty mount point, and would be hidden and so lost when the disk is mounted again.
+   * Checks that a formatted directory is still mounted. If the disk is not mounted, a new log would be created in the
+   * empty mount point, and would be hidden and so lost when the disk is mounted again.
    *
    * @throws StorageError
    */
@@ -120,7 +127,8 @@ export class LogDirectory {
   }
 
   /**
-   * Records the time at which the directory was opened. The next start compares that time with the machine's last restart to determine `mayHaveLostPower`.
+   * Records the time at which the directory was opened. The next start compares that time with the machine's last
+   * restart to determine `mayHaveLostPower`.
    *
    * @throws StorageError
    */
@@ -128,7 +136,9 @@ export class LogDirectory {
     await this.#storage.replaceFileDurably(`${this.path}/${OPENED_FILE}`, new TextEncoder().encode(`${nowMs}\n`));
   }
 
-  /** Removes the clean shutdown marker, so that a crash from now on counts as unclean, even while logs are being loaded. */
+  /**
+   * Removes the clean shutdown marker, so that a crash from now on counts as unclean, even while logs are being loaded.
+   */
   unmarkClean(): void {
     this.#storage.delete(`${this.path}/${CLEAN_SHUTDOWN_FILE}`);
   }
@@ -145,7 +155,10 @@ export class LogDirectory {
     await this.#storage.replaceFileDurably(`${this.path}/${CLEAN_SHUTDOWN_FILE}`, encodeCleanShutdown(brokerEpoch));
   }
 
-  /** Returns a function that looks up the checkpointed state of a log. An unreadable checkpoint counts as empty, so that everything is recovered. */
+  /**
+   * Returns a function that looks up the checkpointed state of a log. An unreadable checkpoint counts as empty, so that
+   * everything is recovered.
+   */
   *readCheckpoints(): Steps<(log: string) => CheckpointedOffsets> {
     const recoveryPoints = this.#read(this.recoveryPoints);
     const isLong = recoveryPoints !== null && recoveryPoints.size > MAX_LOGS_PER_TURN;
@@ -170,7 +183,10 @@ export class LogDirectory {
     });
   }
 
-  /** Removes logs from `closedOffsets`. Checkpoints identify logs only by name, and a new topic may have taken the name since the shutdown. */
+  /**
+   * Removes logs from `closedOffsets`. Checkpoints identify logs only by name, and a new topic may have taken the name
+   * since the shutdown.
+   */
   forgetClosed(names: ReadonlySet<string>): void {
     const offsetsOf = this.closedOffsets;
     this.closedOffsets = offsetsOf && ((log) => (names.has(log) ? NOT_CHECKPOINTED : offsetsOf(log)));
@@ -192,7 +208,8 @@ export class LogDirectory {
   }
 
   #readSummaries(): ReadonlyMap<string, LogSummary> | null {
-    // Every process that stops before registering writes the broker epoch -1, so that value identifies no particular shutdown.
+    // Every process that stops before registering writes the broker epoch -1, so that value identifies no particular
+    // shutdown.
     const epoch = this.previousBrokerEpoch ?? -1;
     return epoch < 0 ? null : decodeSummaries(this.#storage.readFile(`${this.path}/${SUMMARIES_FILE}`), epoch);
   }

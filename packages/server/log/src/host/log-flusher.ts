@@ -1,5 +1,6 @@
 /**
- * Makes logs durable, with at most one flush per log at a time. Requests that arrive during a flush share the next flush.
+ * Makes logs durable, with at most one flush per log at a time. Requests that arrive during a flush share the next
+ * flush.
  *
  * A flush has these steps:
  * 1. Write everything that is only in memory.
@@ -15,7 +16,10 @@ import type { PartitionLog } from '../core/partition-log.ts';
 import { completeAppend, completeFlush, type FlushPlan, planFlush } from '../core/writing.ts';
 import type { EpochCheckpoints } from './epoch-checkpoints.ts';
 
-/** The maximum number of concurrent syncs in one log directory. Each sync holds a file descriptor, and the thread pool runs only a few syncs at a time anyway. */
+/**
+ * The maximum number of concurrent syncs in one log directory. Each sync holds a file descriptor, and the thread pool
+ * runs only a few syncs at a time anyway.
+ */
 const MAX_SYNCS = 16;
 
 type OnFlushed = (error: StorageError | null) => void;
@@ -69,7 +73,8 @@ export class LogFlusher {
       await this.#epochs.settled(log);
       if (plan !== null) await this.#sync(log, plan);
 
-      // Fail if the log directory went offline meanwhile. After another sync in the directory has failed, data that this flush covers may be lost as well.
+      // Fail if the log directory went offline meanwhile. After another sync in the directory has failed, data that
+      // this flush covers may be lost as well.
       this.#checkOnline(log);
       if (plan === null) return null;
 

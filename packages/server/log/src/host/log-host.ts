@@ -56,7 +56,9 @@ export class LogHost implements LogEnvironment {
   listener: LogListener;
   /** Called after a truncation: checkpointed offsets may now be too high. */
   onTruncated: (log: PartitionLog) => void = () => {};
-  /** The directories into which records were quarantined. An operator may have deleted some of these directories since. */
+  /**
+   * The directories into which records were quarantined. An operator may have deleted some of these directories since.
+   */
   readonly quarantined = new Set<string>();
   readonly #flusher: LogFlusher;
   readonly #epochs: EpochCheckpoints;
@@ -122,7 +124,10 @@ export class LogHost implements LogEnvironment {
     await this.#epochs.settled(log);
   }
 
-  /** Abandons a log that could not be loaded. Resolves once it no longer writes its leader epochs, so that the directory can be loaded again. */
+  /**
+   * Abandons a log that could not be loaded. Resolves once it no longer writes its leader epochs, so that the directory
+   * can be loaded again.
+   */
   async discard(log: PartitionLog): Promise<void> {
     log.abandon();
     await this.#epochs.settled(log);
@@ -152,7 +157,11 @@ export class LogHost implements LogEnvironment {
     else this.#postponed.push(() => this.later(delayMs, action));
   }
 
-  /** Runs `load`, and postpones all actions scheduled with `later` until it has finished. Recovery reads one log after the other, and each read would otherwise wait in the thread pool behind the syncs and deletions of the logs that were recovered earlier. */
+  /**
+   * Runs `load`, and postpones all actions scheduled with `later` until it has finished. Recovery reads one log after
+   * the other, and each read would otherwise wait in the thread pool behind the syncs and deletions of the logs that
+   * were recovered earlier.
+   */
   async whileLoading(load: () => Promise<void>): Promise<void> {
     const postponed: (() => void)[] = [];
     this.#postponed = postponed;

@@ -1,7 +1,8 @@
 /**
  * Periodic maintenance of all logs: retention, flushes by time, checkpoints, expiration of producers.
  *
- * Each task is scheduled again after it has completed, so it never overlaps itself. Source: kafka.log.LogManager (startup).
+ * Each task is scheduled again after it has completed, so it never overlaps itself. Source: kafka.log.LogManager
+ * (startup).
  */
 
 import { mapSliced, StorageError, type Timer } from '@skarab/base';
@@ -14,7 +15,10 @@ import type { OffsetCheckpoint } from './offset-checkpoint.ts';
 export interface MaintenanceIntervals {
   /** `log.retention.check.interval.ms` */
   readonly retentionCheckMs: number;
-  /** `log.flush.scheduler.interval.ms`. With JVM Kafka's default value, `flush.ms` has no effect, because logs are never checked. */
+  /**
+   * `log.flush.scheduler.interval.ms`. With JVM Kafka's default value, `flush.ms` has no effect, because logs are never
+   * checked.
+   */
   readonly flushCheckMs: number;
   /** `log.flush.offset.checkpoint.interval.ms` */
   readonly recoveryPointCheckpointMs: number;
@@ -24,7 +28,10 @@ export interface MaintenanceIntervals {
   readonly highWatermarkCheckpointMs: number;
   /** `producer.id.expiration.check.interval.ms` */
   readonly producerExpirationCheckMs: number;
-  /** `log.initial.task.delay.ms`. Unlike in JVM Kafka, a task whose interval is shorter than this delay first runs after its interval. */
+  /**
+   * `log.initial.task.delay.ms`. Unlike in JVM Kafka, a task whose interval is shorter than this delay first runs after
+   * its interval.
+   */
   readonly initialDelayMs: number;
 }
 
@@ -49,9 +56,15 @@ export interface MaintenanceOwner
   isLeftToCleaner(log: PartitionLog): boolean;
 }
 
-/** How often index entries are written for tools that read the files of a running broker. JVM Kafka memory-maps its index files, so its entries appear immediately. */
+/**
+ * How often index entries are written for tools that read the files of a running broker. JVM Kafka memory-maps its
+ * index files, so its entries appear immediately.
+ */
 const EXPOSE_INDEXES_MS = 1000;
-/** The maximum number of logs whose indexes are written per interval. If more logs receive appends, their index entries take several intervals to appear. */
+/**
+ * The maximum number of logs whose indexes are written per interval. If more logs receive appends, their index entries
+ * take several intervals to appear.
+ */
 const MAX_EXPOSED_LOGS = 200;
 /** A write that has been pending for this long is logged, and is logged again at this interval while it lasts. */
 const HANG_WARNING_MS = 5000;

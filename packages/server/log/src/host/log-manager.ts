@@ -1,12 +1,13 @@
 /**
  * Manages all logs of a broker: loads, creates, moves and deletes them, and runs their periodic maintenance.
  *
- * 1. `open` locks, identifies and loads every log directory. From then on, logs can be looked up, created, deleted and moved.
+ * 1. `open` locks, identifies and loads every log directory. From then on, logs can be looked up, created, deleted and
+ *    moved.
  * 2. `start` begins the periodic maintenance and compaction.
  * 3. `close` flushes the logs, writes the checkpoints, and marks the shutdown as clean.
  *
- * Loading deletes no records because of a topic's configuration. Only retention and compaction do, and they wait for `start`.
- * Excludes KRaft's metadata log. Source: kafka.log.LogManager.
+ * Loading deletes no records because of a topic's configuration. Only retention and compaction do, and they wait for
+ * `start`. Excludes KRaft's metadata log. Source: kafka.log.LogManager.
  */
 import { CorruptDataError, mapSliced, StorageError, type Uuid } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
@@ -81,7 +82,8 @@ export class LogManager implements MaintenanceOwner {
   /**
    * Locks the log directories and loads all logs. A directory that fails goes offline.
    *
-   * @throws StateError if a directory is in use, or if two logs of the same name belong to different topics, one of which was deleted; with `StorageError` if all directories have failed.
+   * @throws StateError if a directory is in use, or if two logs of the same name belong to different topics, one of
+   * which was deleted; with `StorageError` if all directories have failed.
    */
   static async open(options: LogManagerOptions): Promise<LogManager> {
     const manager = new LogManager(options);
@@ -102,7 +104,10 @@ export class LogManager implements MaintenanceOwner {
     return manager;
   }
 
-  /** Starts retention, compaction, periodic flushes and checkpoints. All logs must have the current configuration of their topics. */
+  /**
+   * Starts retention, compaction, periodic flushes and checkpoints. All logs must have the current configuration of
+   * their topics.
+   */
   start(): void {
     this.#maintenance = new LogMaintenance(this, { ...defaultMaintenanceIntervals, ...this.#options.intervals });
     this.#cleaner?.start();
@@ -165,7 +170,10 @@ export class LogManager implements MaintenanceOwner {
     this.getFuture(topicPartition)?.updateConfig(config);
   }
 
-  /** Resolves once the log start offset is durable, so that a crash does not restore deleted records, or once its log directory has failed. */
+  /**
+   * Resolves once the log start offset is durable, so that a crash does not restore deleted records, or once its log
+   * directory has failed.
+   */
   async persistLogStart(topicPartition: TopicPartition): Promise<void> {
     let kept: PartitionLog | undefined;
     // Repeat if the future log has replaced the current log while the start offset was being written.
@@ -198,7 +206,8 @@ export class LogManager implements MaintenanceOwner {
    * @throws StorageError
    */
   setAsideStray(log: PartitionLog): void {
-    // Unregister the partition only if it is registered with this log object. During loading, the partition may be registered with its valid log from another directory.
+    // Unregister the partition only if it is registered with this log object. During loading, the partition may be
+    // registered with its valid log from another directory.
     if (this.getFuture(log.topicPartition) === log) this.moves.forget(log);
     if (this.get(log.topicPartition) === log) this.#current.delete(log.name);
     if (!log.isFuture) this.#cleaner?.onRemoved(log.topicPartition, log.logDir);
@@ -263,7 +272,10 @@ export class LogManager implements MaintenanceOwner {
     await Promise.all(this.onlineLogDirectories().map((directory) => directory.writeCheckpoints()));
   }
 
-  /** Shuts down cleanly: flushes all logs, writes the checkpoints, and marks the log directories so that the next start needs no recovery. */
+  /**
+   * Shuts down cleanly: flushes all logs, writes the checkpoints, and marks the log directories so that the next start
+   * needs no recovery.
+   */
   async close(brokerEpoch = -1): Promise<void> {
     this.#maintenance?.stop();
     await this.#cleaner?.stop();
@@ -292,7 +304,8 @@ export class LogManager implements MaintenanceOwner {
     await Promise.all(loads);
     await this.moves.resolveLoaded(duplicates, this.#options.isAssigned ?? (() => true));
 
-    // Rewrite the checkpoints after an unclean shutdown. If a log was truncated just before the crash, its checkpointed recovery point may be too high, and new records below it would wrongly count as durable.
+    // Rewrite the checkpoints after an unclean shutdown. If a log was truncated just before the crash, its checkpointed
+    // recovery point may be too high, and new records below it would wrongly count as durable.
     const unclean = this.onlineLogDirectories().filter(({ wasClean }) => !wasClean);
     await Promise.all(unclean.map(({ path }) => this.#partitionDirectories.renewCheckpoints(path, this.logsIn(path))));
     if (this.onlineDirectories().length > 0) return;
@@ -315,7 +328,8 @@ export class LogManager implements MaintenanceOwner {
       else duplicates.push(log);
     }
 
-    // Set the strays aside last. Setting a log aside writes the checkpoints of all known logs, so the other logs must be registered first.
+    // Set the strays aside last. Setting a log aside writes the checkpoints of all known logs, so the other logs must
+    // be registered first.
     for (const log of strays) this.setAsideStray(log);
     directory.forgetClosed(new Set(Array.from(strays, ({ name }) => name)));
     for (const path of found.quarantined) this.host.quarantined.add(path);

@@ -1,5 +1,6 @@
 /**
- * Moves logs to other log directories: copies each log, replaces it with the copy, and resolves what a crash during a move has left (KIP-113).
+ * Moves logs to other log directories: copies each log, replaces it with the copy, and resolves what a crash during a
+ * move has left (KIP-113).
  *
  * 1. `begin` creates an empty copy.
  * 2. `copy` is called repeatedly, until the copy has caught up.
@@ -9,7 +10,8 @@
  *
  * `delete` cancels a move.
  *
- * The rules between a log and its copy are in `core/future-log.ts`. Source: kafka.log.LogManager (replaceCurrentWithFutureLog, abandonFutureLog).
+ * The rules between a log and its copy are in `core/future-log.ts`. Source: kafka.log.LogManager
+ * (replaceCurrentWithFutureLog, abandonFutureLog).
  */
 import { StateError, StorageError, type Uuid } from '@skarab/base';
 import { logDirectoryName, type TopicPartition } from '../core/file-names.ts';
@@ -108,9 +110,12 @@ export class LogMoves {
   }
 
   /**
-   * Pauses the log and lets its copy catch up. Afterwards the copy has all records that clients have seen, and they are as durable as in the log.
+   * Pauses the log and lets its copy catch up. Afterwards the copy has all records that clients have seen, and they are
+   * as durable as in the log.
    *
-   * During the pause, appends continue but are not acknowledged. The caller must end the pause by calling `maybeReplace` or `delete`. The pause is needed because a copy on a disk with slow syncs would never catch up with a busy log.
+   * During the pause, appends continue but are not acknowledged. The caller must end the pause by calling
+   * `maybeReplace` or `delete`. The pause is needed because a copy on a disk with slow syncs would never catch up with
+   * a busy log.
    *
    * @throws StateError
    * @throws StorageError
@@ -133,7 +138,8 @@ export class LogMoves {
   }
 
   /**
-   * Copies the last few bytes, replaces the log with its copy, and deletes the old log. Returns the copy, or null if the copy is still incomplete and copying must continue.
+   * Copies the last few bytes, replaces the log with its copy, and deletes the old log. Returns the copy, or null if
+   * the copy is still incomplete and copying must continue.
    *
    * Call `settle` first. If a crash during the replacement leaves two logs, the next start keeps the more recent log.
    *
@@ -151,7 +157,8 @@ export class LogMoves {
     }
     takeOver(future, log);
     this.#replace(log, future, true);
-    // Records that the old log had written but not published become visible, and are acknowledged, once they are safe in the copy.
+    // Records that the old log had written but not published become visible, and are acknowledged, once they are safe
+    // in the copy.
     host.clock.soon(() => host.writer.publish(future));
     return future;
   }
@@ -184,7 +191,8 @@ export class LogMoves {
   }
 
   /**
-   * Resolves interrupted moves after loading; `duplicates` are logs whose partition also has one in another log directory.
+   * Resolves interrupted moves after loading; `duplicates` are logs whose partition also has one in another log
+   * directory.
    *
    * @throws StateError
    */
@@ -193,7 +201,10 @@ export class LogMoves {
     for (const future of [...this.#deps.future.values()]) await this.#resolveFuture(future, isAssigned);
   }
 
-  /** Keeps the more recent of two logs of the same partition. Two logs can remain after an interrupted move, or when a missing disk returns. */
+  /**
+   * Keeps the more recent of two logs of the same partition. Two logs can remain after an interrupted move, or when a
+   * missing disk returns.
+   */
   async #resolveDuplicate(log: PartitionLog, isAssigned: IsAssigned): Promise<void> {
     const { host, directories, current, future } = this.#deps;
     if (!host.isOnline(log.logDir)) return;
@@ -202,7 +213,8 @@ export class LogMoves {
     const other = logs.get(log.name);
     if (other !== undefined) checkSameTopic(log, other);
 
-    // If both logs end at the same offset, prefer the larger log, because the smaller one may be an incomplete manual copy.
+    // If both logs end at the same offset, prefer the larger log, because the smaller one may be an incomplete manual
+    // copy.
     const isBetter = (candidate: PartitionLog): boolean =>
       isAhead(log, candidate) ||
       (!isAhead(candidate, log) &&
@@ -224,10 +236,12 @@ export class LogMoves {
   }
 
   /**
-   * Resolves a move that a crash has interrupted. The crash may have undone directory renames, so the records decide which log is current:
+   * Resolves a move that a crash has interrupted. The crash may have undone directory renames, so the records decide
+   * which log is current:
    * - If the copy is more recent than the log, the copy had already replaced the log.
    * - Otherwise the move continues from the records that the log and the copy have in common.
-   * - If only the copy exists, it counts as complete only if the metadata assigns the replica to the copy's directory. With any other assignment, the log's disk is gone.
+   * - If only the copy exists, it counts as complete only if the metadata assigns the replica to the copy's directory.
+   *   With any other assignment, the log's disk is gone.
    */
   async #resolveFuture(future: PartitionLog, isAssigned: IsAssigned): Promise<void> {
     const { directories, partitionDirectories, current } = this.#deps;
@@ -265,7 +279,9 @@ export class LogMoves {
     }
   }
 
-  /** Resumes a log that `catchUp` has paused. If the log has been replaced by its copy meanwhile, it publishes nothing. */
+  /**
+   * Resumes a log that `catchUp` has paused. If the log has been replaced by its copy meanwhile, it publishes nothing.
+   */
   #resume(log: PartitionLog): void {
     const { host } = this.#deps;
     if (!log.state.isPaused) return;
@@ -284,7 +300,8 @@ export class LogMoves {
   /**
    * Makes a copy the partition's log.
    *
-   * @throws StorageError if the copy's log directory fails. If the old log's directory fails, that directory only goes offline.
+   * @throws StorageError if the copy's log directory fails. If the old log's directory fails, that directory only goes
+   * offline.
    */
   #replace(log: PartitionLog | undefined, future: PartitionLog, isRedundant: boolean): void {
     const { partitionDirectories, current, cleaner } = this.#deps;
@@ -296,7 +313,10 @@ export class LogMoves {
     if (log !== undefined) this.#retire(log, isRedundant);
   }
 
-  /** Deletes or quarantines a log that was replaced. If its log directory fails, the log stays there until the next start. */
+  /**
+   * Deletes or quarantines a log that was replaced. If its log directory fails, the log stays there until the next
+   * start.
+   */
   #retire(log: PartitionLog, isRedundant: boolean): void {
     const { partitionDirectories } = this.#deps;
     try {

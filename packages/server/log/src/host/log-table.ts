@@ -1,4 +1,7 @@
-/** The logs by name. Also counts the logs in each log directory, because a new log goes to the directory with the fewest logs. */
+/**
+ * The logs by name. Also counts the logs in each log directory, because a new log goes to the directory with the fewest
+ * logs.
+ */
 import type { PartitionLog } from '../core/partition-log.ts';
 
 export class LogTable {

@@ -1,13 +1,17 @@
 /**
  * Writes the batches staged in one event-loop turn with one gathered write per log, then makes them visible.
  *
- * For example, if logs A, B and A again get an append in one turn, the writer writes A once, then writes B, and then publishes both.
+ * For example, if logs A, B and A again get an append in one turn, the writer writes A once, then writes B, and then
+ * publishes both.
  *
  * Special cases:
- * - Large amounts of data are written as soon as the current caller returns. The data is then still in the CPU cache, and the next request has not yet taken another buffer.
+ * - Large amounts of data are written as soon as the current caller returns. The data is then still in the CPU cache,
+ *   and the next request has not yet taken another buffer.
  * - While the disk is too slow for synchronous writes, large amounts are left to the `BackgroundWriter`.
- * - With several log directories, the storage itself writes in the background. Batches become visible when the storage has written them.
- * - If a write fails, its log directory goes offline. The other logs in that directory are skipped, and the logs in other directories are still written.
+ * - With several log directories, the storage itself writes in the background. Batches become visible when the storage
+ *   has written them.
+ * - If a write fails, its log directory goes offline. The other logs in that directory are skipped, and the logs in
+ *   other directories are still written.
  */
 
 import { realTimers, StorageError } from '@skarab/base';
@@ -62,7 +66,8 @@ export class LogWriter {
   }
 
   /**
-   * Writes and publishes all staged batches now, except those that would block the event loop for long: their logs are written in the background.
+   * Writes and publishes all staged batches now, except those that would block the event loop for long: their logs are
+   * written in the background.
    * Code path: produce, step 8 — runs once at the end of the event-loop turn, for every log with staged batches.
    */
   flushStaged(): void {
@@ -81,7 +86,10 @@ export class LogWriter {
     if (this.#write(log)) this.publish(log);
   }
 
-  /** Makes written records visible once they survive a crash of the process, or after a sync if the log's configuration requires it. */
+  /**
+   * Makes written records visible once they survive a crash of the process, or after a sync if the log's configuration
+   * requires it.
+   */
   publish(log: PartitionLog): void {
     const { state } = log;
     if (state.isClosed) return;

@@ -11,7 +11,9 @@ export class OffsetCheckpoint {
   #isWriting = false;
   #isWanted = false;
 
-  /** `current` returns the entries to write, or null once the log directory has failed; the file then stays unchanged. */
+  /**
+   * `current` returns the entries to write, or null once the log directory has failed; the file then stays unchanged.
+   */
   constructor(storage: Storage, path: string, current: () => readonly PartitionOffset[] | null) {
     this.#storage = storage;
     this.path = path;

@@ -33,7 +33,10 @@ export interface OpenLogOptions {
   readonly mayHaveLostPower?: boolean;
   /** The topic ID to assign to a new log. */
   readonly topicId?: Uuid | null;
-  /** True if large appends may be written in the background while the disk is slow: see `PartitionLog.isBeingWritten`. Default false. */
+  /**
+   * True if large appends may be written in the background while the disk is slow: see `PartitionLog.isBeingWritten`.
+   * Default false.
+   */
   readonly allowsBackgroundWrites?: boolean;
   /** Called before each segment is recovered, with the number of remaining segments. */
   readonly onProgress?: (segmentsLeft: number) => void;
@@ -144,7 +147,8 @@ function prepare(host: LogHost, directory: string, options: OpenLogOptions): { l
 function readTopicId({ storage }: LogHost, directory: string): Uuid | null {
   const path = `${directory}/${PARTITION_METADATA}`;
   const bytes = storage.readFile(path);
-  // An empty or truncated `partition.metadata` counts as missing. A power loss can leave such a file, but only before any record was durable.
+  // An empty or truncated `partition.metadata` counts as missing. A power loss can leave such a file, but only before
+  // any record was durable.
   return bytes === null || isIncomplete(bytes) ? null : decodePartitionMetadata(bytes, path);
 }
 

@@ -27,7 +27,10 @@ interface PartitionDirectoriesDependencies {
 export class PartitionDirectories {
   readonly #deps: PartitionDirectoriesDependencies;
   readonly #stale: StaleCheckpoints;
-  /** True while logs are being loaded. A storage failure then takes its log directory offline, but is not thrown to the caller. */
+  /**
+   * True while logs are being loaded. A storage failure then takes its log directory offline, but is not thrown to the
+   * caller.
+   */
   isLoading = true;
 
   constructor(deps: PartitionDirectoriesDependencies) {

@@ -7,7 +7,8 @@
  *
  * If the log is in use, `CleaningPlan.commitSplit` replaces the old segment instead of steps 2 and 3.
  *
- * If the process crashes before the last rename to `.swap`, the next start keeps the old segment. If it crashes later, the next start keeps the new segments (see `loading.ts`).
+ * If the process crashes before the last rename to `.swap`, the next start keeps the old segment. If it crashes later,
+ * the next start keeps the new segments (see `loading.ts`).
  */
 
 import type { CleanedSegmentWriter } from '../core/cleaner/cleaned-segment-writer.ts';

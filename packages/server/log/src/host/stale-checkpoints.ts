@@ -1,7 +1,9 @@
 /**
  * Keeps the checkpoints of a deleted log from being applied to a new log of the same name.
  *
- * Checkpoints identify logs only by name, and are written in the background. If a log is created while the checkpoints still list its deleted predecessor, the new log gets a marker file. The marker is removed once the checkpoints have been rewritten. After a crash, the checkpoints are ignored for a log that has the marker.
+ * Checkpoints identify logs only by name, and are written in the background. If a log is created while the checkpoints
+ * still list its deleted predecessor, the new log gets a marker file. The marker is removed once the checkpoints have
+ * been rewritten. After a crash, the checkpoints are ignored for a log that has the marker.
  */
 import { StorageError } from '@skarab/base';
 import { STALE_CHECKPOINTS_MARKER } from '../core/file-names.ts';
@@ -10,7 +12,10 @@ import type { LogHost } from './log-host.ts';
 
 export class StaleCheckpoints {
   readonly #host: LogHost;
-  /** A promise for each deleted log, keyed by log directory and log name. The promise resolves once the checkpoints no longer list the deleted log. If a new log has the same name, its marker file is gone by then too. */
+  /**
+   * A promise for each deleted log, keyed by log directory and log name. The promise resolves once the checkpoints no
+   * longer list the deleted log. If a new log has the same name, its marker file is gone by then too.
+   */
   readonly #pending = new Map<string, Promise<void>>();
 
   constructor(host: LogHost) {

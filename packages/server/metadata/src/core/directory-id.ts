@@ -21,7 +21,10 @@ function halves(id: Uuid): [bigint, bigint] {
   return [scratchView.getBigInt64(0), scratchView.getBigInt64(8)];
 }
 
-/** The first characters of every reserved directory ID. Checking this prefix avoids decoding other IDs, which matters because the check runs for every replica. */
+/**
+ * The first characters of every reserved directory ID. Checking this prefix avoids decoding other IDs, which matters
+ * because the check runs for every replica.
+ */
 const ZERO_BITS = 'AAAAAAAAAA';
 
 /** Whether the ID is one of the first 100, which never name a real directory. */
@@ -44,6 +47,7 @@ export function compareDirectories(a: Uuid, b: Uuid): number {
 export function isOnlineDirectory(directory: Uuid, online: readonly Uuid[]): boolean {
   if (directory === UNASSIGNED_DIRECTORY || directory === MIGRATING_DIRECTORY) return true;
   if (directory === LOST_DIRECTORY) return false;
-  // An empty list means that the broker registered under a metadata version without directory IDs, so no directory is known to be offline.
+  // An empty list means that the broker registered under a metadata version without directory IDs, so no directory is
+  // known to be offline.
   return online.length === 0 || online.includes(directory);
 }

@@ -1,5 +1,6 @@
 /**
- * Conversion of 64-bit message fields to numbers. Offsets, broker epochs, producer IDs and timestamps all fit in 53 bits.
+ * Conversion of 64-bit message fields to numbers. Offsets, broker epochs, producer IDs and timestamps all fit in 53
+ * bits.
  */
 import { CorruptDataError } from '@skarab/base';
 

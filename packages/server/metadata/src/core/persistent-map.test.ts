@@ -52,7 +52,10 @@ test('delete returns the same map for an absent key and the empty map for the la
   assert.deepEqual([...map.delete('a')], []);
 });
 
-/** Finds two keys with equal hashes: h(xy) = ((s^x)*p ^ y)*p, so y' = y ^ (s^x)*p ^ (s^x')*p collides if it fits in 16 bits. */
+/**
+ * Finds two keys with equal hashes: h(xy) = ((s^x)*p ^ y)*p, so y' = y ^ (s^x)*p ^ (s^x')*p collides if it fits in 16
+ * bits.
+ */
 function collidingKeys(): [string, string] {
   const seed = 0x811c9dc5;
   const prime = 0x01000193;

@@ -1,9 +1,13 @@
 /**
- * An immutable map with string keys. An update returns a new map that shares all of the old map's nodes, except those on the path to the changed key.
+ * An immutable map with string keys. An update returns a new map that shares all of the old map's nodes, except those
+ * on the path to the changed key.
  *
- * Images contain tens of thousands of topics, and the topics change one at a time. Copying a Map for each change would take a millisecond; an update here takes about a microsecond. Iteration follows the hashes; maps with equal contents may iterate differently.
+ * Images contain tens of thousands of topics, and the topics change one at a time. Copying a Map for each change would
+ * take a millisecond; an update here takes about a microsecond. Iteration follows the hashes; maps with equal contents
+ * may iterate differently.
  *
- * The map is a hash trie with 32 slots per level; `bitmap` marks the existing slots, `slots` contains them without gaps.
+ * The map is a hash trie with 32 slots per level; `bitmap` marks the existing slots, `slots` contains them without
+ * gaps.
  *
  *     node { bitmap: 0b…0101, slots: [leaf a, node { … }] }
  *

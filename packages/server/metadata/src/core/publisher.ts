@@ -9,14 +9,18 @@ import type { MetadataImage } from './image/metadata-image.ts';
 
 /** Origin of an update. */
 export interface LoaderManifest {
-  /** `snapshot` if the update contains all metadata. That is the case for a publisher's first update, and after a snapshot was loaded. */
+  /**
+   * `snapshot` if the update contains all metadata. That is the case for a publisher's first update, and after a
+   * snapshot was loaded.
+   */
   readonly kind: 'log' | 'snapshot';
   /** Size of the log records in the update; 0 for snapshots. */
   readonly sizeInBytes: number;
 }
 
 /**
- * Receives committed metadata in order, each update once. Calls are synchronous, in the order of installation; publishers must not throw.
+ * Receives committed metadata in order, each update once. Calls are synchronous, in the order of installation;
+ * publishers must not throw.
  */
 export interface MetadataPublisher {
   readonly name: string;

@@ -1,12 +1,15 @@
 /**
- * The metadata of a node: the image after all replayed records (`tip`), and the image up to the last committed record (`stable`).
+ * The metadata of a node: the image after all replayed records (`tip`), and the image up to the last committed record
+ * (`stable`).
  *
- * The active controller applies its own records before they are committed, so that the next decision sees them. Standby controllers and
- * brokers apply committed records only. Each batch is replayed once, and its delta is kept until it may be published:
+ * The active controller applies its own records before they are committed, so that the next decision sees them. Standby
+ * controllers and brokers apply committed records only. Each batch is replayed once, and its delta is kept until it may
+ * be published:
  *
  * - Each replayed batch adds a step, which is a delta and the image that results from it. The newest image is `tip`.
  * - `commitTo(offset)` advances `stable` over the committed steps, and returns their deltas.
- * - After a loss of leadership, `revert` drops the uncommitted steps. Images are immutable, so there is nothing else to undo.
+ * - After a loss of leadership, `revert` drops the uncommitted steps. Images are immutable, so there is nothing else to
+ *   undo.
  *
  * A whole metadata transaction (KIP-868) is one delta. An aborted transaction changes only the offset.
  * Source: org.apache.kafka.image.loader.MetadataBatchLoader, org.apache.kafka.controller.OffsetControlManager.
@@ -65,7 +68,8 @@ export class MetadataStateMachine {
   }
 
   /**
-   * Replays a batch. Returns the delta from the previous tip to the new tip, or null if a transaction record splits the batch into several deltas.
+   * Replays a batch. Returns the delta from the previous tip to the new tip, or null if a transaction record splits the
+   * batch into several deltas.
    *
    * @throws CorruptDataError for records that contradict the current state.
    */
@@ -83,7 +87,9 @@ export class MetadataStateMachine {
     return isOneDelta ? delta : null;
   }
 
-  /** Replaces all metadata with the contents of a snapshot; yields between records and changes the images at the end. */
+  /**
+   * Replaces all metadata with the contents of a snapshot; yields between records and changes the images at the end.
+   */
   *loadSnapshot(records: Iterable<MetadataRecord>, provenance: MetadataProvenance): Steps<MetadataUpdate> {
     const delta = new MetadataDelta(this.#stable);
     let count = 0;
@@ -132,7 +138,8 @@ export class MetadataStateMachine {
         if (this.#transactionStartOffset !== -1)
           throw new CorruptDataError('BeginTransactionRecord inside a metadata transaction');
         this.#transactionStartOffset = batch.baseOffset + index;
-        // The records of the batch that precede this one form a separate step. That step ends in the middle of a batch, so no snapshot may end with it.
+        // The records of the batch that precede this one form a separate step. That step ends in the middle of a batch,
+        // so no snapshot may end with it.
         if (index > 0) {
           this.#tip = this.#delta.apply(provenanceAt(batch, batch.baseOffset + index - 1, false));
           this.#completeStep();

@@ -19,7 +19,8 @@ const BOOTSTRAP_FILE = 'bootstrap.checkpoint';
 const REMEDY = 'delete it if the cluster has started before: only the first start needs it';
 
 /**
- * Reads `bootstrap.checkpoint`. If the file is missing, returns bootstrap metadata with the newest stable metadata version.
+ * Reads `bootstrap.checkpoint`. If the file is missing, returns bootstrap metadata with the newest stable metadata
+ * version.
  *
  * @throws CorruptDataError
  * @throws StateError

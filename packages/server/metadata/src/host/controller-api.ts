@@ -1,9 +1,12 @@
 /**
- * The interface of the controller, whether it is in this process or another one: one method per API, with generated requests and responses.
+ * The interface of the controller, whether it is in this process or another one: one method per API, with generated
+ * requests and responses.
  *
  * Each method resolves once the records of its response are committed.
  *
- * A method rejects with `ApiError` if the whole request fails, for example with NOT_CONTROLLER if the controller is not active. Errors of single topics, partitions or resources are in the response instead. `addRaftVoter` and `removeRaftVoter` report all their errors in the response. Source: org.apache.kafka.controller.Controller.
+ * A method rejects with `ApiError` if the whole request fails, for example with NOT_CONTROLLER if the controller is not
+ * active. Errors of single topics, partitions or resources are in the response instead. `addRaftVoter` and
+ * `removeRaftVoter` report all their errors in the response. Source: org.apache.kafka.controller.Controller.
  */
 import {
   type AnyApi,
@@ -48,8 +51,9 @@ import type {
 export interface ControllerMethod {
   readonly api: AnyApi;
   /**
-   * How a broker reaches a controller in another process. The broker's own requests use its lifecycle channel or its replica channel. Client
-   * requests are forwarded in an envelope with the client's principal, which the controller authorizes.
+   * How a broker reaches a controller in another process. The broker's own requests use its lifecycle channel or its
+   * replica channel. Client requests are forwarded in an envelope with the client's principal, which the controller
+   * authorizes.
    */
   readonly route: 'lifecycle' | 'replicas' | 'envelope';
   /** True for client requests that change metadata that brokers publish to clients. */

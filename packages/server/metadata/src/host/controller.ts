@@ -1,7 +1,9 @@
 /**
  * The controller: deciders turn requests into records, and the responses wait until those records are committed.
  *
- * Deciders run immediately on the newest image, in the order of the requests. Their records are replayed before they are committed. So a response may depend on uncommitted records of earlier requests, and waits for those records too. A controller decides only while it is active, which is from `claim` until `renounce`.
+ * Deciders run immediately on the newest image, in the order of the requests. Their records are replayed before they
+ * are committed. So a response may depend on uncommitted records of earlier requests, and waits for those records too.
+ * A controller decides only while it is active, which is from `claim` until `renounce`.
  * Source: org.apache.kafka.controller.QuorumController.
  */
 import { type Clock, KafkaError, type Logger, type Random, StateError } from '@skarab/base';
@@ -101,7 +103,8 @@ export class Controller implements ControllerApi {
   claim(epoch: number): void {
     const { clock, logger, bootstrap, nodeId } = this.#options;
     this.#epoch = epoch;
-    // On the first activation after a start, the session of this node's own broker counts as ended, because that broker ran in the node's previous process.
+    // On the first activation after a start, the session of this node's own broker counts as ended, because that broker
+    // ran in the node's previous process.
     this.#state.activate(clock.monotonicMs(), this.#isStarting ? nodeId : null);
     this.#isStarting = false;
     const decision = activationRecords(this.#state, bootstrap, this.#deciders.configuration.staticMinIsr);
@@ -111,7 +114,9 @@ export class Controller implements ControllerApi {
     this.#tasks.start();
   }
 
-  /** Stops being the active controller and drops uncommitted records. `leaderId` is the new active controller, or null. */
+  /**
+   * Stops being the active controller and drops uncommitted records. `leaderId` is the new active controller, or null.
+   */
   renounce(leaderId: number | null): void {
     if (leaderId !== null) this.#isStarting = false;
     if (this.#epoch === null) return;
@@ -128,14 +133,17 @@ export class Controller implements ControllerApi {
   }
 
   /**
-   * The unfenced brokers that this controller cannot confirm as alive. Either they have sent no heartbeat since this controller became active, or they are suspected to have failed.
-   * Null while this controller is not active.
+   * The unfenced brokers that this controller cannot confirm as alive. Either they have sent no heartbeat since this
+   * controller became active, or they are suspected to have failed. Null while this controller is not active.
    */
   get unconfirmedBrokers(): readonly BrokerIdAndEpoch[] | null {
     return this.isActive ? this.#state.heartbeats.unconfirmed : null;
   }
 
-  /** Returns the time of a broker's last heartbeat; undefined if this controller is not active or the broker has no session. */
+  /**
+   * Returns the time of a broker's last heartbeat; undefined if this controller is not active or the broker has no
+   * session.
+   */
   lastContactMs(broker: BrokerIdAndEpoch): number | undefined {
     return this.isActive ? this.#state.heartbeats.lastContactMs(broker) : undefined;
   }
@@ -304,7 +312,8 @@ export class Controller implements ControllerApi {
   }
 
   /**
-   * Makes a decision as soon as the records of the previous decision are written. Then writes the new records, and resolves with the response once they are committed.
+   * Makes a decision as soon as the records of the previous decision are written. Then writes the new records, and
+   * resolves with the response once they are committed.
    * Code path: create-topics, step 8 — appends the records to the metadata log and responds once they are committed.
    */
   #write<T>(makeDecision: () => Decision<T>, onAppended?: (response: T, lastOffset: number) => void): Promise<T> {
@@ -331,7 +340,8 @@ export class Controller implements ControllerApi {
       const appended = atomic ? this.#writer.appendAtomically(epoch, records) : this.#writer.appendAll(epoch, records);
       if (typeof appended === 'number') return respond(appended);
 
-      // Compare the epoch, because this controller may have lost the leadership and become active again in a later epoch.
+      // Compare the epoch, because this controller may have lost the leadership and become active again in a later
+      // epoch.
       const errorOf = (error: unknown): ApiError =>
         this.#epoch === epoch ? this.#unexpected(error) : this.#notController();
       return appended.then(respond, (error) => Promise.reject(errorOf(error)));

@@ -1,8 +1,9 @@
 /**
- * Formats the log directories of a node: `meta.properties`, `bootstrap.checkpoint`, and for a dynamic quorum the first snapshot.
+ * Formats the log directories of a node: `meta.properties`, `bootstrap.checkpoint`, and for a dynamic quorum the first
+ * snapshot.
  *
- * `meta.properties` is written last, so a directory with this file is completely formatted. Source: org.apache.kafka.metadata.storage.Formatter,
- * org.apache.kafka.metadata.properties.MetaPropertiesEnsemble.
+ * `meta.properties` is written last, so a directory with this file is completely formatted. Source:
+ * org.apache.kafka.metadata.storage.Formatter, org.apache.kafka.metadata.properties.MetaPropertiesEnsemble.
  */
 
 import { type Clock, crypto, type Random, randomUuid, StateError, type Uuid } from '@skarab/base';

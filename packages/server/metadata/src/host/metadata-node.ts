@@ -73,7 +73,10 @@ export interface MetadataNodeOptions {
   readonly isController?: boolean;
   /** The advertised controller listeners with their bound ports; voters use the first one. Empty for a broker. */
   readonly endpoints: readonly RegisteredEndpoint[];
-  /** The name of the controller listener that voters use. The default is the first of `endpoints`, so the name is required if `endpoints` is empty. */
+  /**
+   * The name of the controller listener that voters use. The default is the first of `endpoints`, so the name is
+   * required if `endpoints` is empty.
+   */
   readonly controllerListener?: string;
   /** `controller.quorum.voters`; empty for a dynamic quorum. */
   readonly staticVoters: readonly StaticVoter[];
@@ -198,7 +201,10 @@ export class MetadataNode implements RaftListener {
     return this.#publishers.image;
   }
 
-  /** Resolves with the first published image that includes all records before `offset`. In a new cluster, it also waits until the bootstrap records have been applied. */
+  /**
+   * Resolves with the first published image that includes all records before `offset`. In a new cluster, it also waits
+   * until the bootstrap records have been applied.
+   */
   committedImage(offset: number): Promise<MetadataImage> {
     return new Promise((resolve) => {
       this.#waiting.push({ offset, resolve });
@@ -284,7 +290,8 @@ export class MetadataNode implements RaftListener {
   }
 
   /**
-   * Loads the log and joins the quorum. Resolves once everything committed is applied and the leader is known. A controller node registers itself through `activeController`, which defaults to the node's own controller.
+   * Loads the log and joins the quorum. Resolves once everything committed is applied and the leader is known. A
+   * controller node registers itself through `activeController`, which defaults to the node's own controller.
    *
    * @throws CorruptDataError
    * @throws StateError
@@ -400,7 +407,10 @@ export class MetadataNode implements RaftListener {
     else this.#snapshots.onProgress(update.image, update.sizeInBytes);
   }
 
-  /** Runs an action, and treats any error as fatal. After an error, this node's metadata may differ from that of the other nodes, and a node must not decide or serve with such metadata. */
+  /**
+   * Runs an action, and treats any error as fatal. After an error, this node's metadata may differ from that of the
+   * other nodes, and a node must not decide or serve with such metadata.
+   */
   #guard(action: () => void): void {
     if (this.#fault !== null) return;
     try {

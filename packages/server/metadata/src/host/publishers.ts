@@ -1,5 +1,6 @@
 /**
- * Passes committed metadata to publishers. A publisher's first update contains all metadata, and is sent as soon as the bootstrap records exist.
+ * Passes committed metadata to publishers. A publisher's first update contains all metadata, and is sent as soon as the
+ * bootstrap records exist.
  *
  * Source: org.apache.kafka.image.loader.MetadataLoader.
  */

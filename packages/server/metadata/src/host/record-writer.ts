@@ -1,7 +1,10 @@
 /**
- * Writes the records of decisions to the metadata log. Each batch is replayed before it is written, because the log must not contain records that cannot be replayed.
+ * Writes the records of decisions to the metadata log. Each batch is replayed before it is written, because the log
+ * must not contain records that cannot be replayed.
  *
- * A decision with thousands of records is written over several event-loop turns. The controller makes no other decision until that write has finished, so each decision sees all earlier records. Source: org.apache.kafka.controller.QuorumController (appendRecords).
+ * A decision with thousands of records is written over several event-loop turns. The controller makes no other decision
+ * until that write has finished, so each decision sees all earlier records. Source:
+ * org.apache.kafka.controller.QuorumController (appendRecords).
  */
 import { type Clock, type Logger, nextTurn, StateError } from '@skarab/base';
 import type { ControllerState } from '../core/controller/controller-state.ts';
@@ -30,7 +33,10 @@ export class RecordWriter {
     this.#deps = deps;
   }
 
-  /** A promise that resolves when the current multi-turn write has finished. Null if no such write is running, so that the next decision may be made. */
+  /**
+   * A promise that resolves when the current multi-turn write has finished. Null if no such write is running, so that
+   * the next decision may be made.
+   */
   get busy(): Promise<void> | null {
     return this.#longWrite;
   }
@@ -63,7 +69,10 @@ export class RecordWriter {
     return this.#append(epoch, records, values);
   }
 
-  /** Code path: metadata-record, step 1 — applies new records to the state of the active controller and appends them as one batch. */
+  /**
+   * Code path: metadata-record, step 1 — applies new records to the state of the active controller and appends them as
+   * one batch.
+   */
   #append(epoch: number, records: readonly MetadataRecord[], values: readonly Uint8Array[]): number {
     const { state, raft, logger } = this.#deps;
     if (records.length > MAX_RECORDS_PER_BATCH) {
@@ -85,7 +94,8 @@ export class RecordWriter {
   /**
    * Writes records that need not be in one batch, and returns the offset of the last record.
    *
-   * @throws the same errors as `append`, thrown or rejected. If the leadership is lost during the write, some records may be missing, and the next active controller decides about them again.
+   * @throws the same errors as `append`, thrown or rejected. If the leadership is lost during the write, some records
+   * may be missing, and the next active controller decides about them again.
    */
   appendAll(epoch: number, records: readonly MetadataRecord[]): number | Promise<number> {
     if (records.length <= MAX_RECORDS_PER_TURN) return this.append(epoch, records);

@@ -1,5 +1,6 @@
 /**
- * Writes a metadata snapshot when the log has grown enough or enough time has passed since the last one. Yields to the event loop between batches.
+ * Writes a metadata snapshot when the log has grown enough or enough time has passed since the last one. Yields to the
+ * event loop between batches.
  *
  * Source: org.apache.kafka.image.publisher.SnapshotGenerator, org.apache.kafka.image.publisher.SnapshotEmitter.
  */
@@ -46,7 +47,9 @@ export class SnapshotGenerator {
     this.#reset();
   }
 
-  /** Records that the committed log has grown by `sizeInBytes` up to `image`; starts a snapshot if a limit is reached. */
+  /**
+   * Records that the committed log has grown by `sizeInBytes` up to `image`; starts a snapshot if a limit is reached.
+   */
   onProgress(image: MetadataImage, sizeInBytes: number): void {
     this.#bytes += sizeInBytes;
     const reason = this.#reason();

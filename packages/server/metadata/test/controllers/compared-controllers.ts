@@ -1,5 +1,6 @@
 /**
- * Sends each request to this controller and a reference, and asserts equal responses; at the end, equal records in both logs.
+ * Sends each request to this controller and a reference, and asserts equal responses; at the end, equal records in both
+ * logs.
  */
 import assert from 'node:assert/strict';
 import { ApiError, apiCodecs } from '@skarab/protocol';

@@ -1,6 +1,6 @@
 /**
- * Random requests of a small cluster: brokers register, fail, shut down and leave, ISRs change, leaders are elected, replicas and directories
- * move, and cluster-wide configurations change.
+ * Random requests of a small cluster: brokers register, fail, shut down and leave, ISRs change, leaders are elected,
+ * replicas and directories move, and cluster-wide configurations change.
  */
 import type { Random } from '@skarab/base';
 import {

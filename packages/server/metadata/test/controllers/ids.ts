@@ -1,6 +1,6 @@
 /**
- * Replaces random IDs with names, so that two controllers can be compared: topic IDs with the topic's name, others with the order of their first
- * occurrence. Lists are sorted, because the JVM's order often depends on hash tables.
+ * Replaces random IDs with names, so that two controllers can be compared: topic IDs with the topic's name, others with
+ * the order of their first occurrence. Lists are sorted, because the JVM's order often depends on hash tables.
  */
 import { isUuid, type Uuid, ZERO_UUID } from '@skarab/base';
 import type { CreateTopicsResponse } from '@skarab/protocol';

@@ -1,4 +1,6 @@
-/** Scenarios for configurations, directories, quotas, credentials, ACLs and features; they follow the topic scenarios. */
+/**
+ * Scenarios for configurations, directories, quotas, credentials, ACLs and features; they follow the topic scenarios.
+ */
 import {
   ApiKey,
   newAlterClientQuotasRequest,

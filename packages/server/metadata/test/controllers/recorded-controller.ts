@@ -1,7 +1,8 @@
 /**
  * Recorded results of the JVM's controller, for comparisons without a JVM.
  *
- * Layout of a file: the port; for each call one line with the beginning of the request and one with the response; `----`; the log.
+ * Layout of a file: the port; for each call one line with the beginning of the request and one with the response;
+ * `----`; the log.
  */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';

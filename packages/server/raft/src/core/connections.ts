@@ -41,7 +41,10 @@ export class Connections {
     this.#random = random;
   }
 
-  /** Returns the time at which the node accepts the next request. If the node is ready now, that time is at most `nowMs`. */
+  /**
+   * Returns the time at which the node accepts the next request. If the node is ready now, that time is at most
+   * `nowMs`.
+   */
   readyAtMs({ nodeId }: NodeAddress, nowMs: number): number {
     return this.#states.get(nodeId)?.untilMs ?? nowMs;
   }
@@ -94,7 +97,10 @@ export class Connections {
     this.#states.set(nodeId, { kind: 'waiting', requestId, untilMs: nowMs + this.#requestTimeoutMs });
   }
 
-  /** Called when the request in flight has ended. If `isSuccess` is false, the next request to the node waits for a backoff. */
+  /**
+   * Called when the request in flight has ended. If `isSuccess` is false, the next request to the node waits for a
+   * backoff.
+   */
   onResponse(node: NodeAddress, requestId: number, isSuccess: boolean, nowMs: number): void {
     if (!this.isExpected(node, requestId)) return;
     if (isSuccess) this.#states.delete(node.nodeId);

@@ -1,8 +1,9 @@
 /**
  * The voters and the `kraft.version` by offset, built from the control records of the snapshot and the log.
  *
- * The newest entry applies even before its record is committed. If the log is truncated before that record, the entry is removed. Source: org.apache.kafka.raft.internals
- * (KRaftControlRecordStateMachine, VoterSetHistory, TreeMapLogHistory); KIP-853.
+ * The newest entry applies even before its record is committed. If the log is truncated before that record, the entry
+ * is removed. Source: org.apache.kafka.raft.internals (KRaftControlRecordStateMachine, VoterSetHistory,
+ * TreeMapLogHistory); KIP-853.
  */
 import type { ControlMessage } from './control-message.ts';
 import { VoterSet } from './voter-set.ts';
@@ -63,7 +64,9 @@ export class ControlHistory {
     return (votersOffset === null ? undefined : this.#voters.at(votersOffset - 1)) ?? this.#staticVoters;
   }
 
-  /** Offset of the newest voters record; -1 if it comes from formatting, null if the voters come from the configuration. */
+  /**
+   * Offset of the newest voters record; -1 if it comes from formatting, null if the voters come from the configuration.
+   */
   get votersOffset(): number | null {
     return this.#voters.last?.offset ?? null;
   }

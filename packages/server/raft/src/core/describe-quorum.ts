@@ -19,7 +19,10 @@ import type { Role } from './roles/role.ts';
 /** Topic name of the metadata log. */
 export const CLUSTER_METADATA_TOPIC = '__cluster_metadata';
 
-/** Describes the voters and observers; returns a partition error if this node is not the leader or another partition is requested. */
+/**
+ * Describes the voters and observers; returns a partition error if this node is not the leader or another partition is
+ * requested.
+ */
 export function describeQuorum(
   role: Role,
   localId: number,

@@ -1,7 +1,9 @@
 /**
  * The persistent election state of a replica, and its encoding as the single JSON line of `quorum-state`.
  *
- * Format version 0 is used with `kraft.version` 0. Format version 1, which has the voted directory and no voters, is used from `kraft.version` 1 on. The keys are in the same order as in JVM Kafka, so the files are byte-identical. Source: org.apache.kafka.raft.ElectionState, FileQuorumStateStore, QuorumStateData.
+ * Format version 0 is used with `kraft.version` 0. Format version 1, which has the voted directory and no voters, is
+ * used from `kraft.version` 1 on. The keys are in the same order as in JVM Kafka, so the files are
+ * byte-identical. Source: org.apache.kafka.raft.ElectionState, FileQuorumStateStore, QuorumStateData.
  */
 import { CorruptDataError, isUuid, ZERO_UUID } from '@skarab/base';
 import type { ReplicaKey } from './replica-key.ts';

@@ -1,8 +1,10 @@
 /**
  * The log and snapshots of a replica as the core sees them: offsets and epochs, but no content.
  *
- * To find the point where two logs diverge, a replica compares the last epoch and end offset of one log with the offset at which that epoch ends in the other log.
- * Source: org.apache.kafka.raft.RaftLog (validateOffsetAndEpoch, truncateToEndOffset), KafkaRaftLog (endOffsetForEpoch); KIP-595, KIP-630.
+ * To find the point where two logs diverge, a replica compares the last epoch and end offset of one log with the offset
+ * at which that epoch ends in the other log.
+ * Source: org.apache.kafka.raft.RaftLog (validateOffsetAndEpoch, truncateToEndOffset), KafkaRaftLog
+ * (endOffsetForEpoch); KIP-595, KIP-630.
  */
 import { BOOTSTRAP_SNAPSHOT_ID, compareOffsetAndEpoch, type OffsetAndEpoch } from './offset-and-epoch.ts';
 
@@ -10,7 +12,9 @@ import { BOOTSTRAP_SNAPSHOT_ID, compareOffsetAndEpoch, type OffsetAndEpoch } fro
 export interface LogView {
   readonly startOffset: number;
   readonly endOffset: number;
-  /** The epoch of the last record. An empty log uses the epoch of the preceding snapshot, or 0 if there is no snapshot. */
+  /**
+   * The epoch of the last record. An empty log uses the epoch of the preceding snapshot, or 0 if there is no snapshot.
+   */
   readonly lastEpoch: number;
   /** Returns the greatest epoch that is at most `epoch` and its end offset, or null if the log has no such epoch. */
   endOffsetForEpoch(epoch: number): OffsetAndEpoch | null;
@@ -33,7 +37,8 @@ const VALID: Validity = { kind: 'valid' };
 /** Compares the end of another replica's log with this log; `epoch` is the epoch of the record before `offset`. */
 export function validateEnd(log: LogView, offset: number, epoch: number): Validity {
   const { earliestSnapshot, latestSnapshot, startOffset } = log;
-  // An empty replica gets the newest snapshot instead of the whole log. The bootstrap snapshot is never sent, because each replica has its own.
+  // An empty replica gets the newest snapshot instead of the whole log. The bootstrap snapshot is never sent, because
+  // each replica has its own.
   if (offset === 0 && latestSnapshot !== null && compareOffsetAndEpoch(latestSnapshot, BOOTSTRAP_SNAPSHOT_ID) !== 0) {
     return { kind: 'snapshot', id: latestSnapshot };
   }

@@ -15,7 +15,9 @@ interface PendingChange {
   lastOffset: number | null;
 }
 
-/** A voter addition. The leader first asks the new voter for its supported versions, and then writes the new voter set. */
+/**
+ * A voter addition. The leader first asks the new voter for its supported versions, and then writes the new voter set.
+ */
 export interface PendingAddition extends PendingChange {
   readonly kind: 'add';
   readonly voterKey: ReplicaKey;

@@ -3,11 +3,16 @@
  */
 
 export interface QuorumConfig {
-  /** `election.timeout.ms`: minimum time that a voter waits for votes; a random delay of up to the same length is added. */
+  /**
+   * `election.timeout.ms`: minimum time that a voter waits for votes; a random delay of up to the same length is added.
+   */
   readonly electionTimeoutMs: number;
   /** `election.backoff.max.ms`: maximum delay before a voter that is not a preferred successor starts an election. */
   readonly electionBackoffMaxMs: number;
-  /** `fetch.timeout.ms`: a voter starts an election if it has had no successful fetch for this long. A leader resigns if a majority has not fetched for 1.5 times as long. */
+  /**
+   * `fetch.timeout.ms`: a voter starts an election if it has had no successful fetch for this long. A leader resigns if
+   * a majority has not fetched for 1.5 times as long.
+   */
   readonly fetchTimeoutMs: number;
   /** `request.timeout.ms`. */
   readonly requestTimeoutMs: number;

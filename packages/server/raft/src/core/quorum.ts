@@ -1,5 +1,7 @@
 /**
- * A replica of the quorum: its role, the transitions between roles, and the effects that it emits. The rules of each API and role are in the directories `rpc` and `polling`. Those rules change the replica only through the methods of this class.
+ * A replica of the quorum: its role, the transitions between roles, and the effects that it emits. The rules of each
+ * API and role are in the directories `rpc` and `polling`. Those rules change the replica only through the methods of
+ * this class.
  *
  * Source: org.apache.kafka.raft.QuorumState, KafkaRaftClient (transitionTo…, onBecome…).
  */
@@ -55,9 +57,12 @@ export class Quorum {
   /** Offset up to which the log is known to be committed; null until known. */
   highWatermark: number | null = null;
   /**
-   * True if the replica has started without records that it had committed, for example on a new disk. It stays true until the replica has caught up with a leader.
+   * True if the replica has started without records that it had committed, for example on a new disk. It stays true
+   * until the replica has caught up with a leader.
    *
-   * Suppose that voters 1 and 2 have committed a record while voter 3 was down, and that voter 1 then loses its disk. If voter 1 voted for voter 3, that record would be rolled back on all nodes. So a replica takes no part in elections until it has caught up.
+   * Suppose that voters 1 and 2 have committed a record while voter 3 was down, and that voter 1 then loses its disk.
+   * If voter 1 voted for voter 3, that record would be rolled back on all nodes. So a replica takes no part in
+   * elections until it has caught up.
    */
   hasLostRecords = false;
   /** When a graceful shutdown must be complete; null if none was requested. */
@@ -99,7 +104,9 @@ export class Quorum {
   /**
    * True if this replica may start an election. Every voter may.
    *
-   * A former voter also may, as long as the record that removed it is not committed. That record may still be truncated. If only this replica has the record, its log is the longest, and it could keep all other replicas from winning.
+   * A former voter also may, as long as the record that removed it is not committed. That record may still be
+   * truncated. If only this replica has the record, its log is the longest, and it could keep all other replicas from
+   * winning.
    */
   get mayStartElection(): boolean {
     if (this.hasLostRecords) return false;
@@ -113,18 +120,24 @@ export class Quorum {
     return this.history.voters.isOnlyVoter(this.local.key);
   }
 
-  /** Whether this replica may fetch from the end of its log. The fetch offset tells the leader what this replica has on disk, so a voter must first flush its log. The end of the flush triggers the next poll. Replicas that never vote may fetch without flushing. */
+  /**
+   * Whether this replica may fetch from the end of its log. The fetch offset tells the leader what this replica has on
+   * disk, so a voter must first flush its log. The end of the flush triggers the next poll. Replicas that never vote
+   * may fetch without flushing.
+   */
   get mayFetch(): boolean {
     return !this.options.canBecomeVoter || this.durableOffset >= this.log.endOffset;
   }
 
   /**
-   * Returns whether another replica's log is at least as up to date as the local log. The other log is described by its last epoch and its end offset.
-   * While `hasLostRecords` is true, this is not enough: the other log must also be known to have the lost records.
+   * Returns whether another replica's log is at least as up to date as the local log. The other log is described by its
+   * last epoch and its end offset. While `hasLostRecords` is true, this is not enough: the other log must also be known
+   * to have the lost records.
    */
   isUpToDate(lastEpoch: number, endOffset: number): boolean {
     const { log } = this;
-    // This replica cannot tell whether the other log has the lost records, except in a quorum of two. There, both voters have acknowledged every committed record, so the other log is complete unless it is empty too.
+    // This replica cannot tell whether the other log has the lost records, except in a quorum of two. There, both
+    // voters have acknowledged every committed record, so the other log is complete unless it is empty too.
     if (this.hasLostRecords && (this.history.voters.size !== 2 || endOffset === 0)) return false;
     return lastEpoch > log.lastEpoch || (lastEpoch === log.lastEpoch && endOffset >= log.endOffset);
   }
@@ -306,7 +319,10 @@ export class Quorum {
     this.emit({ kind: 'appendControl', epoch, messages: this.#startOfEpochMessages(role) });
   }
 
-  /** Returns the control messages for the first batch of an epoch. The batch always has the leader change. It also has the voter set if the log has none yet, or only an outdated one. */
+  /**
+   * Returns the control messages for the first batch of an epoch. The batch always has the leader change. It also has
+   * the voter set if the log has none yet, or only an outdated one.
+   */
   #startOfEpochMessages({ grantingVoterIds }: LeaderRole): ControlMessage[] {
     const { voters, votersOffset, kraftVersion } = this.history;
     const leaderId = this.local.key.id;
@@ -318,7 +334,10 @@ export class Quorum {
     return messages;
   }
 
-  /** Changes the role. The election state is stored before any later effect, so no message is sent before that state is durable. */
+  /**
+   * Changes the role. The election state is stored before any later effect, so no message is sent before that state is
+   * durable.
+   */
   #enter(role: Role, isRemembered = true): void {
     const before = this.#role;
     this.#role = role;
@@ -344,7 +363,8 @@ export class Quorum {
   }
 
   #storeElection(): void {
-    // Replace a directly preceding `storeElection` effect, because nothing has happened since and only the last state must be durable.
+    // Replace a directly preceding `storeElection` effect, because nothing has happened since and only the last state
+    // must be durable.
     if (this.#effects.at(-1)?.kind === 'storeElection') this.#effects.pop();
     this.emit({ kind: 'storeElection', election: electionOf(this.#role) });
   }

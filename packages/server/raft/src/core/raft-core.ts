@@ -1,9 +1,10 @@
 /**
  * The raft core of one replica: turns inputs into effects, without files, sockets or a clock.
  *
- * Inputs are processed one at a time. The host must execute the effects of each in order before the next input. Record bytes stay with the
- * host; the core sees offsets and epochs of the log through `LogView`.
- * This class does no I/O itself. It returns effects for its host to execute. Source: org.apache.kafka.raft.KafkaRaftClient; KIP-595, KIP-630, KIP-853, KIP-996, KIP-1186.
+ * Inputs are processed one at a time. The host must execute the effects of each in order before the next input. Record
+ * bytes stay with the host; the core sees offsets and epochs of the log through `LogView`.
+ * This class does no I/O itself. It returns effects for its host to execute. Source:
+ * org.apache.kafka.raft.KafkaRaftClient; KIP-595, KIP-630, KIP-853, KIP-996, KIP-1186.
  */
 import { ApiKey, ErrorCode } from '@skarab/protocol';
 import type { ControlHistory } from './control-history.ts';
@@ -62,7 +63,10 @@ export class RaftCore {
     return (role.kind === 'leader' ? role.requestedKraftVersion : null) ?? history.kraftVersion;
   }
 
-  /** Returns when the next `tick` is due. If that time has already passed, the tick is due as soon as the pending effects have been executed. */
+  /**
+   * Returns when the next `tick` is due. If that time has already passed, the tick is due as soon as the pending
+   * effects have been executed.
+   */
   nextDeadlineMs(): number {
     return this.#deadlineMs;
   }
@@ -111,7 +115,8 @@ export class RaftCore {
   }
 
   /**
-   * Upgrades `kraft.version`, which turns a static quorum into a dynamic one. Returns the effects, or the reason for a rejection.
+   * Upgrades `kraft.version`, which turns a static quorum into a dynamic one. Returns the effects, or the reason for a
+   * rejection.
    */
   upgradeKraftVersion(version: number, validateOnly: boolean): readonly RaftEffect[] | { readonly reason: string } {
     const { role, history } = this.#quorum;
@@ -143,7 +148,8 @@ export class RaftCore {
     quorum.durableOffset = quorum.log.endOffset;
     quorum.begin(election);
     if (!quorum.isOnlyVoter) return;
-    // The only voter needs no other votes. If it restarts as a candidate, it may win the same epoch, because it has already voted for itself in that epoch.
+    // The only voter needs no other votes. If it restarts as a candidate, it may win the same epoch, because it has
+    // already voted for itself in that epoch.
     if (quorum.role.kind === 'candidate') quorum.maybeWin();
     else quorum.becomeProspective();
   }
@@ -204,7 +210,10 @@ export class RaftCore {
     }
   }
 
-  /** Completes a shutdown. A leader first hands over: it waits until the other voters have acknowledged its resignation, or for the deadline. */
+  /**
+   * Completes a shutdown. A leader first hands over: it waits until the other voters have acknowledged its resignation,
+   * or for the deadline.
+   */
   #maybeCompleteShutdown(): void {
     const quorum = this.#quorum;
     const { shutdownDeadlineMs, nowMs, role, isVoter, isOnlyVoter } = quorum;

@@ -20,11 +20,17 @@ export type RaftEffect =
   | { readonly kind: 'appendControl'; readonly epoch: number; readonly messages: readonly ControlMessage[] }
   /** Start a new epoch in the log at `startOffset`. */
   | { readonly kind: 'beginEpoch'; readonly epoch: number; readonly startOffset: number }
-  /** Append batches from the leader of `epoch`, then report `appended`. The batches continue the log, and none has an epoch later than `epoch`. */
+  /**
+   * Append batches from the leader of `epoch`, then report `appended`. The batches continue the log, and none has an
+   * epoch later than `epoch`.
+   */
   | { readonly kind: 'appendFetched'; readonly epoch: number; readonly records: Uint8Array }
   /** Remove all records from `offset` on; they are not in the leader's log. */
   | { readonly kind: 'truncate'; readonly offset: number }
-  /** The leader's log diverges at `offset`, which is below `committedOffset`. The leader's log belongs to a different cluster history, so this node must stop. */
+  /**
+   * The leader's log diverges at `offset`, which is below `committedOffset`. The leader's log belongs to a different
+   * cluster history, so this node must stop.
+   */
   | { readonly kind: 'reportOtherHistory'; readonly offset: number; readonly committedOffset: number }
   /** A replica that had lost committed records has all of them again. */
   | { readonly kind: 'reportCaughtUp' }
@@ -38,7 +44,10 @@ export type RaftEffect =
   | { readonly kind: 'abortSnapshot' }
   /** Everything before `offset` is committed. */
   | { readonly kind: 'advanceHighWatermark'; readonly offset: number }
-  /** The leader has changed. If this node is the new leader, the listener must be told only after it has received all records before `epochStartOffset`. */
+  /**
+   * The leader has changed. If this node is the new leader, the listener must be told only after it has received all
+   * records before `epochStartOffset`.
+   */
   | {
       readonly kind: 'changeLeader';
       readonly leaderId: number | null;

@@ -26,7 +26,10 @@ export type RaftInput =
       readonly context: RequestContext;
       readonly request: RaftRequest;
     }
-  /** The response to a request that this replica has sent. If the request failed, the response is a substitute, and `failure` says why (see `RaftTransport`). */
+  /**
+   * The response to a request that this replica has sent. If the request failed, the response is a substitute, and
+   * `failure` says why (see `RaftTransport`).
+   */
   | {
       readonly kind: 'response';
       readonly requestId: number;

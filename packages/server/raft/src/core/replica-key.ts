@@ -1,5 +1,6 @@
 /**
- * Identity of a replica: its node ID and the ID of the directory that holds its log. A node with a new disk is a new replica.
+ * Identity of a replica: its node ID and the ID of the directory that holds its log. A node with a new disk is a new
+ * replica.
  *
  * Source: org.apache.kafka.raft.ReplicaKey; KIP-853.
  */
@@ -20,7 +21,9 @@ export function isSameReplica(a: ReplicaKey, b: ReplicaKey): boolean {
   return a.id === b.id && a.directoryId === b.directoryId;
 }
 
-/** Whether `known` identifies `replica`. If `known` has no directory ID, it matches any replica with the same node ID. */
+/**
+ * Whether `known` identifies `replica`. If `known` has no directory ID, it matches any replica with the same node ID.
+ */
 export function matchesReplica(known: ReplicaKey, replica: ReplicaKey): boolean {
   return known.id === replica.id && (known.directoryId === null || known.directoryId === replica.directoryId);
 }

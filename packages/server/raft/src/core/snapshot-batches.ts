@@ -1,5 +1,6 @@
 /**
- * Builds the batches of a snapshot file: a header with the voters, the records, a footer. Offsets start at 0 and are unrelated to the log's.
+ * Builds the batches of a snapshot file: a header with the voters, the records, a footer. Offsets start at 0 and are
+ * unrelated to the log's.
  *
  * Layout: [control: SnapshotHeader, KRaftVersion?, Voters?] [data]* [control: SnapshotFooter]
  * Source: org.apache.kafka.snapshot.RecordsSnapshotWriter, org.apache.kafka.metadata.util.BatchFileWriter; KIP-630.

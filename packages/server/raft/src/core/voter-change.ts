@@ -1,7 +1,8 @@
 /**
  * Changes the voters one at a time by writing the new voter set to the log.
  *
- * The new set applies as soon as it is in the leader's log. The request gets its response when a majority of the new set has replicated the voters record.
+ * The new set applies as soon as it is in the leader's log. The request gets its response when a majority of the new
+ * set has replicated the voters record.
  * Source: org.apache.kafka.raft.internals.AddVoterHandler, RemoveVoterHandler, LeaderState; KIP-853.
  */
 import {
@@ -70,8 +71,9 @@ export function onVotersCommitted(quorum: Quorum, role: LeaderRole): void {
 }
 
 /**
- * Fails the pending voter change with a timeout if its deadline has passed. The change may still take effect, because its voters record may be committed later.
- * Returns the deadline if the change is still pending, and Infinity otherwise.
+ * Fails the pending voter change with a timeout if its deadline has passed. The change may still take effect, because
+ * its voters record may be committed later. Returns the deadline if the change is still pending, and Infinity
+ * otherwise.
  */
 export function expireVoterChange(quorum: Quorum, role: LeaderRole): number {
   if (role.pendingChange !== null && role.pendingChange.deadlineMs <= quorum.nowMs) {
@@ -97,7 +99,10 @@ export function completeVoterChange(
   if (change !== null) respondToVoterChange(quorum, change, errorCode, message);
 }
 
-/** Responds to the request of a voter change, unless the request already has its response. The change itself may continue. */
+/**
+ * Responds to the request of a voter change, unless the request already has its response. The change itself may
+ * continue.
+ */
 export function respondToVoterChange(
   quorum: Quorum,
   change: PendingVoterChange,

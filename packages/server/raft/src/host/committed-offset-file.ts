@@ -1,11 +1,16 @@
 /**
  * `committed-offset`: an offset up to which the metadata log was committed and durable. JVM Kafka ignores the file.
  *
- * A replica does not know the high watermark after a start. Without this file, the replica could not distinguish corruption from an append that a crash interrupted, or a reformatted quorum from a normal divergence. After losing committed records unnoticed, the node would apply old configurations, such as a retention time that has long been extended.
+ * A replica does not know the high watermark after a start. Without this file, the replica could not distinguish
+ * corruption from an append that a crash interrupted, or a reformatted quorum from a normal divergence. After losing
+ * committed records unnoticed, the node would apply old configurations, such as a retention time that has long been
+ * extended.
  *
- * The file is overwritten in place after each commit. It is never synced, because committed records stay committed, so an old value is still true.
+ * The file is overwritten in place after each commit. It is never synced, because committed records stay committed, so
+ * an old value is still true.
  *
- * The file contains the offset twice, so that a torn write can be recognized. After the whole log was lost, it contains the word `unknown` instead.
+ * The file contains the offset twice, so that a torn write can be recognized. After the whole log was lost, it contains
+ * the word `unknown` instead.
  */
 import { Buffer } from 'node:buffer';
 import { StateError } from '@skarab/base';
@@ -17,7 +22,8 @@ const DIGITS = 15;
 const pathIn = (directory: string): string => `${directory}/committed-offset`;
 
 /**
- * Records that the metadata log in `directory` replaces a log that was lost, so that the voter catches up before it takes part in elections.
+ * Records that the metadata log in `directory` replaces a log that was lost, so that the voter catches up before it
+ * takes part in elections.
  *
  * @throws StorageError
  */
@@ -32,7 +38,10 @@ export class CommittedOffsetFile {
   readonly #file: StorageFile;
   /** The log has all committed records before this offset. */
   #offset = 0;
-  /** True while the stored offset is beyond the end of the log. The file must then stay unchanged, so that the next start also detects the loss. */
+  /**
+   * True while the stored offset is beyond the end of the log. The file must then stay unchanged, so that the next
+   * start also detects the loss.
+   */
   #isAhead = false;
 
   constructor(storage: Storage, directory: string) {

@@ -1,10 +1,12 @@
 /**
  * Feeds the raft core: one input at a time, followed by its effects, and a tick when the core's deadline has passed.
  *
- * Submitted inputs wait in an inbox. The runner passes the oldest input to `core.step`, executes the resulting effects, and only then takes the next input.
+ * Submitted inputs wait in an inbox. The runner passes the oldest input to `core.step`, executes the resulting effects,
+ * and only then takes the next input.
  *
- * An effect that waits for the disk delays all later effects and inputs. So when the core handles an input, the log always reflects all effects that the core has emitted.
- * Inputs that result from an effect (`appended`) are processed immediately.
+ * An effect that waits for the disk delays all later effects and inputs. So when the core handles an input, the log
+ * always reflects all effects that the core has emitted. Inputs that result from an effect (`appended`) are processed
+ * immediately.
  */
 import { assert, type Clock, type Timer } from '@skarab/base';
 import type { RaftCore } from '../core/raft-core.ts';
@@ -28,7 +30,10 @@ export class CoreRunner {
   #isWaiting = false;
   #timer: { readonly timer: Timer | null; readonly atMs: number } | null = null;
 
-  /** `execute` returns a promise if the effect takes time. `onError` is called at most once, after the runner has stopped. */
+  /**
+   * `execute` returns a promise if the effect takes time. `onError` is called at most once, after the runner has
+   * stopped.
+   */
   constructor(
     core: RaftCore,
     clock: Clock,
@@ -139,7 +144,10 @@ export class CoreRunner {
     this.#onError(error instanceof Error ? error : new Error(String(error)));
   }
 
-  /** Arms the timer for the next deadline. A timer that fires too early is harmless, so an armed timer is replaced only if the new deadline is earlier. */
+  /**
+   * Arms the timer for the next deadline. A timer that fires too early is harmless, so an armed timer is replaced only
+   * if the new deadline is earlier.
+   */
   #armTimer(): void {
     if (!this.#isStarted || this.#isWaiting || this.#isStopped) return;
     const nowMs = this.nowMs();

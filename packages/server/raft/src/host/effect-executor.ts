@@ -141,7 +141,8 @@ export class EffectExecutor {
     const isActive = leader.leaderId === this.#options.nodeId && leader.epoch === epoch;
     if (!isActive || delivery.nextOffset !== baseOffset) return;
 
-    // On the leader, the listener receives control batches immediately, so that the next batch that the listener appends follows without a gap in the offsets.
+    // On the leader, the listener receives control batches immediately, so that the next batch that the listener
+    // appends follows without a gap in the offsets.
     const lastOffset = baseOffset + messages.length - 1;
     delivery.deliverControl({
       baseOffset,

@@ -21,7 +21,9 @@ export class ElectionFile {
   }
 
   /**
-   * Reads the election state; returns null if the node has none. A corrupt file is an error, because the node could otherwise vote twice in an epoch. If `canForget` is true, a corrupt file is ignored instead. That is safe for the only voter and for nodes that never vote.
+   * Reads the election state; returns null if the node has none. A corrupt file is an error, because the node could
+   * otherwise vote twice in an epoch. If `canForget` is true, a corrupt file is ignored instead. That is safe for the
+   * only voter and for nodes that never vote.
    *
    * @throws CorruptDataError
    * @throws StorageError

@@ -1,4 +1,7 @@
-/** Flushes the log once for all appends of an event-loop turn, or for all appends within `append.linger.ms`. Appends that arrive during a flush share the next flush. */
+/**
+ * Flushes the log once for all appends of an event-loop turn, or for all appends within `append.linger.ms`. Appends
+ * that arrive during a flush share the next flush.
+ */
 import type { Clock, StorageError, Timer } from '@skarab/base';
 import type { RaftLog } from '../ports.ts';
 
@@ -10,7 +13,10 @@ export class FlushBatcher {
   #isFlushing = false;
   #lingerTimer: Timer | null = null;
   #isFlushPending = false;
-  /** The lowest offset to which the log was truncated during the current flush. The flush doesn't cover the batches that were appended after the truncation. */
+  /**
+   * The lowest offset to which the log was truncated during the current flush. The flush doesn't cover the batches that
+   * were appended after the truncation.
+   */
   #truncatedOffset = Number.POSITIVE_INFINITY;
 
   constructor(log: RaftLog, clock: Clock, onFlushed: (error: StorageError | null, endOffset: number) => void) {
@@ -19,7 +25,10 @@ export class FlushBatcher {
     this.#onFlushed = onFlushed;
   }
 
-  /** Schedules a flush for the end of this event-loop turn, or within `lingerMs` if that is given. A flush that is already scheduled for an earlier time stays. */
+  /**
+   * Schedules a flush for the end of this event-loop turn, or within `lingerMs` if that is given. A flush that is
+   * already scheduled for an earlier time stays.
+   */
   schedule(lingerMs = 0): void {
     if (lingerMs > 0) {
       if (this.#lingerTimer !== null || this.#isScheduled) return;

@@ -1,5 +1,7 @@
 /**
- * Notifies the listener of leader changes. If another node becomes the leader, the listener is notified immediately. If this node becomes the leader, the listener is notified once everything committed before the new epoch has been delivered.
+ * Notifies the listener of leader changes. If another node becomes the leader, the listener is notified immediately. If
+ * this node becomes the leader, the listener is notified once everything committed before the new epoch has been
+ * delivered.
  *
  * Source: KafkaRaftClient.ListenerContext (maybeFireLeaderChange).
  */
@@ -50,7 +52,8 @@ export class LeaderNotifier {
     const wasLocal = this.#leader.leaderId === this.#nodeId;
     this.#leader = leader;
     this.#listener.handleLeaderChange(leader);
-    // When this node stops leading, the listener drops its uncommitted records. Those records must be delivered to the listener again if they are committed after all.
+    // When this node stops leading, the listener drops its uncommitted records. Those records must be delivered to the
+    // listener again if they are committed after all.
     if (wasLocal && !isLocal) this.#delivery.skipTo(this.#listener.nextOffset);
     if (leader.leaderId !== null) this.#known.resolve();
   }

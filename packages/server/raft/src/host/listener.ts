@@ -22,7 +22,10 @@ export interface SnapshotContents {
   readonly batches: Iterable<CommittedBatch>;
 }
 
-/** The state machine's methods are called in log order and must not throw. The handlers of large snapshots and batches yield to the event loop, and the next call waits until they have finished. */
+/**
+ * The state machine's methods are called in log order and must not throw. The handlers of large snapshots and batches
+ * yield to the event loop, and the next call waits until they have finished.
+ */
 export interface RaftListener {
   /** Replaces the state by a snapshot. */
   handleSnapshot(snapshot: SnapshotContents): Steps<void>;
@@ -32,9 +35,15 @@ export interface RaftListener {
    * - Control batches are delivered immediately, before they are committed.
    */
   handleBatches(batches: readonly CommittedBatch[]): Steps<void>;
-  /** Called when all records before `offset` are committed. The listener already has them: they were either delivered to it, or appended by it. */
+  /**
+   * Called when all records before `offset` are committed. The listener already has them: they were either delivered to
+   * it, or appended by it.
+   */
   handleHighWatermark(offset: number): void;
-  /** Called when the leader has changed. If this node is the new leader, everything committed before its epoch has already been delivered. */
+  /**
+   * Called when the leader has changed. If this node is the new leader, everything committed before its epoch has
+   * already been delivered.
+   */
   handleLeaderChange(leader: LeaderAndEpoch): void;
   /** The first offset that the listener lacks; read when this node stops leading. */
   readonly nextOffset: number;

@@ -1,7 +1,8 @@
 /**
  * Delivers committed batches to the listener in chunks. Starts with a snapshot if the log doesn't go back far enough.
  *
- * While this node leads, `nextOffset` also advances with the listener's own appends. Source: KafkaRaftClient (updateListenersProgress).
+ * While this node leads, `nextOffset` also advances with the listener's own appends. Source: KafkaRaftClient
+ * (updateListenersProgress).
  */
 import { finishNow, type Logger, type Steps } from '@skarab/base';
 import { iterateBatches } from '@skarab/records';

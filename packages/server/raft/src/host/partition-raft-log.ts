@@ -1,5 +1,6 @@
 /**
- * The metadata log as a partition log. It has the same files as any other partition, but its segments are deleted only once a snapshot covers them.
+ * The metadata log as a partition log. It has the same files as any other partition, but its segments are deleted only
+ * once a snapshot covers them.
  *
  * Source: org.apache.kafka.raft.internals.KafkaRaftLog.
  */

@@ -1,5 +1,6 @@
 /**
- * Progress of the replica and its listener: the high watermark, the delivered offset, and the leader as reported to the listener.
+ * Progress of the replica and its listener: the high watermark, the delivered offset, and the leader as reported to the
+ * listener.
  */
 import { type Clock, nextTurn, type Steps } from '@skarab/base';
 import type { RaftLog } from '../ports.ts';

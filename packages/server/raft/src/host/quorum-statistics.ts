@@ -1,7 +1,8 @@
 /**
  * Counts records, and measures commits and elections, for metrics.
  *
- * Only one commit is measured at a time: the commit of the first batch that was appended after the previous measurement ended. Source: KafkaRaftMetrics.
+ * Only one commit is measured at a time: the commit of the first batch that was appended after the previous measurement
+ * ended. Source: KafkaRaftMetrics.
  */
 import { ApiKey } from '@skarab/protocol';
 import { Summary } from '@skarab/telemetry';

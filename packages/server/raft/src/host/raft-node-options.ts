@@ -15,7 +15,10 @@ export interface RaftNodeOptions {
   readonly directoryId: Uuid;
   /** Advertised controller listeners of this node; replicas use the first one. Empty for a broker. */
   readonly endpoints: readonly VoterEndpoint[];
-  /** The name of the controller listener that replicas use. The default is the first of `endpoints`, so the name is required if `endpoints` is empty. */
+  /**
+   * The name of the controller listener that replicas use. The default is the first of `endpoints`, so the name is
+   * required if `endpoints` is empty.
+   */
   readonly listenerName?: string;
   /** Voters of `controller.quorum.voters`; empty for a dynamic quorum. */
   readonly staticVoters: VoterSet;
@@ -25,7 +28,10 @@ export interface RaftNodeOptions {
   readonly canBecomeVoter?: boolean;
   /** `controller.quorum.*`. */
   readonly quorum?: Partial<QuorumConfig>;
-  /** `controller.quorum.append.linger.ms`: how long a leader collects appends for one fsync; default 0, one event-loop turn. */
+  /**
+   * `controller.quorum.append.linger.ms`: how long a leader collects appends for one fsync; default 0, one event-loop
+   * turn.
+   */
   readonly appendLingerMs?: number;
   /** How long a leader may take to commit its appends, and to hand over, when it stops. */
   readonly shutdownTimeoutMs?: number;

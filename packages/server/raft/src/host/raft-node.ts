@@ -1,8 +1,9 @@
 /**
- * A replica of the metadata log: connects the raft core with the log, the snapshot files, the other nodes and the state machine.
+ * A replica of the metadata log: connects the raft core with the log, the snapshot files, the other nodes and the state
+ * machine.
  *
- * Appends of one event-loop turn are staged, flushed together, and then committed. A failure of the log is final: it is reported once, and
- * nothing more is appended. Source: org.apache.kafka.raft.KafkaRaftClient.
+ * Appends of one event-loop turn are staged, flushed together, and then committed. A failure of the log is final: it is
+ * reported once, and nothing more is appended. Source: org.apache.kafka.raft.KafkaRaftClient.
  */
 import { finishInTurns, nextTurn, StateError, StorageError, type Timer, withDeadline } from '@skarab/base';
 import type { DescribeQuorumRequest, DescribeQuorumResponse } from '@skarab/protocol';
@@ -186,8 +187,9 @@ export class RaftNode {
   }
 
   /**
-   * Loads the log and the newest snapshot, joins the quorum and delivers everything committed. Resolves once the listener knows the leader, which
-   * requires a majority of the voters to be running. Requests of other nodes wait until the log is loaded.
+   * Loads the log and the newest snapshot, joins the quorum and delivers everything committed. Resolves once the
+   * listener knows the leader, which requires a majority of the voters to be running. Requests of other nodes wait
+   * until the log is loaded.
    */
   async start(): Promise<void> {
     const { log, storage, directory } = this.#options;
@@ -208,8 +210,8 @@ export class RaftNode {
   }
 
   /**
-   * Appends one batch as the leader of `epoch`. The batch is flushed and committed later; `handleHighWatermark` reports it.
-   * `prepare` is called with the batch's position before anything is written. If it throws, nothing is written.
+   * Appends one batch as the leader of `epoch`. The batch is flushed and committed later; `handleHighWatermark` reports
+   * it. `prepare` is called with the batch's position before anything is written. If it throws, nothing is written.
    *
    * Code path: metadata-record, step 2 — appends to the log of the leader, which is synced in the background.
    *
@@ -254,8 +256,8 @@ export class RaftNode {
   }
 
   /**
-   * Handles a request of another node or a tool: Fetch, Vote, BeginQuorumEpoch, EndQuorumEpoch, FetchSnapshot, AddRaftVoter,
-   * RemoveRaftVoter, UpdateRaftVoter. Never rejects; a stopped node responds with BROKER_NOT_AVAILABLE.
+   * Handles a request of another node or a tool: Fetch, Vote, BeginQuorumEpoch, EndQuorumEpoch, FetchSnapshot,
+   * AddRaftVoter, RemoveRaftVoter, UpdateRaftVoter. Never rejects; a stopped node responds with BROKER_NOT_AVAILABLE.
    */
   async handle<K extends RaftApiKey>(
     apiKey: K,
@@ -293,7 +295,8 @@ export class RaftNode {
     return new SnapshotBuilder(this.#snapshots.create(id), id, header, clock, () => {
       // Delete the new snapshot if a snapshot from the leader has replaced the log while this one was being written.
       if (id.offset < log.startOffset) this.#snapshots.remove(id);
-      // Drop the voter history only up to the snapshot's last offset, because a later voters record may still be truncated.
+      // Drop the voter history only up to the snapshot's last offset, because a later voters record may still be
+      // truncated.
       this.#history.truncateBefore(lastOffset);
     });
   }
@@ -315,7 +318,8 @@ export class RaftNode {
 
   /**
    * Stops the node. If the log has failed, the node stops immediately. Otherwise a leader takes two steps first:
-   * 1. It waits until its appends are committed. It skips this step if `isQuorumPossible` resolves to false, and leaves the appends to the next leader.
+   * 1. It waits until its appends are committed. It skips this step if `isQuorumPossible` resolves to false, and leaves
+   *    the appends to the next leader.
    * 2. It hands over the leadership.
    *
    * If there are other voters, each step takes at most `shutdownTimeoutMs`.

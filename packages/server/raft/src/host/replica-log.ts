@@ -83,8 +83,8 @@ export class ReplicaLog implements LogView {
   }
 
   /**
-   * Appends whole batches from the leader of `epoch`, and stops before the first batch of a later epoch. The batches must have valid checksums and continue the log.
-   * Returns whether any batch was appended.
+   * Appends whole batches from the leader of `epoch`, and stops before the first batch of a later epoch. The batches
+   * must have valid checksums and continue the log. Returns whether any batch was appended.
    *
    * @throws CorruptDataError; nothing is appended then.
    */

@@ -1,7 +1,9 @@
 /**
  * The snapshot files in the directory of the metadata log.
  *
- * A snapshot is written under a temporary name and renamed once it is durable. It is renamed again before it is deleted. So after a crash, a file with a snapshot's final name is always complete. Source: org.apache.kafka.snapshot.FileRawSnapshotWriter, Snapshots, KafkaRaftLog.
+ * A snapshot is written under a temporary name and renamed once it is durable. It is renamed again before it is
+ * deleted. So after a crash, a file with a snapshot's final name is always complete. Source:
+ * org.apache.kafka.snapshot.FileRawSnapshotWriter, Snapshots, KafkaRaftLog.
  */
 import { CorruptDataError, type Random } from '@skarab/base';
 import { iterateBatches, type RecordBatch } from '@skarab/records';
@@ -21,7 +23,10 @@ import {
 /** Bytes read at a time. */
 const READ_SIZE = 1024 * 1024;
 
-/** The remedy that error messages suggest. A voter that has lost committed records or its vote must not rejoin under the same replica key, because the quorum relies on each voter to keep its records and its vote. */
+/**
+ * The remedy that error messages suggest. A voter that has lost committed records or its vote must not rejoin under the
+ * same replica key, because the quorum relies on each voter to keep its records and its vote.
+ */
 const REFORMAT = 'reformat this node; a voter must first be removed from the quorum, and added back afterwards';
 
 export interface SnapshotFileWriter {
@@ -173,7 +178,10 @@ export class SnapshotFiles {
     };
   }
 
-  /** Forgets the snapshots before `id`. Returns a function that deletes their files, to be called once they are no longer read. */
+  /**
+   * Forgets the snapshots before `id`. Returns a function that deletes their files, to be called once they are no
+   * longer read.
+   */
   forgetBefore(id: OffsetAndEpoch): () => void {
     return this.#forget((known) => compareOffsetAndEpoch(known, id) < 0);
   }

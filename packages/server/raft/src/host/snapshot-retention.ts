@@ -1,5 +1,6 @@
 /**
- * Retention of snapshots by age and total size. Deletes the oldest snapshots, and the part of the log before the first remaining snapshot.
+ * Retention of snapshots by age and total size. Deletes the oldest snapshots, and the part of the log before the first
+ * remaining snapshot.
  *
  * The newest snapshot always remains, so nothing is deleted until there are two snapshots.
  * Source: kafka-raft KafkaRaftLog (cleanSnapshotsRetentionSize, cleanSnapshotsRetentionMs); KIP-630.

@@ -26,7 +26,10 @@ interface PendingFlush {
   readonly onFlushed: (error: StorageError | null, endOffset: number) => void;
 }
 
-/** Returns the greatest epoch that is at most `epoch` and its end, or null if there is none; `endOffset` is the end of the log. */
+/**
+ * Returns the greatest epoch that is at most `epoch` and its end, or null if there is none; `endOffset` is the end of
+ * the log.
+ */
 export function endOffsetOfEpoch(
   epochs: readonly EpochStart[],
   epoch: number,
@@ -48,7 +51,10 @@ export class MemoryRaftLog implements RaftLog {
   #epochs: EpochStart[] = [];
   #batches: StoredBatch[] = [];
   #durableEndOffset = 0;
-  /** The batches that were durable before a truncation. They are kept because the truncation itself is durable only after the next flush. Null if there was no such truncation. */
+  /**
+   * The batches that were durable before a truncation. They are kept because the truncation itself is durable only
+   * after the next flush. Null if there was no such truncation.
+   */
   #durableBeforeTruncation: readonly StoredBatch[] | null = null;
   #flushes: PendingFlush[] = [];
 

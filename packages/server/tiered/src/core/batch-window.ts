@@ -1,4 +1,7 @@
-/** Scans a byte range (a window) of a remote segment for the batches that a reader wants. Every scanned batch is validated. */
+/**
+ * Scans a byte range (a window) of a remote segment for the batches that a reader wants. Every scanned batch is
+ * validated.
+ */
 import { CorruptDataError } from '@skarab/base';
 import { iterateBatches, nextBatchSize } from '@skarab/records';
 
@@ -6,11 +9,17 @@ import { iterateBatches, nextBatchSize } from '@skarab/records';
 export interface Cursor {
   readonly position: number;
   readonly offset: number;
-  /** True if the cursor comes from the offset index. The batch at the cursor must then begin at or before the first wanted offset. */
+  /**
+   * True if the cursor comes from the offset index. The batch at the cursor must then begin at or before the first
+   * wanted offset.
+   */
   readonly isIndexed?: boolean;
 }
 
-/** Selects the batches that end in [startOffset, boundOffset). `segmentEnd` is the offset after the segment's last record. */
+/**
+ * Selects the batches that end in [startOffset, boundOffset). `segmentEnd` is the offset after the segment's last
+ * record.
+ */
 export interface WantedBatches {
   readonly startOffset: number;
   readonly boundOffset: number;

@@ -1,5 +1,6 @@
 /**
- * Encodes and decodes the records of `__remote_log_metadata`, and chooses the partition for each record. The records have no keys, and their values are framed like KRaft metadata records.
+ * Encodes and decodes the records of `__remote_log_metadata`, and chooses the partition for each record. The records
+ * have no keys, and their values are framed like KRaft metadata records.
  *
  * Source: RemoteLogMetadataSerde, RemoteLogMetadataTopicPartitioner.
  */
@@ -75,7 +76,8 @@ export function encodeSegmentEvent(segment: RemoteSegment, brokerId: number, now
 }
 
 /**
- * Decodes the value of a metadata record, which announces a new segment or updates a segment. Returns undefined for the other record types, which JVM Kafka defines but never writes.
+ * Decodes the value of a metadata record, which announces a new segment or updates a segment. Returns undefined for the
+ * other record types, which JVM Kafka defines but never writes.
  *
  * @throws KafkaError if the value cannot be decoded.
  */

@@ -1,7 +1,8 @@
 /**
  * The remote segments that one partition of `__remote_log_metadata` describes, up to an offset.
  *
- * A snapshot contains these fields: the CRC-32C of all later fields, version, the metadata topic's ID, next offset, last epoch, number of tables, and each `SegmentTable`.
+ * A snapshot contains these fields: the CRC-32C of all later fields, version, the metadata topic's ID, next offset,
+ * last epoch, number of tables, and each `SegmentTable`.
  * Source: RemoteLogMetadataCache. JVM Kafka has no snapshots, and reads the whole topic at each start.
  */
 import { getOrInsert, readUint32, type Uuid, writeInt32 } from '@skarab/base';
@@ -17,11 +18,17 @@ const CRC_SIZE = 4;
 export class MetadataState {
   /** The offset of the next record to apply. */
   nextOffset = 0;
-  /** The leader epoch of the last applied record; -1 if there is none. Used to detect that the metadata topic has lost that record. */
+  /**
+   * The leader epoch of the last applied record; -1 if there is none. Used to detect that the metadata topic has lost
+   * that record.
+   */
   lastEpoch = -1;
   readonly #tables = new Map<string, SegmentTable>();
 
-  /** Decodes a snapshot. Returns undefined if the snapshot is damaged, belongs to another metadata topic, or has another format version. */
+  /**
+   * Decodes a snapshot. Returns undefined if the snapshot is damaged, belongs to another metadata topic, or has another
+   * format version.
+   */
   static fromSnapshot(bytes: Uint8Array, topicId: Uuid): MetadataState | undefined {
     if (bytes.length <= CRC_SIZE || readUint32(bytes, 0) !== crc32c(bytes, CRC_SIZE)) return undefined;
     const reader = new Reader(bytes, CRC_SIZE);
@@ -56,7 +63,10 @@ export class MetadataState {
     return [...this.#tables.values()];
   }
 
-  /** Returns the segment table of a partition. Callers must not keep the table, because an empty table is replaced when the partition gets its first segment. */
+  /**
+   * Returns the segment table of a partition. Callers must not keep the table, because an empty table is replaced when
+   * the partition gets its first segment.
+   */
   tableOf(at: TopicIdPartition): SegmentTable {
     return this.#tables.get(keyOf(at)) ?? new SegmentTable(at);
   }
@@ -76,7 +86,8 @@ export class MetadataState {
     const key = keyOf(event);
     const table = getOrInsert(this.#tables, key, () => new SegmentTable(event));
     if (!('startOffset' in event)) table.update(event.id, event.state, event.customMetadata);
-    // All objects of a rebuilt segment already exist. So the segment is added as finished, and is never mistaken for an abandoned copy.
+    // All objects of a rebuilt segment already exist. So the segment is added as finished, and is never mistaken for an
+    // abandoned copy.
     else if (event.isRebuilt === true) table.add({ ...event, state: SegmentState.COPY_FINISHED });
     else if (event.state === SegmentState.COPY_STARTED) table.add(event);
     if (table.count === 0) this.#tables.delete(key);

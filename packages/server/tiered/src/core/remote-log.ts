@@ -1,9 +1,14 @@
 /**
- * The remote part of one replica's log: those records of the remote segments that belong to the replica's own history of leader epochs.
+ * The remote part of one replica's log: those records of the remote segments that belong to the replica's own history
+ * of leader epochs.
  *
- * Segments overlap, because replicas roll at different offsets. After an unclean election, a segment may also contain records that the log has lost. Two logs that have the same epoch at an offset are equal up to that offset, so the valid part of a segment is always a prefix.
+ * Segments overlap, because replicas roll at different offsets. After an unclean election, a segment may also contain
+ * records that the log has lost. Two logs that have the same epoch at an offset are equal up to that offset, so the
+ * valid part of a segment is always a prefix.
  *
- * This rule does not hold for a segment whose metadata was rebuilt from the store, because a cluster that is restored from a backup assigns the same epochs again. So a rebuilt segment serves only the offsets that neither the local log nor a segment copied by a broker has.
+ * This rule does not hold for a segment whose metadata was rebuilt from the store, because a cluster that is restored
+ * from a backup assigns the same epochs again. So a rebuilt segment serves only the offsets that neither the local log
+ * nor a segment copied by a broker has.
  *
  * ```
  *  log       │ epoch 0            │ epoch 2          │
@@ -46,13 +51,19 @@ export class RemoteLog {
     return this.#table();
   }
 
-  /** The first offset whose epoch the log knows. It is above the log start offset if the log has lost its checkpoint of epochs. */
+  /**
+   * The first offset whose epoch the log knows. It is above the log start offset if the log has lost its checkpoint of
+   * epochs.
+   */
   get epochsKnownFrom(): number {
     const { epochEntries, logStartOffset, logEndOffset } = this.#lineage;
     return Math.max(logStartOffset, epochEntries[0]?.startOffset ?? logEndOffset);
   }
 
-  /** Returns the offset up to which the records of a segment are known to belong to the log. If none of its records is known to belong to the log, returns the segment's start offset. */
+  /**
+   * Returns the offset up to which the records of a segment are known to belong to the log. If none of its records is
+   * known to belong to the log, returns the segment's start offset.
+   */
   validEnd({ epochs, startOffset, nextOffset }: RemoteSegment): number {
     const { epochEntries: own, localStartOffset, logEndOffset } = this.#lineage;
     const earliest = own[0];
@@ -61,16 +72,21 @@ export class RemoteLog {
       const to = epochs[index + 1]?.startOffset ?? nextOffset;
       const same = own.findLastIndex((entry) => entry.epoch === epoch);
       const end = same < 0 ? from : Math.min(to, own[same + 1]?.startOffset ?? logEndOffset);
-      // Only the ends of the epoch are compared. The epoch may start later in the log than in the segment, if the log replicated these records after compaction.
+      // Only the ends of the epoch are compared. The epoch may start later in the log than in the segment, if the log
+      // replicated these records after compaction.
       if (end > from) return end;
-      // Records in legacy formats have no epoch, and are copied as epoch 0. They are valid if the log still has some of them on disk.
+      // Records in legacy formats have no epoch, and are copied as epoch 0. They are valid if the log still has some of
+      // them on disk.
       if (epoch === 0 && earliest.startOffset > Math.max(from, localStartOffset))
         return Math.min(to, earliest.startOffset);
     }
     return startOffset;
   }
 
-  /** Returns whether none of a segment's records belong to the log, for example after an unclean election. False if that is unknown. */
+  /**
+   * Returns whether none of a segment's records belong to the log, for example after an unclean election. False if that
+   * is unknown.
+   */
   hasLost(segment: RemoteSegment): boolean {
     const from = Math.max(segment.startOffset, this.#lineage.logStartOffset);
     return from >= this.epochsKnownFrom && this.validEnd(segment) <= from;
@@ -81,7 +97,10 @@ export class RemoteLog {
     return from >= to || this.piecesFrom(from).some(({ nextOffset }) => nextOffset >= to);
   }
 
-  /** Returns how far copied segments cover the log without a gap, starting at `from`. The result is at most `to`. Rebuilt segments do not count. */
+  /**
+   * Returns how far copied segments cover the log without a gap, starting at `from`. The result is at most `to`.
+   * Rebuilt segments do not count.
+   */
   copiedUntil(from: number, to: number, ignored?: { has(id: Uuid): boolean }): number {
     let reached = from;
     for (let before = -1; reached < to && reached > before; )
@@ -108,7 +127,10 @@ export class RemoteLog {
     return best;
   }
 
-  /** Yields the pieces from `offset` on, until the remote records end or have a gap. Each piece is looked up only when it is needed. */
+  /**
+   * Yields the pieces from `offset` on, until the remote records end or have a gap. Each piece is looked up only when
+   * it is needed.
+   */
   *piecesFrom(offset: number): Generator<Piece> {
     for (let piece = this.pieceAt(offset); piece !== undefined; piece = this.pieceAt(piece.nextOffset)) yield piece;
   }
@@ -124,9 +146,11 @@ export class RemoteLog {
   }
 
   /**
-   * The offset up to which all local records are also in remote storage; -1 if no record of the log is in remote storage.
+   * The offset up to which all local records are also in remote storage; -1 if no record of the log is in remote
+   * storage.
    *
-   * Only segments that are valid up to their end count, because a follower can start only from the producer snapshot of such a segment.
+   * Only segments that are valid up to their end count, because a follower can start only from the producer snapshot of
+   * such a segment.
    */
   get highestOffset(): number {
     const { localStartOffset } = this.#lineage;
@@ -140,7 +164,10 @@ export class RemoteLog {
     return next > localStartOffset || this.pieceAt(next - 1) !== undefined ? next - 1 : -1;
   }
 
-  /** Yields the segments that may have abort markers from `offset` on, in the order of their start offsets. Each segment is looked up only when it is needed. */
+  /**
+   * Yields the segments that may have abort markers from `offset` on, in the order of their start offsets. Each segment
+   * is looked up only when it is needed.
+   */
   *withAbortsFrom(offset: number): Generator<RemoteSegment> {
     const counts = (segment: RemoteSegment): boolean => segment.hasAborts && !this.#isSuperseded(segment);
     yield* this.table.containing(offset).filter(counts).reverse();
@@ -164,7 +191,10 @@ export class RemoteLog {
     return true;
   }
 
-  /** Looks at the copied segments that contain `offset`, and returns the furthest offset that one of them reaches. Rebuilt segments do not count. */
+  /**
+   * Looks at the copied segments that contain `offset`, and returns the furthest offset that one of them reaches.
+   * Rebuilt segments do not count.
+   */
   #copiedEnd(offset: number, ignored?: { has(id: Uuid): boolean }): number {
     const copied = this.table.containing(offset).filter(({ id, isRebuilt }) => isRebuilt !== true && !ignored?.has(id));
     return Math.max(offset, ...copied.map((segment) => this.validEnd(segment)));

@@ -1,8 +1,14 @@
-/** The metadata of one copy of a segment. Source: org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata, RemoteLogSegmentState. */
+/**
+ * The metadata of one copy of a segment. Source: org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata,
+ * RemoteLogSegmentState.
+ */
 import type { Uuid } from '@skarab/base';
 import type { ClosedSegment } from '@skarab/log';
 
-/** The states of a remote segment, with the numbers that the metadata records store. A segment passes through the states in order, but may skip COPY_FINISHED. */
+/**
+ * The states of a remote segment, with the numbers that the metadata records store. A segment passes through the states
+ * in order, but may skip COPY_FINISHED.
+ */
 export const SegmentState = { COPY_STARTED: 0, COPY_FINISHED: 1, DELETE_STARTED: 2, DELETE_FINISHED: 3 } as const;
 export type SegmentState = (typeof SegmentState)[keyof typeof SegmentState];
 
@@ -21,7 +27,10 @@ export interface RemoteSegment extends TopicIdPartition, ClosedSegment {
   readonly isRebuilt?: boolean;
 }
 
-/** Metadata records can be duplicated or late because of retries and leader changes. A record that would move a segment to an earlier state is ignored. */
+/**
+ * Metadata records can be duplicated or late because of retries and leader changes. A record that would move a segment
+ * to an earlier state is ignored.
+ */
 export function isValidTransition(from: SegmentState, to: SegmentState): boolean {
   return to === from || to === from + 1 || (from === SegmentState.COPY_STARTED && to === SegmentState.DELETE_STARTED);
 }

@@ -1,7 +1,8 @@
 /**
  * Decides what the leader of a partition deletes from remote storage.
  *
- * Retention itself only raises the log start offset. A segment is deleted once the log start offset is durable and lies beyond the segment.
+ * Retention itself only raises the log start offset. A segment is deleted once the log start offset is durable and lies
+ * beyond the segment.
  * Source: RemoteLogManager.RLMExpirationTask.
  */
 import type { Steps, Uuid } from '@skarab/base';
@@ -22,7 +23,10 @@ export interface RetainedLog {
 /** What the leader knows about its remote segments, in addition to their metadata. */
 export interface Leader {
   readonly leaderEpoch: number;
-  /** True shortly after the election, while an upload of the previous leader may still complete. If such a segment were deleted now, the upload would leave an orphaned object. */
+  /**
+   * True shortly after the election, while an upload of the previous leader may still complete. If such a segment were
+   * deleted now, the upload would leave an orphaned object.
+   */
   readonly isNew: boolean;
   /** The offset up to which finished segments have all local records of the log. */
   readonly highestRemoteOffset: number;
@@ -50,7 +54,8 @@ const MAX_DELETIONS = 1000;
 /**
  * Returns the log start offset that `retention.ms` and `retention.bytes` require.
  *
- * No record is counted twice for `retention.bytes`. If a record has a remote copy, only that copy counts. Otherwise the record counts in its local segment.
+ * No record is counted twice for `retention.bytes`. If a record has a remote copy, only that copy counts. Otherwise the
+ * record counts in its local segment.
  */
 export function* retainedFrom(remote: RemoteLog, log: RetainedLog): Steps<number> {
   const { config, logStartOffset, highWatermark } = log;
@@ -79,7 +84,10 @@ export function* retainedFrom(remote: RemoteLog, log: RetainedLog): Steps<number
   return startOffset;
 }
 
-/** Estimates the size of a piece from its fraction of the segment's offsets, because the metadata has only the size of the whole segment. */
+/**
+ * Estimates the size of a piece from its fraction of the segment's offsets, because the metadata has only the size of
+ * the whole segment.
+ */
 function sizeOf({ segment, startOffset, nextOffset }: Piece): number {
   return Math.floor((segment.size * (nextOffset - startOffset)) / (segment.nextOffset - segment.startOffset));
 }
@@ -102,17 +110,21 @@ export function* findGarbage(remote: RemoteLog, log: RetainedLog, leader: Leader
 function isGarbage(segment: RemoteSegment, remote: RemoteLog, log: RetainedLog, leader: Leader): boolean {
   const { id, state, startOffset, nextOffset, epochs } = segment;
   if (state === SegmentState.DELETE_STARTED || leader.failed.has(id)) return true;
-  // Keep a segment that is being copied. Also keep a segment with a later epoch than this leader's, because that epoch shows that this leader is stale.
+  // Keep a segment that is being copied. Also keep a segment with a later epoch than this leader's, because that epoch
+  // shows that this leader is stale.
   if (leader.isBeingCopied(id) || epochs.some(({ epoch }) => epoch > leader.leaderEpoch)) return false;
   if (state === SegmentState.COPY_STARTED && leader.isNew) return false;
   if (nextOffset <= log.logStartOffset) return true;
   const from = Math.max(startOffset, log.logStartOffset);
-  // Keep a faulty copy until other copies cover its records, because an operator may still be able to restore it. After that, delete it, because readers may pick it as long as the metadata lists it.
+  // Keep a faulty copy until other copies cover its records, because an operator may still be able to restore it. After
+  // that, delete it, because readers may pick it as long as the metadata lists it.
   if (leader.faulty.has(id) && remote.copiedUntil(from, nextOffset, leader.faulty) === nextOffset) return true;
-  // A former leader may still finish its unfinished copy, and followers would then rely on that copy. So the copy is deleted only when other segments have its records.
+  // A former leader may still finish its unfinished copy, and followers would then rely on that copy. So the copy is
+  // deleted only when other segments have its records.
   const isReplaced = (): boolean => nextOffset <= leader.highestRemoteOffset + 1 && remote.covers(from, nextOffset);
   if (state === SegmentState.COPY_STARTED && isReplaced()) return true;
-  // A segment whose records the log has lost stays until it expires, because another unclean election may bring back the replica that had those records.
+  // A segment whose records the log has lost stays until it expires, because another unclean election may bring back
+  // the replica that had those records.
   return log.config.delete && isExpired(segment, log) && remote.hasLost(segment);
 }
 

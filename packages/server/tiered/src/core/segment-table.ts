@@ -1,10 +1,12 @@
 /**
  * The remote segments of one partition, sorted by start offset.
  *
- * Each segment is a row of 50 bytes in one buffer. A million segments therefore cost the garbage collector nothing, and a snapshot is a copy of the buffer. The few segments that have several epochs or custom metadata keep that extra data outside the buffer.
+ * Each segment is a row of 50 bytes in one buffer. A million segments therefore cost the garbage collector nothing, and
+ * a snapshot is a copy of the buffer. The few segments that have several epochs or custom metadata keep that extra data
+ * outside the buffer.
  *
- * Layout of a row: start offset, next offset, largest timestamp (float64 each), ID (16 bytes), size (uint32), first epoch (int32), state (uint8),
- * flags (uint8).
+ * Layout of a row: start offset, next offset, largest timestamp (float64 each), ID (16 bytes), size (uint32), first
+ * epoch (int32), state (uint8), flags (uint8).
  */
 import { Buffer } from 'node:buffer';
 import type { Uuid } from '@skarab/base';
@@ -90,7 +92,10 @@ export class SegmentTable {
     return found;
   }
 
-  /** Returns the lowest start offset of a finished segment that starts above `offset`. With `hasAborts`, only segments with aborted transactions count. */
+  /**
+   * Returns the lowest start offset of a finished segment that starts above `offset`. With `hasAborts`, only segments
+   * with aborted transactions count.
+   */
   startAbove(offset: number, hasAborts = false): number | undefined {
     for (let index = this.#countUpTo(offset); index < this.#count; index++) {
       if (this.#isFinished(index) && (!hasAborts || this.#hasFlag(index, HAS_ABORTS))) return this.#start(index);
@@ -135,7 +140,10 @@ export class SegmentTable {
     this.#keepExtras(segment);
   }
 
-  /** Changes the state of a segment, if it exists and the transition is valid. A segment whose deletion has finished is removed. */
+  /**
+   * Changes the state of a segment, if it exists and the transition is valid. A segment whose deletion has finished is
+   * removed.
+   */
   update(id: Uuid, state: SegmentState, customMetadata: Uint8Array | null): void {
     const index = this.#indexOf(id);
     if (index < 0) return;
@@ -172,7 +180,10 @@ export class SegmentTable {
     this.#first = 0;
   }
 
-  /** Returns the row of a segment, or -1. Searches from both ends, because updates usually concern the newest segments (copies) or the oldest (deletions). */
+  /**
+   * Returns the row of a segment, or -1. Searches from both ends, because updates usually concern the newest segments
+   * (copies) or the oldest (deletions).
+   */
   #indexOf(id: Uuid): number {
     const word = Buffer.from(id, 'base64url').readInt32BE(0);
     const matches = (index: number): boolean =>

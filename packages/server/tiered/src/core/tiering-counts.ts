@@ -1,4 +1,7 @@
-/** The counters of tiered storage, in total and by topic. Source: org.apache.kafka.storage.log.metrics.BrokerTopicMetrics. */
+/**
+ * The counters of tiered storage, in total and by topic. Source:
+ * org.apache.kafka.storage.log.metrics.BrokerTopicMetrics.
+ */
 import { getOrInsert } from '@skarab/base';
 
 const noCounts = () => ({
@@ -13,7 +16,10 @@ const noCounts = () => ({
   fetchThrottleMs: 0,
   deleteRequests: 0,
   deleteErrors: 0,
-  /** How often a follower has started its log from remote storage. JVM Kafka calls this "building the remote log auxiliary state". */
+  /**
+   * How often a follower has started its log from remote storage. JVM Kafka calls this "building the remote log
+   * auxiliary state".
+   */
   restoreRequests: 0,
   restoreErrors: 0,
 });

@@ -1,7 +1,9 @@
 /**
  * Deletes the remote segments of deleted topics.
  *
- * As in JVM Kafka, the last leader of a partition deletes them immediately. If that leader crashes, or the store is down for long, JVM Kafka leaves the objects in the store forever. In Skarab, another broker takes over. It must have seen the topic's deletion, and must be reading the partition's remote log metadata.
+ * As in JVM Kafka, the last leader of a partition deletes them immediately. If that leader crashes, or the store is
+ * down for long, JVM Kafka leaves the objects in the store forever. In Skarab, another broker takes over. It must have
+ * seen the topic's deletion, and must be reading the partition's remote log metadata.
  *
  * If a topic is merely unknown, the controller may have lost it. So its segments are kept, and a warning is logged.
  */
@@ -50,7 +52,10 @@ export class DeletedTopics {
       if (now.has(id) || this.#deleted.size > MAX_REMEMBERED_TOPICS) this.#deleted.delete(id);
   }
 
-  /** Deletes the segments of a partition whose topic is gone, and retries until all are deleted. If this broker has not seen the deletion of the topic, it only finishes the segment deletions that other brokers have begun. */
+  /**
+   * Deletes the segments of a partition whose topic is gone, and retries until all are deleted. If this broker has not
+   * seen the deletion of the topic, it only finishes the segment deletions that other brokers have begun.
+   */
   delete(at: TopicIdPartition): void {
     const key = keyOf(at);
     if (this.#running.has(key)) return;
@@ -70,7 +75,8 @@ export class DeletedTopics {
     const failure = 'cannot delete the remote segments of a deleted topic';
     void repeat(this.#environment, signal, { failure, fields: { ...at }, run }).then(() => {
       this.#running.delete(key);
-      // Remove the topic's counters. Deleting the segments has recreated them, and they would otherwise stay in the metrics forever.
+      // Remove the topic's counters. Deleting the segments has recreated them, and they would otherwise stay in the
+      // metrics forever.
       this.#environment.counts.byTopic.delete(at.topic);
     });
   }

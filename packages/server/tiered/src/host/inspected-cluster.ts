@@ -1,4 +1,6 @@
-/** The view of a running cluster that `skarab verify-storage` and `skarab rebuild-tiered` compare with the object store. */
+/**
+ * The view of a running cluster that `skarab verify-storage` and `skarab rebuild-tiered` compare with the object store.
+ */
 import { KafkaError, type Uuid } from '@skarab/base';
 import { decodeSegmentEvent } from '../core/metadata-records.ts';
 import { MetadataState } from '../core/metadata-state.ts';
@@ -16,7 +18,10 @@ export interface LogOffsets {
 }
 
 export interface InspectedCluster {
-  /** Passes the value of each new record of the metadata topic to `apply`, continuing where the previous call ended. Resolves with 'shortened' if records were deleted from the topic before they were read. */
+  /**
+   * Passes the value of each new record of the metadata topic to `apply`, continuing where the previous call ended.
+   * Resolves with 'shortened' if records were deleted from the topic before they were read.
+   */
   readMetadata(apply: (value: Uint8Array) => void): Promise<'whole' | 'shortened'>;
   topics(): Promise<readonly InspectedTopic[]>;
   isTiered(topic: string): Promise<boolean>;

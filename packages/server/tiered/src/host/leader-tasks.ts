@@ -1,5 +1,6 @@
 /**
- * What the leader of a partition does in one leader epoch: it copies closed segments, and deletes the remote ones that are no longer needed.
+ * What the leader of a partition does in one leader epoch: it copies closed segments, and deletes the remote ones that
+ * are no longer needed.
  *
  * Source: RemoteLogManager.RLMCopyTask, RLMExpirationTask.
  */
@@ -28,7 +29,10 @@ export class LeaderTasks {
   readonly leaderEpoch: number;
   /** The statistics of the last retention round. */
   readonly status = { ...INITIAL_STATUS };
-  /** True while all remote segments are being deleted because tiering was disabled for the topic. The log must not rely on those segments, even if tiering is enabled again. */
+  /**
+   * True while all remote segments are being deleted because tiering was disabled for the topic. The log must not rely
+   * on those segments, even if tiering is enabled again.
+   */
   isDeletingAll = false;
   readonly #environment: TieringEnvironment;
   readonly #transfers: SegmentTransfers;
@@ -67,13 +71,19 @@ export class LeaderTasks {
     this.#transfers.settle([...this.#failed.values()]);
   }
 
-  /** Whether the replica is still the leader in this epoch. The replica learns of a new leader shortly before `stop` is called, so the tasks must check this themselves. */
+  /**
+   * Whether the replica is still the leader in this epoch. The replica learns of a new leader shortly before `stop` is
+   * called, so the tasks must check this themselves.
+   */
   get #isCurrent(): boolean {
     const { isLeader, leaderEpoch } = this.#partition.replica;
     return isLeader && leaderEpoch === this.leaderEpoch && !this.#stopping.signal.aborted;
   }
 
-  /** Warns about remote records that the log does not have. Such records result from an unclean election, or from a disk that was restored with old data. */
+  /**
+   * Warns about remote records that the log does not have. Such records result from an unclean election, or from a disk
+   * that was restored with old data.
+   */
   #reportLostRecords(): void {
     const { replica, remote } = this.#partition;
     const last = remote?.table.lastFinished;
@@ -115,11 +125,14 @@ export class LeaderTasks {
 
     const { startOffset, nextOffset, size } = closed;
     logger.info({ topic, partition, startOffset, nextOffset, size }, 'copied a segment to remote storage');
-    // Continue immediately only if this copy has made progress. A copy that does not match this log's epochs would otherwise be repeated in a tight loop.
+    // Continue immediately only if this copy has made progress. A copy that does not match this log's epochs would
+    // otherwise be repeated in a tight loop.
     return log.tier.pendingOffset >= nextOffset && this.#nextToReplace(remote)?.startOffset !== startOffset;
   }
 
-  /** Returns the first local segment that must be copied again, because some of its records are only in faulty copies. */
+  /**
+   * Returns the first local segment that must be copied again, because some of its records are only in faulty copies.
+   */
   #nextToReplace(remote: RemoteLog): ClosedSegment | undefined {
     const { faulty, replica } = this.#partition;
     for (const { startOffset, nextOffset } of faulty.values()) {
@@ -147,7 +160,8 @@ export class LeaderTasks {
     const startMs = clock.monotonicMs();
     if (isTiered) {
       const startOffset = await finishInTurns(retainedFrom(remote, this.#retained()), clock);
-      // Check the leadership and the configuration again. Planning yields to the event loop, and an operator may have extended the retention meanwhile.
+      // Check the leadership and the configuration again. Planning yields to the event loop, and an operator may have
+      // extended the retention meanwhile.
       if (!this.#isCurrent || replica.log.config !== config) return false;
       replica.deleteRecordsBefore(startOffset);
     }
@@ -168,7 +182,8 @@ export class LeaderTasks {
     Object.assign(this.status, { storedBytes, deleteLagSegments: count, deleteLagBytes: bytes, computationMs });
     if (count === 0) return false;
 
-    // Catch up with the controller before deleting. A stale leader may have a stale configuration, and would delete segments that the new leader relies on.
+    // Catch up with the controller before deleting. A stale leader may have a stale configuration, and would delete
+    // segments that the new leader relies on.
     await Promise.all([cluster.catchUp(), cluster.persistLogStart(replica)]);
     if (!this.#isCurrent || replica.log.config !== config) return false;
 

@@ -1,9 +1,14 @@
 /**
- * Lets a replica delete the local segments that are due for local retention, once the object store has confirmed that it has their records.
+ * Lets a replica delete the local segments that are due for local retention, once the object store has confirmed that
+ * it has their records.
  *
- * Suppose that the segment with the offsets 0 to 999 was copied on Monday, and that a lifecycle rule of the bucket deleted the object on Tuesday. If local retention deleted the segment on Wednesday because the metadata lists its copy, those records would be lost.
+ * Suppose that the segment with the offsets 0 to 999 was copied on Monday, and that a lifecycle rule of the bucket
+ * deleted the object on Tuesday. If local retention deleted the segment on Wednesday because the metadata lists its
+ * copy, those records would be lost.
  *
- * The metadata only says that a copy was once finished. Since then the store may have lost the copy, and the leader that made it may have lacked records that this replica has. So right before it deletes a segment, each replica checks every copy from which the segment's offsets could be read. The result of a check is not kept for later deletions.
+ * The metadata only says that a copy was once finished. Since then the store may have lost the copy, and the leader
+ * that made it may have lacked records that this replica has. So right before it deletes a segment, each replica checks
+ * every copy from which the segment's offsets could be read. The result of a check is not kept for later deletions.
  */
 import { type ConcurrencyLimit, StateError, type Uuid } from '@skarab/base';
 import type { RemoteLog } from '../core/remote-log.ts';
@@ -16,7 +21,9 @@ interface RetainedPartition {
   readonly replica: TieredReplica;
   /** The remote part of the log; undefined until the remote log metadata has been read. */
   readonly remote: RemoteLog | undefined;
-  /** The faulty copies whose records the local log still has, so that it could replace them. Updated after each check. */
+  /**
+   * The faulty copies whose records the local log still has, so that it could replace them. Updated after each check.
+   */
   faulty: ReadonlyMap<Uuid, RemoteSegment>;
 }
 
@@ -90,7 +97,8 @@ export class LocalRetention {
 
     try {
       await store.confirm(segment, signal);
-      // The sizes of local and remote records are comparable only in a log that was never compacted, because each replica runs its own log cleaner.
+      // The sizes of local and remote records are comparable only in a log that was never compacted, because each
+      // replica runs its own log cleaner.
       if (cluster.cleanedOffset(replica) !== null) return undefined;
       const [from, to] = [Math.max(segment.startOffset, log.localStartOffset), remote.validEnd(segment)];
       if (from >= to) return undefined;

@@ -1,11 +1,17 @@
 /**
- * Reconciles a log with remote storage where the two disagree. Each repair waits until the store proves that it is safe, and reports an error while that proof is missing.
+ * Reconciles a log with remote storage where the two disagree. Each repair waits until the store proves that it is
+ * safe, and reports an error while that proof is missing.
  *
- * A broker's disk can be older than the object store. Suppose that the disk is restored from a backup in which a log ends at offset 700, while the store has segments up to offset 2000. If the log accepted records, it would assign the offsets 700 and higher a second time. It must continue at offset 2000 instead.
+ * A broker's disk can be older than the object store. Suppose that the disk is restored from a backup in which a log
+ * ends at offset 700, while the store has segments up to offset 2000. If the log accepted records, it would assign the
+ * offsets 700 and higher a second time. It must continue at offset 2000 instead.
  *
- * - A leader with an empty log continues after its remote segments, or at offset 0 once the store has shown that there are none.
- * - A partition's only replica may return with an old disk. It continues after its remote segments too, if they continue its log.
- * - If the remote log metadata is as old as that disk, only a listing of the store shows the newer segments. The replica then waits until the metadata is rebuilt.
+ * - A leader with an empty log continues after its remote segments, or at offset 0 once the store has shown that there
+ *   are none.
+ * - A partition's only replica may return with an old disk. It continues after its remote segments too, if they
+ *   continue its log.
+ * - If the remote log metadata is as old as that disk, only a listing of the store shows the newer segments. The
+ *   replica then waits until the metadata is rebuilt.
  * - A log that has lost the epochs of its remote records gets them from the indexes of its remote segments.
  * - A leader raises its log start offset past records that neither the metadata nor the store has.
  */
@@ -42,7 +48,10 @@ interface RepairedPartition {
 }
 
 const CONCURRENCY = 16;
-/** After a listing of the store fails, the listings for other partitions count as failed for this long, so that each partition does not wait for its own timeout. */
+/**
+ * After a listing of the store fails, the listings for other partitions count as failed for this long, so that each
+ * partition does not wait for its own timeout.
+ */
 const FAILURE_VALIDITY_MS = 1000;
 const UNLISTED =
   'The partition stays offline until the store can be listed. If its disk was not restored from a backup, you can ' +
@@ -54,8 +63,9 @@ export class LogRepair {
   readonly #reader: RemoteReader;
   readonly #limit = new ConcurrencyLimit(CONCURRENCY);
   /**
-   * The time at which each log began to wait for its first listing of the store. After `unverified.start.timeout.ms`, a log may start without a listing.
-   * Once a listing has succeeded, the value is Infinity, so that the timeout cannot override the listing's result.
+   * The time at which each log began to wait for its first listing of the store. After `unverified.start.timeout.ms`, a
+   * log may start without a listing. Once a listing has succeeded, the value is Infinity, so that the timeout cannot
+   * override the listing's result.
    */
   readonly #waitingSinceMs = new WeakMap<PartitionLog, number>();
   /** When a listing last failed. */
@@ -102,7 +112,9 @@ export class LogRepair {
       const epochs = await this.#epochsOf(segment);
       const stored = await store.index(segment, 'producerSnapshot');
       const producers = decodeSnapshot(stored, `the producers of segment ${segment.id}`);
-      // For a rebuilt segment, keep only the producers with open transactions. The segment may come from another cluster, whose producer IDs this cluster assigns again. Batches of the new producers would otherwise be mistaken for duplicates.
+      // For a rebuilt segment, keep only the producers with open transactions. The segment may come from another
+      // cluster, whose producer IDs this cluster assigns again. Batches of the new producers would otherwise be
+      // mistaken for duplicates.
       const open = producers.filter(({ currentTxnFirstOffset }) => currentTxnFirstOffset !== null);
       const producerSnapshot = segment.isRebuilt === true ? encodeSnapshot(open) : stored;
       return { logStartOffset, endOffset: segment.nextOffset, epochs, producerSnapshot };
@@ -119,7 +131,8 @@ export class LogRepair {
     const isUnchanged = (): boolean =>
       !signal.aborted && replica.leaderEpoch === leaderEpoch && replica.isAwaitingHistory && this.isNeeded(partition);
     const { log } = replica;
-    // Check that the metadata lists the segments in the store. A log without any epoch may have lost its directory, so all segments are checked. For other logs, checking the last segments is enough.
+    // Check that the metadata lists the segments in the store. A log without any epoch may have lost its directory, so
+    // all segments are checked. For other logs, checking the last segments is enough.
     if (log.latestEpoch === null) await this.#requireAllListed(partition, Number.POSITIVE_INFINITY, signal);
     else await this.#requireEndListed(partition, signal);
     if (!isUnchanged()) return;
@@ -165,7 +178,8 @@ export class LogRepair {
   }
 
   /**
-   * Returns whether the log's records differ from those of the rebuilt segments. Comparing leader epochs is not enough, because a controller that was restored from a backup assigns the same epochs again.
+   * Returns whether the log's records differ from those of the rebuilt segments. Comparing leader epochs is not enough,
+   * because a controller that was restored from a backup assigns the same epochs again.
    *
    * @throws StateError if the segments do not adjoin the log; errors of the store.
    */
@@ -174,7 +188,8 @@ export class LogRepair {
     const all = table.containing(lastOffset);
     const rebuilt = all.filter(({ isRebuilt }) => isRebuilt === true);
     const checksum = log.tier.checksumAt(lastOffset);
-    // The log's last record is only in remote storage, so there is no local checksum to compare. If both a copied and a rebuilt segment contain that offset, the rebuilt segment comes from another history.
+    // The log's last record is only in remote storage, so there is no local checksum to compare. If both a copied and a
+    // rebuilt segment contain that offset, the rebuilt segment comes from another history.
     if (checksum === undefined && rebuilt.length > 0 && rebuilt.length < all.length) return true;
     for (const segment of checksum === undefined ? [] : rebuilt)
       if ((await this.#reader.checksumAt(segment, lastOffset)) !== checksum) return true;
@@ -291,7 +306,10 @@ export class LogRepair {
   }
 }
 
-/** True if remote segments have records from before the log's first known epoch. A log without any epoch is not repaired here, because it starts again from its leader. */
+/**
+ * True if remote segments have records from before the log's first known epoch. A log without any epoch is not repaired
+ * here, because it starts again from its leader.
+ */
 function lacksEpochs({ log }: TieredReplica, remote: RemoteLog): boolean {
   const { epochsKnownFrom } = remote;
   if (epochsKnownFrom === log.logStartOffset || log.localStartOffset === log.logStartOffset) return false;

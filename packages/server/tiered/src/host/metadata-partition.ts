@@ -9,7 +9,10 @@ export interface MetadataPartitionOptions {
   readonly storage: Storage;
   /** The log directory in which the snapshots are kept. JVM Kafka ignores unknown files in a log directory. */
   readonly logDir: string;
-  /** Called when the remote segments of partition `at` have changed. `at` is omitted if any partition may have changed, or if the state is no longer ready. */
+  /**
+   * Called when the remote segments of partition `at` have changed. `at` is omitted if any partition may have changed,
+   * or if the state is no longer ready.
+   */
   readonly onChanged: (at?: TopicIdPartition) => void;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -27,7 +30,10 @@ export class MetadataPartition {
   readonly #path: string;
   readonly #waiting = new Set<{ readonly offset: number; readonly resolve: () => void }>();
   #state: MetadataState;
-  /** The high watermark of the metadata partition at the time when this broker began to read it; undefined until it is known. */
+  /**
+   * The high watermark of the metadata partition at the time when this broker began to read it; undefined until it is
+   * known.
+   */
   #readyOffset: number | undefined;
   #snapshotOffset: number;
   #saving = Promise.resolve();
@@ -59,7 +65,10 @@ export class MetadataPartition {
     this.#readyOffset = undefined;
   }
 
-  /** Called if the metadata partition has diverged: it no longer has the last record that this broker applied, though it may have a different record at that offset. */
+  /**
+   * Called if the metadata partition has diverged: it no longer has the last record that this broker applied, though it
+   * may have a different record at that offset.
+   */
   onDiverged(): void {
     const fields = { partition: this.index, offset: this.#state.nextOffset };
     this.#options.logger.error(fields, `the metadata of remote segments has lost records; ${ADVICE}`);
@@ -73,7 +82,8 @@ export class MetadataPartition {
     if (this.#state.nextOffset > endOffset) this.onDiverged();
     if (this.#state.nextOffset < startOffset) {
       logger.warn(fields, `metadata of remote segments was deleted before this broker had read it; ${ADVICE}`);
-      // Metadata records were deleted before this broker read them. The missed records may have announced the deletion of any segment, so the whole state is discarded.
+      // Metadata records were deleted before this broker read them. The missed records may have announced the deletion
+      // of any segment, so the whole state is discarded.
       this.#startOver();
     }
     this.#state.nextOffset = Math.max(this.#state.nextOffset, startOffset);
@@ -146,7 +156,10 @@ export class MetadataPartition {
     this.#options.onChanged();
   }
 
-  /** Applies one record, or skips it if it cannot be decoded. Any client with write permission can produce to the metadata topic, and such a record must not stop tiering permanently. */
+  /**
+   * Applies one record, or skips it if it cannot be decoded. Any client with write permission can produce to the
+   * metadata topic, and such a record must not stop tiering permanently.
+   */
   #applyRecord(offset: number, value: Uint8Array): TopicIdPartition | undefined {
     try {
       return this.#state.apply(value);

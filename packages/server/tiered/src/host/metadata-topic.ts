@@ -1,7 +1,9 @@
 /**
  * Reads and writes `__remote_log_metadata`, as a client of the brokers that lead its partitions.
  *
- * Reading a partition starts when the partition is first needed. One fetch is in flight for each leader. The known state of the segments changes only when records are read back from the topic, even for records that this broker wrote itself. Source: TopicBasedRemoteLogMetadataManager, ConsumerTask, ProducerManager.
+ * Reading a partition starts when the partition is first needed. One fetch is in flight for each leader. The known
+ * state of the segments changes only when records are read back from the topic, even for records that this broker wrote
+ * itself. Source: TopicBasedRemoteLogMetadataManager, ConsumerTask, ProducerManager.
  */
 import { backoffMs, getOrInsert, nextTurn, StateError, sleep, toBytes, withDeadline } from '@skarab/base';
 import {
@@ -25,11 +27,16 @@ import { MetadataPartition, type MetadataPartitionOptions } from './metadata-par
 export interface MetadataTopicOptions
   extends MetadataPartitionOptions,
     Pick<TieringEnvironment, 'config' | 'cluster' | 'signal'> {
-  /** The expected partition count, which the partitioner depends on. A metadata topic with another count is not used. */
+  /**
+   * The expected partition count, which the partitioner depends on. A metadata topic with another count is not used.
+   */
   readonly partitionCount: number;
   /** The timeout of an append, including reading its records back. */
   readonly appendTimeoutMs: number;
-  /** The connections for fetches. They are separate from those for appends, because a waiting fetch delays the requests behind it. */
+  /**
+   * The connections for fetches. They are separate from those for appends, because a waiting fetch delays the requests
+   * behind it.
+   */
   readonly readers: Brokers;
   readonly writers: Brokers;
 }
@@ -74,13 +81,17 @@ export class MetadataTopic {
     for (const { index } of this.#partitions.values()) void this.#follow(usable!.leaders[index]!);
   }
 
-  /** Returns the metadata partition that holds the records about the partition `at`, and starts reading it. Returns undefined while the metadata topic does not exist. */
+  /**
+   * Returns the metadata partition that holds the records about the partition `at`, and starts reading it. Returns
+   * undefined while the metadata topic does not exist.
+   */
   partitionFor({ topicId, partition }: TopicIdPartition): MetadataPartition | undefined {
     return this.#topic && this.#partition(metadataPartitionOf(topicId, partition, this.#options.partitionCount));
   }
 
   /**
-   * Appends records with the current states of segments of one partition. Resolves once those records have been read back and applied.
+   * Appends records with the current states of segments of one partition. Resolves once those records have been read
+   * back and applied.
    *
    * @throws KafkaError, or the reason of `signal`. The records may still take effect after an error.
    */
@@ -120,7 +131,10 @@ export class MetadataTopic {
     });
   }
 
-  /** Produces a batch until it is acknowledged, and returns its base offset. A retry may duplicate the records, which is harmless. */
+  /**
+   * Produces a batch until it is acknowledged, and returns its base offset. A retry may duplicate the records, which is
+   * harmless.
+   */
   async #produceUntilAcknowledged(
     { index, topicId }: MetadataPartition,
     records: Uint8Array,
@@ -182,7 +196,10 @@ export class MetadataTopic {
     if (errorCodes[0] !== undefined) checked({ errorCode: errorCodes[0] });
   }
 
-  /** Looks up the start offsets and high watermarks of partitions, and returns their error codes. A new leader responds with an error until its high watermark is up to date. */
+  /**
+   * Looks up the start offsets and high watermarks of partitions, and returns their error codes. A new leader responds
+   * with an error until its high watermark is up to date.
+   */
   async #findBounds(brokerId: number, partitions: readonly MetadataPartition[]): Promise<ErrorCode[]> {
     if (partitions.length === 0) return [];
     const list = async (timestamp: bigint) => {

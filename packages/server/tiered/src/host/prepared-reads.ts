@@ -1,13 +1,15 @@
 /**
  * The remote reads that fetches have asked for: queued, in flight, or ready to be sent.
  *
- * A fetch never blocks on a read. It takes the records if they are ready. Otherwise it starts the read and is parked like any other fetch. So a read outlives the fetch that started it, and is shared by all fetches for the same offset.
+ * A fetch never blocks on a read. It takes the records if they are ready. Otherwise it starts the read and is parked
+ * like any other fetch. So a read outlives the fetch that started it, and is shared by all fetches for the same offset.
  *
  * All reads share one memory budget. If a new read needs room, records are evicted in this order:
  * 1. Records that have been sent.
  * 2. Records that have waited for a second, because no fetch has taken them or their client receives them slowly.
  *
- * A slow client whose records were evicted gets the rest from the store and its caches, piece by piece. So it keeps its connection, and does not block other clients.
+ * A slow client whose records were evicted gets the rest from the store and its caches, piece by piece. So it keeps its
+ * connection, and does not block other clients.
  */
 import { Buffer } from 'node:buffer';
 import { type ByteSource, KafkaError, sleep, stackOf, type Timer } from '@skarab/base';
@@ -24,7 +26,10 @@ export interface RemoteReadRequest {
   readonly isCommitted: boolean;
 }
 
-/** A read that has not finished. Its watchers are called once, as soon as a retry of the fetch would return records or an error. */
+/**
+ * A read that has not finished. Its watchers are called once, as soon as a retry of the fetch would return records or
+ * an error.
+ */
 export interface PendingRead {
   readonly watchers: Set<() => void>;
 }
@@ -50,13 +55,19 @@ interface Entry extends PendingRead {
 const BUDGET_BYTES = 32 << 20;
 const MIN_READ_BYTES = 64 << 10;
 const MAX_READ_BYTES = 4 << 20;
-/** Under memory pressure, ready records are kept this long for a fetch to take them, or for a slow client to receive them. */
+/**
+ * Under memory pressure, ready records are kept this long for a fetch to take them, or for a slow client to receive
+ * them.
+ */
 const UNTAKEN_MS = 1000;
 const SENDING_MS = 1000;
 /** An expired entry is removed this long after its expiry, even if nothing needs its memory. */
 const IDLE_MS = 5000;
 const CHECK_MS = 50;
-/** A failed or empty read is reported only after this delay. Clients retry immediately, and would otherwise do so in a tight loop. */
+/**
+ * A failed or empty read is reported only after this delay. Clients retry immediately, and would otherwise do so in a
+ * tight loop.
+ */
 const FAILURE_DELAY_MS = 250;
 const WARNING_INTERVAL_MS = 10_000;
 
@@ -87,7 +98,10 @@ export class PreparedReads {
     return Math.max(0, 1 - this.#inFlight / this.#environment.config().get('remote.log.reader.threads'));
   }
 
-  /** Returns the records if they are ready, a retriable error if their read has failed, and otherwise the pending read. `load` is called to start a new read. */
+  /**
+   * Returns the records if they are ready, a retriable error if their read has failed, and otherwise the pending read.
+   * `load` is called to start a new read.
+   */
   take(replica: TieredReplica, request: RemoteReadRequest, load: Entry['load']): ReadyRead | PendingRead | ErrorCode {
     const { topic, topicId, index, leaderEpoch, log } = replica;
     const key = `${topicId} ${index} ${leaderEpoch} ${log.tier.version} ${request.startOffset} ${request.isCommitted}`;
@@ -110,7 +124,8 @@ export class PreparedReads {
     const { result } = entry;
     if (result === undefined) return entry;
 
-    // Failures and empty results are not cached, so that the next fetch tries again. A result is empty if the high watermark was too low.
+    // Failures and empty results are not cached, so that the next fetch tries again. A result is empty if the high
+    // watermark was too low.
     if (result === 'failed' || result.records.length === 0) this.#remove(entry);
     if (result === 'failed') return ErrorCode.KAFKA_STORAGE_ERROR;
 
@@ -128,7 +143,10 @@ export class PreparedReads {
     this.#queue.length = 0;
   }
 
-  /** Queues a read. If the queue is full, the read is not started: its fetch gets no records, and the next fetch requests the read again. */
+  /**
+   * Queues a read. If the queue is full, the read is not started: its fetch gets no records, and the next fetch
+   * requests the read again.
+   */
   #enqueue(entry: Entry): PendingRead {
     if (this.#queue.length >= this.#environment.config().get('remote.log.reader.max.pending.tasks')) return entry;
     this.#entries.set(entry.key, entry);
@@ -226,7 +244,8 @@ export class PreparedReads {
   }
 
   #setSpare(buffer: ArrayBuffer | undefined): void {
-    // Detaching the buffer frees its memory now. The garbage collector would let a hundred megabytes of such buffers pile up first.
+    // Detaching the buffer frees its memory now. The garbage collector would let a hundred megabytes of such buffers
+    // pile up first.
     this.#spare?.transfer(0);
     this.#spare = buffer;
   }

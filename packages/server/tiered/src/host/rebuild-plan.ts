@@ -1,7 +1,9 @@
 /**
- * Plans `skarab rebuild-tiered`: finds the topics and segments that the store has but the cluster does not know. Planning changes nothing.
+ * Plans `skarab rebuild-tiered`: finds the topics and segments that the store has but the cluster does not know.
+ * Planning changes nothing.
  *
- * A segment counts as complete if it has a manifest, because the manifest is stored last and deleted first. The manifest contains all of the segment's metadata.
+ * A segment counts as complete if it has a manifest, because the manifest is stored last and deleted first. The
+ * manifest contains all of the segment's metadata.
  */
 import { ConcurrencyLimit, getOrInsert, KafkaError, type Uuid } from '@skarab/base';
 import { ObjectStoreError } from '@skarab/object-store';
@@ -33,7 +35,10 @@ export interface TopicPlan extends InspectedTopic {
   readonly action: 'create' | 'repair' | 'skip';
   /** Why the topic is skipped; null if it is not skipped. */
   readonly reason: string | null;
-  /** The minimum partition count, if the topic must be created. In that case, `leaderEpoch` is higher than the epochs of all the topic's segments. */
+  /**
+   * The minimum partition count, if the topic must be created. In that case, `leaderEpoch` is higher than the epochs of
+   * all the topic's segments.
+   */
   readonly partitionCount: number;
   readonly leaderEpoch: number;
   readonly partitions: readonly PartitionPlan[];
@@ -55,7 +60,8 @@ const CONCURRENCY = 32;
 export async function planRebuild(options: RebuildOptions): Promise<TopicPlan[]> {
   const { cluster, createsTopics } = options;
   const stored = await listTopics(options);
-  // A copy appends its first metadata record before it stores objects. So metadata that is read after listing the store includes every copy that the listing shows.
+  // A copy appends its first metadata record before it stores objects. So metadata that is read after listing the store
+  // includes every copy that the listing shows.
   const metadata = new MetadataHistory(cluster);
   await metadata.update();
   const existing = await cluster.topics();
@@ -114,7 +120,10 @@ async function listTopics({ store, topics, onProgress, signal }: RebuildOptions)
   return [...found.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Finds the partition's segments that the metadata lacks, and adds them to the metadata state in memory. `log` is undefined if the offsets of the partition are unknown. */
+/**
+ * Finds the partition's segments that the metadata lacks, and adds them to the metadata state in memory. `log` is
+ * undefined if the offsets of the partition are unknown.
+ */
 async function planPartition(
   listed: readonly Listed[],
   log: LogOffsets | undefined,

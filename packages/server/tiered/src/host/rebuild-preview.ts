@@ -59,7 +59,8 @@ export async function previewRebuild(
     if (count > 0)
       notes.push(`${count} segments have records that an unclean election has replaced; those are not served`);
 
-    // Open transactions are reported only if the log ends with this segment. A local log that is longer also has the markers that end those transactions.
+    // Open transactions are reported only if the log ends with this segment. A local log that is longer also has the
+    // markers that end those transactions.
     for (const offset of log === undefined || log.endOffset === end ? history.openTransactions : [])
       problems.push(
         `the store does not show whether the transaction from offset ${offset} was committed; read_committed consumers ` +
@@ -70,7 +71,10 @@ export async function previewRebuild(
   return { segmentCount: finished.length, offsets: newest === undefined ? null : { start, end }, problems, notes };
 }
 
-/** Reads the history that a broker needs to continue a log after a segment. If the history cannot be read, adds the reason to `problems`. */
+/**
+ * Reads the history that a broker needs to continue a log after a segment. If the history cannot be read, adds the
+ * reason to `problems`.
+ */
 async function historyOf(segment: RemoteSegment, store: SegmentStore, problems: string[]) {
   try {
     const epochs = decodeEpochs(await store.index(segment, 'leaderEpoch'), `the epochs of segment ${segment.id}`);

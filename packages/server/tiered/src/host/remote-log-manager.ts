@@ -62,7 +62,8 @@ export class RemoteLogManager {
   start(): void {
     const { clock, signal } = this.#environment;
     this.#deletedTopics.start();
-    // Refresh periodically, because a follower's log may reach the end of a segment only after the segment's metadata was read. This also finds the segments that are due for local retention.
+    // Refresh periodically, because a follower's log may reach the end of a segment only after the segment's metadata
+    // was read. This also finds the segments that are due for local retention.
     const run = () => mapSliced(clock, this.partitions, (partition) => partition.refresh()).then(() => false);
     void repeat(this.#environment, signal, { failure: 'cannot update the offsets of tiered logs', fields: {}, run });
   }
@@ -97,7 +98,9 @@ export class RemoteLogManager {
     this.#searches.resize(this.#environment.config().get('remote.log.reader.threads'));
   }
 
-  /** Returns the remote records of a replica if they are ready, and otherwise starts reading them. See `PreparedReads`. */
+  /**
+   * Returns the remote records of a replica if they are ready, and otherwise starts reading them. See `PreparedReads`.
+   */
   read(replica: TieredReplica, request: RemoteReadRequest): ReadyRead | PendingRead | ErrorCode {
     return this.reads.take(replica, request, async (memory) =>
       this.#reader.read(this.#tiersOf(replica), request.startOffset, memory, request.isCommitted),
@@ -130,8 +133,9 @@ export class RemoteLogManager {
   }
 
   /**
-   * Returns the segments after which a follower could start its log, best first. After such a segment, the follower need not fetch any record below `offset` from its leader.
-   * The segments may belong to any epoch history, so the caller must check them against the leader's epochs.
+   * Returns the segments after which a follower could start its log, best first. After such a segment, the follower
+   * need not fetch any record below `offset` from its leader. The segments may belong to any epoch history, so the
+   * caller must check them against the leader's epochs.
    *
    * @throws StateError
    */

@@ -31,7 +31,10 @@ export interface RemoteRecords {
   readonly records: Uint8Array;
   /** Null unless the reader is `read_committed`. */
   readonly abortedTransactions: readonly AbortedTxn[] | null;
-  /** Set if remote storage has no batch from the requested offset on. The next batch is then in the local log, at or after this offset. */
+  /**
+   * Set if remote storage has no batch from the requested offset on. The next batch is then in the local log, at or
+   * after this offset.
+   */
   readonly localOffset?: number;
   /** The place in remote storage from which the records can be read again. Absent if `records` is empty. */
   readonly origin?: { readonly segment: RemoteSegment; readonly position: number };
@@ -62,16 +65,19 @@ export class RemoteReader {
   }
 
   /**
-   * Reads at least one batch from `startOffset` on. The batches are read into `memory`, unless the first batch is too large for it.
+   * Reads at least one batch from `startOffset` on. The batches are read into `memory`, unless the first batch is too
+   * large for it.
    *
    * @throws KafkaError
    */
   async read(tiers: BothTiers, startOffset: number, memory: Uint8Array, isCommitted: boolean): Promise<RemoteRecords> {
     const { log, remote } = tiers;
-    // `read_committed` stops at the last stable offset for remote records too. A lagging follower may still lack the abort markers for records that the leader copied long ago.
+    // `read_committed` stops at the last stable offset for remote records too. A lagging follower may still lack the
+    // abort markers for records that the leader copied long ago.
     const boundOffset = isCommitted ? log.lastStableOffset : log.highWatermark;
 
-    // Loop over the segments, because a segment may have no batch from this offset on if the topic was compacted before it was tiered.
+    // Loop over the segments, because a segment may have no batch from this offset on if the topic was compacted before
+    // it was tiered.
     let offset = startOffset;
     while (offset < Math.min(boundOffset, log.localStartOffset)) {
       const piece = pieceAt(remote, offset);
@@ -93,7 +99,8 @@ export class RemoteReader {
   }
 
   /**
-   * Returns the first record below the local start offset with at least this timestamp, or null. Segments whose metadata rules out a match are skipped.
+   * Returns the first record below the local start offset with at least this timestamp, or null. Segments whose
+   * metadata rules out a match are skipped.
    *
    * @throws KafkaError, or the reason of `signal`.
    */
@@ -123,7 +130,8 @@ export class RemoteReader {
     for (let offset = log.logStartOffset; offset < log.localStartOffset; ) {
       const piece = pieceAt(remote, offset);
       const { segment, nextOffset } = piece;
-      // If only part of the segment belongs to the log, the segment's largest timestamp may be that of a deleted or lost record. So that part must be scanned.
+      // If only part of the segment belongs to the log, the segment's largest timestamp may be that of a deleted or
+      // lost record. So that part must be scanned.
       if (segment.startOffset < log.logStartOffset || nextOffset < segment.nextOffset) partial.push(piece);
       else largest = Math.max(largest, segment.maxTimestamp);
       if (slice.isOver) await slice.renew();
@@ -163,7 +171,10 @@ export class RemoteReader {
     return batch?.crc;
   }
 
-  /** Returns the batch that contains `offset`, or the next batch if none contains it, possibly followed by more batches. Returns undefined if the segment has no such batch. */
+  /**
+   * Returns the batch that contains `offset`, or the next batch if none contains it, possibly followed by more batches.
+   * Returns undefined if the segment has no such batch.
+   */
   async #batchesAt(segment: RemoteSegment, offset: number): Promise<Batches | undefined> {
     const { nextOffset } = segment;
     if (offset >= nextOffset) return undefined;
@@ -282,7 +293,10 @@ export class RemoteReader {
     if (this.#cursors.size > MAX_CURSORS) this.#cursors.delete(this.#cursors.keys().next().value!);
   }
 
-  /** Returns the aborted transactions that overlap `batches`. Their markers may be in any later segment, local or remote. */
+  /**
+   * Returns the aborted transactions that overlap `batches`. Their markers may be in any later segment, local or
+   * remote.
+   */
   async #aborted({ log, remote }: BothTiers, startOffset: number, batches: Batches): Promise<AbortedTxn[]> {
     if (!batches.hasTransactions) return [];
     const range = [startOffset, batches.nextOffset] as const;
@@ -292,7 +306,9 @@ export class RemoteReader {
     let searchedOffset = startOffset;
 
     while (!isComplete) {
-      // Search from `startOffset` again in each iteration, because new segments can become relevant while a transaction index is loading. Local retention may delete abort markers meanwhile, whose only copy is then in an earlier remote segment.
+      // Search from `startOffset` again in each iteration, because new segments can become relevant while a transaction
+      // index is loading. Local retention may delete abort markers meanwhile, whose only copy is then in an earlier
+      // remote segment.
       const segment = remote.withAbortsFrom(startOffset).find(({ id }) => !searched.has(id));
       if (segment === undefined || segment.startOffset >= log.localStartOffset) break;
       searched.add(segment.id);
@@ -301,7 +317,8 @@ export class RemoteReader {
       isComplete = collectAbortedIn(index, remote.validEnd(segment), range, found);
     }
 
-    // Check the remote segments for gaps. A segment that was deleted meanwhile, or that is missing from the metadata, may have had an abort marker.
+    // Check the remote segments for gaps. A segment that was deleted meanwhile, or that is missing from the metadata,
+    // may have had an abort marker.
     const gap = remote.table.firstGap(startOffset, isComplete ? searchedOffset + 1 : log.localStartOffset);
     if (gap !== undefined)
       throw new StateError(`No remote segment has the offset ${gap}, so aborted transactions are unknown`);

@@ -23,15 +23,24 @@ import { repeat } from './repeated-task.ts';
 const QUOTA_CHECK_MS = 50;
 /** How many segments of other partitions are looked up to verify that the configured store is the right one. */
 const MAX_PROBED_SEGMENTS = 3;
-/** The maximum number of partitions that are searched for segments to look up in the store. The search is limited, because each of thousands of partitions runs it before its first copy. */
+/**
+ * The maximum number of partitions that are searched for segments to look up in the store. The search is limited,
+ * because each of thousands of partitions runs it before its first copy.
+ */
 const MAX_PROBE_CANDIDATES = 100;
-/** The number of concurrent segment deletions per partition. A retention round also ends once this many deletions have failed. */
+/**
+ * The number of concurrent segment deletions per partition. A retention round also ends once this many deletions have
+ * failed.
+ */
 const DELETIONS_PER_GROUP = 20;
 
 /** An attempt to copy a segment. After a failure, its phase tells the caller what may have taken effect. */
 export interface CopyAttempt {
   segment: RemoteSegment;
-  /** In the phase `storing`, some of the segment's objects may exist. In the phase `finishing`, all its objects exist, and the metadata record COPY_FINISHED may take effect. */
+  /**
+   * In the phase `storing`, some of the segment's objects may exist. In the phase `finishing`, all its objects exist,
+   * and the metadata record COPY_FINISHED may take effect.
+   */
   phase: 'starting' | 'storing' | 'finishing';
 }
 
@@ -68,7 +77,8 @@ export class SegmentTransfers {
       if (log.tier.version !== version) throw new StateError('The log was truncated or moved during the copy');
     };
 
-    // A copy holds no concurrency slot while it waits for the metadata topic. Otherwise one unavailable metadata partition would block all copies.
+    // A copy holds no concurrency slot while it waits for the metadata topic. Otherwise one unavailable metadata
+    // partition would block all copies.
     await this.copies.run(() => this.#requireOwnStore(segment, signal));
     await this.copies.run(async () => {
       requireUnchanged();
@@ -97,7 +107,8 @@ export class SegmentTransfers {
 
   /**
    * Finishes or deletes failed copies in the background, and retries until all are done.
-   * This cleanup cannot be left to another broker. Another broker may already have deleted the segment before its upload completed, and would not know about the objects that were uploaded later.
+   * This cleanup cannot be left to another broker. Another broker may already have deleted the segment before its
+   * upload completed, and would not know about the objects that were uploaded later.
    */
   settle(attempts: readonly CopyAttempt[]): void {
     const pending = attempts.filter(({ phase }) => phase !== 'starting');
@@ -153,7 +164,10 @@ export class SegmentTransfers {
     });
   }
 
-  /** Marks a copy as finished. Returns false if the next leader or a topic deletion has abandoned the copy during the upload. */
+  /**
+   * Marks a copy as finished. Returns false if the next leader or a topic deletion has abandoned the copy during the
+   * upload.
+   */
   async #finish(attempt: CopyAttempt, signal: AbortSignal): Promise<boolean> {
     const { segment } = attempt;
     attempt.phase = 'finishing';
@@ -170,7 +184,9 @@ export class SegmentTransfers {
   }
 
   /**
-   * Verifies that the configured store is the store that holds the existing segments. An empty mount point or a wrong prefix also accepts uploads. But copies made there vanish once the mistake is corrected, and by then their local segments are already deleted.
+   * Verifies that the configured store is the store that holds the existing segments. An empty mount point or a wrong
+   * prefix also accepts uploads. But copies made there vanish once the mistake is corrected, and by then their local
+   * segments are already deleted.
    *
    * @throws StateError if the store has none of the expected segments.
    */
@@ -206,7 +222,9 @@ export class SegmentTransfers {
   }
 
   /**
-   * Verifies that the local segment is intact, because other replicas may still have records that this replica has lost. The check runs before the upload. Otherwise each retry of a damaged segment would upload it again and add records to the metadata topic.
+   * Verifies that the local segment is intact, because other replicas may still have records that this replica has
+   * lost. The check runs before the upload. Otherwise each retry of a damaged segment would upload it again and add
+   * records to the metadata topic.
    *
    * @throws StateError, and those of `requireUnchanged`.
    */
@@ -219,7 +237,8 @@ export class SegmentTransfers {
     if (intactSize < segment.size)
       throw new StateError(`The segment at offset ${startOffset} is damaged at position ${intactSize}. ${advice}`);
 
-    // Distinguish damage from compaction, which can leave gaps anywhere. Damage leaves a single gap at the end of the segment: either the file was truncated between two batches, or the next file was lost.
+    // Distinguish damage from compaction, which can leave gaps anywhere. Damage leaves a single gap at the end of the
+    // segment: either the file was truncated between two batches, or the next file was lost.
     const mayBeCompacted = !isDense || segment.nextOffset <= (cluster.cleanedOffset(replica) ?? 0);
     if (nextOffset >= segment.nextOffset || mayBeCompacted) return;
     const gap = `lacks the offsets ${nextOffset} to ${segment.nextOffset - 1}, and compaction does not explain that`;

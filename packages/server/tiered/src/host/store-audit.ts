@@ -1,5 +1,6 @@
 /**
- * Compares the metadata of remote segments with the objects in the store, while the cluster goes on copying and deleting.
+ * Compares the metadata of remote segments with the objects in the store, while the cluster goes on copying and
+ * deleting.
  *
  * The audit has four steps:
  * 1. Read the metadata.
@@ -7,9 +8,11 @@
  * 3. Read the metadata records that were added meanwhile.
  * 4. Look up each suspicious object again.
  *
- * An object counts as missing only if its segment was finished both before and after the listing. Otherwise the segment was still being copied, or already being deleted.
+ * An object counts as missing only if its segment was finished both before and after the listing. Otherwise the segment
+ * was still being copied, or already being deleted.
  *
- * An object that the metadata does not name may still be needed, because the metadata may have lost records. Such an object is reported as orphaned if it is provably not needed, and as unlisted otherwise.
+ * An object that the metadata does not name may still be needed, because the metadata may have lost records. Such an
+ * object is reported as orphaned if it is provably not needed, and as unlisted otherwise.
  */
 import { getOrInsert, type Uuid } from '@skarab/base';
 import type { MetadataState } from '../core/metadata-state.ts';
@@ -62,7 +65,10 @@ export interface StoreAudit {
   readonly gaps: readonly Omit<FaultyObject, 'key'>[];
   /** The objects of deleted segments, and the leftovers of copies whose records are in other segments. */
   readonly orphaned: readonly OwnObject[];
-  /** The objects of this cluster's topics that the metadata does not name and that are not known to be orphaned. They may be the only copy of their records. */
+  /**
+   * The objects of this cluster's topics that the metadata does not name and that are not known to be orphaned. They
+   * may be the only copy of their records.
+   */
   readonly unlisted: readonly OwnObject[];
   /** False if the metadata topic does not start at offset 0. */
   readonly isMetadataWhole: boolean;
@@ -110,7 +116,8 @@ export async function auditStore({ store, cluster, onListed, onChecked, signal }
     audit.segmentBytes += segment.size;
     const sizes = listed.get(segment.id);
     if (sizes === undefined) continue;
-    // If the listing lacks some of a segment's objects, look them up directly, because custom metadata may put them below another prefix.
+    // If the listing lacks some of a segment's objects, look them up directly, because custom metadata may put them
+    // below another prefix.
     if (Object.keys(sizes).length >= OBJECTS_PER_SEGMENT) complete.push(segment);
     else for (const key of store.keysOf(segment)) if (!(await store.has(key, signal))) absent.push({ key, segment });
   }
@@ -201,7 +208,8 @@ async function classify(
     const log = all === 'unknown' ? undefined : all[segment.partition];
     if (log === undefined) return false;
     const table = metadata.state.tableOf(segment);
-    // After a rebuild, no object is provably unneeded, because the log start offset is a guess and offsets may have been reused.
+    // After a rebuild, no object is provably unneeded, because the log start offset is a guess and offsets may have
+    // been reused.
     if (table.all().some(({ isRebuilt }) => isRebuilt)) return false;
     return table.firstGap(log.startOffset, Math.max(log.localStartOffset, segment.startOffset + 1)) === undefined;
   };

@@ -1,4 +1,7 @@
-/** A replica whose topic is tiered, or still has remote segments to delete. This class keeps the tiering offsets of the replica's log consistent with the remote log metadata. */
+/**
+ * A replica whose topic is tiered, or still has remote segments to delete. This class keeps the tiering offsets of the
+ * replica's log consistent with the remote log metadata.
+ */
 import type { Uuid } from '@skarab/base';
 import { RemoteLog } from '../core/remote-log.ts';
 import type { RemoteSegment, TopicIdPartition } from '../core/remote-segment.ts';
@@ -83,7 +86,8 @@ export class TieredPartition {
     const { tier, config, logStartOffset } = this.replica.log;
     if (!config.isTiered || this.#tasks?.isDeletingAll === true) return;
 
-    // As in JVM Kafka, the log remembers its highest remote offset even after retention has deleted all remote segments.
+    // As in JVM Kafka, the log remembers its highest remote offset even after retention has deleted all remote
+    // segments.
     const known = tier.highestRemoteOffset;
     const deleted = known === 'unknown' ? -1 : Math.min(known, logStartOffset - 1);
     tier.highestRemoteOffset = remote === undefined ? 'unknown' : Math.max(remote.highestOffset, deleted);

@@ -11,7 +11,10 @@ export class BlockLoader {
   readonly #bucket: Bucket;
   readonly #cache: PageCache;
   readonly #clock: Clock;
-  /** At most two decompressions run at a time. That leaves two of the four libuv threads to the logs, and bounds the memory for chunks that are held both compressed and decompressed. */
+  /**
+   * At most two decompressions run at a time. That leaves two of the four libuv threads to the logs, and bounds the
+   * memory for chunks that are held both compressed and decompressed.
+   */
   readonly #decompressions = new ConcurrencyLimit(2);
 
   constructor(bucket: Bucket, cache: PageCache, clock: Clock) {
@@ -20,7 +23,10 @@ export class BlockLoader {
     this.#clock = clock;
   }
 
-  /** Downloads the range from `start` to `end` into buffers taken from the page cache. The range consists of whole blocks. If the segment is compressed or encrypted, the range is exactly one block. */
+  /**
+   * Downloads the range from `start` to `end` into buffers taken from the page cache. The range consists of whole
+   * blocks. If the segment is compressed or encrypted, the range is exactly one block.
+   */
   async load(segment: OpenSegment, start: number, end: number): Promise<Uint8Array[]> {
     const { keys, positions, blockSize, dataKey, isCompressed } = segment;
     const block = start / blockSize;

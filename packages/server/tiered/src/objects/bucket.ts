@@ -1,4 +1,6 @@
-/** Wraps the object store for segments: counts requests, and reports a missing or truncated object as a damaged segment. */
+/**
+ * Wraps the object store for segments: counts requests, and reports a missing or truncated object as a damaged segment.
+ */
 import { type ObjectStore, ObjectStoreError } from '@skarab/object-store';
 import { pieceWriter } from './format/pieces.ts';
 import { DamagedSegmentError, type StoreStats } from './segment-store.ts';

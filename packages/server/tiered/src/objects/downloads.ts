@@ -1,7 +1,9 @@
 /**
- * Tracks the pages of log files that are cached or being downloaded. Each page is downloaded once for all readers, and a download outlives its readers.
+ * Tracks the pages of log files that are cached or being downloaded. Each page is downloaded once for all readers, and
+ * a download outlives its readers.
  *
- * A download copies its pages to the waiting readers in the same event loop turn in which it caches them. So no reader pins memory, and every reader makes progress however small the cache is.
+ * A download copies its pages to the waiting readers in the same event loop turn in which it caches them. So no reader
+ * pins memory, and every reader makes progress however small the cache is.
  */
 import { assert } from '@skarab/base';
 import type { BlockLoader } from './block-loader.ts';
@@ -46,7 +48,10 @@ export class Downloads {
     this.#deps = deps;
   }
 
-  /** Starts to load the missing blocks of a range. No download request crosses a multiple of `step`. `step` must be a multiple of the block size. */
+  /**
+   * Starts to load the missing blocks of a range. No download request crosses a multiple of `step`. `step` must be a
+   * multiple of the block size.
+   */
   request(segment: OpenSegment, start: number, end: number, step: number, isDemanded: boolean): void {
     const { blockSize, fileSize } = segment;
     const runs: { readonly start: number; end: number }[] = [];
@@ -60,7 +65,10 @@ export class Downloads {
     for (const run of runs) this.#deps.queue.add(this.#register(segment, run.start, run.end), isDemanded);
   }
 
-  /** Fills `target` with the bytes from `position`. If pages are missing, the download extends up to `loadEnd`. `target` is not modified after the promise has settled. */
+  /**
+   * Fills `target` with the bytes from `position`. If pages are missing, the download extends up to `loadEnd`. `target`
+   * is not modified after the promise has settled.
+   */
   async read(segment: OpenSegment, position: number, target: Uint8Array, loadEnd: number, step: number): Promise<void> {
     const { cache, queue, stats } = this.#deps;
     const end = position + target.length;
@@ -90,7 +98,10 @@ export class Downloads {
     for (const result of await Promise.allSettled(awaited)) if (result.status === 'rejected') throw result.reason;
   }
 
-  /** Drops the cached pages of a damaged segment. A download that is in flight still adds its pages to the cache. If those pages are damaged too, their reader calls this method again. */
+  /**
+   * Drops the cached pages of a damaged segment. A download that is in flight still adds its pages to the cache. If
+   * those pages are damaged too, their reader calls this method again.
+   */
   forget(id: string): void {
     this.#deps.cache.clear(`${id}/`);
     this.#deps.disk?.delete(`${id}/`);

@@ -6,7 +6,10 @@ import { type ObjectStore, ObjectStoreError } from '@skarab/object-store';
 import type { S3Credentials } from '@skarab/object-store/s3';
 import type { StoreSettings } from './settings/read-properties.ts';
 
-/** The lifetime that is reported to the SDK for credentials from a file. The SDK refreshes credentials five minutes before they expire, so with this lifetime it rereads the file after ten seconds. */
+/**
+ * The lifetime that is reported to the SDK for credentials from a file. The SDK refreshes credentials five minutes
+ * before they expire, so with this lifetime it rereads the file after ten seconds.
+ */
 const CREDENTIALS_LIFETIME_MS = 310_000;
 
 /**
@@ -52,7 +55,10 @@ export async function openObjectStore(
   });
 }
 
-/** An SDK can be missing: the `skarab` program contains the SDKs, but `@skarab/testing` leaves their installation to its users. */
+/**
+ * An SDK can be missing: the `skarab` program contains the SDKs, but `@skarab/testing` leaves their installation to its
+ * users.
+ */
 const needs =
   (packages: string) =>
   (error: NodeJS.ErrnoException): never => {

@@ -79,7 +79,8 @@ async function open(settings: StoreSettings, context: SegmentStoreContext): Prom
       for (const [index, size] of sizes.entries()) await masked(bucket.requireSize(keys[index]!, size, signal));
     },
     async delete(segment, signal) {
-      // Drop only the segment's cached metadata. Its cached pages are left to expire, because retention may delete thousands of segments at once.
+      // Drop only the segment's cached metadata. Its cached pages are left to expire, because retention may delete
+      // thousands of segments at once.
       metadataCache.forget(segment);
       for (const key of keysOf(segment).reverse()) await masked(bucket.delete(key, signal));
     },

@@ -17,10 +17,16 @@ export interface OpenSegment extends Manifest {
   readonly keys: ObjectKeys;
 }
 
-/** The indexes of a segment by kind. A damaged index maps to its error, so that the other indexes from the same request remain usable. */
+/**
+ * The indexes of a segment by kind. A damaged index maps to its error, so that the other indexes from the same request
+ * remain usable.
+ */
 type Indexes = ReadonlyMap<IndexKind, Uint8Array | Error>;
 
-/** The groups of indexes that are loaded with one request. The time index comes with the offset index, which a timestamp search needs next. */
+/**
+ * The groups of indexes that are loaded with one request. The time index comes with the offset index, which a timestamp
+ * search needs next.
+ */
 const GROUPS: Readonly<Record<string, readonly IndexKind[]>> = {
   ...Object.fromEntries(INDEX_KINDS.map((kind) => [kind, [kind]])),
   timestamp: ['offset', 'timestamp'],

@@ -20,9 +20,15 @@ interface Context {
   readonly stats: StoreStats;
 }
 
-/** The fraction of the cache that prefetching may fill. The rest holds the chunks being read, and serves readers that follow closely behind. */
+/**
+ * The fraction of the cache that prefetching may fill. The rest holds the chunks being read, and serves readers that
+ * follow closely behind.
+ */
 const AHEAD_SHARE = 0.7;
-/** How much a new reader downloads first, to keep its latency low. It is enough for a typical 1 MiB fetch that starts anywhere in a page. */
+/**
+ * How much a new reader downloads first, to keep its latency low. It is enough for a typical 1 MiB fetch that starts
+ * anywhere in a page.
+ */
 const FIRST_BYTES = 5 * PAGE_SIZE;
 const MAX_REQUEST_BYTES = 16 << 20;
 const MAX_STEPS_AHEAD = 64;
@@ -119,7 +125,10 @@ export class SegmentReader {
       : chunkSize;
   }
 
-  /** Returns the size of a download request. With many readers, a request is smaller than a chunk, because the cache could not hold a whole chunk for each reader. Compressed or encrypted chunks are always downloaded whole. */
+  /**
+   * Returns the size of a download request. With many readers, a request is smaller than a chunk, because the cache
+   * could not hold a whole chunk for each reader. Compressed or encrypted chunks are always downloaded whole.
+   */
   #stepOf(segment: OpenSegment): number {
     const largest = this.#largestStepOf(segment);
     if (segment.positions !== undefined) return largest;

@@ -1,4 +1,7 @@
-/** The port for whole segments in remote storage. Source: org.apache.kafka.server.log.remote.storage.RemoteStorageManager. */
+/**
+ * The port for whole segments in remote storage. Source:
+ * org.apache.kafka.server.log.remote.storage.RemoteStorageManager.
+ */
 import { type ByteSource, KafkaError, type Uuid } from '@skarab/base';
 import type { ClosedSegment } from '@skarab/log';
 import type { ListedObject } from '@skarab/object-store';
@@ -28,7 +31,9 @@ export interface SegmentFiles {
 
 export interface CopyOptions {
   readonly signal: AbortSignal;
-  /** Called before each piece of the log file is read. The copy waits for the returned promise, which limits its rate. */
+  /**
+   * Called before each piece of the log file is read. The copy waits for the returned promise, which limits its rate.
+   */
   pace(sizeInBytes: number): Promise<void>;
 }
 
@@ -38,7 +43,10 @@ export type NamedSegment = Omit<StoredSegment, 'size' | 'customMetadata'>;
 export interface SegmentObject extends ListedObject {
   /** Undefined if the object belongs to no segment. */
   readonly segment: NamedSegment | undefined;
-  /** True if the object is a manifest. The manifest is stored last and deleted first, so its presence shows that the segment is complete. */
+  /**
+   * True if the object is a manifest. The manifest is stored last and deleted first, so its presence shows that the
+   * segment is complete.
+   */
   readonly isManifest: boolean;
 }
 
@@ -78,7 +86,10 @@ export interface SegmentStore {
   readonly timeoutMs: number;
   /** The setting `unverified.start.timeout.ms`; Infinity if it is not set. */
   readonly unverifiedStartTimeoutMs: number;
-  /** Stores the objects of a segment, and returns its custom metadata. After a failure, the caller must `delete` the segment. */
+  /**
+   * Stores the objects of a segment, and returns its custom metadata. After a failure, the caller must `delete` the
+   * segment.
+   */
   copy(segment: StoredSegment & SegmentSummary, files: SegmentFiles, options: CopyOptions): Promise<Uint8Array | null>;
   /** Deletes all objects of a segment, including unfinished uploads. */
   delete(segment: StoredSegment, signal: AbortSignal): Promise<void>;
@@ -87,7 +98,8 @@ export interface SegmentStore {
   /**
    * Fills `target` with the bytes of the log file from `position`. The range must lie within the file.
    *
-   * Callers share downloads and caches. A caller that reads sequentially passes `following`. The store then prefetches the rest of this segment, and after that the manifests and data of the segments that `following` yields.
+   * Callers share downloads and caches. A caller that reads sequentially passes `following`. The store then prefetches
+   * the rest of this segment, and after that the manifests and data of the segments that `following` yields.
    */
   read(
     segment: StoredSegment,
@@ -100,23 +112,36 @@ export interface SegmentStore {
   /** Keeps the cache of indexes within `size` bytes from now on. The limit of the store's settings still applies. */
   limitIndexCache(size: number): void;
   /**
-   * Checks the store by writing, reading, listing and deleting a small object. The object's key ends with `name`, or is random if `name` is absent.
+   * Checks the store by writing, reading, listing and deleting a small object. The object's key ends with `name`, or is
+   * random if `name` is absent.
    *
    * @throws ObjectStoreError, with one sentence that says what is wrong.
    */
   check(signal: AbortSignal, name?: string): Promise<void>;
-  /** Yields the objects of a partition, in any order. Without a partition, yields all objects below the prefix, except the test objects that `check` writes. */
+  /**
+   * Yields the objects of a partition, in any order. Without a partition, yields all objects below the prefix, except
+   * the test objects that `check` writes.
+   */
   list(
     signal: AbortSignal,
     partition?: Pick<NamedSegment, 'topic' | 'topicId' | 'partition'>,
   ): AsyncIterable<SegmentObject>;
   /** Reads the manifest of a segment, without using the segment's remote log metadata. */
   summaryOf(segment: NamedSegment): Promise<SegmentSummary>;
-  /** Returns the sizes in bytes that a segment's log object and index object must have. The manifest is read again from the store. */
+  /**
+   * Returns the sizes in bytes that a segment's log object and index object must have. The manifest is read again from
+   * the store.
+   */
   sizesOf(segment: StoredSegment): Promise<readonly [number, number]>;
-  /** Checks, without any cache, that the manifest of a segment is valid and that the segment's other objects have the sizes that the manifest states. */
+  /**
+   * Checks, without any cache, that the manifest of a segment is valid and that the segment's other objects have the
+   * sizes that the manifest states.
+   */
   confirm(segment: StoredSegment, signal: AbortSignal): Promise<void>;
-  /** Returns the keys of the objects that a finished copy has: log, indexes and manifest. Custom metadata can put them below another prefix. */
+  /**
+   * Returns the keys of the objects that a finished copy has: log, indexes and manifest. Custom metadata can put them
+   * below another prefix.
+   */
   keysOf(segment: StoredSegment): readonly string[];
   /** Returns whether an object exists. */
   has(key: string, signal: AbortSignal): Promise<boolean>;

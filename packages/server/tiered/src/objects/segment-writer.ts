@@ -1,4 +1,7 @@
-/** Uploads the three objects of a segment: the log, the indexes, and last the manifest. It holds only one page of the log in memory, besides the current part of a multipart upload. */
+/**
+ * Uploads the three objects of a segment: the log, the indexes, and last the manifest. It holds only one page of the
+ * log in memory, besides the current part of a multipart upload.
+ */
 import { Buffer } from 'node:buffer';
 import { type ByteSource, type Clock, ConcurrencyLimit, nextTurn, sleep } from '@skarab/base';
 import { ObjectStoreError } from '@skarab/object-store';
@@ -130,7 +133,8 @@ export class SegmentWriter {
   async *#pagesOf({ log, page, pace, signal }: Upload, start: number, end: number): AsyncGenerator<Uint8Array> {
     for (let position = start; position < end; position += page.length) {
       const piece = page.subarray(0, end - position);
-      // Yield after each page. A source that reads synchronously would otherwise block the event loop for a whole upload part.
+      // Yield after each page. A source that reads synchronously would otherwise block the event loop for a whole
+      // upload part.
       if (position % PAGE_SIZE < page.length && position >= PAGE_SIZE) await nextTurn(this.#clock);
       await pace(piece.length);
       if (signal.aborted) throw aborted();
@@ -181,7 +185,10 @@ async function fill(log: ByteSource, position: number, target: Uint8Array): Prom
   for (let done = 0; done < target.length; ) done += await log.readInto(position + done, target.subarray(done));
 }
 
-/** Returns whether the first batch is compressed. The batch's attributes field follows the magic byte, except in message format 2, where it follows the CRC. */
+/**
+ * Returns whether the first batch is compressed. The batch's attributes field follows the magic byte, except in message
+ * format 2, where it follows the CRC.
+ */
 async function beginsCompressed(log: ByteSource): Promise<boolean> {
   const header = new Uint8Array(Math.min(23, log.byteLength));
   await fill(log, 0, header);

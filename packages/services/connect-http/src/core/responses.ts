@@ -1,6 +1,12 @@
-/** Decides from an HTTP response whether its records were delivered, should be retried, or were rejected. Source: RFC 9110. */
+/**
+ * Decides from an HTTP response whether its records were delivered, should be retried, or were rejected. Source:
+ * RFC 9110.
+ */
 
-/** The outcome of a request. `rejected` means that the endpoint does not accept these particular records. `misconfigured` would affect every record, so the task fails instead of dropping them one by one. */
+/**
+ * The outcome of a request. `rejected` means that the endpoint does not accept these particular records.
+ * `misconfigured` would affect every record, so the task fails instead of dropping them one by one.
+ */
 export type ResponseOutcome = 'delivered' | 'retry' | 'rejected' | 'misconfigured';
 
 const TEMPORARY = new Set([408, 423, 425, 429]);
@@ -14,7 +20,10 @@ export function classifyStatus(status: number): ResponseOutcome {
   return ABOUT_CONTENT.has(status) ? 'rejected' : 'misconfigured';
 }
 
-/** Parses a Retry-After header (seconds or an HTTP date) into a delay in milliseconds. Returns 0 if the header is missing or invalid. */
+/**
+ * Parses a Retry-After header (seconds or an HTTP date) into a delay in milliseconds. Returns 0 if the header is
+ * missing or invalid.
+ */
 export function retryAfterMs(header: string | undefined, nowMs: number): number {
   const waitMs = /^\d+$/.test(header ?? '') ? 1000 * Number(header) : Date.parse(header ?? '') - nowMs;
   return waitMs > 0 ? Math.min(waitMs, MAX_RETRY_AFTER_MS) : 0;

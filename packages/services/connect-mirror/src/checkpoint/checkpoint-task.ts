@@ -1,4 +1,7 @@
-/** The task of MirrorCheckpointConnector. It translates consumer group offsets, emits them as checkpoints, and commits them in the target cluster. */
+/**
+ * The task of MirrorCheckpointConnector. It translates consumer group offsets, emits them as checkpoints, and commits
+ * them in the target cluster.
+ */
 import { getOrInsert, sleep, TimeSlice } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import {
@@ -87,7 +90,8 @@ export class CheckpointTask implements SourceTask {
       const checkpoints = await this.#translate().catch((error: unknown) =>
         warn(context, 'cannot translate offsets', error),
       );
-      // Start committing even if translation failed, so that the restored checkpoints are committed while the source cluster is unavailable.
+      // Start committing even if translation failed, so that the restored checkpoints are committed while the source
+      // cluster is unavailable.
       if (this.#isRestored && !isCommitting)
         void repeat(context, commitIntervalMs, 'cannot commit translated offsets', () => this.#commit());
       isCommitting = this.#isRestored;
@@ -107,7 +111,9 @@ export class CheckpointTask implements SourceTask {
     return getOrInsert(this.#translators, nameOf(partition), create);
   }
 
-  /** Loads the existing checkpoints from the checkpoints topic, so that no checkpoint moves backwards after a restart. */
+  /**
+   * Loads the existing checkpoints from the checkpoints topic, so that no checkpoint moves backwards after a restart.
+   */
   async #restore(): Promise<void> {
     const { settings, signal } = this.#context;
     const topic = internalTopic(this.#topic, settings['checkpoints.topic.replication.factor']);
@@ -166,7 +172,8 @@ export class CheckpointTask implements SourceTask {
         metadata,
       }));
       await this.#admins.target.alterGroupOffsets(groupId, commits, { signal }).catch((error: unknown) => {
-        // UNKNOWN_MEMBER_ID means that the group has active members in the target, which is expected. Checking for members first would race with one that joins.
+        // UNKNOWN_MEMBER_ID means that the group has active members in the target, which is expected. Checking for
+        // members first would race with one that joins.
         if (!hasCode(error, 'UNKNOWN_MEMBER_ID')) warn(this.#context, `cannot commit the offsets of ${groupId}`, error);
       });
     }
@@ -179,7 +186,9 @@ export class CheckpointTask implements SourceTask {
     );
   }
 
-  /** Fetches the end offsets of the checkpoints' remote partitions. Topics that do not exist in the target are omitted. */
+  /**
+   * Fetches the end offsets of the checkpoints' remote partitions. Topics that do not exist in the target are omitted.
+   */
   async #fetchEndOffsets(checkpoints: readonly Checkpoint[]): Promise<EndOffsets> {
     const { signal } = this.#context;
     const { target } = this.#admins;

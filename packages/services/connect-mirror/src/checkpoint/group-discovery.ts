@@ -1,4 +1,7 @@
-/** The background work of MirrorCheckpointConnector: it finds the consumer groups that read replicated topics, and assigns them to tasks. */
+/**
+ * The background work of MirrorCheckpointConnector: it finds the consumer groups that read replicated topics, and
+ * assigns them to tasks.
+ */
 import type { ConnectorContext, Properties } from '@skarab/connector';
 import { collectResults, createAdmin, warn } from '../clients.ts';
 import { createFilter } from '../core/selection.ts';

@@ -1,4 +1,7 @@
-/** Reads an internal topic (offset syncs, offset runs or checkpoints) incrementally. Records with a null key or value are ignored. */
+/**
+ * Reads an internal topic (offset syncs, offset runs or checkpoints) incrementally. Records with a null key or value
+ * are ignored.
+ */
 import type { Admin } from '@skarab/client';
 import { createKafka, hasCode, type MirrorContext, warn } from '../clients.ts';
 import type { Side } from '../core/client-properties.ts';
@@ -22,7 +25,8 @@ export class TopicFollower implements AsyncDisposable {
   }
 
   /**
-   * Applies all new records, up to the topic's current end. A topic that is missing, or that ACLs forbid reading, counts as empty.
+   * Applies all new records, up to the topic's current end. A topic that is missing, or that ACLs forbid reading,
+   * counts as empty.
    *
    * @throws the errors of Kafka.
    */

@@ -1,4 +1,6 @@
-/** Decides which checkpoints are written, and which offsets are committed in the target. Source: MirrorCheckpointTask. */
+/**
+ * Decides which checkpoints are written, and which offsets are committed in the target. Source: MirrorCheckpointTask.
+ */
 import { getOrInsert } from '@skarab/base';
 import type { PartitionOffset, TopicPartition } from '@skarab/connector';
 import type { Checkpoint } from './formats.ts';
@@ -24,7 +26,10 @@ export class CheckpointStore {
     return [...(this.#groups.get(group)?.values() ?? [])];
   }
 
-  /** Returns whether a checkpoint should be emitted, and if so, remembers it. A checkpoint may move backwards in only two cases: the group has rewound its upstream offset, or the remote partition has lost records. */
+  /**
+   * Returns whether a checkpoint should be emitted, and if so, remembers it. A checkpoint may move backwards in only
+   * two cases: the group has rewound its upstream offset, or the remote partition has lost records.
+   */
   advance(checkpoint: Checkpoint, ends: EndOffsets): boolean {
     if (!isWithinRemoteLog(checkpoint, ends)) return false;
     const last = this.#groups.get(checkpoint.group)?.get(nameOf(checkpoint));
@@ -37,7 +42,10 @@ export class CheckpointStore {
     return true;
   }
 
-  /** Returns the checkpoints of a group that are ahead of its `committed` offsets in the target cluster. Checkpoints past the end of their remote partition are left out. */
+  /**
+   * Returns the checkpoints of a group that are ahead of its `committed` offsets in the target cluster. Checkpoints
+   * past the end of their remote partition are left out.
+   */
   ahead(group: string, committed: readonly PartitionOffset[], ends: EndOffsets): Checkpoint[] {
     const offsets = new Map(committed.map((one) => [nameOf(one), one.offset]));
     return this.of(group).filter(

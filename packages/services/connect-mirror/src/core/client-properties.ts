@@ -25,7 +25,9 @@ export function clientProperties(properties: Properties, side: Side, kind: Clien
   return { ...Object.fromEntries(own), 'client.id': id };
 }
 
-/** Whether the source consumer uses `isolation.level=read_committed`. As on the JVM, the default is `read_uncommitted`. */
+/**
+ * Whether the source consumer uses `isolation.level=read_committed`. As on the JVM, the default is `read_uncommitted`.
+ */
 export function readsCommitted(properties: Properties): boolean {
   const level = clientProperties(properties, 'source', 'consumer', '')['isolation.level'];
   return level?.trim().toLowerCase() === 'read_committed';

@@ -1,4 +1,7 @@
-/** The record formats of the internal topics. Heartbeats, checkpoints and offset syncs use MirrorMaker 2's binary formats. Offset runs are our own, and use JSON. */
+/**
+ * The record formats of the internal topics. Heartbeats, checkpoints and offset syncs use MirrorMaker 2's binary
+ * formats. Offset runs are our own, and use JSON.
+ */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
 import type { TopicPartition } from '@skarab/connector';
@@ -116,7 +119,8 @@ export function decodeCheckpoint(record: KeyAndValue): Checkpoint {
 /**
  * Encodes runs as a record whose value is a JSON array of `[upstreamOffset, downstreamOffset, length]`.
  *
- * The key includes the first run's upstream offset. A run that is still growing therefore keeps its key, and compaction keeps only its latest record.
+ * The key includes the first run's upstream offset. A run that is still growing therefore keeps its key, and compaction
+ * keeps only its latest record.
  */
 export function encodeRuns({ topic, partition, runs }: PartitionRuns): KeyAndValue {
   return {

@@ -1,7 +1,10 @@
 /** Describes gaps: offsets of the source partition that are no longer available. */
 import type { TopicPartition } from '@skarab/connector';
 
-/** A range of offsets in a source partition that cannot be read any more. Its JSON is the value of a record in the gaps topic. */
+/**
+ * A range of offsets in a source partition that cannot be read any more. Its JSON is the value of a record in the gaps
+ * topic.
+ */
 export interface Gap extends TopicPartition {
   /**
    * Why the offsets are gone.
@@ -12,7 +15,10 @@ export interface Gap extends TopicPartition {
    */
   readonly reason: 'retention' | 'recreated' | 'truncated';
   readonly firstOffset: number;
-  /** The last missing offset, inclusive. It is null if the topic was recreated, because the old topic's end offset is unknown. */
+  /**
+   * The last missing offset, inclusive. It is null if the topic was recreated, because the old topic's end offset is
+   * unknown.
+   */
   readonly lastOffset: number | null;
   /** The ID of the topic that the offsets belong to, or null if it is unknown. */
   readonly topicId: string | null;

@@ -23,9 +23,9 @@
  * ```
  *
  * The invariant: every record at or after an upstream offset has a copy at or after the translation of that offset.
- * Inside a run, and between adjacent runs, the translation is also exact, except for records that were replicated twice.
- * If the second run above is lost, `translate(31)` returns 5 instead of 6, which only repeats a record. Because any run
- * may be lost, each must uphold the invariant on its own; `WithheldRuns` ensures that.
+ * Inside a run, and between adjacent runs, the translation is also exact, except for records that were replicated
+ * twice. If the second run above is lost, `translate(31)` returns 5 instead of 6, which only repeats a record. Because
+ * any run may be lost, each must uphold the invariant on its own; `WithheldRuns` ensures that.
  */
 
 /**
@@ -74,7 +74,9 @@ export class OffsetRuns {
     return Array.from({ length: this.length }, (_, index) => this.#at(index)!);
   }
 
-  /** Adds a run. If records were replicated twice, their first copy is kept, so the overlap with known runs is skipped. */
+  /**
+   * Adds a run. If records were replicated twice, their first copy is kept, so the overlap with known runs is skipped.
+   */
   add(run: Run): void {
     const { upstreamOffset, downstreamOffset, length } = run;
     const isEarlierCopy = length > 0 && downstreamOffset < (this.translate(upstreamOffset) ?? -1);
@@ -85,7 +87,10 @@ export class OffsetRuns {
     this.#append(createRun(upstreamOffset + overlap, downstreamOffset + overlap, length - overlap));
   }
 
-  /** Adds an offset sync as a run of one record. As on the JVM, it replaces syncs with the same or a later upstream offset. */
+  /**
+   * Adds an offset sync as a run of one record. As on the JVM, it replaces syncs with the same or a later upstream
+   * offset.
+   */
   addSync(upstreamOffset: number, downstreamOffset: number): void {
     while (this.length > 0 && this.last!.upstreamOffset >= upstreamOffset) this.#removeLast();
     this.#append(createRun(upstreamOffset, downstreamOffset, 1));
@@ -169,7 +174,10 @@ export class OffsetRuns {
 /** The number of offset syncs per partition that JVM MirrorMaker keeps. */
 const MAX_SYNCS = 64;
 
-/** Translates by runs, and falls back to offset syncs where there are none, as for records that JVM MirrorMaker replicated. */
+/**
+ * Translates by runs, and falls back to offset syncs where there are none, as for records that JVM MirrorMaker
+ * replicated.
+ */
 export class OffsetTranslator {
   readonly runs: OffsetRuns;
   readonly syncs = new OffsetRuns(MAX_SYNCS);

@@ -1,4 +1,7 @@
-/** The replication policy: how remote topics and internal topics are named. Source: DefaultReplicationPolicy, IdentityReplicationPolicy. */
+/**
+ * The replication policy: how remote topics and internal topics are named. Source: DefaultReplicationPolicy,
+ * IdentityReplicationPolicy.
+ */
 
 export interface ReplicationPolicyOptions {
   /** The alias of the source cluster. */
@@ -31,12 +34,18 @@ export class ReplicationPolicy {
     return this.#keepsName(topic) ? topic : `${source}${separator}${topic}`;
   }
 
-  /** Returns the hops that a topic's name reveals, most recent first. For `B.A.orders`, they are `A.orders` in B and `orders` in A. */
+  /**
+   * Returns the hops that a topic's name reveals, most recent first. For `B.A.orders`, they are `A.orders` in B and
+   * `orders` in A.
+   */
   upstreamTopics(topic: string): UpstreamTopic[] {
     return this.#keepsName(topic) ? [] : this.prefixes(topic);
   }
 
-  /** Like `upstreamTopics`, but it parses prefixes even under the identity policy, because an earlier flow may have added them. */
+  /**
+   * Like `upstreamTopics`, but it parses prefixes even under the identity policy, because an earlier flow may have
+   * added them.
+   */
   prefixes(topic: string): UpstreamTopic[] {
     const { separator } = this.#rules;
     if (separator === '') return [];
@@ -62,12 +71,18 @@ export class ReplicationPolicy {
     return this.#internal(source, 'checkpoints');
   }
 
-  /** Returns the name of the offset-syncs topic. `other` is the alias of the flow's other cluster, the one that does not host this topic. */
+  /**
+   * Returns the name of the offset-syncs topic. `other` is the alias of the flow's other cluster, the one that does not
+   * host this topic.
+   */
   syncsTopic(other: string): string {
     return this.#internal('mm2-offset-syncs', other);
   }
 
-  /** Returns the name of the offset-runs topic. JVM MirrorMaker does not use this topic or the gaps topic, but their names make it treat them as internal and not replicate them. */
+  /**
+   * Returns the name of the offset-runs topic. JVM MirrorMaker does not use this topic or the gaps topic, but their
+   * names make it treat them as internal and not replicate them.
+   */
   runsTopic(other: string): string {
     return this.#internal('mm2-offset-runs', other);
   }

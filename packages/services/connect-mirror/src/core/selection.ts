@@ -5,7 +5,9 @@ import { CONFINEMENT, type CommonTable, type SelectingSettings, type SourceSetti
 
 export type Filter = (name: string) => boolean;
 
-/** Returns a filter that accepts a name if it matches one of the `included` patterns and none of the `excluded` ones. */
+/**
+ * Returns a filter that accepts a name if it matches one of the `included` patterns and none of the `excluded` ones.
+ */
 export function createFilter(included: readonly string[], excluded: readonly string[] = []): Filter {
   const [yes, no] = [included, excluded].map((list) =>
     list.length === 0 ? undefined : new JavaPattern(list.join('|')),
@@ -23,7 +25,10 @@ export function createReplicationPolicy(settings: SettingsOf<CommonTable>): Repl
   });
 }
 
-/** Returns a filter that matches topics that `topics.confined` restricts to a region other than the target's. It also matches remote topics of such topics. */
+/**
+ * Returns a filter that matches topics that `topics.confined` restricts to a region other than the target's. It also
+ * matches remote topics of such topics.
+ */
 export function createConfinementFilter(settings: SelectingSettings): Filter {
   const policy = createReplicationPolicy(settings);
   const entries = settings['topics.confined'].map((entry) => CONFINEMENT.exec(entry)!);

@@ -1,14 +1,23 @@
-/** Computes the changes that give remote topics the configurations and ACLs of their source topics. Once they are applied, a second run finds no changes. */
+/**
+ * Computes the changes that give remote topics the configurations and ACLs of their source topics. Once they are
+ * applied, a second run finds no changes.
+ */
 import type { AclBinding, ConfigEntry } from '@skarab/client';
 import type { Filter } from './selection.ts';
 
 export interface ConfigRules {
   readonly isExcluded: Filter;
-  /** Applies to configurations that the source topic does not set. If true, the remote topic gets the source cluster's default. If false, it gets the target cluster's default. */
+  /**
+   * Applies to configurations that the source topic does not set. If true, the remote topic gets the source cluster's
+   * default. If false, it gets the target cluster's default.
+   */
   readonly usesSourceDefaults: boolean;
 }
 
-/** Returns the configurations that the remote topic should have. A null value means that the target cluster's default should apply. */
+/**
+ * Returns the configurations that the remote topic should have. A null value means that the target cluster's default
+ * should apply.
+ */
 function wantedConfigs(source: readonly ConfigEntry[], rules: ConfigRules): [string, string | null][] {
   return source
     .filter(({ name, isReadOnly, isSensitive }) => !isReadOnly && !isSensitive && !rules.isExcluded(name))
@@ -24,7 +33,10 @@ export function initialConfigs(source: readonly ConfigEntry[], rules: ConfigRule
   return withValues(wantedConfigs(source, rules));
 }
 
-/** Returns the configurations to set and delete on a remote topic, or undefined if nothing differs. Configurations that the target cluster does not know are skipped. */
+/**
+ * Returns the configurations to set and delete on a remote topic, or undefined if nothing differs. Configurations that
+ * the target cluster does not know are skipped.
+ */
 export function configChange(
   source: readonly ConfigEntry[],
   target: readonly ConfigEntry[],
@@ -44,7 +56,8 @@ const keyOf = (acl: AclBinding): string =>
   JSON.stringify([acl.resourceName, acl.principal, acl.host, acl.operation, acl.permissionType]);
 
 /**
- * Returns the literal topic ACLs that must be created in the target cluster. `remoteOf` maps a topic to its remote name, or to undefined if it is not replicated.
+ * Returns the literal topic ACLs that must be created in the target cluster. `remoteOf` maps a topic to its remote
+ * name, or to undefined if it is not replicated.
  *
  * Only the replicator may write to a remote topic, so ALLOW WRITE is skipped and ALLOW ALL is downgraded to READ.
  */

@@ -1,11 +1,14 @@
 /**
  * Withholds a task's offset runs until it is safe to translate by them, even if all other runs are lost.
  *
- * The remote partition may already contain records that this task has not reached yet. They come from a task that crashed before it stored its position, or from this task's successor. For example:
+ * The remote partition may already contain records that this task has not reached yet. They come from a task that
+ * crashed before it stored its position, or from this task's successor. For example:
  *
- * 1. A task replicates upstream offsets 0 to 99 to downstream 0 to 99, and crashes. Its runs are lost, and its stored position is 50.
+ * 1. A task replicates upstream offsets 0 to 99 to downstream 0 to 99, and crashes. Its runs are lost, and its stored
+ *    position is 50.
  * 2. The next task replicates upstream 50 to 59 again, to downstream 100 to 109.
- * 3. By that run, upstream offset 60 translates to 110. But the records 60 to 99 exist only at downstream 60 to 99. If the source cluster failed now, a consumer that starts at 110 would skip them.
+ * 3. By that run, upstream offset 60 translates to 110. But the records 60 to 99 exist only at downstream 60 to 99. If
+ *    the source cluster failed now, a consumer that starts at 110 would skip them.
  *
  * So the run is withheld until the task has replicated those records again. That is certain in two cases:
  *
@@ -14,7 +17,10 @@
  */
 import { OffsetRuns, type Run } from './offset-runs.ts';
 
-/** A closed set of runs. They are released when the task reaches `upstreamEndOffset`. Later runs go into the next set. Otherwise, a producer that keeps writing to the remote topic could delay a run forever. */
+/**
+ * A closed set of runs. They are released when the task reaches `upstreamEndOffset`. Later runs go into the next set.
+ * Otherwise, a producer that keeps writing to the remote topic could delay a run forever.
+ */
 interface SealedRuns {
   readonly runs: readonly Run[];
   readonly downstreamEndOffset: number;
@@ -23,7 +29,8 @@ interface SealedRuns {
 
 export class WithheldRuns {
   /**
-   * Limits how far the remote partition can be ahead of this task. The limit, in records, is the remote partition's end offset minus `baseOffset`.
+   * Limits how far the remote partition can be ahead of this task. The limit, in records, is the remote partition's end
+   * offset minus `baseOffset`.
    *
    * The limit stays valid as the task advances. So `baseOffset` is stored with the source offset, as `copyOffset`.
    */
@@ -43,7 +50,8 @@ export class WithheldRuns {
   add(run: Run): Run[] {
     const { downstreamOffset, length } = run;
     if (downstreamOffset < Math.max(this.baseOffset, this.#downstreamEndOffset)) {
-      // The downstream offsets went backwards, so the remote partition was recreated or truncated. Discard the withheld runs.
+      // The downstream offsets went backwards, so the remote partition was recreated or truncated. Discard the withheld
+      // runs.
       this.baseOffset = 0;
       this.#takeAll();
     }
@@ -55,13 +63,19 @@ export class WithheldRuns {
     return [];
   }
 
-  /** Closes the current set of withheld runs, unless an earlier set is still waiting. Call it before each lookup of the source end offset. */
+  /**
+   * Closes the current set of withheld runs, unless an earlier set is still waiting. Call it before each lookup of the
+   * source end offset.
+   */
   seal(): void {
     if (this.#open.length > 0)
       this.#sealed ??= { runs: this.#takeOpen(), downstreamEndOffset: this.#downstreamEndOffset };
   }
 
-  /** Returns the sealed runs once the task has reached the source end offset. Call it after each lookup. `copiedOffset` is the upstream offset below which everything is replicated. */
+  /**
+   * Returns the sealed runs once the task has reached the source end offset. Call it after each lookup. `copiedOffset`
+   * is the upstream offset below which everything is replicated.
+   */
   release(upstreamEndOffset: number, copiedOffset: number): readonly Run[] {
     const sealed = this.#sealed;
     if (sealed === undefined) return [];

@@ -7,7 +7,10 @@
 import type { Admin } from '@skarab/client';
 import type { MirrorContext } from '../clients.ts';
 
-/** Whether two clients are connected to the same cluster. It compares broker addresses as well, because clusters created from one template may share a cluster ID. */
+/**
+ * Whether two clients are connected to the same cluster. It compares broker addresses as well, because clusters created
+ * from one template may share a cluster ID.
+ */
 export async function isSameCluster(one: Admin, other: Admin, signal: AbortSignal): Promise<boolean> {
   const identityOf = async (admin: Admin): Promise<string> => {
     const { clusterId, nodes } = await admin.describeCluster({ signal });
@@ -17,7 +20,10 @@ export async function isSameCluster(one: Admin, other: Admin, signal: AbortSigna
   return first === second;
 }
 
-/** Warns if the worker's cluster is not the target cluster. The worker's producer writes the records, so they would end up in the wrong cluster. Never rejects. */
+/**
+ * Warns if the worker's cluster is not the target cluster. The worker's producer writes the records, so they would end
+ * up in the wrong cluster. Never rejects.
+ */
 export async function checkWorkerCluster(context: MirrorContext, target: Admin): Promise<void> {
   const { properties, signal, logger } = context;
   if (properties['producer.override.bootstrap.servers'] !== undefined) return;

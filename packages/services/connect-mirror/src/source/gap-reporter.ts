@@ -1,4 +1,7 @@
-/** Reports offsets that are no longer available in the source: in the log, in metrics, and as a record in the target's gaps topic. */
+/**
+ * Reports offsets that are no longer available in the source: in the log, in metrics, and as a record in the target's
+ * gaps topic.
+ */
 import { Buffer } from 'node:buffer';
 import { getOrInsert } from '@skarab/base';
 import { type ConnectorContext, PermanentError } from '@skarab/connector';

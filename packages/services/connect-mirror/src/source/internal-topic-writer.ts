@@ -1,4 +1,7 @@
-/** Writes to one of a task's internal topics: offset syncs, offset runs or gaps. Replication continues if this fails, for example because of missing ACLs. */
+/**
+ * Writes to one of a task's internal topics: offset syncs, offset runs or gaps. Replication continues if this fails,
+ * for example because of missing ACLs.
+ */
 import type { NewTopic, Producer } from '@skarab/client';
 import { createAdmin, createKafka, type MirrorContext, RETRY_MS, warn } from '../clients.ts';
 import type { Side } from '../core/client-properties.ts';
@@ -21,7 +24,10 @@ export class InternalTopicWriter {
     this.#topic = topic;
   }
 
-  /** Writes records, creating the topic first if necessary, and returns whether it succeeded. After a failure, it logs a warning and skips writes for `RETRY_MS`. Calls must not overlap. */
+  /**
+   * Writes records, creating the topic first if necessary, and returns whether it succeeded. After a failure, it logs a
+   * warning and skips writes for `RETRY_MS`. Calls must not overlap.
+   */
   async write(records: readonly KeyAndValue[]): Promise<boolean> {
     const { clock } = this.#context;
     const { name: topic } = this.#topic;

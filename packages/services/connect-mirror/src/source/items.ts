@@ -1,4 +1,7 @@
-/** Converts fetched batches into what a source task yields: whole batches if the worker accepts them, and otherwise single records. */
+/**
+ * Converts fetched batches into what a source task yields: whole batches if the worker accepts them, and otherwise
+ * single records.
+ */
 import { type Clock, nextTurn, type TimeSlice } from '@skarab/base';
 import type { FetchedBatches } from '@skarab/client/batches';
 import { type SourceBatch, schemaOf } from '@skarab/connector';
@@ -9,7 +12,10 @@ import type { MirroredItem, MirroredPartition, Ranges } from './mirrored-partiti
 const BYTES = schemaOf.bytes({ optional: true });
 /** Limits the memory of a merged batch whose records compress very well. */
 const MAX_UNCOMPRESSED_BYTES = 8 * 1024 * 1024;
-/** The most that a record can grow when it moves to another batch, where its offset and timestamp deltas may need longer varints. */
+/**
+ * The most that a record can grow when it moves to another batch, where its offset and timestamp deltas may need longer
+ * varints.
+ */
 const DELTA_BYTES = 16;
 
 export interface Scheduling {
@@ -67,7 +73,10 @@ export async function toBatches(
   return items;
 }
 
-/** Re-encodes the records from `offset` on, keeping their codec and timestamps. It usually yields one batch, and more if the size limit requires it. */
+/**
+ * Re-encodes the records from `offset` on, keeping their codec and timestamps. It usually yields one batch, and more if
+ * the size limit requires it.
+ */
 async function* merged(batches: readonly RecordBatch[], offset: number, maxBytes: number, { slice }: Scheduling) {
   const compression = batches[0]!.compressionType;
   const limit = compression === 'none' ? maxBytes : MAX_UNCOMPRESSED_BYTES;

@@ -1,4 +1,7 @@
-/** The task of MirrorSourceConnector, which replicates its assigned partitions. It prefetches only one response, so its memory use stays bounded even if the target is slow. */
+/**
+ * The task of MirrorSourceConnector, which replicates its assigned partitions. It prefetches only one response, so its
+ * memory use stays bounded even if the target is slow.
+ */
 import { isUuid, KafkaError, TimeSlice } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import { BatchReader, type Discontinuity, type FetchedBatches } from '@skarab/client/batches';
@@ -31,7 +34,10 @@ type Context = SourceTaskContext<typeof sourceSettings>;
 
 /** How many decoded records are passed to the worker at a time. */
 const MAX_RECORDS = 1000;
-/** How often the source end offsets are looked up. The lookups keep the lag metric current, even while a blocked target stops all fetches. They are also needed to release withheld runs. */
+/**
+ * How often the source end offsets are looked up. The lookups keep the lag metric current, even while a blocked target
+ * stops all fetches. They are also needed to release withheld runs.
+ */
 const END_INTERVAL_MS = 1000;
 
 export class MirrorTask implements SourceTask {
@@ -57,7 +63,8 @@ export class MirrorTask implements SourceTask {
     for (const name of readAssignedNames(properties, PARTITIONS_PROPERTY)) {
       const dash = name.lastIndexOf('-');
       const [topic, partition] = [name.slice(0, dash), Number(name.slice(dash + 1))];
-      // Check the topic's region again. The task configuration may come from older settings, or from a JVM worker, and JVM workers ignore regions.
+      // Check the topic's region again. The task configuration may come from older settings, or from a JVM worker, and
+      // JVM workers ignore regions.
       if (classify(topic) === 'confined') {
         context.logger.warn(
           { topic, partition },
@@ -108,7 +115,8 @@ export class MirrorTask implements SourceTask {
     const { writeContext } = record as MirroredItem;
     const { partition, ranges, isFirst } = writeContext;
     partition.onDone(writeContext, place !== undefined, this.#context.clock.nowMs());
-    // The downstream offset is unknown with acks=0, and when the broker deduplicates a batch that is too old for its cache.
+    // The downstream offset is unknown with acks=0, and when the broker deduplicates a batch that is too old for its
+    // cache.
     if (place === undefined || place.offset < 0) return;
     if (place.topic === partition.remoteTopic) this.#checkDownstreamOffset(writeContext, place.offset);
     let downstreamOffset = place.offset;
@@ -137,7 +145,9 @@ export class MirrorTask implements SourceTask {
     for (const run of runs) this.#runs?.add(partition, run);
   }
 
-  /** Logs an error if the downstream offsets go backwards, which means that the remote topic was deleted or truncated. */
+  /**
+   * Logs an error if the downstream offsets go backwards, which means that the remote topic was deleted or truncated.
+   */
   #checkDownstreamOffset({ partition, ranges }: WriteContext, offset: number): void {
     const { remoteTopic: topic, downstreamEndOffset } = partition;
     partition.downstreamEndOffset = offset + 1;
@@ -148,7 +158,10 @@ export class MirrorTask implements SourceTask {
     );
   }
 
-  /** Seeks each partition to its stored offset or its initial position. Returns the initial positions that must be committed immediately. Without that commit, a restart could choose later positions. */
+  /**
+   * Seeks each partition to its stored offset or its initial position. Returns the initial positions that must be
+   * committed immediately. Without that commit, a restart could choose later positions.
+   */
   async #findPositions(): Promise<SourceItem[]> {
     const all = [...this.#partitions.values()];
     const stored = await this.#context.storedOffsets(all.map(({ key }) => key));
@@ -158,7 +171,8 @@ export class MirrorTask implements SourceTask {
       partition.topicId = typeof topicId === 'string' && isUuid(topicId) ? topicId : undefined;
       if (typeof copyOffset === 'number') {
         partition.withheldRuns.baseOffset = copyOffset;
-        // Assume that the remote partition has at least one record. `copyOffset` is stored only after a fetch. It may still be 0, because its value is from before the fetched records were written.
+        // Assume that the remote partition has at least one record. `copyOffset` is stored only after a fetch. It may
+        // still be 0, because its value is from before the fetched records were written.
         partition.downstreamEndOffset = Math.max(1, copyOffset);
       }
       this.#seek(partition, Math.max(0, offset + 1));
@@ -167,7 +181,10 @@ export class MirrorTask implements SourceTask {
     return fresh.length === 0 ? [] : this.#begin(fresh);
   }
 
-  /** Positions the partitions that have no stored offset. As on the JVM, they start at the committed offset of the consumer's `group.id`, or else according to `auto.offset.reset`. */
+  /**
+   * Positions the partitions that have no stored offset. As on the JVM, they start at the committed offset of the
+   * consumer's `group.id`, or else according to `auto.offset.reset`.
+   */
   async #begin(fresh: readonly MirroredPartition[]): Promise<SourceItem[]> {
     const { properties, signal } = this.#context;
     const { 'auto.offset.reset': reset = '', 'group.id': group } = clientProperties(
@@ -192,7 +209,8 @@ export class MirrorTask implements SourceTask {
           partition,
           partition.withheldRuns.add(createRun(isAtStart ? FROM_START : offset, downstreamOffset, 0)),
         );
-      // The first record resets the runs only if the empty run above did not. Otherwise a delayed first record could erase the runs of a task that has taken over.
+      // The first record resets the runs only if the empty run above did not. Otherwise a delayed first record could
+      // erase the runs of a task that has taken over.
       partition.isAtStart = isAtStart && downstreamOffset === undefined;
       this.#seek(partition, offset);
       if (isAtStart) return [];
@@ -206,7 +224,10 @@ export class MirrorTask implements SourceTask {
     this.#reader.seek(partition, offset, partition.topicId);
   }
 
-  /** Converts fetch results into items. All batches go into one list, because with exactly-once each list costs a transaction. */
+  /**
+   * Converts fetch results into items. All batches go into one list, because with exactly-once each list costs a
+   * transaction.
+   */
   async *#copy(results: readonly (FetchedBatches | Discontinuity)[]): AsyncGenerator<SourceItem[]> {
     const { acceptsBatches, settings, clock } = this.#context;
     const busyPartitions = [...this.#partitions.values()].filter(({ lag }) => lag > 0).length;
@@ -238,14 +259,18 @@ export class MirrorTask implements SourceTask {
           }
       }
 
-      // Advance the stored offset past transaction markers and aborted records. Otherwise their deletion by retention would be reported as a gap.
+      // Advance the stored offset past transaction markers and aborted records. Otherwise their deletion by retention
+      // would be reported as a gap.
       if (partition.passedOffset < fetched.nextOffset) items.push(partition.moveTo(fetched.nextOffset));
     }
 
     if (items.length > 0) yield items;
   }
 
-  /** Handles an invalid fetch position: reports the gap, and seeks to an offset that skips no available record. Returns the new position. */
+  /**
+   * Handles an invalid fetch position: reports the gap, and seeks to an offset that skips no available record. Returns
+   * the new position.
+   */
   async #recover(partition: MirroredPartition, { kind, offset, truncatedTo }: Discontinuity): Promise<SourceItem> {
     const { topic, partition: index, topicId = null } = partition;
     const report = (reason: Gap['reason'], firstOffset: number, lastOffset: number | null): Promise<void> =>
@@ -265,7 +290,8 @@ export class MirrorTask implements SourceTask {
       const [start, end] = [await offsetAt('earliest'), await offsetAt('latest')];
       next = offset >= start && offset <= end ? offset : start;
       if (offset < start) await report('retention', offset, start - 1);
-      // The log was truncated at an unknown offset, so any record may be new. Replicate the partition from its start again.
+      // The log was truncated at an unknown offset, so any record may be new. Replicate the partition from its start
+      // again.
       if (offset > end) await report('truncated', end, offset - 1);
       partition.isAtStart ||= offset > end;
     }

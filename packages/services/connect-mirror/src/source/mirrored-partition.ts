@@ -6,7 +6,9 @@ import { WithheldRuns } from '../core/withheld-runs.ts';
 /** The upstream offsets of an item's records, as ranges of consecutive offsets. */
 export type Ranges = { readonly offset: number; length: number }[];
 
-/** Attached to each record or batch, so that the task can update its offsets and metrics when the write is acknowledged. */
+/**
+ * Attached to each record or batch, so that the task can update its offsets and metrics when the write is acknowledged.
+ */
 export interface WriteContext {
   readonly partition: MirroredPartition;
   readonly ranges: Ranges;
@@ -39,7 +41,10 @@ export class MirroredPartition implements TopicPartition {
   bytes = 0;
   /** The age of the most recent record at the moment the target acknowledged it. */
   latencyMs = 0;
-  /** The upstream offset after the last item passed to the worker. `#writtenOffset` is the one after the last acknowledged item. */
+  /**
+   * The upstream offset after the last item passed to the worker. `#writtenOffset` is the one after the last
+   * acknowledged item.
+   */
   #passedOffset = 0;
   #writtenOffset = 0;
   #pending = 0;
@@ -66,7 +71,10 @@ export class MirroredPartition implements TopicPartition {
     return this.#passedOffset;
   }
 
-  /** Moves the position to `offset`, and returns the source offset for the worker to store. As on the JVM, the stored value is `offset - 1`: the last replicated offset. */
+  /**
+   * Moves the position to `offset`, and returns the source offset for the worker to store. As on the JVM, the stored
+   * value is `offset - 1`: the last replicated offset.
+   */
   moveTo(offset: number): SourcePosition {
     const { topicId } = this;
     this.#passedOffset = offset;
@@ -79,7 +87,10 @@ export class MirroredPartition implements TopicPartition {
     };
   }
 
-  /** Registers a pending record or batch, advances the position past it, and returns its topic, partition, source offset and receipt. */
+  /**
+   * Registers a pending record or batch, advances the position past it, and returns its topic, partition, source offset
+   * and receipt.
+   */
   createItem(ranges: Ranges, sizeInBytes: number, timestamp: number) {
     if (this.#pending++ === 0) this.#writtenOffset = ranges[0]!.offset;
     const writeContext: WriteContext = { partition: this, ranges, sizeInBytes, timestamp, isFirst: this.isAtStart };
@@ -88,7 +99,10 @@ export class MirroredPartition implements TopicPartition {
     return { topic: this.remoteTopic, partition: this.partition, sourcePartition, sourceOffset, writeContext };
   }
 
-  /** Updates the position and metrics for a finished item. `isStored` is false if a transform or `errors.tolerance` dropped the record. */
+  /**
+   * Updates the position and metrics for a finished item. `isStored` is false if a transform or `errors.tolerance`
+   * dropped the record.
+   */
   onDone({ ranges, sizeInBytes, timestamp }: WriteContext, isStored: boolean, nowMs: number): void {
     this.#pending--;
     this.#writtenOffset = endOf(ranges);

@@ -17,12 +17,18 @@ export class RoundTrip {
     this.#admin = admin;
   }
 
-  /** The minimum of the recent samples, or 0 if there are none. The minimum is the best estimate, because load only ever adds delay. */
+  /**
+   * The minimum of the recent samples, or 0 if there are none. The minimum is the best estimate, because load only ever
+   * adds delay.
+   */
   get ms(): number {
     return this.#samplesMs.length === 0 ? 0 : Math.min(...this.#samplesMs);
   }
 
-  /** Resolves after the first samples, and keeps sampling until the task stops. Never rejects, because other requests already report an unavailable cluster. */
+  /**
+   * Resolves after the first samples, and keeps sampling until the task stops. Never rejects, because other requests
+   * already report an unavailable cluster.
+   */
   async start(): Promise<void> {
     for (let count = 0; count < FIRST_SAMPLES; count++) if (!(await this.#sample())) break;
     void this.#keepSampling();

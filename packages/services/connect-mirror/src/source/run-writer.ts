@@ -1,4 +1,7 @@
-/** Publishes the mapping from upstream to downstream offsets, both as offset runs and as MirrorMaker 2's offset syncs. Losing either only makes offset translation less exact. */
+/**
+ * Publishes the mapping from upstream to downstream offsets, both as offset runs and as MirrorMaker 2's offset syncs.
+ * Losing either only makes offset translation less exact.
+ */
 import { getOrInsert, sleep, withDeadline } from '@skarab/base';
 import type { ConnectorContext, TopicPartition } from '@skarab/connector';
 import { internalTopic } from '../clients.ts';
@@ -13,7 +16,10 @@ type Context = ConnectorContext<typeof sourceSettings>;
 const INTERVAL_MS = 500;
 const CLOSE_TIMEOUT_MS = 2000;
 const MIB = 1024 * 1024;
-/** The configuration of the offset-runs topic. Compaction keeps only the latest record of a growing run, and `retention.bytes` limits the rest. */
+/**
+ * The configuration of the offset-runs topic. Compaction keeps only the latest record of a growing run, and
+ * `retention.bytes` limits the rest.
+ */
 const RUNS_CONFIGS = {
   'cleanup.policy': 'compact,delete',
   'retention.ms': -1,
@@ -26,7 +32,10 @@ interface Progress {
   /** The runs to publish next, starting with the last published one, which may have grown. */
   runs: OffsetRuns;
   hasNewRuns: boolean;
-  /** The pending offset sync for the first record that this task replicated. `latest` is the pending one for the most recent record. */
+  /**
+   * The pending offset sync for the first record that this task replicated. `latest` is the pending one for the most
+   * recent record.
+   */
   first: OffsetSync | undefined;
   latest: OffsetSync | undefined;
   /** The downstream offset of the last offset sync that was written. */

@@ -1,4 +1,7 @@
-/** Looks up the target cluster's round-trip time, maximum batch sizes and end offsets. The task falls back to defaults if these lookups fail. */
+/**
+ * Looks up the target cluster's round-trip time, maximum batch sizes and end offsets. The task falls back to defaults
+ * if these lookups fail.
+ */
 import type { Admin } from '@skarab/client';
 import { collectResults, createAdmin, type MirrorContext, warn } from '../clients.ts';
 import { nameOf } from '../core/checkpoint-plan.ts';
@@ -7,7 +10,10 @@ import { RoundTrip } from './round-trip.ts';
 
 /** The broker's default for the topic configuration `max.message.bytes`. */
 const DEFAULT_MAX_BYTES = 1_048_588;
-/** The upper limit on a merged batch. Five such batches in flight saturate any link, and still fit into the producer's buffer. */
+/**
+ * The upper limit on a merged batch. Five such batches in flight saturate any link, and still fit into the producer's
+ * buffer.
+ */
 const MAX_MERGED_BYTES = 4 * 1024 * 1024;
 const TIMEOUT_MS = 10_000;
 
@@ -44,7 +50,10 @@ export class TargetProbe {
     await this.roundTrip.start();
   }
 
-  /** Returns the end offsets of the remote partitions, keyed by `topic-partition`. Partitions whose lookup fails are omitted. */
+  /**
+   * Returns the end offsets of the remote partitions, keyed by `topic-partition`. Partitions whose lookup fails are
+   * omitted.
+   */
   async fetchEndOffsets(partitions: readonly MirroredPartition[]): Promise<Map<string, number>> {
     const queries = partitions.map(({ remoteTopic, partition }) => ({ topic: remoteTopic, partition }));
     const ends = await collectResults(this.#admin.listOffsets(queries, this.#limits), () => {}).catch(() => []);

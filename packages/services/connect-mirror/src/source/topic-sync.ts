@@ -1,4 +1,7 @@
-/** The background work of MirrorSourceConnector: it discovers topics, creates their remote topics, and syncs their configurations and ACLs. */
+/**
+ * The background work of MirrorSourceConnector: it discovers topics, creates their remote topics, and syncs their
+ * configurations and ACLs.
+ */
 import type { Admin, ConfigEntry, TopicDescription } from '@skarab/client';
 import type { ConnectorContext, Properties } from '@skarab/connector';
 import { collectResults, createAdmin, hasCode, repeat, warn } from '../clients.ts';
@@ -99,7 +102,8 @@ class TopicSync {
     const remotes = topics.map(({ name }) => this.#policy.remote(name)).filter((name) => existing.has(name));
     const copies = await this.#describe(this.#target, remotes);
 
-    // With transforms, the records may be routed to another topic, so a missing remote topic does not block replication.
+    // With transforms, the records may be routed to another topic, so a missing remote topic does not block
+    // replication.
     const needsCopy = (this.#context.properties['transforms'] ?? '').trim() === '';
     if (needsCopy) await this.#rejectSelfReplication(topics, copies);
     const counts = new Map(copies.map(({ name, partitions }) => [name, partitions.length]));
@@ -189,7 +193,10 @@ class TopicSync {
     });
   }
 
-  /** Describes topics, and omits those that were just deleted. Any other error fails the whole refresh, so that it cannot remove a partition from its task. */
+  /**
+   * Describes topics, and omits those that were just deleted. Any other error fails the whole refresh, so that it
+   * cannot remove a partition from its task.
+   */
   #describe(admin: Admin, topics: readonly string[]): Promise<TopicDescription[]> {
     return collectResults(admin.describeTopics(topics, this.#limits), (error) => {
       if (error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
@@ -219,7 +226,8 @@ class TopicSync {
       settings['replication.factor'] ??
       Math.min(DEFAULT_REPLICAS, (await this.#target.describeCluster(this.#limits)).nodes.length);
 
-    // Skip topics whose configuration could not be read. With default settings, the remote topic of a compacted topic would lose records to retention.
+    // Skip topics whose configuration could not be read. With default settings, the remote topic of a compacted topic
+    // would lose records to retention.
     const wanted = topics
       .filter(({ name }) => originals.has(name))
       .map(({ name, partitions }) => ({

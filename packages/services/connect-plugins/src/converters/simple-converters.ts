@@ -142,7 +142,10 @@ export const fixedSizeConverters = [
 
 const BYTES = schemaOf.bytes();
 
-/** Serializes header values as strings, and infers their type when it reads them. Bytes that are not valid UTF-8 stay bytes. */
+/**
+ * Serializes header values as strings, and infers their type when it reads them. Bytes that are not valid UTF-8 stay
+ * bytes.
+ */
 export const simpleHeaderConverter = defineConverter({
   className: 'org.apache.kafka.connect.storage.SimpleHeaderConverter',
   settings: {},

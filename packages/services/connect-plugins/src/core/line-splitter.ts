@@ -3,7 +3,10 @@ import { Buffer } from 'node:buffer';
 import { PermanentError } from '@skarab/connector';
 
 const [LF, CR] = [0x0a, 0x0d];
-/** The limit on a line, so that a file without line breaks cannot exhaust memory. Brokers reject much smaller records by default. */
+/**
+ * The limit on a line, so that a file without line breaks cannot exhaust memory. Brokers reject much smaller records by
+ * default.
+ */
 const MAX_LINE_SIZE = 64 * 1024 * 1024;
 
 export interface Line {

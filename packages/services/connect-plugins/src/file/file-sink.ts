@@ -1,4 +1,7 @@
-/** The connector that appends values to a file, or to the standard output. Source: org.apache.kafka.connect.file.FileStreamSinkTask. */
+/**
+ * The connector that appends values to a file, or to the standard output. Source:
+ * org.apache.kafka.connect.file.FileStreamSinkTask.
+ */
 import { Buffer } from 'node:buffer';
 import { constants, open } from 'node:fs/promises';
 import { defineSink, type SinkRecord, type SinkTask, setting } from '@skarab/connector';
@@ -22,7 +25,8 @@ async function appendingTo(file: string): Promise<SinkTask> {
   });
   return {
     async put(records) {
-      // Write the batch with one call if possible. `appendFile` writes in chunks, which could interleave with another task's writes.
+      // Write the batch with one call if possible. `appendFile` writes in chunks, which could interleave with another
+      // task's writes.
       const bytes = Buffer.from(linesOf(records));
       for (let done = 0; done < bytes.length; ) done += (await handle.write(bytes, done)).bytesWritten;
     },

@@ -1,4 +1,7 @@
-/** The connector that follows a file, or the standard input, line by line. Source: org.apache.kafka.connect.file.FileStreamSourceTask. */
+/**
+ * The connector that follows a file, or the standard input, line by line. Source:
+ * org.apache.kafka.connect.file.FileStreamSourceTask.
+ */
 import { Buffer } from 'node:buffer';
 import { constants, type FileHandle, open } from 'node:fs/promises';
 import {
@@ -48,7 +51,10 @@ async function openWhenPresent(context: Context, file: string): Promise<FileHand
   return undefined;
 }
 
-/** Follows a file from the byte position `start`, like `tail -f`. Each chunk reuses one buffer, and is valid only until the next is requested. */
+/**
+ * Follows a file from the byte position `start`, like `tail -f`. Each chunk reuses one buffer, and is valid only until
+ * the next is requested.
+ */
 async function* fileChunks(context: Context, file: string, start: number): AsyncIterable<Buffer> {
   const handle = await openWhenPresent(context, file);
   if (handle === undefined) return;
@@ -80,7 +86,10 @@ async function* fileChunks(context: Context, file: string, start: number): Async
   }
 }
 
-/** Reads standard input by polling. Async iteration would destroy the stream when the task stops, and the next task needs it. */
+/**
+ * Reads standard input by polling. Async iteration would destroy the stream when the task stops, and the next task
+ * needs it.
+ */
 async function* inputChunks(context: Context): AsyncIterable<Buffer> {
   while (!context.signal.aborted) {
     const chunk: Buffer | null = process.stdin.read();

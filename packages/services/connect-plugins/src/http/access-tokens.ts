@@ -87,7 +87,10 @@ export class AccessTokens {
   }
 }
 
-/** Parses the token response, and returns {} for invalid JSON. A `SyntaxError` must not escape, because its message could quote the token. */
+/**
+ * Parses the token response, and returns {} for invalid JSON. A `SyntaxError` must not escape, because its message
+ * could quote the token.
+ */
 function parseResponse(text: string): Readonly<Record<string, unknown>> {
   try {
     return JSON.parse(text) ?? {};

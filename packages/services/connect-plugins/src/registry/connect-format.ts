@@ -1,4 +1,7 @@
-/** The interface that Avro, JSON Schema and Protobuf each implement for the schema registry converter, and helpers that they share. */
+/**
+ * The interface that Avro, JSON Schema and Protobuf each implement for the schema registry converter, and helpers that
+ * they share.
+ */
 import { Buffer } from 'node:buffer';
 import { type Data, DataError, type Schema, type SchemaDetails } from '@skarab/connector';
 import type { ParsedSchema, SchemaType } from '@skarab/schemas';
@@ -6,9 +9,15 @@ import type { PayloadReader, PayloadWriter } from '@skarab/serde/format';
 
 export interface ConnectFormat {
   readonly type: SchemaType;
-  /** Converts a Connect schema to the schema to register. Returns undefined if the format cannot describe schemaless values. */
+  /**
+   * Converts a Connect schema to the schema to register. Returns undefined if the format cannot describe schemaless
+   * values.
+   */
   schemaText(schema: Schema | undefined): string | undefined;
-  /** Returns the writer for values of `schema`. `target` is the registry schema to write with: the one from `schemaText`, or one that was already registered. */
+  /**
+   * Returns the writer for values of `schema`. `target` is the registry schema to write with: the one from
+   * `schemaText`, or one that was already registered.
+   */
   writer(schema: Schema | undefined, target: ParsedSchema): PayloadWriter<unknown> | Promise<PayloadWriter<unknown>>;
   reader(written: ParsedSchema, indexes: readonly number[]): PayloadReader<Data> | Promise<PayloadReader<Data>>;
 }
@@ -40,7 +49,10 @@ export function symbolsOf({ parameters = {} }: Schema, name: string): [symbol: s
 
 const [MAX_NODES, MAX_NESTING] = [100_000, 100];
 
-/** Guards the conversion of a registry schema to a Connect schema, which must be a tree. It rejects recursive schemas, and schemas that would expand to too many nodes. */
+/**
+ * Guards the conversion of a registry schema to a Connect schema, which must be a tree. It rejects recursive schemas,
+ * and schemas that would expand to too many nodes.
+ */
 export class SchemaExpansionGuard {
   readonly #path = new Set<unknown>();
   #nodeCount = 0;

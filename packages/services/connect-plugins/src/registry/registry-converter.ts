@@ -1,4 +1,7 @@
-/** Combines a format with a schema registry to make a converter. `SchemaSerde` registers and fetches schemas, and handles the schema ID in each record. */
+/**
+ * Combines a format with a schema registry to make a converter. `SchemaSerde` registers and fetches schemas, and
+ * handles the schema ID in each record.
+ */
 import { withDecodingBudget } from '@skarab/base';
 import {
   type Converter,
@@ -80,7 +83,10 @@ async function createSerdeOptions(context: RegistryContext, isKey: boolean): Pro
 const NAME_ADVICE =
   ". Names may have only letters, digits and underscores: set the converter's scrub.invalid.names=true, or a PostgreSQL source's schema.name.adjustment.mode=avro.";
 
-/** Rethrows an error as the right Connect error. A failure that affects every record must not be a `DataError`, or `errors.tolerance=all` would drop them all. */
+/**
+ * Rethrows an error as the right Connect error. A failure that affects every record must not be a `DataError`, or
+ * `errors.tolerance=all` would drop them all.
+ */
 function rethrow(error: unknown): never {
   if (error instanceof DataError || error instanceof RetriableError) throw error;
   if (error instanceof RegistryError && error.retriable) throw new RetriableError(error.message, { cause: error });

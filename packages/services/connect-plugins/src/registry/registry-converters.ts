@@ -1,4 +1,7 @@
-/** The schema registry converters for Avro, JSON Schema and Protobuf. Their code is loaded when the first record needs it. */
+/**
+ * The schema registry converters for Avro, JSON Schema and Protobuf. Their code is loaded when the first record needs
+ * it.
+ */
 import { ConfigError, type Converter, defineConverter } from '@skarab/connector';
 import type { ConnectFormat } from './connect-format.ts';
 import {

@@ -1,11 +1,17 @@
-/** The settings of Confluent's converters. Source: io.confluent.kafka.serializers.AbstractKafkaSchemaSerDeConfig, io.confluent.connect. */
+/**
+ * The settings of Confluent's converters. Source: io.confluent.kafka.serializers.AbstractKafkaSchemaSerDeConfig,
+ * io.confluent.connect.
+ */
 import { ConfigError, type PluginContext, type Properties, type SettingsOf, setting } from '@skarab/connector';
 import { tlsSettings } from '../http/tls-settings.ts';
 
 const authentication = { default: null, group: 'Authentication' } as const;
 const flag = (documentation: string, value = false) => setting.boolean(documentation, { default: value });
 
-/** The subject name strategies. AssociatedNameStrategy, Confluent's newest default, is treated like TopicNameStrategy, which is its fallback. */
+/**
+ * The subject name strategies. AssociatedNameStrategy, Confluent's newest default, is treated like TopicNameStrategy,
+ * which is its fallback.
+ */
 export const STRATEGIES = {
   TopicNameStrategy: 'topic',
   AssociatedNameStrategy: 'topic',
@@ -138,7 +144,10 @@ export type AvroSettings = SettingsOf<typeof avroSettings>;
 export type JsonSchemaSettings = SettingsOf<typeof jsonSchemaSettings>;
 export type ProtobufSettings = SettingsOf<typeof protobufSettings>;
 
-/** Confluent settings that would change records but are not implemented. Each is accepted only with the value given here, which has no effect. */
+/**
+ * Confluent settings that would change records but are not implemented. Each is accepted only with the value given
+ * here, which has no effect.
+ */
 const UNSUPPORTED: Readonly<Record<string, string>> = {
   'generalized.sum.type.support': 'false',
   'discard.type.doc.default': 'false',

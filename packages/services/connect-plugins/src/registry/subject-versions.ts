@@ -1,4 +1,7 @@
-/** Gives a Connect schema that has no version its version number in the registry subject. Sinks compare versions to follow schema evolution. */
+/**
+ * Gives a Connect schema that has no version its version number in the registry subject. Sinks compare versions to
+ * follow schema evolution.
+ */
 import { type Data, perSchema, type Schema } from '@skarab/connector';
 import { RegistryError, type SerdeOptions, SUBJECT_NAMES } from '@skarab/serde/format';
 import { LruCache } from '../core/data/lru-cache.ts';
@@ -17,7 +20,8 @@ export class SubjectVersions {
   }
 
   /**
-   * Returns `data` with a versioned schema. `bytes` is the serialized record, which starts with the magic byte and the schema ID.
+   * Returns `data` with a versioned schema. `bytes` is the serialized record, which starts with the magic byte and the
+   * schema ID.
    *
    * @throws RegistryError if the registry is unavailable.
    */

@@ -12,7 +12,10 @@ import {
 
 export const PACKAGE = 'org.apache.kafka.connect.transforms';
 
-/** Transforms the key or the value of a record. A missing key or value is passed as null, never as undefined. The result may also replace the record's headers. */
+/**
+ * Transforms the key or the value of a record. A missing key or value is passed as null, never as undefined. The result
+ * may also replace the record's headers.
+ */
 export type Change = (data: Data, record: ConnectRecord) => Data & { readonly headers?: readonly Header[] };
 
 /** Defines the `$Key` and `$Value` variants of a transform. */

@@ -25,7 +25,10 @@ import {
   structSchema,
 } from './structs.ts';
 
-/** Matches one segment of a V2 field path: either a name without dots, or a name in backticks. Inside backticks, a backslash escapes a backtick that precedes a dot. */
+/**
+ * Matches one segment of a V2 field path: either a name without dots, or a name in backticks. Inside backticks, a
+ * backslash escapes a backtick that precedes a dot.
+ */
 const SEGMENT = /(?:`(.*?)(?<!\\)`|((?!`)[^.]*))(\.|$)/sy;
 
 function parseFieldPath(path: string): string[] {

@@ -28,7 +28,10 @@ export const nullSetting = {
   ),
 };
 
-/** Returns a function that creates an output field that copies an input field. It replaces null with the field's default if `replace.null.with.default` is set. */
+/**
+ * Returns a function that creates an output field that copies an input field. It replaces null with the field's default
+ * if `replace.null.with.default` is set.
+ */
 export function copier({
   settings,
   logger,
@@ -45,7 +48,10 @@ export function copier({
   };
 }
 
-/** Returns the metadata that a transformed schema keeps: name, version, doc and parameters. As on the JVM, `optional` and the default are dropped. */
+/**
+ * Returns the metadata that a transformed schema keeps: name, version, doc and parameters. As on the JVM, `optional`
+ * and the default are dropped.
+ */
 export function schemaMetadataOf({ name, version, doc, parameters }: Schema): SchemaDetails {
   return Object.fromEntries(
     Object.entries({ name, version, doc, parameters }).filter(([, part]) => part !== undefined),
@@ -123,7 +129,10 @@ export function requireObject(value: unknown, purpose: string): Fields {
   throw new DataError(`Only Map objects supported in absence of schema for [${purpose}], found: ${kindOf(value)}`);
 }
 
-/** Copies a schemaless object and applies `changes`; an undefined value removes its property. The result has the property order of the JVM's copied HashMap. */
+/**
+ * Copies a schemaless object and applies `changes`; an undefined value removes its property. The result has the
+ * property order of the JVM's copied HashMap.
+ */
 export function withEntries(object: Fields, changes: readonly Entry[]): Fields {
   const entries = new Map(Object.entries(object));
   const capacity = Math.floor(entries.size / 0.75) + 1;

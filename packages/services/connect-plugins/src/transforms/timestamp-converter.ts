@@ -69,7 +69,9 @@ const settings = {
 
 type Context = PluginContext<typeof settings>;
 
-/** Converts a time between two units, each given in nanoseconds. Like Java's TimeUnit, it clamps to the range of a long. */
+/**
+ * Converts a time between two units, each given in nanoseconds. Like Java's TimeUnit, it clamps to the range of a long.
+ */
 function inUnit(time: bigint, from: bigint, to: bigint): bigint {
   const result = (time * from) / to;
   return result > MAX_LONG ? MAX_LONG : result < ~MAX_LONG ? ~MAX_LONG : result;
@@ -92,7 +94,10 @@ function reader({ settings: { format, 'unix.precision': unit }, clock }: Context
   };
 }
 
-/** Returns a function that converts milliseconds since the epoch to `target.type`, in the representation used for values with a schema. */
+/**
+ * Returns a function that converts milliseconds since the epoch to `target.type`, in the representation used for values
+ * with a schema.
+ */
 function writer({
   settings: { format, 'unix.precision': unit, 'target.type': target },
 }: Context): (timeMs: bigint) => unknown {

@@ -33,7 +33,10 @@ const KEEP_TEXT = { getTypeParser: () => (text: string) => text } as NonNullable
 const FORMATS = `set client_encoding = 'UTF8'; set datestyle = 'ISO'; set intervalstyle = 'postgres'; set timezone = 'UTC';
   set extra_float_digits = 3; set bytea_output = 'hex'; set standard_conforming_strings = on`;
 
-/** A database connection. Its methods reject with `RetriableError` if the database is unavailable or busy, and otherwise with `DatabaseError`. */
+/**
+ * A database connection. Its methods reject with `RetriableError` if the database is unavailable or busy, and otherwise
+ * with `DatabaseError`.
+ */
 export class Connection implements AsyncDisposable {
   /** The underlying `pg` client, for COPY. Pass its errors to `translate`. */
   readonly client: Client;
@@ -57,7 +60,10 @@ export class Connection implements AsyncDisposable {
     );
   }
 
-  /** Connects and authenticates. Aborting `signal` at any later time destroys the connection, which rejects all pending calls. */
+  /**
+   * Connects and authenticates. Aborting `signal` at any later time destroys the connection, which rejects all pending
+   * calls.
+   */
   static async open(options: ConnectionOptions, clock: Clock, signal: AbortSignal): Promise<Connection> {
     const { Client } = (await import('pg')).default;
     let rejection: unknown;
@@ -77,7 +83,10 @@ export class Connection implements AsyncDisposable {
     throw rejection;
   }
 
-  /** Runs one or more statements after all earlier queries, and returns the rows of the last statement. With `values`, only one statement is allowed. */
+  /**
+   * Runs one or more statements after all earlier queries, and returns the rows of the last statement. With `values`,
+   * only one statement is allowed.
+   */
   query(sql: string, values: readonly unknown[] = [], timeoutMs = this.#options.queryTimeoutMs): Promise<TextRow[]> {
     const result = this.#lastQuery.then(async () => {
       const results = this.client.query({ text: sql, values: [...values], rowMode: 'array' });
@@ -154,7 +163,8 @@ function buildClientConfig(options: ConnectionOptions, ssl: NonNullable<ClientCo
     port: options.port,
     database: options.database,
     user: options.user,
-    // Pass a function. Otherwise `pg` falls back to the worker's PGPASSWORD, and would send it to any host that a connector configuration names.
+    // Pass a function. Otherwise `pg` falls back to the worker's PGPASSWORD, and would send it to any host that a
+    // connector configuration names.
     password: () => options.password ?? '',
     ssl: ssl && { ...(ssl as object) },
     enableChannelBinding: true,

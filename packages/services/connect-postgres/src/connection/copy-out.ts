@@ -1,8 +1,14 @@
-/** Receives the data of `COPY TO` or `START_REPLICATION`, with backpressure: it pauses the socket while its queue is full. */
+/**
+ * Receives the data of `COPY TO` or `START_REPLICATION`, with backpressure: it pauses the socket while its queue is
+ * full.
+ */
 import type { Submittable, Connection as Wire } from 'pg';
 import type { Connection } from './connection.ts';
 
-/** The queue size at which the socket is paused. A larger queue would not help, because the socket buffers already keep the server busy. */
+/**
+ * The queue size at which the socket is paused. A larger queue would not help, because the socket buffers already keep
+ * the server busy.
+ */
 const MAX_QUEUED_BYTES = 64 * 1024;
 
 export interface CopyListener<Item> {

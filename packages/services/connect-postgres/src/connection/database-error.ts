@@ -1,7 +1,10 @@
 /** Classifies database errors as retriable or permanent. */
 import { RetriableError } from '@skarab/connector';
 
-/** The retriable SQLSTATEs: lost connections, transaction conflicts, exhausted resources, objects in use, timeouts and shutdowns. Source: PostgreSQL's appendix A. */
+/**
+ * The retriable SQLSTATEs: lost connections, transaction conflicts, exhausted resources, objects in use, timeouts and
+ * shutdowns. Source: PostgreSQL's appendix A.
+ */
 const RETRIABLE_STATE = /^(08(?!P01)|40|53(?!400)|55006|55P03|57|25P03)/;
 const NETWORK_CODE = /^(ECONN|EHOST|ENET|EAI_|ENOTFOUND|EPIPE|ETIMEDOUT|EADDRNOTAVAIL)/;
 /** Matches connection errors raised by `pg` itself, which have no error code. */

@@ -10,7 +10,10 @@ export function quoteTable(table: { readonly schema: string; readonly name: stri
   return `${quoteIdentifier(table.schema)}.${quoteIdentifier(table.name)}`;
 }
 
-/** Quotes a string literal. Backslashes need no escaping, because every `Connection` enables `standard_conforming_strings`. */
+/**
+ * Quotes a string literal. Backslashes need no escaping, because every `Connection` enables
+ * `standard_conforming_strings`.
+ */
 export function quoteLiteral(text: string): string {
   return `'${text.replaceAll("'", "''")}'`;
 }

@@ -26,7 +26,10 @@ const message = (lsn: number, isTransactional: boolean): Message => ({
   content: Buffer.alloc(0),
 });
 
-/** What the server sends from a position, with the position at which each part is decided. The transaction 7 began first and commits last. */
+/**
+ * What the server sends from a position, with the position at which each part is decided. The transaction 7 began first
+ * and commits last.
+ */
 const WAL: [decidedAt: number, messages: Message[]][] = [
   [
     40,

@@ -1,7 +1,9 @@
 /**
- * Turns replication messages into records with source offsets, and skips the records that an earlier task has delivered.
+ * Turns replication messages into records with source offsets, and skips the records that an earlier task has
+ * delivered.
  *
- * Resuming is harder than "skip everything up to the last LSN". PostgreSQL streams whole transactions in commit order, but each change keeps the LSN at which it was written. Concurrent transactions therefore make LSNs go backwards:
+ * Resuming is harder than "skip everything up to the last LSN". PostgreSQL streams whole transactions in commit order,
+ * but each change keeps the LSN at which it was written. Concurrent transactions therefore make LSNs go backwards:
  *
  * ```text
  * in the WAL             in the stream
@@ -12,11 +14,16 @@
  * 140  A: COMMIT         140  A: COMMIT
  * ```
  *
- * A task that stopped after B and then skipped all LSNs up to 120 would lose A's insert. So an offset has two parts: the end of the last complete transaction (`lsn_commit`), and a position inside the next one (`txId` and `lsn`).
+ * A task that stopped after B and then skipped all LSNs up to 120 would lose A's insert. So an offset has two parts:
+ * the end of the last complete transaction (`lsn_commit`), and a position inside the next one (`txId` and `lsn`).
  *
- * Suppose that a task stops after A's insert. Its offset is `{ lsn_commit: 120, txId: A, lsn: 100 }`. The next task starts the stream at 120, and PostgreSQL sends all of A again. The task skips the change at 100, and delivers the one at 130. LSNs of changes are compared only within one transaction, where they never decrease. Only `lsn_commit` is ever confirmed to the replication slot.
+ * Suppose that a task stops after A's insert. Its offset is `{ lsn_commit: 120, txId: A, lsn: 100 }`. The next task
+ * starts the stream at 120, and PostgreSQL sends all of A again. The task skips the change at 100, and delivers the one
+ * at 130. LSNs of changes are compared only within one transaction, where they never decrease. Only `lsn_commit` is
+ * ever confirmed to the replication slot.
  *
- * Two more cases need counters. Rows written by COPY can share an LSN, so `lsn_events_processed` numbers them. And one change can produce up to three records, so `partial_records` says how many of them were delivered.
+ * Two more cases need counters. Rows written by COPY can share an LSN, so `lsn_events_processed` numbers them. And one
+ * change can produce up to three records, so `partial_records` says how many of them were delivered.
  */
 import { DataError, type SourceItem, type SourceKey, type SourcePosition } from '@skarab/connector';
 import type { CaptureConfig } from './capture.ts';
@@ -59,7 +66,10 @@ export class ChangeStream {
   readonly tables = new Map<number, Table>();
   /** The snapshot state, as extra fields that are added to every source offset. */
   snapshotFields: SourceKey | undefined;
-  /** The rows that a resumed initial snapshot will still deliver. While it is set, the stream skips writes to those rows. */
+  /**
+   * The rows that a resumed initial snapshot will still deliver. While it is set, the stream skips writes to those
+   * rows.
+   */
   unread: UnreadRows | undefined;
   readonly #capture: CaptureConfig;
   readonly #records: RecordFactory;
@@ -88,7 +98,10 @@ export class ChangeStream {
     return this.#transaction === undefined && this.#resume === undefined;
   }
 
-  /** Whether all transactions that committed before `lsn` have been emitted. The `next` message is inspected too, because it may show that the stream is past `lsn`. */
+  /**
+   * Whether all transactions that committed before `lsn` have been emitted. The `next` message is inspected too,
+   * because it may show that the stream is past `lsn`.
+   */
   hasPassed(lsn: Lsn, next: Message | undefined): boolean {
     if (!this.isBetweenTransactions) return false;
     if (next?.kind === 'BEGIN' ? next.commitLsn >= lsn : next?.kind === 'MESSAGE' && next.lsn > lsn) this.#advance(lsn);
@@ -161,7 +174,10 @@ export class ChangeStream {
     }
   }
 
-  /** Handles a row that cannot be converted, according to `event.processing.failure.handling.mode`: throws, warns or ignores it. */
+  /**
+   * Handles a row that cannot be converted, according to `event.processing.failure.handling.mode`: throws, warns or
+   * ignores it.
+   */
   tolerate(error: unknown, table: Table, lsn: Lsn): void {
     if (!(error instanceof DataError)) throw error;
     const mode = this.#capture.settings['event.processing.failure.handling.mode'];
@@ -277,7 +293,9 @@ export class ChangeStream {
   /**
    * Appends the records of one change. Records that were already delivered are skipped.
    *
-   * Only the last record gets the change's own offset. The other records get the previous offset plus `partial_*` fields. Debezium ignores these fields. If it takes over in the middle of a change, it therefore repeats the whole change.
+   * Only the last record gets the change's own offset. The other records get the previous offset plus `partial_*`
+   * fields. Debezium ignores these fields. If it takes over in the middle of a change, it therefore repeats the whole
+   * change.
    */
   #emit(records: readonly DraftRecord[], type: string, lsn: Lsn, out: SourceItem[]): void {
     const { length } = records;

@@ -1,4 +1,7 @@
-/** Derives a field's default value from its column's SQL default. As in Debezium, a computed default such as `now()` becomes the type's zero value. */
+/**
+ * Derives a field's default value from its column's SQL default. As in Debezium, a computed default such as `now()`
+ * becomes the type's zero value.
+ */
 import { DataError, Decimal } from '@skarab/connector';
 import type { ColumnInfo } from './table-info.ts';
 import type { ColumnType } from './types/column-type.ts';
@@ -7,7 +10,10 @@ import { precisionAndScale } from './types/numbers.ts';
 const COMPUTED = /^\(?[\w.]+\(.*\)|^(current_(timestamp|time|date)|localtime(stamp)?)$/is;
 const LITERAL = /'([^']*(?:''[^']*)*)'/;
 
-/** The groups of types that support defaults. Each group has a pattern for valid literals. It may also have a value that stands in for a computed default; otherwise, the zero value is used. */
+/**
+ * The groups of types that support defaults. Each group has a pattern for valid literals. It may also have a value that
+ * stands in for a computed default; otherwise, the zero value is used.
+ */
 const KINDS: readonly (readonly [types: RegExp, literal: RegExp, computed?: string])[] = [
   [/^int[248]$/, /^-?\d+$/],
   [/^float[48]$/, /^(-?[\d.]+(e[+-]?\d+)?|NaN|-?Infinity)$/],

@@ -1,4 +1,7 @@
-/** The settings that mask, hash or truncate a column, or propagate its source type. Their arguments are part of their names, as in `column.mask.with.12.chars`. */
+/**
+ * The settings that mask, hash or truncate a column, or propagate its source type. Their arguments are part of their
+ * names, as in `column.mask.with.12.chars`.
+ */
 import { Buffer } from 'node:buffer';
 import { crypto } from '@skarab/base';
 import { ConfigError, type Properties } from '@skarab/connector';

@@ -1,7 +1,9 @@
 /**
  * Detects rows that consumers would wrongly see as deleted because of a DEFERRABLE key.
  *
- * With such a key, two rows can briefly share a key value, for example while a statement swaps the keys 1 and 2. Row A moves from 1 to 2, and then row B moves from 2 to 1. B's change emits a delete for key 2, which erases A downstream. So these keys are read again by an incremental snapshot.
+ * With such a key, two rows can briefly share a key value, for example while a statement swaps the keys 1 and 2. Row A
+ * moves from 1 to 2, and then row B moves from 2 to 1. B's change emits a delete for key 2, which erases A downstream.
+ * So these keys are read again by an incremental snapshot.
  */
 import { getOrInsert } from '@skarab/base';
 import { quoteIdentifier, quoteLiteral } from '../connection/sql.ts';
@@ -10,9 +12,15 @@ import { withOldValues } from './record-factory.ts';
 import type { SnapshotRequest } from './signal.ts';
 import type { Table } from './table.ts';
 
-/** The maximum number of new keys tracked per table and transaction. Above it, every key that a row gives up is read again. */
+/**
+ * The maximum number of new keys tracked per table and transaction. Above it, every key that a row gives up is read
+ * again.
+ */
 const MAX_TAKEN = 100_000;
-/** The maximum length of a filter. Filters are stored in every source offset, so they must stay small. If a filter would be longer, the whole table is read instead. The same happens if `MAX_PENDING` requests are queued. */
+/**
+ * The maximum length of a filter. Filters are stored in every source offset, so they must stay small. If a filter would
+ * be longer, the whole table is read instead. The same happens if `MAX_PENDING` requests are queued.
+ */
 const MAX_FILTER_LENGTH = 2000;
 const MAX_PENDING = 20;
 
@@ -43,7 +51,10 @@ export class KeyCollisions {
     if (taken !== undefined && !isFull) keys.taken.add(taken);
   }
 
-  /** Ends the transaction, and returns snapshot requests for the affected keys. `pending` is the number of requests already queued. */
+  /**
+   * Ends the transaction, and returns snapshot requests for the affected keys. `pending` is the number of requests
+   * already queued.
+   */
   commit(pending: number): SnapshotRequest[] {
     if (this.#byTable.size === 0) return [];
     const requests = [...this.#byTable].flatMap(([table, { filter }]) => {

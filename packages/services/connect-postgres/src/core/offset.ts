@@ -1,7 +1,8 @@
 /**
  * The source offset, in Debezium's format. change-stream.ts explains it with an example.
  *
- * `lsn_commit` is the end of the last complete transaction. Three more fields give a position within the next transaction:
+ * `lsn_commit` is the end of the last complete transaction. Three more fields give a position within the next
+ * transaction:
  *
  * - `txId`: the transaction's ID.
  * - `lsn`: the LSN of a change.
@@ -14,11 +15,19 @@ import type { Lsn } from './lsn.ts';
 export interface ResumePoint {
   readonly xid: number;
   readonly lsn: Lsn;
-  /** The 1-based index of the change among those with the same `lsn`. It is 0 for a logical decoding message, and -1 for BEGIN. */
+  /**
+   * The 1-based index of the change among those with the same `lsn`. It is 0 for a logical decoding message, and -1 for
+   * BEGIN.
+   */
   readonly count: number;
-  /** Whether all records of this change are in Kafka. An offset written by Debezium guarantees only the first record. */
+  /**
+   * Whether all records of this change are in Kafka. An offset written by Debezium guarantees only the first record.
+   */
   readonly isComplete: boolean;
-  /** The LSN of a later change, of which only the first `partialRecords` records are in Kafka. A delete produces two records, and a key change three. */
+  /**
+   * The LSN of a later change, of which only the first `partialRecords` records are in Kafka. A delete produces two
+   * records, and a key change three.
+   */
   readonly partialLsn: Lsn | undefined;
   readonly partialRecords: number;
 }
@@ -26,7 +35,10 @@ export interface ResumePoint {
 export interface StoredOffset {
   /** The LSN at which streaming resumes. */
   readonly lsn: Lsn;
-  /** Whether `lsn` is exactly the end of a transaction. Debezium's offsets before its first commit have only an earlier LSN. */
+  /**
+   * Whether `lsn` is exactly the end of a transaction. Debezium's offsets before its first commit have only an earlier
+   * LSN.
+   */
   readonly isExact: boolean;
   readonly resume: ResumePoint | undefined;
   readonly isSnapshotInterrupted: boolean;
@@ -34,7 +46,10 @@ export interface StoredOffset {
 
 const IN_TRANSACTION = ['BEGIN', 'INSERT', 'UPDATE', 'DELETE', 'TRUNCATE', 'MESSAGE'];
 
-/** The offset fields that mark an unfinished initial snapshot. Both this connector and Debezium recognize them after a restart. */
+/**
+ * The offset fields that mark an unfinished initial snapshot. Both this connector and Debezium recognize them after a
+ * restart.
+ */
 export const SNAPSHOT_RUNNING = {
   snapshot: 'INITIAL',
   snapshot_completed: false,
@@ -81,12 +96,17 @@ function parseResumePoint(offset: SourceKey): ResumePoint | undefined {
   };
 }
 
-/** Converts a bigint to a number if that loses no precision, which is how offsets look after a round trip through JSON. */
+/**
+ * Converts a bigint to a number if that loses no precision, which is how offsets look after a round trip through JSON.
+ */
 export function compact(value: bigint): number | bigint {
   return value <= 9_007_199_254_740_991n ? Number(value) : value;
 }
 
-/** Returns how many of a change's `length` records were already delivered at `resume`. The change and `resume` must be in the same transaction, because LSNs are ordered only within a transaction. */
+/**
+ * Returns how many of a change's `length` records were already delivered at `resume`. The change and `resume` must be
+ * in the same transaction, because LSNs are ordered only within a transaction.
+ */
 export function recordsSent(resume: ResumePoint, lsn: Lsn, count: number, length: number): number {
   if (lsn < resume.lsn || (lsn === resume.lsn && count < resume.count)) return length;
   if (lsn === resume.lsn && count === resume.count) return resume.isComplete ? length : 1;

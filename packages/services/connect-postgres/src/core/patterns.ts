@@ -43,7 +43,10 @@ export function splitEntries(list: string | null, separator: string): [pattern: 
   });
 }
 
-/** Applies a regex replacement to a name, or returns undefined if the pattern does not match the whole name. As on the JVM, it replaces the first match, which may be only part of the name. */
+/**
+ * Applies a regex replacement to a name, or returns undefined if the pattern does not match the whole name. As on the
+ * JVM, it replaces the first match, which may be only part of the name.
+ */
 export function renamed(name: string, pattern: JavaPattern, replacement: string): string | undefined {
   return pattern.test(name) ? pattern.replaceFirst(name, replacement) : undefined;
 }

@@ -1,8 +1,14 @@
-/** The messages of logical replication. Source: PostgreSQL's "Streaming Replication Protocol" and "Logical Replication Message Formats", version 1. */
+/**
+ * The messages of logical replication. Source: PostgreSQL's "Streaming Replication Protocol" and "Logical Replication
+ * Message Formats", version 1.
+ */
 import { Buffer } from 'node:buffer';
 import type { Lsn } from './lsn.ts';
 
-/** The column values of a row, in text format. Undefined stands for an unchanged TOAST value, which the server omits from an update. */
+/**
+ * The column values of a row, in text format. Undefined stands for an unchanged TOAST value, which the server omits
+ * from an update.
+ */
 export type Tuple = readonly (string | null | undefined)[];
 
 export interface RelationColumn {
@@ -30,7 +36,10 @@ export interface RowChange {
   readonly lsn: Lsn;
   readonly relationId: number;
   readonly before: Tuple | undefined;
-  /** Whether `before` has all columns (REPLICA IDENTITY FULL). Otherwise the columns outside the replica identity are null. */
+  /**
+   * Whether `before` has all columns (REPLICA IDENTITY FULL). Otherwise the columns outside the replica identity are
+   * null.
+   */
   readonly isBeforeComplete: boolean;
   readonly after: Tuple | undefined;
 }
@@ -206,7 +215,10 @@ function decodeRelation(reader: Reader): Relation {
   return { kind: 'relation', id, schema, name, identity, columns };
 }
 
-/** Encodes a standby status update. The server may then discard the WAL of transactions that committed before `confirmed`. An LSN of 0 confirms nothing. */
+/**
+ * Encodes a standby status update. The server may then discard the WAL of transactions that committed before
+ * `confirmed`. An LSN of 0 confirms nothing.
+ */
 export function encodeStatus(received: Lsn, confirmed: Lsn, nowMs: number, wantsReply: boolean): Buffer {
   const bytes = Buffer.alloc(34, 'r');
   bytes.writeBigInt64BE(received, 1);

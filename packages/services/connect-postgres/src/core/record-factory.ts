@@ -1,4 +1,7 @@
-/** Creates records in Debezium's format. `ChangeStream` sets their source offsets later, once it knows how many records a change has. */
+/**
+ * Creates records in Debezium's format. `ChangeStream` sets their source offsets later, once it knows how many records
+ * a change has.
+ */
 import { type Header, type Schema, type SourceKey, schemaOf } from '@skarab/connector';
 import type { TableName } from './capture-filters.ts';
 import {
@@ -94,7 +97,10 @@ export class RecordFactory {
     this.#now = timeOf(BigInt(nowMs) * 1000n);
   }
 
-  /** Builds the envelope's `source` field. As in Debezium, streamed changes leave `snapshot` null, so the schema default applies. */
+  /**
+   * Builds the envelope's `source` field. As in Debezium, streamed changes leave `snapshot` null, so the schema default
+   * applies.
+   */
   source(table: TableName, from: SourceInfo, lsn: Lsn, snapshot: SnapshotMark | null = null): Row {
     return {
       version: DEBEZIUM_VERSION,
@@ -272,7 +278,10 @@ export function withOldValues({ before, after }: RowChange): Tuple | undefined {
   return after.map((text, index) => (text === undefined ? (before[index] ?? undefined) : text));
 }
 
-/** Whether an update changed the row's key. It returns false if the old row lacks a key column, because the old key is then unknown and must not be deleted. */
+/**
+ * Whether an update changed the row's key. It returns false if the old row lacks a key column, because the old key is
+ * then unknown and must not be deleted.
+ */
 function hasNewKey(table: Table, { before, isBeforeComplete }: RowChange, next: Tuple): boolean {
   const { indexes } = table.key;
   return (

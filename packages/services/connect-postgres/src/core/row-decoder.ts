@@ -32,7 +32,8 @@ export class RowDecoder {
   readonly #template: Row;
 
   /**
-   * Prepares a decoder for the key or the value. Key columns are never masked, and their conversion errors are never tolerated.
+   * Prepares a decoder for the key or the value. Key columns are never masked, and their conversion errors are never
+   * tolerated.
    *
    * @throws PermanentError if two fields get the same name.
    */
@@ -48,7 +49,8 @@ export class RowDecoder {
   }
 
   /**
-   * Decodes a tuple, or returns undefined if a required field would be null. If `isComplete` is false, a null means that the column was omitted.
+   * Decodes a tuple, or returns undefined if a required field would be null. If `isComplete` is false, a null means
+   * that the column was omitted.
    *
    * @throws DataError
    */
@@ -118,7 +120,10 @@ function columnDecoder(
 const placeholderOf = (text: string): Buffer =>
   text.startsWith('hex:') ? Buffer.from(text.slice(4), 'hex') : Buffer.from(text);
 
-/** Wraps a parser to apply `event.converting.failure.handling.mode`. In the mode `warn`, it logs the 1st, 10th, 100th failure and so on. */
+/**
+ * Wraps a parser to apply `event.converting.failure.handling.mode`. In the mode `warn`, it logs the 1st, 10th, 100th
+ * failure and so on.
+ */
 function tolerant(
   parse: (text: string) => unknown,
   column: string,

@@ -1,9 +1,11 @@
 /**
- * A sort order for a table's rows that both the database and the task can compute. A snapshot uses the order to resume after a given row. The stream uses it to decide whether a changed row comes before or after that row.
+ * A sort order for a table's rows that both the database and the task can compute. A snapshot uses the order to resume
+ * after a given row. The stream uses it to decide whether a changed row comes before or after that row.
  *
  * - Integers and UUIDs sort as in their index.
  * - All other values sort by the bytes of their text format, regardless of collation.
- * - A table without a key is sorted by row hashes. Whole rows may be too large for an offset, and may contain masked columns.
+ * - A table without a key is sorted by row hashes. Whole rows may be too large for an offset, and may contain masked
+ *   columns.
  */
 import { Buffer } from 'node:buffer';
 import { crypto } from '@skarab/base';
@@ -61,7 +63,10 @@ export class RowOrder {
     return Buffer.compare(Buffer.from(key[at]!), Buffer.from(last[at]!)) > 0;
   }
 
-  /** Wraps `query` so that it returns its rows in this order, starting after `last` if that is given. `length` is the query's column count. */
+  /**
+   * Wraps `query` so that it returns its rows in this order, starting after `last` if that is given. `length` is the
+   * query's column count.
+   */
   sorted(query: string, length: number, last: SortKey | undefined): string {
     if (this.indexes.length === 0) return query;
     const row = (values: readonly string[]): string[] =>

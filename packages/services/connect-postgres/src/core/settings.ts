@@ -1,4 +1,7 @@
-/** The settings of the source, with Debezium's names and defaults. Those that only tune Debezium's JVM are not declared, and so they are ignored. */
+/**
+ * The settings of the source, with Debezium's names and defaults. Those that only tune Debezium's JVM are not declared,
+ * and so they are ignored.
+ */
 import { type SettingsOf, setting } from '@skarab/connector';
 import { SSL_MODES } from '../connection/tls.ts';
 import { ADJUSTMENT_MODES } from './name-adjustment.ts';

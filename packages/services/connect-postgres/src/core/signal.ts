@@ -22,7 +22,10 @@ export type Signal =
 
 type Data = Readonly<Record<string, unknown>>;
 
-/** Returns a matcher for one entry of `data-collections`. An entry with quotes, such as `"public"."My Table"`, is a literal name and not a pattern. */
+/**
+ * Returns a matcher for one entry of `data-collections`. An entry with quotes, such as `"public"."My Table"`, is a
+ * literal name and not a pattern.
+ */
 function compileTableMatcher(pattern: unknown): (table: string) => boolean {
   if (typeof pattern !== 'string') throw new TypeError('a data collection must be a string');
   if (pattern.includes('"')) return (table) => table === pattern.trim().replaceAll('"', '');
@@ -63,7 +66,10 @@ function execute(data: Data, captured: readonly TableName[]): Signal {
   return { kind, requests };
 }
 
-/** Parses a signal row (ID, type, JSON data). A bad signal is returned as `invalid` instead of thrown, because the task would otherwise fail on it again at every restart. */
+/**
+ * Parses a signal row (ID, type, JSON data). A bad signal is returned as `invalid` instead of thrown, because the task
+ * would otherwise fail on it again at every restart.
+ */
 export function parseSignal([, type, json]: Tuple, captured: readonly TableName[]): Signal {
   // Debezium writes these watermark rows around each incremental snapshot chunk. This connector does not need them.
   if (type === 'snapshot-window-open' || type === 'snapshot-window-close') return { kind: 'ignore' };
@@ -96,7 +102,10 @@ export function parseSignal([, type, json]: Tuple, captured: readonly TableName[
   }
 }
 
-/** Converts a Kafka signal, such as `{"type": "log", "data": {"message": "hello"}}`, to a signal table row. Invalid JSON yields a row of nulls. */
+/**
+ * Converts a Kafka signal, such as `{"type": "log", "data": {"message": "hello"}}`, to a signal table row. Invalid JSON
+ * yields a row of nulls.
+ */
 export function parseKafkaSignal(json: string): Tuple {
   try {
     const { id = null, type, data = {} } = JSON.parse(json);

@@ -1,4 +1,6 @@
-/** The pending snapshots and their progress. All of this state is stored in the source offset, so it survives a restart. */
+/**
+ * The pending snapshots and their progress. All of this state is stored in the source offset, so it survives a restart.
+ */
 import { PermanentError, type SourceKey } from '@skarab/connector';
 import { SNAPSHOT_RUNNING } from './offset.ts';
 import type { SortKey } from './row-order.ts';
@@ -16,7 +18,11 @@ export interface SnapshotProgress {
 
 const COLLECTIONS = 'incremental_snapshot_collections';
 
-/** Converts a request to Debezium's offset format. Only the table list is compatible, because Debezium stores its progress as serialized Java objects. After a switch to or from Debezium, the snapshot of the current table therefore starts again. */
+/**
+ * Converts a request to Debezium's offset format. Only the table list is compatible, because Debezium stores its
+ * progress as serialized Java objects. After a switch to or from Debezium, the snapshot of the current table therefore
+ * starts again.
+ */
 const toDebezium = ({ table, filter, surrogateKey }: SnapshotRequest) => ({
   [`${COLLECTIONS}_id`]: table,
   [`${COLLECTIONS}_additional_condition`]: filter,
@@ -43,10 +49,16 @@ export class SnapshotQueue {
   isInitialPending = false;
   /** The tables of the pending blocking snapshot, during which streaming pauses. */
   blocking: readonly SnapshotRequest[];
-  /** The progress of the initial or blocking snapshot. It is tracked only with exactly-once. Debezium ignores it, and restarts the snapshot. */
+  /**
+   * The progress of the initial or blocking snapshot. It is tracked only with exactly-once. Debezium ignores it, and
+   * restarts the snapshot.
+   */
   progress: SnapshotProgress | undefined;
   isPaused: boolean;
-  /** The key of the last row that the incremental snapshot has delivered. `lastKey` is the table's highest key when the snapshot began. */
+  /**
+   * The key of the last row that the incremental snapshot has delivered. `lastKey` is the table's highest key when the
+   * snapshot began.
+   */
   afterKey: PageKey | undefined;
   lastKey: PageKey | undefined;
   /** The offset of the next record in the signal topic. It is kept here until the signal consumer has committed it. */

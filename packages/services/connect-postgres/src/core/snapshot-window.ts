@@ -1,13 +1,16 @@
 /**
  * Reconciles one chunk of an incremental snapshot with the changes that are streamed at the same time.
  *
- * The chunk's query runs ahead of the stream, so emitting its rows at once could put them out of order with changes. Instead, the rows wait in a window until the stream reaches the LSN at which the query ended. A row that the stream changes meanwhile is dropped, because the stream has delivered a state that is at least as new. For example:
+ * The chunk's query runs ahead of the stream, so emitting its rows at once could put them out of order with changes.
+ * Instead, the rows wait in a window until the stream reaches the LSN at which the query ended. A row that the stream
+ * changes meanwhile is dropped, because the stream has delivered a state that is at least as new. For example:
  *
  * 1. The stream is at LSN 500. The query returns the rows 1, 2 and 3, and the WAL then ends at 520.
  * 2. The stream delivers an update of row 2 at 510, and a delete of row 3 at 515. Both rows leave the window.
  * 3. The stream reaches 520. The window closes, and row 1 is emitted as a snapshot read.
  *
- * Source: Netflix's DBLog paper. Unlike there and in Debezium, the watermarks are LSNs instead of rows in a signal table, so the connector writes nothing to the database.
+ * Source: Netflix's DBLog paper. Unlike there and in Debezium, the watermarks are LSNs instead of rows in a signal
+ * table, so the connector writes nothing to the database.
  */
 import type { Lsn } from './lsn.ts';
 import type { Message, RowChange, Tuple } from './pgoutput.ts';
@@ -28,7 +31,10 @@ export interface Chunk {
 
 export class SnapshotWindow {
   readonly chunk: Chunk;
-  /** Whether a change could not be matched to the chunk's rows, for example after TRUNCATE. The chunk must then be read again. */
+  /**
+   * Whether a change could not be matched to the chunk's rows, for example after TRUNCATE. The chunk must then be read
+   * again.
+   */
   isStale = false;
   readonly #rows = new Map<string, { readonly page: PageKey; tuple: Tuple }>();
   readonly #skipped: readonly string[];
@@ -84,9 +90,11 @@ export function pageKeyOf({ pageIndexes }: Pick<Chunk, 'pageIndexes'>, tuple: Tu
 }
 
 /**
- * Whether all transactions in `xids` are visible in a query's MVCC snapshot, given as the result of `txid_current_snapshot()`.
+ * Whether all transactions in `xids` are visible in a query's MVCC snapshot, given as the result of
+ * `txid_current_snapshot()`.
  *
- * The stream can deliver a transaction before queries see it, for example while it waits for a synchronous standby. Such a query would return rows that are older than records already delivered.
+ * The stream can deliver a transaction before queries see it, for example while it waits for a synchronous standby.
+ * Such a query would return rows that are older than records already delivered.
  */
 export function seesAll(snapshot: string, xids: Iterable<number>): boolean {
   const [, next, running] = snapshot.split(':') as [string, string, string];

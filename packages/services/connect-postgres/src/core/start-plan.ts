@@ -17,13 +17,19 @@ export interface SlotState {
 export interface StartPlan {
   readonly slot: 'use' | 'create' | 'replace';
   readonly takesSnapshot: boolean;
-  /** The offset from which an existing slot is streamed. If it is undefined, streaming starts at the slot's confirmed LSN. */
+  /**
+   * The offset from which an existing slot is streamed. If it is undefined, streaming starts at the slot's confirmed
+   * LSN.
+   */
   readonly offset: StoredOffset | undefined;
   /** A warning to log if changes were lost but the settings tolerate that. */
   readonly warning?: string | undefined;
 }
 
-/** Interprets `snapshot.mode` for a task with this stored offset: whether it takes a snapshot, streams, and re-snapshots after lost changes. */
+/**
+ * Interprets `snapshot.mode` for a task with this stored offset: whether it takes a snapshot, streams, and re-snapshots
+ * after lost changes.
+ */
 export function snapshotPolicy(settings: SourceSettings, offset: StoredOffset | undefined) {
   const mode = settings['snapshot.mode'];
   if (mode === 'configuration_based')
@@ -44,7 +50,8 @@ export function snapshotPolicy(settings: SourceSettings, offset: StoredOffset | 
 }
 
 /**
- * Decides whether to use, create or replace the slot, and whether to take a snapshot. `walEnd` is the current end of the WAL.
+ * Decides whether to use, create or replace the slot, and whether to take a snapshot. `walEnd` is the current end of
+ * the WAL.
  *
  * @throws PermanentError if changes were lost, or if the slot belongs to another database or plugin.
  */
@@ -94,7 +101,8 @@ function describeGap(offset: StoredOffset, slot: SlotState | undefined, walEnd: 
   if (slot.isLost) return 'was invalidated by the database, for example because of max_slot_wal_keep_size';
   if (offset.isExact && offset.lsn > walEnd)
     return `is in a database whose WAL ends at ${formatLsn(walEnd)}, as after a restore or a failover`;
-  // A Debezium offset without `lsn_commit` may point to a change below the slot's LSN. This does not mean that changes were lost, because the change's transaction may have committed later.
+  // A Debezium offset without `lsn_commit` may point to a change below the slot's LSN. This does not mean that changes
+  // were lost, because the change's transaction may have committed later.
   const isComparable = offset.isExact || offset.resume === undefined;
   return isComparable && slot.confirmedLsn > offset.lsn ? `has advanced to ${formatLsn(slot.confirmedLsn)}` : undefined;
 }

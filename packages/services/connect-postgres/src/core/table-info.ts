@@ -27,7 +27,8 @@ export interface TableInfo extends TableName {
 /**
  * Describes a table as it was at the time of a change. Columns and types come from the Relation message.
  *
- * The catalog entry (`current`) only adds keys, defaults and NOT NULL. It may be missing, or newer than the change. So it applies only to columns whose name and type still match.
+ * The catalog entry (`current`) only adds keys, defaults and NOT NULL. It may be missing, or newer than the change. So
+ * it applies only to columns whose name and type still match.
  */
 export function describeRelation(
   relation: Relation,
@@ -67,7 +68,10 @@ function keyOf(relation: Relation, current: TableInfo | undefined): readonly str
   return isOtherPrimaryKey ? identity : key;
 }
 
-/** Returns the name that a since-renamed column has in the Relation message. It is recognized by having the same position and type. */
+/**
+ * Returns the name that a since-renamed column has in the Relation message. It is recognized by having the same
+ * position and type.
+ */
 function formerName(name: string, relation: Relation, current: TableInfo): string | undefined {
   const index = current.columns.findIndex((column) => column.name === name);
   const former = relation.columns[index];

@@ -60,9 +60,11 @@ export class Table {
   }
 
   /**
-   * Returns a variant of this table whose value fields are all optional. If `isKeyAffected` is set, its key fields are optional too.
+   * Returns a variant of this table whose value fields are all optional. If `isKeyAffected` is set, its key fields are
+   * optional too.
    *
-   * The variant is used for a row with a null that the current catalog forbids, such as a change from before `SET NOT NULL`.
+   * The variant is used for a row with a null that the current catalog forbids, such as a change from before
+   * `SET NOT NULL`.
    */
   lenient(isKeyAffected: boolean): Table {
     return getOrInsert(this.#lenient, isKeyAffected, () => {
@@ -74,7 +76,8 @@ export class Table {
   }
 
   /**
-   * Checks that the old row of a delete has all key columns. If the settings tolerate a missing one, it warns once and the key field is null.
+   * Checks that the old row of a delete has all key columns. If the settings tolerate a missing one, it warns once and
+   * the key field is null.
    *
    * @throws DataError otherwise.
    */
@@ -92,7 +95,10 @@ export class Table {
     this.#capture.logger.warn({ table: this.id }, problem);
   }
 
-  /** Returns true the first time a row contains an enum value that the schema does not list. pgoutput does not announce new enum values, so the caller must then reread the catalog. */
+  /**
+   * Returns true the first time a row contains an enum value that the schema does not list. pgoutput does not announce
+   * new enum values, so the caller must then reread the catalog.
+   */
   detectNewEnumLabel(tuple: Tuple): boolean {
     for (const { index, labels } of this.#enums) {
       const label = tuple[index];

@@ -15,7 +15,10 @@ export class TransactionCounts {
     this.#commitTimeMs = commitTimeMs;
   }
 
-  /** Returns the value of the BEGIN record. As in Debezium, the transaction ID is `xid:lsn`, with the LSN of the current message. */
+  /**
+   * Returns the value of the BEGIN record. As in Debezium, the transaction ID is `xid:lsn`, with the LSN of the current
+   * message.
+   */
   begin(lsn: Lsn): Row {
     return {
       status: 'BEGIN',
@@ -42,7 +45,10 @@ export class TransactionCounts {
     return { ...this.begin(lsn), status: 'END', event_count: this.#total, data_collections: tables };
   }
 
-  /** Returns the counts as offset fields, so that Debezium can resume counting after a switch. This connector does not read them; it recounts the whole transaction. */
+  /**
+   * Returns the counts as offset fields, so that Debezium can resume counting after a switch. This connector does not
+   * read them; it recounts the whole transaction.
+   */
   offsetFields(): SourceKey {
     const counts = [...this.#byTable].map(([id, count]) => [`transaction_data_collection_order_${id}`, Number(count)]);
     return { transaction_id: String(this.#xid), ...Object.fromEntries(counts) };

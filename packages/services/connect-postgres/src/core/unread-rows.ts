@@ -1,9 +1,11 @@
 /**
  * The rows that an interrupted initial snapshot has not delivered yet.
  *
- * The resumed snapshot sees a newer state of the database, and the stream first catches up to that state. Meanwhile, the stream skips inserts and updates of these rows, because the snapshot will deliver their latest version.
+ * The resumed snapshot sees a newer state of the database, and the stream first catches up to that state. Meanwhile,
+ * the stream skips inserts and updates of these rows, because the snapshot will deliver their latest version.
  *
- * Deletes are never skipped. They cannot cause a duplicate, and the row may be in the topic from before an offset reset.
+ * Deletes are never skipped. They cannot cause a duplicate, and the row may be in the topic from before an offset
+ * reset.
  */
 import { getOrInsert } from '@skarab/base';
 import type { RowChange, Tuple } from './pgoutput.ts';
@@ -17,13 +19,18 @@ export class UnreadRows {
   readonly #last: SnapshotProgress['last'];
   readonly #orders = new Map<Table, RowOrder>();
 
-  /** `tableIds` are the OIDs of the tables that the snapshot has not finished. `last` is the last row that it delivered. */
+  /**
+   * `tableIds` are the OIDs of the tables that the snapshot has not finished. `last` is the last row that it delivered.
+   */
   constructor(tableIds: readonly number[], last: SnapshotProgress['last']) {
     this.#tableIds = new Set(tableIds);
     this.#last = last;
   }
 
-  /** Returns what the stream must still emit for a change. This is usually the whole change or nothing. If the row has moved to an unread key, it is only a delete of the old key. */
+  /**
+   * Returns what the stream must still emit for a change. This is usually the whole change or nothing. If the row has
+   * moved to an unread key, it is only a delete of the old key.
+   */
   filterChange(table: Table, change: RowChange): RowChange | undefined {
     const next = this.#tableIds.has(table.info.id) ? withOldValues(change) : undefined;
     if (next === undefined) return change;
@@ -35,7 +42,10 @@ export class UnreadRows {
     return isKnown && !order.isSame(before, next) ? { ...change, kind: 'DELETE', after: undefined } : undefined;
   }
 
-  /** Whether a row is still unread. If the table's sort order has changed, every row counts as read, because a duplicate is better than a loss. */
+  /**
+   * Whether a row is still unread. If the table's sort order has changed, every row counts as read, because a duplicate
+   * is better than a loss.
+   */
   #has(table: Table, order: RowOrder, tuple: Tuple): boolean {
     const last = this.#last;
     return last?.tableId !== table.info.id || (last.order === order.signature && order.isAfter(tuple, last.key));

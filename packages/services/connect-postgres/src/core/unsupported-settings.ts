@@ -1,4 +1,7 @@
-/** Debezium settings of which only some values are supported. Each help text is also the error message for the other values. */
+/**
+ * Debezium settings of which only some values are supported. Each help text is also the error message for the other
+ * values.
+ */
 import { setting } from '@skarab/connector';
 
 const limited = (reason: string, allowed: RegExp) =>

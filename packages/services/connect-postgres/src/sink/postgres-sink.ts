@@ -1,4 +1,7 @@
-/** Defines the PostgreSQL sink twice: once with the settings of Debezium's JDBC sink, and once with those of Confluent's. */
+/**
+ * Defines the PostgreSQL sink twice: once with the settings of Debezium's JDBC sink, and once with those of
+ * Confluent's.
+ */
 import {
   ConfigError,
   type ConnectorContext,

@@ -1,4 +1,7 @@
-/** The PostgreSQL sink task. Each batch is one transaction and one round trip, so all records are durable when `put` resolves. */
+/**
+ * The PostgreSQL sink task. Each batch is one transaction and one round trip, so all records are durable when `put`
+ * resolves.
+ */
 import { TimeSlice } from '@skarab/base';
 import {
   DataError,
@@ -16,7 +19,10 @@ import type { SinkOptions } from './core/sink-options.ts';
 import { buildStatements, formatRow, INCOMPLETE, type Row } from './core/statements.ts';
 import { Tables } from './tables.ts';
 
-/** The SQLSTATEs that a single bad record can cause: a row changed twice, invalid data, a constraint violation, a size limit, or an exception in a trigger. */
+/**
+ * The SQLSTATEs that a single bad record can cause: a row changed twice, invalid data, a constraint violation, a size
+ * limit, or an exception in a trigger.
+ */
 const CAUSED_BY_RECORD = /^(21|22|23|54|P0001)/;
 /** The SQLSTATEs for a missing table or column, which suggest that the cached table definition is stale. */
 const CAUSED_BY_STALE_CATALOG = /^(42P01|42703)$/;

@@ -1,4 +1,7 @@
-/** Looks up, creates and alters the sink's tables. Several tasks may do so at once, so DDL runs under an advisory lock on the table name. */
+/**
+ * Looks up, creates and alters the sink's tables. Several tasks may do so at once, so DDL runs under an advisory lock
+ * on the table name.
+ */
 import type { Logger } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import type { Change, TableShape } from './core/changes.ts';
@@ -29,7 +32,8 @@ export class Tables {
   }
 
   /**
-   * Creates or alters the table for a change if needed, and returns its target. Returns undefined for a delete or truncate whose table has not been auto-created yet.
+   * Creates or alters the table for a change if needed, and returns its target. Returns undefined for a delete or
+   * truncate whose table has not been auto-created yet.
    *
    * @throws DataError, and those of `Connection`.
    */

@@ -12,7 +12,10 @@ export interface ListedTable extends TableName {
   readonly estimatedRows: number;
   /** Whether the table's changes are written to the WAL. It is false for an UNLOGGED table. */
   readonly isLogged: boolean;
-  /** Whether the table is partitioned or is a partition. A publication reports either the parent or its partitions, never both. */
+  /**
+   * Whether the table is partitioned or is a partition. A publication reports either the parent or its partitions,
+   * never both.
+   */
   readonly isPartitioned: boolean;
 }
 
@@ -63,7 +66,10 @@ const TYPES = `with recursive needed(id) as (
 
 export class Catalog {
   readonly #capture: CaptureConfig;
-  /** The latest definition of each table, by OID. An unchanged table keeps its schema objects, so that converters can cache by identity. */
+  /**
+   * The latest definition of each table, by OID. An unchanged table keeps its schema objects, so that converters can
+   * cache by identity.
+   */
   readonly #tables = new Map<number, Table>();
 
   constructor(capture: CaptureConfig) {
@@ -84,7 +90,10 @@ export class Catalog {
     return new Map(rows.map((row) => [`${row.schemaname}.${row.tablename}`, row]));
   }
 
-  /** Builds the table for a Relation message. If the table has since been dropped, its last known definition replaces the catalog entry. */
+  /**
+   * Builds the table for a Relation message. If the table has since been dropped, its last known definition replaces
+   * the catalog entry.
+   */
   async describeStreamedTable(connection: Connection, relation: Relation): Promise<Table> {
     const [row] = await connection.objects<TableRow>(TABLE, [relation.id]);
     const typeOf = await readTypes(connection, [...relation.columns, ...(row?.columns ?? [])]);
@@ -92,7 +101,10 @@ export class Catalog {
     return this.#tableOf(describeRelation(relation, current, typeOf));
   }
 
-  /** Builds the table for a snapshot, with the same columns that the stream delivers. Returns undefined if the table does not exist. */
+  /**
+   * Builds the table for a snapshot, with the same columns that the stream delivers. Returns undefined if the table
+   * does not exist.
+   */
   async describeSnapshotTable(
     connection: Connection,
     id: number,

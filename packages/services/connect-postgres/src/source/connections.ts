@@ -6,7 +6,10 @@ import type { SourceSettings, sourceSettings } from '../core/settings.ts';
 export type SourceContext = ConnectorContext<typeof sourceSettings>;
 type Purpose = 'replication' | 'catalog' | 'snapshot' | 'guard';
 
-/** Disables the server's statement and idle timeouts. Creating a slot waits for other transactions, and a snapshot waits for Kafka, both for an unbounded time. */
+/**
+ * Disables the server's statement and idle timeouts. Creating a slot waits for other transactions, and a snapshot waits
+ * for Kafka, both for an unbounded time.
+ */
 const NO_LIMITS = `select set_config(name, '0', false) from pg_catalog.pg_settings
   where name in ('statement_timeout', 'idle_in_transaction_session_timeout', 'idle_session_timeout', 'transaction_timeout')`;
 

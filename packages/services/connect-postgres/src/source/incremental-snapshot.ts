@@ -1,4 +1,7 @@
-/** Runs incremental snapshots: it reads tables in chunks while streaming continues. core/snapshot-window.ts explains how the two are reconciled. */
+/**
+ * Runs incremental snapshots: it reads tables in chunks while streaming continues. core/snapshot-window.ts explains how
+ * the two are reconciled.
+ */
 import { type SourceItem, sleep } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { DatabaseError } from '../connection/database-error.ts';
@@ -53,7 +56,10 @@ export class IncrementalSnapshot {
     this.window?.observe(message, this.#stream.tables);
   }
 
-  /** Reads the next chunk into `window`. If the table cannot be read, its snapshot is abandoned with an error log, so that streaming continues. */
+  /**
+   * Reads the next chunk into `window`. If the table cannot be read, its snapshot is abandoned with an error log, so
+   * that streaming continues.
+   */
   async openWindow(): Promise<void> {
     const { context, queue, signal } = this.#dependencies;
     const request = queue.current!;
@@ -78,7 +84,10 @@ export class IncrementalSnapshot {
     }
   }
 
-  /** Emits the rows that remain in the window. Each record's source offset includes its key, so a restart continues after that row. */
+  /**
+   * Emits the rows that remain in the window. Each record's source offset includes its key, so a restart continues
+   * after that row.
+   */
   async *closeWindow(): AsyncGenerator<SourceItem[]> {
     const { context, queue, records, batchLength } = this.#dependencies;
     const [window, stream] = [this.window!, this.#stream];
@@ -121,7 +130,10 @@ export class IncrementalSnapshot {
     yield batch;
   }
 
-  /** Copies the queue's state into the source offsets. It also discards a window that is no longer wanted, and closes an idle connection. */
+  /**
+   * Copies the queue's state into the source offsets. It also discards a window that is no longer wanted, and closes an
+   * idle connection.
+   */
   async onQueueChanged(): Promise<void> {
     const { queue } = this.#dependencies;
     this.#stream.snapshotFields = queue.offsetFields();
@@ -153,7 +165,8 @@ export class IncrementalSnapshot {
 
     if (queue.lastKey?.length !== names.length) {
       // Find the highest key. Rows that are added later arrive through the stream.
-      // The bind parameter forces the extended protocol. With that protocol, the server rejects a filter that contains extra statements.
+      // The bind parameter forces the extended protocol. With that protocol, the server rejects a filter that contains
+      // extra statements.
       const [last] = await connection.query(
         `select ${names} ${from} order by ${names.map((name) => `${name} desc`)} limit $1`,
         [1],
@@ -179,7 +192,10 @@ export class IncrementalSnapshot {
   }
 }
 
-/** Chooses the columns that define chunk boundaries: the surrogate key, if any, followed by the table's key. They must be NOT NULL, because range comparisons would skip rows with nulls. */
+/**
+ * Chooses the columns that define chunk boundaries: the surrogate key, if any, followed by the table's key. They must
+ * be NOT NULL, because range comparisons would skip rows with nulls.
+ */
 function chooseChunkColumns(table: Table, surrogateKey: string | null): Pick<Chunk, 'pageIndexes' | 'keyIndexes'> {
   const { columns, key } = table.info;
   const indexOf = (name: string): number => columns.findIndex((column) => column.name === name);

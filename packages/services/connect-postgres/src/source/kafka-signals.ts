@@ -1,4 +1,7 @@
-/** Reads signals from partition 0 of the signal topic, one at a time. A signal's consumer offset is committed only after its effect is in a stored source offset. */
+/**
+ * Reads signals from partition 0 of the signal topic, one at a time. A signal's consumer offset is committed only after
+ * its effect is in a stored source offset.
+ */
 import { withoutPrefix } from '@skarab/connector';
 import type { Tuple } from '../core/pgoutput.ts';
 import { parseKafkaSignal } from '../core/signal.ts';
@@ -63,7 +66,8 @@ export class KafkaSignals {
 
   async #read(onSignal: () => void): Promise<void> {
     for await (const { key, value, offset } of this.#consumer) {
-      // Skip the signals of other connectors that share this topic. The record key names the connector's `topic.prefix`.
+      // Skip the signals of other connectors that share this topic. The record key names the connector's
+      // `topic.prefix`.
       if (String(key) !== this.#dependencies.context.settings['topic.prefix']) continue;
       this.next = { row: parseKafkaSignal(String(value)), offset: offset + 1 };
       onSignal();

@@ -8,7 +8,8 @@ import type { SourceSettings } from '../core/settings.ts';
 import type { ListedTable } from './catalog.ts';
 
 /**
- * Creates or updates the publication. Call it before creating the slot, because pgoutput looks the publication up as of each change.
+ * Creates or updates the publication. Call it before creating the slot, because pgoutput looks the publication up as of
+ * each change.
  *
  * @throws PermanentError, and those of `Connection`.
  */
@@ -52,7 +53,10 @@ const UNPUBLISHED = {
     'for the whole table, run ALTER PUBLICATION name SET (publish_via_partition_root = true), and capture only that table',
 };
 
-/** Warns about captured tables that are not in the publication, whose topics would get a snapshot but no changes. `published` is keyed by `schema.table`. */
+/**
+ * Warns about captured tables that are not in the publication, whose topics would get a snapshot but no changes.
+ * `published` is keyed by `schema.table`.
+ */
 export function warnOfUnpublished(
   captured: readonly ListedTable[],
   published: ReadonlyMap<string, unknown>,

@@ -1,4 +1,7 @@
-/** The replication connection that streams from a slot. It sends status updates on its own timer, so the server does not time it out while the task is blocked. */
+/**
+ * The replication connection that streams from a slot. It sends status updates on its own timer, so the server does not
+ * time it out while the task is blocked.
+ */
 import type { Timer } from '@skarab/base';
 import { PermanentError, RetriableError } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
@@ -76,7 +79,8 @@ export class ReplicationStream {
     ];
     const sql = `START_REPLICATION SLOT ${quoteIdentifier(settings['slot.name'])} LOGICAL ${formatLsn(lsn)} (${options.join(', ')})`;
 
-    // Send status updates well within `wal_sender_timeout`. While the socket is paused, the server's requests for one are not seen.
+    // Send status updates well within `wal_sender_timeout`. While the socket is paused, the server's requests for one
+    // are not seen.
     const intervalMs = Math.min(
       settings['status.update.interval.ms'],
       senderTimeoutMs === 0 ? Infinity : senderTimeoutMs / 4,
@@ -109,7 +113,10 @@ export class ReplicationStream {
     return this.#copy.take();
   }
 
-  /** Confirms an LSN to the slot, so the server may discard the WAL of transactions that committed before it. A lower LSN than before is ignored. */
+  /**
+   * Confirms an LSN to the slot, so the server may discard the WAL of transactions that committed before it. A lower
+   * LSN than before is ignored.
+   */
   confirm(lsn: Lsn): void {
     if (lsn <= this.#confirmed) return;
     this.#confirmed = lsn;

@@ -1,4 +1,7 @@
-/** Warns before the WAL retained by the slot fills the database's disk. It runs in the connector and not the task, because the risk is greatest when the task has failed. */
+/**
+ * Warns before the WAL retained by the slot fills the database's disk. It runs in the connector and not the task,
+ * because the risk is greatest when the task has failed.
+ */
 import { sleep } from '@skarab/connector';
 import { inSession, type SourceContext } from './connections.ts';
 import { readSlot, type Slot } from './slot.ts';

@@ -14,11 +14,16 @@ export interface Slot extends SlotState {
   readonly retainedBytes: number;
   /** The size of the WAL after the slot's confirmed LSN. */
   readonly lagBytes: number;
-  /** How much more WAL can be written until `max_slot_wal_keep_size` invalidates the slot, or null without that limit. */
+  /**
+   * How much more WAL can be written until `max_slot_wal_keep_size` invalidates the slot, or null without that limit.
+   */
   readonly safeBytes: number | null;
 }
 
-/** A new slot's starting LSN, and the name of an exported snapshot that sees exactly the transactions committed before it. */
+/**
+ * A new slot's starting LSN, and the name of an exported snapshot that sees exactly the transactions committed before
+ * it.
+ */
 export interface ExportedSnapshot {
   readonly lsn: Lsn;
   readonly name: string;
@@ -95,7 +100,10 @@ export async function readIdleSlot(
   }
 }
 
-/** Creates a slot. This waits for running transactions to end, but blocks none. The exported snapshot is valid only until the next command on the replication connection. A temporary slot is dropped when that connection closes. */
+/**
+ * Creates a slot. This waits for running transactions to end, but blocks none. The exported snapshot is valid only
+ * until the next command on the replication connection. A temporary slot is dropped when that connection closes.
+ */
 export async function createSlot(
   replication: Connection,
   name: string,

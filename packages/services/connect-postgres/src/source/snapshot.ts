@@ -1,13 +1,18 @@
 /**
  * Takes initial and blocking snapshots: it reads whole tables with COPY, as of one LSN, without blocking writers.
  *
- * A snapshot and the stream must meet exactly, or changes are lost or duplicated. Creating a replication slot returns an LSN together with an exported snapshot that sees precisely the transactions committed before it. The task emits the snapshot's rows when the stream is at that LSN.
+ * A snapshot and the stream must meet exactly, or changes are lost or duplicated. Creating a replication slot returns
+ * an LSN together with an exported snapshot that sees precisely the transactions committed before it. The task emits
+ * the snapshot's rows when the stream is at that LSN.
  *
- * Without exactly-once, an interrupted snapshot starts again. With exactly-once it must resume, but its database snapshot is gone. So rows are read in a known order (`RowOrder`), and each batch's offset records the last row. For example:
+ * Without exactly-once, an interrupted snapshot starts again. With exactly-once it must resume, but its database
+ * snapshot is gone. So rows are read in a known order (`RowOrder`), and each batch's offset records the last row. For
+ * example:
  *
  * 1. A snapshot at LSN 500 delivers the rows 1 to 40 of 100. Then the task crashes.
  * 2. Row 10 is updated at LSN 510, and row 70 at LSN 520.
- * 3. The next task takes a new snapshot at LSN 600, and first streams from 500 to 600. It emits the update of row 10. It skips the update of row 70, which has not been read yet (`UnreadRows`).
+ * 3. The next task takes a new snapshot at LSN 600, and first streams from 500 to 600. It emits the update of row 10.
+ *    It skips the update of row 70, which has not been read yet (`UnreadRows`).
  * 4. At LSN 600, the snapshot delivers the rows 41 to 100, with the new value of row 70.
  *
  * Each row is read once, and no change is lost.
@@ -40,14 +45,23 @@ const OVERRIDES = 'snapshot.select.statement.overrides';
 /** The SQLSTATEs `undefined_table` and `undefined_column`. */
 const UNKNOWN_NAME = /^(42P01|42703)$/;
 
-/** The maximum number of rows with equal sort keys that share a Kafka transaction. Such rows belong together, because an offset cannot point between them. A larger group is split, and may be duplicated after a crash. */
+/**
+ * The maximum number of rows with equal sort keys that share a Kafka transaction. Such rows belong together, because an
+ * offset cannot point between them. A larger group is split, and may be duplicated after a crash.
+ */
 const MAX_EQUAL_ROWS = 10_000;
 
-/** Detects a table that was rewritten after the snapshot began, by comparing its file node then and now. After TRUNCATE and some forms of ALTER TABLE, an older snapshot would see the table as empty. */
+/**
+ * Detects a table that was rewritten after the snapshot began, by comparing its file node then and now. After TRUNCATE
+ * and some forms of ALTER TABLE, an older snapshot would see the table as empty.
+ */
 const REWRITTEN = `select from pg_class where oid in (select $1::oid union select relid from pg_partition_tree($1::oid))
   and relkind = 'r' and relfilenode is distinct from pg_relation_filenode(oid)`;
 
-/** Builds the select list for a table. Columns that no record uses are selected as null, so the user needs no SELECT privilege on them. */
+/**
+ * Builds the select list for a table. Columns that no record uses are selected as null, so the user needs no SELECT
+ * privilege on them.
+ */
 export function selectList(table: Table, alsoNeeded: readonly number[] = [], available?: readonly string[]): string {
   const needed = new Set([...table.key.indexes, ...table.value.indexes, ...alsoNeeded]);
   return table.info.columns
@@ -62,7 +76,10 @@ export class Snapshot {
   readonly lsn: Lsn;
   readonly #connection: Connection;
   readonly #dependencies: TaskDependencies;
-  /** The most recent record, and any before it with the same sort key. They are held back because the last record of a table or snapshot gets a special marker. */
+  /**
+   * The most recent record, and any before it with the same sort key. They are held back because the last record of a
+   * table or snapshot gets a special marker.
+   */
   #held: DraftRecord[] = [];
   /** Returns the snapshot progress that applies once the held records are emitted. */
   #progressOfHeld: (() => SnapshotProgress) | undefined;
@@ -80,7 +97,10 @@ export class Snapshot {
     return new Snapshot(connection, exported.lsn, dependencies);
   }
 
-  /** Takes a snapshot when the connector's slot already exists. Only creating a slot ties a snapshot to an LSN, so this creates a temporary one. */
+  /**
+   * Takes a snapshot when the connector's slot already exists. Only creating a slot ties a snapshot to an LSN, so this
+   * creates a temporary one.
+   */
   static withTemporarySlot(dependencies: TaskDependencies): Promise<Snapshot> {
     const name = `skarab_snapshot_${Buffer.from(dependencies.context.random.bytes(8)).toString('hex')}`;
     return inSession(dependencies.context, 'replication', dependencies.signal, async (replication) =>
@@ -95,13 +115,17 @@ export class Snapshot {
     return new Snapshot(connection, parseLsn(row![0]!), dependencies);
   }
 
-  /** Returns the rows that `batches` will deliver, so that the stream can skip their changes. Call it before the stream emits any change. */
+  /**
+   * Returns the rows that `batches` will deliver, so that the stream can skip their changes. Call it before the stream
+   * emits any change.
+   */
   async unreadRows(): Promise<UnreadRows> {
     const ids: number[] = [];
     for (const table of await this.#tables()) {
       // Never skip the changes of two kinds of table:
       // - A table with a custom query, because the query may omit any row.
-      // - An empty table, because it causes no duplicates. It may also be an outbox, whose events are rows that are already deleted.
+      // - An empty table, because it causes no duplicates. It may also be an outbox, whose events are rows that are
+      //   already deleted.
       if (this.#overrideOf(idOf(table)) !== undefined) continue;
       if ((await this.#connection.query(`select from ${quoteTable(table)} limit 1`)).length > 0) ids.push(table.id);
     }
@@ -140,7 +164,10 @@ export class Snapshot {
     return this.#connection.close();
   }
 
-  /** Yields the rows of one table, and returns their count. With exactly-once, the rows are sorted, and each batch's final offset records its last row. */
+  /**
+   * Yields the rows of one table, and returns their count. With exactly-once, the rows are sorted, and each batch's
+   * final offset records its last row.
+   */
   async *#readTable(
     table: Table,
     published: Published | undefined,
@@ -203,7 +230,10 @@ export class Snapshot {
     return batch;
   }
 
-  /** Returns the tables that remain to be read, starting with a partly read one. It also locks them if `snapshot.locking.mode` is `shared`. */
+  /**
+   * Returns the tables that remain to be read, starting with a partly read one. It also locks them if
+   * `snapshot.locking.mode` is `shared`.
+   */
   async #tables(): Promise<ListedTable[]> {
     const { context, catalog, queue } = this.#dependencies;
     const { settings } = context;
@@ -230,7 +260,10 @@ export class Snapshot {
     return tables;
   }
 
-  /** Returns the custom query for a table, from a signal or from `snapshot.select.statement.overrides`. Signals do not affect the initial snapshot. */
+  /**
+   * Returns the custom query for a table, from a signal or from `snapshot.select.statement.overrides`. Signals do not
+   * affect the initial snapshot.
+   */
   #overrideOf(tableId: string): string | undefined {
     const { context, queue } = this.#dependencies;
     const signalled = queue.isInitialPending

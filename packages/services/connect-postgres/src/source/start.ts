@@ -19,7 +19,10 @@ import { StreamingTask } from './streaming-task.ts';
 import type { TaskDependencies } from './task-dependencies.ts';
 import { Wakeup } from './wakeup.ts';
 
-/** The cap on a batch. Transforms and converters take a few milliseconds for this many records, and block the event loop meanwhile. */
+/**
+ * The cap on a batch. Transforms and converters take a few milliseconds for this many records, and block the event loop
+ * meanwhile.
+ */
 const MAX_BATCH_LENGTH = 256;
 const DROP_TIMEOUT_MS = 10_000;
 
@@ -68,7 +71,8 @@ export async function startTask(context: TaskDependencies['context']): Promise<S
   const { streams, takesSnapshot } = snapshotPolicy(settings, offset);
   if (!streams) return { batches: () => snapshotOnly(dependencies, takesSnapshot), close: () => closing.abort() };
 
-  // The context's signal aborts the replication connection only during startup. Afterwards, it must stay open to confirm the final offsets.
+  // The context's signal aborts the replication connection only during startup. Afterwards, it must stay open to
+  // confirm the final offsets.
   const stopStart = (): void => closing.abort();
   context.signal.addEventListener('abort', stopStart);
 
@@ -169,7 +173,8 @@ async function prepareTables({ context, catalog }: TaskDependencies, session: Co
 /**
  * Creates or reuses the slot, and returns the starting LSN. If a snapshot is due, it is returned too.
  *
- * With an existing slot, the changes from before the snapshot are streamed first. They may delete rows that an interrupted snapshot has delivered.
+ * With an existing slot, the changes from before the snapshot are streamed first. They may delete rows that an
+ * interrupted snapshot has delivered.
  */
 async function prepareSlot(
   dependencies: TaskDependencies,

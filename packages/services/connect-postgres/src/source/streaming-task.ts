@@ -1,4 +1,7 @@
-/** The main loop of the source task. It passes replication messages to `ChangeStream`, and emits each snapshot when the stream reaches that snapshot's LSN. */
+/**
+ * The main loop of the source task. It passes replication messages to `ChangeStream`, and emits each snapshot when the
+ * stream reaches that snapshot's LSN.
+ */
 import type { Timer } from '@skarab/base';
 import { type SourceItem, type SourcePosition, type SourceTask, sleep } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
@@ -55,7 +58,8 @@ export class StreamingTask implements SourceTask {
     this.#incremental = new IncrementalSnapshot(dependencies, resources.stream);
     dependencies.signal.addEventListener('abort', resources.wakeup.notify);
 
-    // Close the stream when this connection is lost. When the database shuts down, it closes this connection first, and then waits until the stream is confirmed. That wait must not depend on whether Kafka is available.
+    // Close the stream when this connection is lost. When the database shuts down, it closes this connection first, and
+    // then waits until the stream is confirmed. That wait must not depend on whether Kafka is available.
     void resources.session.lost.then((error) => this.#replication.fail(error));
     const { settings } = dependencies.context;
     if (settings['signal.enabled.channels'].includes('kafka'))
@@ -82,7 +86,8 @@ export class StreamingTask implements SourceTask {
 
         if (this.#hasReachedSnapshot(message)) yield* this.#deliverSnapshot();
         else if (this.#needsMaintenance() && !(hasRunMaintenance && message)) {
-          // Read messages before the next maintenance. Otherwise, maintenance that takes longer than its interval would starve the stream.
+          // Read messages before the next maintenance. Otherwise, maintenance that takes longer than its interval would
+          // starve the stream.
           hasRunMaintenance = true;
           yield* this.#runMaintenance();
         } else if (message === undefined) await this.#wakeup.wait();
@@ -130,7 +135,10 @@ export class StreamingTask implements SourceTask {
     );
   }
 
-  /** Converts one batch of messages to records. It stops early at a snapshot's LSN, or between transactions if maintenance is due. */
+  /**
+   * Converts one batch of messages to records. It stops early at a snapshot's LSN, or between transactions if
+   * maintenance is due.
+   */
   async #read(): Promise<SourceItem[]> {
     const batch: SourceItem[] = [];
     const end = Math.min(this.#messages.length, this.#next + this.#dependencies.batchLength);
@@ -218,7 +226,10 @@ export class StreamingTask implements SourceTask {
     if (isInitial) await sleep(context.clock, context.settings['streaming.delay.ms'], signal);
   }
 
-  /** Logs the error and drops the blocking snapshot. Otherwise a bad query in a signal, or a lack of free slots, would fail the task at every restart. */
+  /**
+   * Logs the error and drops the blocking snapshot. Otherwise a bad query in a signal, or a lack of free slots, would
+   * fail the task at every restart.
+   */
   async #abandonBlockingSnapshot(error: unknown): Promise<undefined> {
     if (!(error instanceof DatabaseError)) throw error;
     this.#dependencies.context.logger.error({}, `the blocking snapshot was abandoned: ${error.message}`);
@@ -238,7 +249,10 @@ export class StreamingTask implements SourceTask {
     );
   }
 
-  /** Does the work that is allowed only between transactions: Kafka signals, starting snapshots, heartbeats and idle offsets. */
+  /**
+   * Does the work that is allowed only between transactions: Kafka signals, starting snapshots, heartbeats and idle
+   * offsets.
+   */
   async *#runMaintenance(): AsyncGenerator<SourceItem[]> {
     const { context, records, queue } = this.#dependencies;
     const batch: SourceItem[] = [];

@@ -1,10 +1,16 @@
-/** Validates a connector configuration: conflicting settings first, and then the database's version, `wal_level` and user privileges. */
+/**
+ * Validates a connector configuration: conflicting settings first, and then the database's version, `wal_level` and
+ * user privileges.
+ */
 import { ConfigError, type Problem } from '@skarab/connector';
 import { columnRules } from '../core/column-rules.ts';
 import { snapshotPolicy } from '../core/start-plan.ts';
 import { inSession, type SourceContext } from './connections.ts';
 
-/** Reads `wal_level`, the server version, and whether the user may replicate. The REPLICATION attribute is not inherited, but Amazon RDS grants it through role membership. */
+/**
+ * Reads `wal_level`, the server version, and whether the user may replicate. The REPLICATION attribute is not
+ * inherited, but Amazon RDS grants it through role membership.
+ */
 const CHECKS = `select current_setting('wal_level'), current_setting('server_version_num'), rolsuper or rolreplication or exists(
     select from pg_roles r where r.rolname in ('rds_replication', 'rds_superuser', 'rdsadmin', 'rdsrepladmin') and pg_has_role(r.oid, 'member'))
   from pg_roles where rolname = current_user`;

@@ -64,7 +64,10 @@ function parseReference(entry: string, prefix: string) {
   };
 }
 
-/** Resolves the entries of `add.fields` or `add.headers` against the envelope's schema. Fields that it lacks are skipped. */
+/**
+ * Resolves the entries of `add.fields` or `add.headers` against the envelope's schema. Fields that it lacks are
+ * skipped.
+ */
 function resolve(entries: readonly string[], prefix: string, envelope: StructSchema): Reference[] {
   return entries.flatMap((entry) => {
     const { struct, field, name } = parseReference(entry, prefix);
@@ -153,7 +156,8 @@ export const extractNewRecordState = defineTransform({
     const tombstoneHeaders = given['add.headers']
       .map((entry) => parseReference(entry, given['add.headers.prefix']))
       .flatMap(({ field, name }) => (field === 'op' ? { name, schema: schemaOf.string(), value: 'd' } : []));
-    // In Debezium, a tombstone shares the header list of the preceding delete, so it also gets the added headers. Remember that delete to do the same.
+    // In Debezium, a tombstone shares the header list of the preceding delete, so it also gets the added headers.
+    // Remember that delete to do the same.
     let lastDelete: Pick<ConnectRecord, 'key' | 'headers'> | undefined;
 
     const extract = (record: ChangeEvent): ConnectRecord | null => {

@@ -41,7 +41,10 @@ const settingsWith = (keyField: string) => ({
   ),
 });
 
-/** Computes the new topic name and schema mappings for one original topic. The new name is empty if `topic.regex` does not match. */
+/**
+ * Computes the new topic name and schema mappings for one original topic. The new name is empty if `topic.regex` does
+ * not match.
+ */
 function createRoute(old: string, settings: SettingsOf<ReturnType<typeof settingsWith>>) {
   const [keyRegex, keyReplacement] = [settings['key.field.regex'], settings['key.field.replacement']];
   const added = settings['key.enforce.uniqueness']

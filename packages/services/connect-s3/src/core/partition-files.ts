@@ -1,7 +1,9 @@
 /**
- * Distributes the records of one partition to files, one per directory. All open files are closed together, so each set of files covers one contiguous offset range. core/plan.ts explains how this gives exactly-once delivery.
+ * Distributes the records of one partition to files, one per directory. All open files are closed together, so each set
+ * of files covers one contiguous offset range. core/plan.ts explains how this gives exactly-once delivery.
  *
- * This class does no I/O, and gets the time as an argument. The caller uploads the sets in `closed` in order, and removes them from that list.
+ * This class does no I/O, and gets the time as an argument. The caller uploads the sets in `closed` in order, and
+ * removes them from that list.
  */
 import { Buffer } from 'node:buffer';
 import { DataError, type SinkRecord } from '@skarab/connector';
@@ -20,7 +22,9 @@ export interface FileLayout {
 /** The files of one partition that have been closed, and are ready to be uploaded. */
 export interface ClosedFiles {
   readonly fromOffset: number;
-  /** The plan to store before uploading the files. It is undefined if the files complete a plan that is already stored. */
+  /**
+   * The plan to store before uploading the files. It is undefined if the files complete a plan that is already stored.
+   */
   readonly plan: Plan | undefined;
   readonly files: readonly RecordFile[];
   readonly size: number;
@@ -63,7 +67,10 @@ export class PartitionFiles {
     return size;
   }
 
-  /** Whether there are open files that `close` may rotate. Files that are being rebuilt from the previous owner's plan do not count. They close only at the plan's last offset. */
+  /**
+   * Whether there are open files that `close` may rotate. Files that are being rebuilt from the previous owner's plan
+   * do not count. They close only at the plan's last offset.
+   */
   get canClose(): boolean {
     return this.#open !== undefined && this.#recovered === undefined;
   }
@@ -101,7 +108,10 @@ export class PartitionFiles {
     this.advance(offset + 1, isFull ? Number.POSITIVE_INFINITY : nowMs);
   }
 
-  /** Closes the open files if they are due for rotation. Files that are being rebuilt from the previous owner's plan are closed when the consumer's position reaches the plan's end. */
+  /**
+   * Closes the open files if they are due for rotation. Files that are being rebuilt from the previous owner's plan are
+   * closed when the consumer's position reaches the plan's end.
+   */
   advance(position: number, nowMs: number): void {
     if (this.#recovered !== undefined && position >= this.#recovered.plan.nextOffset)
       this.#finishRecoveredPlan(position);
@@ -117,7 +127,10 @@ export class PartitionFiles {
     this.#finish({ startOffset, fromOffset, nextOffset: this.#nextOffset, maxTimestamp: this.#maxTimestamp, files });
   }
 
-  /** Starts a new offset range after the offsets have gone backwards, which means that the topic was truncated or recreated. The open files are closed and kept. */
+  /**
+   * Starts a new offset range after the offsets have gone backwards, which means that the topic was truncated or
+   * recreated. The open files are closed and kept.
+   */
   #resetOffsetRange(): void {
     if (this.#recovered !== undefined) this.#finishRecoveredPlan(0);
     this.close();
@@ -131,7 +144,10 @@ export class PartitionFiles {
     this.#open = undefined;
   }
 
-  /** Finishes the plan that the partition's previous owner has stored. If `position` is before the plan's end, the topic now has different records. The plan's offset range is then forgotten. */
+  /**
+   * Finishes the plan that the partition's previous owner has stored. If `position` is before the plan's end, the topic
+   * now has different records. The plan's offset range is then forgotten.
+   */
   #finishRecoveredPlan(position: number): void {
     const { plan } = this.#recovered!;
     this.#finish(undefined);
@@ -159,14 +175,19 @@ export class PartitionFiles {
     this.#keep(file, record, location, nowMs);
   }
 
-  /** Handles a record that the previous owner of the partition had already planned to upload. If the record's file is missing from the bucket, the record is added to the file. Otherwise, the record is skipped. */
+  /**
+   * Handles a record that the previous owner of the partition had already planned to upload. If the record's file is
+   * missing from the bucket, the record is added to the file. Otherwise, the record is skipped.
+   */
   #replay({ plan, missing }: RecoveredPlan, record: SinkRecord, location: RecordLocation): void {
     const { settings, formats } = this.#layout;
-    // If the plan has only one file, use that file without comparing directories. With wall-clock partitioning, a plan always has one file, and its directory cannot be computed again.
+    // If the plan has only one file, use that file without comparing directories. With wall-clock partitioning, a plan
+    // always has one file, and its directory cannot be computed again.
     const planned =
       plan.files.length === 1 ? plan.files[0] : plan.files.find((one) => one.directory === location.directory);
     if (record.origin.offset < plan.fromOffset || missing.length === 0 || (planned && !missing.includes(planned))) {
-      // Encode the record anyway, so that a bad record is rejected again. Its first rejection may not have reached the dead letter queue.
+      // Encode the record anyway, so that a bad record is rejected again. Its first rejection may not have reached the
+      // dead letter queue.
       encodeParts(record, formats);
       this.skippedCount++;
       return;
@@ -203,7 +224,10 @@ export class PartitionFiles {
     return timeMs - firstTimeMs >= intervalMs || (isNewDirectory && settings['rotate.file.on.partition.change']);
   }
 
-  /** Builds the object key without its extension. The key contains the original topic name. Transforms may route two topics to one directory, and their files must not overwrite each other. */
+  /**
+   * Builds the object key without its extension. The key contains the original topic name. Transforms may route two
+   * topics to one directory, and their files must not overwrite each other.
+   */
   #buildStem({ origin }: SinkRecord, { directory }: RecordLocation): string {
     const { settings } = this.#layout;
     const offset = String(origin.offset).padStart(settings['filename.offset.zero.pad.width'], '0');

@@ -1,4 +1,7 @@
-/** The partitioner: it selects the directory for each record, and the rotation time of its file. Source: the partitioners of Confluent's storage connectors. */
+/**
+ * The partitioner: it selects the directory for each record, and the rotation time of its file. Source: the
+ * partitioners of Confluent's storage connectors.
+ */
 import { DAY_MS, dateFormat, HOUR_MS, zoneOffsets } from '@skarab/base/dates';
 import { fieldOf, isFields, timeMsOf } from '@skarab/connect-plugins/data';
 import { ConfigError, type Data, DataError, type SinkRecord } from '@skarab/connector';
@@ -61,7 +64,9 @@ export class Partitioner {
     return { directory: `${record.topic}${delimiter}${path}`, timeMs };
   }
 
-  /** Returns the rotation time for files opened at `nowMs`. `rotate.schedule.interval.ms` is aligned to local midnight. */
+  /**
+   * Returns the rotation time for files opened at `nowMs`. `rotate.schedule.interval.ms` is aligned to local midnight.
+   */
   nextRotationMs(nowMs: number): number {
     const { 'rotate.interval.ms': intervalMs, 'rotate.schedule.interval.ms': scheduleMs } = this.#settings;
     const afterIntervalMs = intervalMs > 0 ? nowMs + intervalMs : Number.POSITIVE_INFINITY;
@@ -90,7 +95,9 @@ export class Partitioner {
   }
 }
 
-/** Returns a function that maps a local time to its directory name, or undefined if the partitioner is not time-based. */
+/**
+ * Returns a function that maps a local time to its directory name, or undefined if the partitioner is not time-based.
+ */
 function createPeriodNamer(settings: S3Settings): ((timeMs: number) => string) | undefined {
   const delimiter = settings['directory.delim'];
   const day = ["'year'=YYYY", "'month'=MM", "'day'=dd"].join(delimiter);

@@ -1,16 +1,22 @@
 /**
  * The plan is a write-ahead record of a partition's latest files. It makes the sink exactly-once.
  *
- * Uploading files and committing offsets are not atomic. After a crash, the next task reads records that may already be in the bucket. If it closed its files at other offsets, as rotation by time or memory would, those records would be stored twice.
+ * Uploading files and committing offsets are not atomic. After a crash, the next task reads records that may already be
+ * in the bucket. If it closed its files at other offsets, as rotation by time or memory would, those records would be
+ * stored twice.
  *
- * So a task first stores a plan with the names and the offset range of its files, and then uploads them. It replaces the plan only when all of them exist. For example:
+ * So a task first stores a plan with the names and the offset range of its files, and then uploads them. It replaces
+ * the plan only when all of them exist. For example:
  *
- * 1. A task closes two files for the offsets 100 to 149: `a/t+0+100` and `b/t+0+103`. It stores the plan `{ fromOffset: 100, nextOffset: 150, files: [a, b] }`.
+ * 1. A task closes two files for the offsets 100 to 149: `a/t+0+100` and `b/t+0+103`. It stores the plan
+ *    `{ fromOffset: 100, nextOffset: 150, files: [a, b] }`.
  * 2. It uploads file a, and crashes. The committed offset is still 100.
- * 3. The next task finds the plan, and sees that file b is missing. It reads the offsets 100 to 149 again, skips the records of file a, and rebuilds file b with the same name and records.
+ * 3. The next task finds the plan, and sees that file b is missing. It reads the offsets 100 to 149 again, skips the
+ *    records of file a, and rebuilds file b with the same name and records.
  * 4. It continues with new files from offset 150.
  *
- * A late upload by the old task only overwrites a file with an identical one. A late plan from the old task is rejected, because plans are replaced with conditional writes.
+ * A late upload by the old task only overwrites a file with an identical one. A late plan from the old task is
+ * rejected, because plans are replaced with conditional writes.
  */
 import { Buffer } from 'node:buffer';
 
@@ -21,7 +27,10 @@ export interface Plan {
   readonly fromOffset: number;
   /** The offset after the last record in the files. */
   readonly nextOffset: number;
-  /** The highest timestamp of all records since `startOffset`, or -1. A record in that range with a higher timestamp shows that the topic was recreated. */
+  /**
+   * The highest timestamp of all records since `startOffset`, or -1. A record in that range with a higher timestamp
+   * shows that the topic was recreated.
+   */
   readonly maxTimestamp: number;
   readonly files: readonly PlannedFile[];
 }
@@ -42,7 +51,10 @@ export interface RecoveredPlan {
   readonly missing: readonly PlannedFile[];
 }
 
-/** Serializes a plan. An offset reset stores `undefined` instead of deleting the object, so the sink needs no delete permission. */
+/**
+ * Serializes a plan. An offset reset stores `undefined` instead of deleting the object, so the sink needs no delete
+ * permission.
+ */
 export function encodePlan(plan: Plan | undefined): Buffer {
   return Buffer.from(JSON.stringify({ version: 1, plan }));
 }

@@ -6,7 +6,10 @@ import { findProjection } from '../formats/projection.ts';
 import type { S3Settings } from '../s3-settings.ts';
 import type { PlannedFile } from './plan.ts';
 
-/** The formats for values, keys and headers. The last two are undefined unless `store.kafka.keys` or `store.kafka.headers` is set. */
+/**
+ * The formats for values, keys and headers. The last two are undefined unless `store.kafka.keys` or
+ * `store.kafka.headers` is set.
+ */
 export interface Formats {
   readonly value: Format;
   readonly key?: Format | undefined;
@@ -75,7 +78,10 @@ export class RecordFile implements PlannedFile {
     return size;
   }
 
-  /** Projects a record to this file's schema. Returns undefined if the schemas are incompatible, so the file must be rotated. */
+  /**
+   * Projects a record to this file's schema. Returns undefined if the schemas are incompatible, so the file must be
+   * rotated.
+   */
   project(record: SinkRecord, settings: S3Settings): SinkRecord | undefined {
     if (settings['store.kafka.keys'] && !findProjection(record.keySchema, this.#keySchema, 'NONE')) return undefined;
     if (record.valueSchema === this.#valueSchema || record.value === null) return record;

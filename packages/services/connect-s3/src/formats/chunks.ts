@@ -1,4 +1,6 @@
-/** Collects the bytes of a file in chunks, so that a file is never copied as a whole and holds on to no fetch response. */
+/**
+ * Collects the bytes of a file in chunks, so that a file is never copied as a whole and holds on to no fetch response.
+ */
 import { Buffer } from 'node:buffer';
 
 /** Chunks start small and grow, because a task may have thousands of files with only a few records each. */

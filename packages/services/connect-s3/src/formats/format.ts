@@ -5,7 +5,8 @@ export interface Format<Row = unknown> {
   /** The file extension, such as `.json.gz`. */
   readonly extension: string;
   /**
-   * Encodes a value without adding it to a file. All parts of a record are encoded first, so a failure leaves no file with only some of them.
+   * Encodes a value without adding it to a file. All parts of a record are encoded first, so a failure leaves no file
+   * with only some of them.
    *
    * @throws DataError
    */

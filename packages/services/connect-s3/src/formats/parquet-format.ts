@@ -1,4 +1,7 @@
-/** The Parquet format. Rows are buffered in V8's serialization format. A worker thread converts them to columns, because the Parquet library would block the event loop. */
+/**
+ * The Parquet format. Rows are buffered in V8's serialization format. A worker thread converts them to columns, because
+ * the Parquet library would block the event loop.
+ */
 import { serialize } from 'node:v8';
 import { ConcurrencyLimit, startThread } from '@skarab/base';
 import { type Data, DataError, perSchema, type Schema } from '@skarab/connector';
@@ -23,7 +26,10 @@ export interface ParquetThread {
   write(request: ParquetRequest): Uint8Array;
 }
 
-/** The maximum number of rows per block. Blocks start with one row and double, so the size of unserialized rows can be estimated from the previous block. */
+/**
+ * The maximum number of rows per block. Blocks start with one row and double, so the size of unserialized rows can be
+ * estimated from the previous block.
+ */
 const MAX_BLOCK_ROWS = 128;
 
 export class ParquetFormat implements Format<unknown[]> {

@@ -44,7 +44,10 @@ const PRIMITIVES: Readonly<Record<string, Leaf>> = {
   bytes: { type: 'BYTE_ARRAY' },
 };
 
-/** The Parquet types for Connect's logical types, keyed by schema type and name. As in Confluent's sink, Debezium's time types stay plain numbers. */
+/**
+ * The Parquet types for Connect's logical types, keyed by schema type and name. As in Confluent's sink, Debezium's time
+ * types stay plain numbers.
+ */
 const LOGICAL: Readonly<Record<string, Leaf>> = {
   [`int32 ${LogicalType.date}`]: { type: 'INT32', converted_type: 'DATE' },
   [`int32 ${LogicalType.time}`]: { type: 'INT32', converted_type: 'TIME_MILLIS' },
@@ -124,7 +127,10 @@ function mapNonNullField(element: SchemaElement, schema: Schema): Node {
   return { elements: [{ ...element, ...leaf }], convert };
 }
 
-/** Maps a decimal. The scale and precision are adjusted, because Parquet allows neither a negative scale nor one above the precision. */
+/**
+ * Maps a decimal. The scale and precision are adjusted, because Parquet allows neither a negative scale nor one above
+ * the precision.
+ */
 function mapDecimal(element: SchemaElement, schema: Schema): Node {
   const declared = Number(schema.parameters?.['connect.decimal.precision'] ?? Number.NaN);
   const scale = Math.max(0, scaleOf(schema));

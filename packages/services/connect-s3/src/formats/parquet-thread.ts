@@ -5,7 +5,10 @@ import { serveCalls, transferring } from '@skarab/threads/calls';
 import { ByteWriter, ParquetWriter } from 'hyparquet-writer';
 import type { ParquetRequest, ParquetThread } from './parquet-format.ts';
 
-/** The target size of a row group, measured in serialized bytes. The deserialized rows take several times as much memory. */
+/**
+ * The target size of a row group, measured in serialized bytes. The deserialized rows take several times as much
+ * memory.
+ */
 const ROW_GROUP_SIZE = 8 * 2 ** 20;
 const CODECS = { none: 'UNCOMPRESSED', snappy: 'SNAPPY', gzip: 'GZIP', brotli: 'BROTLI', zstd: 'ZSTD' } as const;
 

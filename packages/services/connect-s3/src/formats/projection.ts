@@ -11,7 +11,10 @@ const same: Project = (value) => value;
 /** Caches the conversion for each pair of source and target schemas. Null means that they are incompatible. */
 const conversions = perSchema((from: Schema) => perSchema((to: Schema) => buildConversion(from, to) ?? null));
 
-/** Returns a function that projects values from a record's schema to a file's schema, or undefined if `compatibility` does not allow it. */
+/**
+ * Returns a function that projects values from a record's schema to a file's schema, or undefined if `compatibility`
+ * does not allow it.
+ */
 export function findProjection(
   from: Schema | undefined,
   to: Schema | undefined,
@@ -25,7 +28,10 @@ export function findProjection(
   return (compatibility === 'FORWARD' ? from.version > to.version : from.version < to.version) ? project : undefined;
 }
 
-/** Builds the conversion between two schemas, or returns undefined. Only structs are converted, by adding and dropping fields. */
+/**
+ * Builds the conversion between two schemas, or returns undefined. Only structs are converted, by adding and dropping
+ * fields.
+ */
 function buildConversion(from: Schema, to: Schema): Project | undefined {
   if (isDeepStrictEqual(from, to)) return same;
   if (from.type !== 'struct' || to.type !== 'struct' || from.name !== to.name) return undefined;

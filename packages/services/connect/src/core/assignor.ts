@@ -1,7 +1,9 @@
 /**
- * Incremental cooperative assignment: how the leader distributes connectors and tasks ("jobs") among the workers. Source: KIP-415.
+ * Incremental cooperative assignment: how the leader distributes connectors and tasks ("jobs") among the
+ * workers. Source: KIP-415.
  *
- * Moving a job takes two rebalances. The first revokes it. Its previous owner stops it and rejoins, and the second rebalance assigns it.
+ * Moving a job takes two rebalances. The first revokes it. Its previous owner stops it and rejoins, and the second
+ * rebalance assigns it.
  */
 import { isTask, type Job, keyOf } from './job.ts';
 
@@ -24,7 +26,10 @@ export interface Plan {
   readonly assignments: readonly MemberAssignment[];
   /** The URL of each job's owner, by job key. Jobs that are reserved for a departed worker are included. */
   readonly owners: ReadonlyMap<string, string>;
-  /** When the reservation for departed workers expires (`scheduled.rebalance.max.delay.ms`), or undefined if no job is reserved. */
+  /**
+   * When the reservation for departed workers expires (`scheduled.rebalance.max.delay.ms`), or undefined if no job is
+   * reserved.
+   */
   readonly waitsUntilMs: number | undefined;
 }
 
@@ -78,7 +83,10 @@ export function assign({ members, configured, previous, maxDelayMs, nowMs }: Ass
   return { assignments, owners, waitsUntilMs: isWaiting ? endMs : undefined };
 }
 
-/** Revokes jobs from members that have more than an even share. If the jobs do not divide evenly, the most loaded members keep the extra jobs, so that as few jobs as possible move. */
+/**
+ * Revokes jobs from members that have more than an even share. If the jobs do not divide evenly, the most loaded
+ * members keep the extra jobs, so that as few jobs as possible move.
+ */
 function revokeSurplus(assignments: readonly MemberAssignment[], isOfKind: (job: Job) => boolean, total: number): void {
   const loads = assignments.map((assignment) => ({ assignment, jobs: assignment.kept.filter(isOfKind) }));
   loads.sort((a, b) => b.jobs.length - a.jobs.length);

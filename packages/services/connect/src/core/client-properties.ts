@@ -1,4 +1,7 @@
-/** Builds the properties of connectors' Kafka clients, and enforces the client config override policy. Source: Worker; KIP-458. */
+/**
+ * Builds the properties of connectors' Kafka clients, and enforces the client config override policy. Source: Worker;
+ * KIP-458.
+ */
 import { ConfigError } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { type Properties, withoutPrefix } from '@skarab/connector';
@@ -11,15 +14,24 @@ export const CLIENT_KINDS = ['producer', 'admin', 'consumer'] as const;
 export type ClientKind = (typeof CLIENT_KINDS)[number];
 
 const PRINCIPAL = ['security.protocol', 'sasl.mechanism', 'sasl.jaas.config'];
-/** Worker properties that configure the worker group. They are not passed to clients, which have properties with the same names. */
+/**
+ * Worker properties that configure the worker group. They are not passed to clients, which have properties with the
+ * same names.
+ */
 const GROUP_PROPERTIES = ['group.id', 'session.timeout.ms', 'heartbeat.interval.ms', 'transactional.id'];
 const CREDENTIAL = /^(sasl\.(jaas\.config|oauthbearer\.)|ssl\.(keystore|key)\.)/;
 export const MAX_INT = 0x7fffffff;
 
-/** Whether a property may be passed to a Kafka client. `config.providers` may not, because a connector could use it to read any file. */
+/**
+ * Whether a property may be passed to a Kafka client. `config.providers` may not, because a connector could use it to
+ * read any file.
+ */
 export const isClientProperty = (name: string): boolean => !name.startsWith('config.providers') && Kafka.knows(name);
 
-/** Drops the properties that clients do not know, as Java's clients ignore them. It also caps durations at 2^31 - 1 ms, because Java users often write Long.MAX_VALUE for "no limit". */
+/**
+ * Drops the properties that clients do not know, as Java's clients ignore them. It also caps durations at 2^31 - 1 ms,
+ * because Java users often write Long.MAX_VALUE for "no limit".
+ */
 export function knownToClients(properties: Properties): Properties {
   const known = Object.entries(properties).filter(([name]) => isClientProperty(name));
   const limited = (name: string, value: string): string =>
@@ -42,7 +54,8 @@ export function reasonForbidden(name: string, { overridePolicy, overrideAllowlis
 }
 
 /**
- * Returns the properties for a connector's producer, consumer or admin client. As on the JVM, only the admin client inherits the worker's own credentials.
+ * Returns the properties for a connector's producer, consumer or admin client. As on the JVM, only the admin client
+ * inherits the worker's own credentials.
  *
  * @throws ConfigError for a forbidden override or use of credentials.
  */
@@ -71,7 +84,8 @@ export function clientProperties(
 /**
  * Checks that a connector's client does not leak the worker's credentials, and returns its properties.
  *
- * @throws ConfigError if it would authenticate to unlisted brokers with the process's JAAS file or Kerberos ticket cache.
+ * @throws ConfigError if it would authenticate to unlisted brokers with the process's JAAS file or Kerberos ticket
+ * cache.
  */
 export function checkCredentials(client: Properties, worker: WorkerProfile): Properties {
   const usesSasl = /^\s*SASL/i.test(client['security.protocol'] ?? '');
@@ -90,7 +104,10 @@ function usesDefaultTickets(jaas: string): boolean {
   return usesTicketCache(module) && !module.options.has('ticketCache');
 }
 
-/** Whether these brokers may receive the worker's credentials. They must be the worker's own brokers, or be listed in `connector.allowed.urls`. */
+/**
+ * Whether these brokers may receive the worker's credentials. They must be the worker's own brokers, or be listed in
+ * `connector.allowed.urls`.
+ */
 function mayGetCredentials(servers: string | undefined, { properties, settings }: WorkerProfile): boolean {
   const addressesIn = (text = ''): string[] => text.match(/[^\s,]+/g) ?? [];
   const prefixes = ['', ...CLIENT_KINDS.map((kind) => `${kind}.`)];

@@ -1,4 +1,7 @@
-/** The connectors and tasks of a cluster, as the records of the config topic describe them. Source: KafkaConfigBackingStore. */
+/**
+ * The connectors and tasks of a cluster, as the records of the config topic describe them. Source:
+ * KafkaConfigBackingStore.
+ */
 import { CorruptDataError, getOrInsert } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
 import type { RestartScope, SessionKey, TargetState } from './config-records.ts';
@@ -15,7 +18,10 @@ export interface ConnectorState {
   readonly tasks: readonly Properties[];
   /** The config topic offset after the tasks' commit record. It identifies this generation of tasks. */
   readonly tasksRevision: number;
-  /** The connector configuration from which the current tasks were generated, or undefined if they must be generated again. */
+  /**
+   * The connector configuration from which the current tasks were generated, or undefined if they must be generated
+   * again.
+   */
   readonly appliedConfig: Properties | undefined;
   /** Whether the previous generation's task producers still have to be fenced (zombie fencing). */
   readonly needsFencing: boolean;
@@ -39,11 +45,17 @@ export class ConfigState {
   jobsOffset = -1;
   sessionKey: SessionKey | undefined;
   readonly #connectors = new Map<string, ConnectorState>();
-  /** Target states by connector name. They are kept separately, because a target state record may precede its connector's record. */
+  /**
+   * Target states by connector name. They are kept separately, because a target state record may precede its
+   * connector's record.
+   */
   readonly #targets = new Map<string, TargetState>();
   /** Task configurations that have been read, but whose commit record has not. */
   readonly #uncommitted = new Map<string, Map<number, Properties>>();
-  /** The task count from each connector's last fencing record. It is kept after the connector is deleted, because zombie tasks may still be running. */
+  /**
+   * The task count from each connector's last fencing record. It is kept after the connector is deleted, because zombie
+   * tasks may still be running.
+   */
   readonly #fencedCounts = new Map<string, number>();
 
   get(name: string): ConnectorState | undefined {
@@ -66,7 +78,10 @@ export class ConfigState {
     return connector !== undefined && (!isTask(job) || job.task < connector.tasks.length);
   }
 
-  /** Returns how many producers must be fenced. This is the task count of the last generation that was allowed to use transactions. */
+  /**
+   * Returns how many producers must be fenced. This is the task count of the last generation that was allowed to use
+   * transactions.
+   */
   transactionalTasksOf(name: string): number {
     return this.#fencedCounts.get(name) ?? 0;
   }
@@ -128,7 +143,10 @@ export class ConfigState {
     getOrInsert(this.#uncommitted, job.connector, () => new Map()).set(job.task, properties);
   }
 
-  /** Applies a commit record. If compaction has removed some of its task configurations, the connector has no tasks until it generates them again. */
+  /**
+   * Applies a commit record. If compaction has removed some of its task configurations, the connector has no tasks
+   * until it generates them again.
+   */
   #commit(name: string, count: number): void {
     const written = this.#uncommitted.get(name) ?? new Map<number, Properties>();
     this.#uncommitted.delete(name);
@@ -147,7 +165,10 @@ export class ConfigState {
   }
 }
 
-/** Whether the task configurations must be rewritten. Any change to the connector configuration counts, because tasks also take their converters from it. */
+/**
+ * Whether the task configurations must be rewritten. Any change to the connector configuration counts, because tasks
+ * also take their converters from it.
+ */
 export function needsTasks({ config, appliedConfig, tasks }: ConnectorState, wanted: readonly Properties[]): boolean {
   if (appliedConfig === undefined || !areEqual(config, appliedConfig)) return true;
   return tasks.length !== wanted.length || tasks.some((task, i) => !areEqual(task, wanted[i]!));

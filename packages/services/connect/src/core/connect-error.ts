@@ -30,12 +30,18 @@ export class WrongWorkerError extends ConnectError {
 
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
-/** Checks the `retriable` property instead of the class, because the error may come from another thread or another copy of the package. */
+/**
+ * Checks the `retriable` property instead of the class, because the error may come from another thread or another copy
+ * of the package.
+ */
 export const isRetriable = (error: unknown): boolean => (error as Partial<KafkaError> | null)?.retriable === true;
 
 export const codeOf = (error: unknown): string | undefined => (error as Partial<KafkaError> | null)?.code;
 
-/** Returns a `catch` handler for topic creation. If the cluster has too few brokers, it rethrows with a message that names the replication factor setting to lower. */
+/**
+ * Returns a `catch` handler for topic creation. If the cluster has too few brokers, it rethrows with a message that
+ * names the replication factor setting to lower.
+ */
 export const explainReplicationFactorError =
   (setting: string) =>
   (error: unknown): never => {

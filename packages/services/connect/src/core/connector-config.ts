@@ -1,11 +1,17 @@
-/** The settings that the worker reads from the configuration of every connector. Source: ConnectorConfig, SourceConnectorConfig, SinkConnectorConfig. */
+/**
+ * The settings that the worker reads from the configuration of every connector. Source: ConnectorConfig,
+ * SourceConnectorConfig, SinkConnectorConfig.
+ */
 import { ConfigError, reasonInvalidTopicName } from '@skarab/base';
 import { JavaPattern, type Properties, setting, withoutPrefix } from '@skarab/connector';
 import type { TaskSettings } from '../worker-settings.ts';
 import { messageOf } from './connect-error.ts';
 import type { PluginType } from './plugin-catalogue.ts';
 
-/** The worker's settings, as far as a connector or task needs them. It is plain data, so it can be sent to another thread. */
+/**
+ * The worker's settings, as far as a connector or task needs them. It is plain data, so it can be sent to another
+ * thread.
+ */
 export interface WorkerProfile {
   readonly settings: TaskSettings;
   /** The properties that the worker passes on to clients and converters. */
@@ -54,7 +60,10 @@ export function checkPatterns(...patterns: readonly string[]): string | undefine
   }
 }
 
-/** The upper limit on `tasks.max`. Each task has its own connections and buffers, so a typo could otherwise exhaust the worker's memory. */
+/**
+ * The upper limit on `tasks.max`. Each task has its own connections and buffers, so a typo could otherwise exhaust the
+ * worker's memory.
+ */
 export const MAX_TASKS = 1000;
 
 const VERSION = 'The version that the plugin must have, or a range of versions in the notation of Maven.';
@@ -196,7 +205,10 @@ export interface PluginUse {
 export type ConverterRole = 'key' | 'value' | 'header';
 export const CONVERTER_ROLES: readonly ConverterRole[] = ['header', 'key', 'value'];
 
-/** Resolves the key, value or header converter. A connector that names its own converter inherits none of the worker's properties for it. */
+/**
+ * Resolves the key, value or header converter. A connector that names its own converter inherits none of the worker's
+ * properties for it.
+ */
 export function converterUse(role: ConverterRole, config: Properties, worker: WorkerProfile): PluginUse {
   const name = `${role}.converter`;
   const own = config[name];

@@ -5,7 +5,10 @@ import { isClientProperty } from './client-properties.ts';
 import { CONVERTER_ROLES } from './connector-config.ts';
 
 const FILTER = /(black|white)list$|(^|\.)(exclude|include)d?([._]lists?)?$/i;
-/** Matches settings that are not for the connector plugin itself, but for its transforms, converters, clients or the worker. */
+/**
+ * Matches settings that are not for the connector plugin itself, but for its transforms, converters, clients or the
+ * worker.
+ */
 const NON_CONNECTOR_SETTING =
   /^(transforms|predicates|topic\.creation|(key|value|header)\.converter)\.|(^|\.)(producer|consumer|admin|cluster)\./;
 const OVERRIDE = /^(?:producer|consumer|admin)\.override\./;
@@ -18,7 +21,10 @@ export function ignoredSettings(config: Properties, worker: Properties): string[
   });
 }
 
-/** Returns an error message for each undeclared setting that looks like an include or exclude filter. Ignoring such a setting would copy columns, fields or topics that the user meant to exclude. */
+/**
+ * Returns an error message for each undeclared setting that looks like an include or exclude filter. Ignoring such a
+ * setting would copy columns, fields or topics that the user meant to exclude.
+ */
 export function ignoredFilters(given: Properties, declared: readonly string[]): [name: string, message: string][] {
   const filters = declared.filter((name) => FILTER.test(name));
   return Object.entries(given).flatMap(([name, value]) => {

@@ -1,4 +1,7 @@
-/** Finds secrets that are written literally in a configuration, rather than as a config provider placeholder. REST responses mask them as `[hidden]`, and a request may send that mask back to keep the stored value. */
+/**
+ * Finds secrets that are written literally in a configuration, rather than as a config provider placeholder. REST
+ * responses mask them as `[hidden]`, and a request may send that mask back to keep the stored value.
+ */
 
 import { HIDDEN, isAddressName, isSecretSetting, passwordsIn } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
@@ -19,7 +22,10 @@ export class LiteralSecrets {
     this.#placeholders = Array.from(providers, (name) => `\${${name}:`);
   }
 
-  /** Returns a predicate that says whether a setting of this connector or its tasks is secret. The predicate looks at the setting's name, at the type PASSWORD, and for credentials in a URL. */
+  /**
+   * Returns a predicate that says whether a setting of this connector or its tasks is secret. The predicate looks at
+   * the setting's name, at the type PASSWORD, and for credentials in a URL.
+   */
   secretPredicate(config: Properties): (name: string, value: string) => boolean {
     const passwordsOf = (plugin: PluginDescription | undefined, prefix: string): string[] =>
       Object.entries(plugin?.settings ?? {}).flatMap(([name, { type }]) => (type === 'PASSWORD' ? prefix + name : []));
@@ -34,7 +40,10 @@ export class LiteralSecrets {
       value !== '' && (isSecretSetting(name, value) || (passwords.has(name) && !name.endsWith('.url')));
   }
 
-  /** Returns the names of the settings that hold literal secrets. With `task`, it also finds secrets that the connector has copied to other settings of that task. */
+  /**
+   * Returns the names of the settings that hold literal secrets. With `task`, it also finds secrets that the connector
+   * has copied to other settings of that task.
+   */
   namesIn(config: Properties, task = config): string[] {
     const isSecret = this.secretPredicate(config);
     const moved = task === config ? [] : this.namesIn(config).map((name) => config[name]!);
@@ -47,7 +56,9 @@ export class LiteralSecrets {
       .flatMap(([name, value]) => (isSecret(name, value) || isMoved(name, value) ? name : []));
   }
 
-  /** Returns a connector or task configuration with its literal secrets masked, unless `connector.secrets.show` is set. */
+  /**
+   * Returns a connector or task configuration with its literal secrets masked, unless `connector.secrets.show` is set.
+   */
   redactSecrets(config: Properties, task = config): Properties {
     if (this.#worker.settings.showsSecrets) return task;
     return { ...task, ...Object.fromEntries(this.namesIn(config, task).map((name) => [name, HIDDEN])) };
@@ -56,7 +67,8 @@ export class LiteralSecrets {
   /**
    * Replaces each `[hidden]` in `given` with the connector's stored value for that setting.
    *
-   * @throws ConnectError 400 if there is no stored secret, or if the request changes the plugin or an address, which could send the secret elsewhere.
+   * @throws ConnectError 400 if there is no stored secret, or if the request changes the plugin or an address, which
+   * could send the secret elsewhere.
    */
   restoreSecrets(given: Properties, stored: Properties | undefined): Properties {
     const [kept, isSecret] = [new Set(stored && this.namesIn(stored)), this.secretPredicate(given)];
@@ -81,7 +93,10 @@ export class LiteralSecrets {
     return config;
   }
 
-  /** Whether all secrets in a value are placeholders. A value may also mix a placeholder with a literal secret, such as in a second header. */
+  /**
+   * Whether all secrets in a value are placeholders. A value may also mix a placeholder with a literal secret, such as
+   * in a second header.
+   */
   #isOnlyReferenced(value: string): boolean {
     if (!this.#placeholders.some((start) => value.includes(start))) return false;
     return passwordsIn(value.replace(/\$\{[^}]*\}/g, '$')).every((secret) => secret.includes('$'));

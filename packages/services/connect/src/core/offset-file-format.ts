@@ -1,4 +1,7 @@
-/** The offsets file of a standalone worker: a `HashMap<byte[], byte[]>` in Java's serialization. Source: FileOffsetBackingStore. */
+/**
+ * The offsets file of a standalone worker: a `HashMap<byte[], byte[]>` in Java's serialization. Source:
+ * FileOffsetBackingStore.
+ */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
 import type { StringRecord } from './config-records.ts';
@@ -17,7 +20,10 @@ const MAP_START = Buffer.concat([
 ]);
 /** The block data marker before the HashMap's bucket count and entry count. */
 const COUNTS = hex('7708');
-/** The prefix of the first `byte[]`, which includes its class descriptor. Later arrays use `NEXT_ARRAY`, a back-reference to it. */
+/**
+ * The prefix of the first `byte[]`, which includes its class descriptor. Later arrays use `NEXT_ARRAY`, a
+ * back-reference to it.
+ */
 const FIRST_ARRAY = hex('7572 0002 5b42 acf317f8060854e0 02 0000 7870');
 const NEXT_ARRAY = hex('7571 007e0002');
 const NULL = hex('70');

@@ -6,7 +6,8 @@ const RULE = /^(set|add)(Date)?\s+([!#$%&'*+.^`|~\w-]+)\s*:\s*([\t -~]+)$/i;
 const RESERVED = /^(connection|content-(length|encoding)|keep-alive|proxy-connection|te|transfer-encoding|upgrade)$/;
 
 /**
- * Returns a function that computes the configured headers for a response. The value of a date header is an offset in milliseconds from the response time.
+ * Returns a function that computes the configured headers for a response. The value of a date header is an offset in
+ * milliseconds from the response time.
  *
  * @throws ConfigError
  */

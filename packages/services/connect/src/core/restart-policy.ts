@@ -24,9 +24,15 @@ export interface Recovery {
 
 /** Stack traces are truncated, so that they fit into a status topic record. */
 const MAX_TRACE_LENGTH = 32_000;
-/** The errors for a fenced producer or a transaction timeout. They can hit a healthy task, when a zombie worker wakes up and fences its replacement. */
+/**
+ * The errors for a fenced producer or a transaction timeout. They can hit a healthy task, when a zombie worker wakes up
+ * and fences its replacement.
+ */
 const FENCED = /^(PRODUCER_FENCED|INVALID_PRODUCER_EPOCH|INVALID_TXN_STATE|INVALID_PRODUCER_ID_MAPPING)$/;
-/** The limit on automatic restarts after fencing, so that a task whose transactions always time out does not restart forever. */
+/**
+ * The limit on automatic restarts after fencing, so that a task whose transactions always time out does not restart
+ * forever.
+ */
 const MAX_FENCES = 10;
 /** A run this long must have committed transactions, so it resets the count of fencing errors. */
 const HEALTHY_RUN_MS = 3_600_000;
@@ -56,7 +62,10 @@ export class RestartPolicy {
     this.#restartsFailed = restartsFailed;
   }
 
-  /** Decides whether and when to restart after a failure. `ranMs` is how long the job had run; a run longer than the maximum backoff resets the backoff. */
+  /**
+   * Decides whether and when to restart after a failure. `ranMs` is how long the job had run; a run longer than the
+   * maximum backoff resets the backoff.
+   */
   onFailure({ kind }: Failure, ranMs: number): Recovery {
     if (ranMs > HEALTHY_RUN_MS) this.#fences = 0;
     const isTransient = kind === 'retriable' || (kind === 'fenced' && ++this.#fences <= MAX_FENCES);

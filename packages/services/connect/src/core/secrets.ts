@@ -53,13 +53,19 @@ export function createRedactor(secrets: Secrets): (text: string) => string {
   return replacing(new Map(variants), aroundSecret);
 }
 
-/** Splits a string at each occurrence of a secret. A secret that is a plain word matches only as a whole word. Otherwise, the password `postgres` would turn `postgresql` into `[hidden]ql`, which reveals the password. */
+/**
+ * Splits a string at each occurrence of a secret. A secret that is a plain word matches only as a whole word.
+ * Otherwise, the password `postgres` would turn `postgresql` into `[hidden]ql`, which reveals the password.
+ */
 function aroundSecret(text: string, value: string): string[] {
   // The lookbehind treats a backslash or percent escape, such as `%3a`, as a word boundary.
   return text.split(PLAIN_WORD.test(value) ? new RegExp(`(?<!(?<![%\\\\]\\w?)[a-z])${value}(?![a-z])`) : value);
 }
 
-/** Replaces resolved secrets in a task configuration with their placeholders, even where the connector has copied a value to another property. */
+/**
+ * Replaces resolved secrets in a task configuration with their placeholders, even where the connector has copied a
+ * value to another property.
+ */
 export function restorePlaceholders(
   task: Properties,
   connector: { readonly stored: Properties; readonly resolved: Properties },
@@ -82,7 +88,8 @@ function replacing(
     .sort((a, b) => b.length - a.length);
   if (values.length === 0) return (text) => text;
 
-  // Split once per secret instead of building one regular expression, which V8 rejects if it is as long as a large certificate.
+  // Split once per secret instead of building one regular expression, which V8 rejects if it is as long as a large
+  // certificate.
   return (text) => {
     let parts = [text];
     for (const value of values)

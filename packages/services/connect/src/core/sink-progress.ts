@@ -1,4 +1,7 @@
-/** Tracks a sink task's position in each partition, and which offsets it may commit. All partitions and offsets are the original ones, from before any transform. */
+/**
+ * Tracks a sink task's position in each partition, and which offsets it may commit. All partitions and offsets are the
+ * original ones, from before any transform.
+ */
 import type { PartitionOffset, TopicPartition } from '@skarab/connector';
 
 interface Progress extends TopicPartition {
@@ -38,7 +41,10 @@ export class SinkProgress {
     progress.safe = target.offset;
   }
 
-  /** Call this when `put` has accepted the records from `firstOffset` to `lastOffset`, or when they were filtered out or skipped. */
+  /**
+   * Call this when `put` has accepted the records from `firstOffset` to `lastOffset`, or when they were filtered out or
+   * skipped.
+   */
   onPut(partition: TopicPartition, firstOffset: number, lastOffset: number): void {
     const progress = this.#partitions.get(keyOf(partition));
     if (progress === undefined) return;

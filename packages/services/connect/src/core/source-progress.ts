@@ -1,14 +1,17 @@
 /**
  * Decides which source offsets a task may store, with at-least-once delivery. Source: SubmittedRecords.
  *
- * A source's records go to different Kafka partitions, so they are acknowledged out of order. Storing the offset of the latest acknowledged record could lose an earlier one that is still in flight. So each source partition has a queue in source order, and only the acknowledged prefix of that queue counts. For example:
+ * A source's records go to different Kafka partitions, so they are acknowledged out of order. Storing the offset of the
+ * latest acknowledged record could lose an earlier one that is still in flight. So each source partition has a queue in
+ * source order, and only the acknowledged prefix of that queue counts. For example:
  *
  * ```text
  * source offset   10    11    12          13
  * acknowledged    yes   yes   in flight   yes      the task may store 11
  * ```
  *
- * If the worker crashes now, the task resumes after 11: it sends 12 again, and duplicates 13. Had it stored 13, record 12 could be lost. When 12 is acknowledged, the offset to store jumps to 13.
+ * If the worker crashes now, the task resumes after 11: it sends 12 again, and duplicates 13. Had it stored 13, record
+ * 12 could be lost. When 12 is acknowledged, the offset to store jumps to 13.
  */
 import { getOrInsert } from '@skarab/base';
 import { type SourceKey, type SourcePosition, stringifyJson } from '@skarab/connector';
@@ -32,7 +35,10 @@ interface PartitionQueue {
 
 export class SourceProgress {
   readonly #queues = new Map<string, PartitionQueue>();
-  /** The most recently used queue. Consecutive records usually share a source partition, so this avoids serializing its key. */
+  /**
+   * The most recently used queue. Consecutive records usually share a source partition, so this avoids serializing its
+   * key.
+   */
   #recent: PartitionQueue | undefined;
 
   /** Registers a record of a source partition, in the order of the source. */

@@ -1,4 +1,7 @@
-/** The statuses of connectors and tasks, and their active topics, as replayed from the status topic. Source: KafkaStatusBackingStore. */
+/**
+ * The statuses of connectors and tasks, and their active topics, as replayed from the status topic. Source:
+ * KafkaStatusBackingStore.
+ */
 import { CorruptDataError, getOrInsert } from '@skarab/base';
 import type { StringRecord } from './config-records.ts';
 import { parseFields } from './config-state.ts';
@@ -34,7 +37,10 @@ export function statusRecord(job: Job, status: Status | undefined): StringRecord
   return [key, JSON.stringify({ state, trace, worker_id: workerId, generation, version })];
 }
 
-/** Builds a topic tracking record. Without `use`, it is a tombstone that says that the connector no longer uses the topic. */
+/**
+ * Builds a topic tracking record. Without `use`, it is a tombstone that says that the connector no longer uses the
+ * topic.
+ */
 export function topicRecord(connector: string, topic: string, use?: { task: number; nowMs: number }): StringRecord {
   const value = use && { topic: { name: topic, connector, task: use.task, discoverTimestamp: use.nowMs } };
   return [`status-topic-${topic}:connector-${connector}`, value === undefined ? null : JSON.stringify(value)];
@@ -49,7 +55,10 @@ export class StatusTable {
     return this.#entries.get(keyOf(job))?.status;
   }
 
-  /** Returns the status in the job's most recent record, even if that status is stale. Compaction keeps only this record. */
+  /**
+   * Returns the status in the job's most recent record, even if that status is stale. Compaction keeps only this
+   * record.
+   */
   lastOf(job: Job): Status | undefined {
     return this.#entries.get(keyOf(job))?.last;
   }
@@ -66,7 +75,10 @@ export class StatusTable {
     return [...this.#topics.keys()];
   }
 
-  /** Call this after each rebalance. When a group expires, its generations start again at 1. Old statuses with a higher generation are therefore demoted, so that they cannot outrank new statuses. */
+  /**
+   * Call this after each rebalance. When a group expires, its generations start again at 1. Old statuses with a higher
+   * generation are therefore demoted, so that they cannot outrank new statuses.
+   */
   onGeneration(generation: number): void {
     this.#isInGroup = true;
     for (const entry of this.#entries.values())
@@ -96,7 +108,8 @@ export class StatusTable {
   /**
    * Whether a status was written by a previous owner of the job.
    *
-   * Before this worker has joined the group, only UNASSIGNED can count as stale. Other statuses cannot be compared yet, because the generations may have been reset between two old records.
+   * Before this worker has joined the group, only UNASSIGNED can count as stale. Other statuses cannot be compared yet,
+   * because the generations may have been reset between two old records.
    */
   #isStale(status: Status, known: Status): boolean {
     if (status.workerId === known.workerId) return false;

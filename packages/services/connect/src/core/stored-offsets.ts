@@ -1,4 +1,7 @@
-/** Source offsets in the JVM's storage format. The key is `["CONNECTOR",{PARTITION}]` and the value is the offset, both as JSON. */
+/**
+ * Source offsets in the JVM's storage format. The key is `["CONNECTOR",{PARTITION}]` and the value is the offset, both
+ * as JSON.
+ */
 import { getOrInsert } from '@skarab/base';
 import { inHashSetOrder } from '@skarab/base/java';
 import {
@@ -27,7 +30,10 @@ export function positionsIn(stored: StoredOffsets): SourcePosition[] {
   });
 }
 
-/** Returns the stored offset of each source partition. A key whose fields are in a different order also matches, because a user may have set it through the REST API. */
+/**
+ * Returns the stored offset of each source partition. A key whose fields are in a different order also matches, because
+ * a user may have set it through the REST API.
+ */
 export function lookUp(
   connector: string,
   stored: StoredOffsets,
@@ -45,7 +51,10 @@ export function lookUp(
   });
 }
 
-/** Builds the records for a user's offset changes. It reuses existing keys, and otherwise orders the key's fields as the JVM would. */
+/**
+ * Builds the records for a user's offset changes. It reuses existing keys, and otherwise orders the key's fields as the
+ * JVM would.
+ */
 export function changeRecords(
   connector: string,
   stored: StoredOffsets,

@@ -73,7 +73,10 @@ const FORM: Readonly<Record<string, readonly [order: number, width: string, titl
   'errors.deadletterqueue.context.headers.enable': [8, 'MEDIUM', 'Enable Error Context Headers'],
 };
 
-/** Returns the definitions of a plugin's settings. For a connector, they include the common settings that the worker reads. */
+/**
+ * Returns the definitions of a plugin's settings. For a connector, they include the common settings that the worker
+ * reads.
+ */
 export function describeSettings({ types, settings, version }: PluginDescription): Definition[] {
   const ofWorker = types.includes('source') ? sourceConfig : types.includes('sink') ? sinkConfig : {};
   const common = Object.entries<SettingDescription>(ofWorker).filter(([name]) => !Object.hasOwn(settings, name));
@@ -199,7 +202,10 @@ export class ValidationReport {
     return { name: className, error_count: this.errorCount, groups, configs };
   }
 
-  /** Replaces an error message that quotes part of a resolved placeholder. Ordinary redaction would miss a partial or very short secret. */
+  /**
+   * Replaces an error message that quotes part of a resolved placeholder. Ordinary redaction would miss a partial or
+   * very short secret.
+   */
   #withoutResolvedValue(name: string, error: string): string {
     const stored = this.#stored[name];
     if (stored === this.#resolved[name]) return error;

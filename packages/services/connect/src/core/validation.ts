@@ -72,7 +72,10 @@ export function checkConfig(context: ValidationContext): void {
   for (const role of CONVERTER_ROLES) checkConverter(context, role);
 }
 
-/** Rejects undeclared settings that look like filters. Plugins from `plugin.path` are exempt, because they may read settings that they do not declare. */
+/**
+ * Rejects undeclared settings that look like filters. Plugins from `plugin.path` are exempt, because they may read
+ * settings that they do not declare.
+ */
 function checkFilters({ config, report, plugins }: ValidationContext, prefix: string, entry: CatalogueEntry): void {
   if (entry.module !== undefined) return;
   // MirrorMaker's three connectors usually share one configuration, so accept the settings of all three.

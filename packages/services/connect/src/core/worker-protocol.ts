@@ -1,4 +1,7 @@
-/** What workers exchange in JoinGroup and SyncGroup. Source: ConnectProtocol, IncrementalCooperativeConnectProtocol; KIP-415, KIP-507. */
+/**
+ * What workers exchange in JoinGroup and SyncGroup. Source: ConnectProtocol, IncrementalCooperativeConnectProtocol;
+ * KIP-415, KIP-507.
+ */
 import { Reader, Writer } from '@skarab/protocol';
 import type { Job } from './job.ts';
 
@@ -9,14 +12,19 @@ export const SESSIONED = 2;
 
 export interface Assignment {
   readonly version: number;
-  /** Whether the leader assigned nothing because it could not read the config topic as far as another worker had (CONFIG_MISMATCH). */
+  /**
+   * Whether the leader assigned nothing because it could not read the config topic as far as another worker had
+   * (CONFIG_MISMATCH).
+   */
   readonly isMismatch: boolean;
   /** The leader's member ID. */
   readonly leader: string;
   readonly leaderUrl: string;
   /** The config topic offset on which the assignment is based. */
   readonly offset: number;
-  /** With the eager protocol, all of the worker's jobs. With the cooperative protocols, only the newly assigned ones. */
+  /**
+   * With the eager protocol, all of the worker's jobs. With the cooperative protocols, only the newly assigned ones.
+   */
   readonly jobs: readonly Job[];
   readonly revoked: readonly Job[];
   /** The scheduled rebalance delay, after which the workers must rejoin, or 0. */

@@ -32,7 +32,10 @@ export interface PutOptions {
 /** A limit on connector names, because they are sent as strings in the group protocol. */
 const MAX_NAME_LENGTH = 1000;
 
-/** Manages the connectors of a cluster through one worker. Errors are `ConnectError`s with the REST API's status. An operation that needs the leader, or the owner of a task, fails on other workers with `WrongWorkerError`. */
+/**
+ * Manages the connectors of a cluster through one worker. Errors are `ConnectError`s with the REST API's status. An
+ * operation that needs the leader, or the owner of a task, fails on other workers with `WrongWorkerError`.
+ */
 export class Herder {
   readonly #dependencies: LinkDependencies;
   readonly #leader: Leader;
@@ -67,7 +70,10 @@ export class Herder {
     return this.#dependencies.stores.config.names();
   }
 
-  /** Returns a connector's configuration and task IDs. Placeholders are unresolved, and literal secrets are masked as `[hidden]`. */
+  /**
+   * Returns a connector's configuration and task IDs. Placeholders are unresolved, and literal secrets are masked as
+   * `[hidden]`.
+   */
   info(name: string): ConnectorInfo {
     const { config, tasks } = this.#leader.existing(name);
     const jobs = tasks.map((_, task) => ({ connector: name, task }));
@@ -93,7 +99,9 @@ export class Herder {
     return hosts.secrets.restoreSecrets(given, stores.config.get(name)?.config);
   }
 
-  /** Returns the states of a connector and its tasks. It fails with 404 until the connector's owner has reported one. */
+  /**
+   * Returns the states of a connector and its tasks. It fails with 404 until the connector's owner has reported one.
+   */
   status(name: string): ConnectorStatus {
     const { table } = this.#dependencies.stores.statuses;
     const missing = `No status found for connector ${name}`;
@@ -155,7 +163,10 @@ export class Herder {
     }
   }
 
-  /** Validates a configuration, and creates or replaces its connector. The value `[hidden]` keeps a stored secret. Only the leader can serve this call. */
+  /**
+   * Validates a configuration, and creates or replaces its connector. The value `[hidden]` keeps a stored secret. Only
+   * the leader can serve this call.
+   */
   put(name: string, given: Properties, options: PutOptions = {}): Promise<{ isNew: boolean; info: ConnectorInfo }> {
     return this.#put(name, given, options);
   }
@@ -225,7 +236,9 @@ export class Herder {
     await this.refresh();
   }
 
-  /** Restarts one task, or only the connector instance if `task` is -1. It must be called on the worker that runs it. */
+  /**
+   * Restarts one task, or only the connector instance if `task` is -1. It must be called on the worker that runs it.
+   */
   async restartJob(job: Job): Promise<void> {
     const { membership, stores } = this.#dependencies;
     this.#leader.existing(job.connector, `Unknown connector: ${job.connector}`);
@@ -234,7 +247,10 @@ export class Herder {
     throw new WrongWorkerError(membership.isLeader ? membership.ownerUrl(job) : membership.leaderUrl);
   }
 
-  /** Restarts a connector, and optionally its tasks, on all workers. Returns their statuses, with RESTARTING for the affected ones. Only the leader can serve this call. */
+  /**
+   * Restarts a connector, and optionally its tasks, on all workers. Returns their statuses, with RESTARTING for the
+   * affected ones. Only the leader can serve this call.
+   */
   restart(name: string, scope: RestartScope): Promise<ConnectorStatus> {
     return this.#leader.change(async (append) => {
       this.#leader.existing(name, `Unknown connector: ${name}`);
@@ -252,7 +268,10 @@ export class Herder {
     return this.#offsets.read(name);
   }
 
-  /** Alters the offsets of a stopped connector, or resets them all if `changes` is omitted. Returns the message for the user. Only the leader can serve this call. */
+  /**
+   * Alters the offsets of a stopped connector, or resets them all if `changes` is omitted. Returns the message for the
+   * user. Only the leader can serve this call.
+   */
   changeOffsets(name: string, changes?: readonly ConnectorOffset[]): Promise<string> {
     return this.#offsets.change(name, changes);
   }
@@ -262,7 +281,10 @@ export class Herder {
     return this.#dependencies.stores.configLog.append([configRecords.logLevel(namespace, level)]);
   }
 
-  /** Handles an internal request from another worker. `mustBeSigned` requires a signature even if the group does not use the `sessioned` protocol. */
+  /**
+   * Handles an internal request from another worker. `mustBeSigned` requires a signature even if the group does not use
+   * the `sessioned` protocol.
+   */
   onWorkerRequest(request: WorkerRequest, mustBeSigned = false): Promise<void> {
     return this.#dependencies.requests.receive(request, mustBeSigned);
   }

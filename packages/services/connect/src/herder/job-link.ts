@@ -31,7 +31,10 @@ export interface JobLink {
   close(): Promise<void>;
 }
 
-/** How long a connector waits before it overwrites task configurations that it did not generate. The delay keeps it from fighting with a zombie instance of itself. */
+/**
+ * How long a connector waits before it overwrites task configurations that it did not generate. The delay keeps it from
+ * fighting with a zombie instance of itself.
+ */
 const REPAIR_DELAY_MS = 1000;
 const BACKOFF = { initialMs: 100, maxMs: 10_000 };
 
@@ -86,7 +89,10 @@ export function createJobLink(dependencies: LinkDependencies, run: LinkedRun): J
   return { link, close, onTasksChanged: () => void tasks.repair() };
 }
 
-/** Keeps the task configurations in the config topic equal to those that the connector last generated. A leader that dies or stalls in the middle of a write can leave different ones, or none. */
+/**
+ * Keeps the task configurations in the config topic equal to those that the connector last generated. A leader that
+ * dies or stalls in the middle of a write can leave different ones, or none.
+ */
 class PublishedTasks {
   readonly #dependencies: LinkDependencies;
   readonly #run: LinkedRun;

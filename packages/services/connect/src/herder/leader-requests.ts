@@ -1,4 +1,7 @@
-/** Sends and receives the internal requests that only the leader can serve: storing task configurations, and zombie fencing. */
+/**
+ * Sends and receives the internal requests that only the leader can serve: storing task configurations, and zombie
+ * fencing.
+ */
 import { Buffer } from 'node:buffer';
 import type { Properties } from '@skarab/connector';
 import { ConnectError, WrongWorkerError } from '../core/connect-error.ts';
@@ -17,7 +20,10 @@ export class LeaderRequests {
     this.#port = port;
   }
 
-  /** Sends a request to the leader, or serves it locally on the leader. Resolves when this worker has read the resulting config records. */
+  /**
+   * Sends a request to the leader, or serves it locally on the leader. Resolves when this worker has read the resulting
+   * config records.
+   */
   async send(kind: WorkerRequest['kind'], connector: string, tasks: readonly Properties[] = []): Promise<void> {
     const { membership, stores, settings } = this.#dependencies;
     if (membership.isLeader) return this.#serve(kind, connector, tasks);
@@ -36,7 +42,8 @@ export class LeaderRequests {
   }
 
   /**
-   * Verifies and serves a request from another worker. `mustBeSigned` requires a signature even if the group does not use the `sessioned` protocol.
+   * Verifies and serves a request from another worker. `mustBeSigned` requires a signature even if the group does not
+   * use the `sessioned` protocol.
    *
    * @throws ConnectError
    */

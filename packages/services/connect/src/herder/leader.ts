@@ -1,4 +1,7 @@
-/** The leader's duties: it writes connector and task changes one at a time, fences zombie tasks, and rotates the session key. */
+/**
+ * The leader's duties: it writes connector and task changes one at a time, fences zombie tasks, and rotates the session
+ * key.
+ */
 import { Buffer } from 'node:buffer';
 import { ConcurrencyLimit, getOrInsert, type Timer } from '@skarab/base';
 import type { Producer } from '@skarab/client';
@@ -22,7 +25,10 @@ export class Leader {
   readonly #dependencies: WorkerDependencies;
   readonly #changes = new ConcurrencyLimit(1);
   readonly #connectorQueues = new Map<string, { readonly limit: ConcurrencyLimit; users: number }>();
-  /** The transactional producer for the config topic. It is used with exactly-once source support, so that a new leader can fence this one. */
+  /**
+   * The transactional producer for the config topic. It is used with exactly-once source support, so that a new leader
+   * can fence this one.
+   */
   #producer: Producer | undefined;
   #timer: Timer | undefined;
   #isClosed = false;
@@ -57,7 +63,10 @@ export class Leader {
     });
   }
 
-  /** Runs `work` after all earlier work for the same connector. Use it instead of `change` for calls to external systems, which would otherwise block changes to every other connector. */
+  /**
+   * Runs `work` after all earlier work for the same connector. Use it instead of `change` for calls to external
+   * systems, which would otherwise block changes to every other connector.
+   */
   async forConnector<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
     const queue = getOrInsert(this.#connectorQueues, name, () => ({ limit: new ConcurrencyLimit(1), users: 0 }));
     queue.users++;
@@ -79,7 +88,10 @@ export class Leader {
     return connector;
   }
 
-  /** Encrypts the literal secrets in a connector or task record, if a key is configured. `config` is the connector's configuration. */
+  /**
+   * Encrypts the literal secrets in a connector or task record, if a key is configured. `config` is the connector's
+   * configuration.
+   */
   encrypted(record: StringRecord, config: Properties): StringRecord {
     return this.#dependencies.stores.cipher?.encrypt(record, config) ?? record;
   }
@@ -96,13 +108,17 @@ export class Leader {
     });
   }
 
-  /** Zombie fencing: fences the producers of the previous task generation, and then writes the task count record that lets the new tasks start. Call it inside `forConnector`. */
+  /**
+   * Zombie fencing: fences the producers of the previous task generation, and then writes the task count record that
+   * lets the new tasks start. Call it inside `forConnector`.
+   */
   async fence(name: string): Promise<void> {
     const { stores } = this.#dependencies;
     const { needsFencing, tasks, tasksRevision, config } = await this.change(async () => this.existing(name));
     if (!needsFencing) return;
     const previousCount = stores.config.transactionalTasksOf(name);
-    // If the previous and the new generation each have one task, no explicit fencing is needed. The new task has the same transactional ID, so it fences the old task itself.
+    // If the previous and the new generation each have one task, no explicit fencing is needed. The new task has the
+    // same transactional ID, so it fences the old task itself.
     if (previousCount > 0 && (previousCount > 1 || tasks.length !== 1))
       await this.#fenceProducers(name, config, previousCount);
     await this.change(async (append) => {
@@ -112,7 +128,10 @@ export class Leader {
     });
   }
 
-  /** Starts or stops the leader's duties after a rebalance. The leader also removes the statuses of deleted connectors and tasks. */
+  /**
+   * Starts or stops the leader's duties after a rebalance. The leader also removes the statuses of deleted connectors
+   * and tasks.
+   */
   onRebalanced(): void {
     const { membership, stores } = this.#dependencies;
     this.#timer?.cancel();
@@ -189,7 +208,10 @@ export class Leader {
       : sessionKey.createdMs + settings.keyTtlMs - clock.nowMs();
   }
 
-  /** Initializes the transactional producer, which fences the previous leader and aborts any transaction that it left open. */
+  /**
+   * Initializes the transactional producer, which fences the previous leader and aborts any transaction that it left
+   * open.
+   */
   async #initProducer(): Promise<void> {
     const { kafka, settings } = this.#dependencies;
     if (this.#producer !== undefined || settings.exactlyOnce === 'disabled') return;

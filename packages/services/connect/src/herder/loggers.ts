@@ -1,4 +1,6 @@
-/** The log levels that `/admin/loggers` shows and changes. A plugin logs under its class name. Source: KIP-495, KIP-976. */
+/**
+ * The log levels that `/admin/loggers` shows and changes. A plugin logs under its class name. Source: KIP-495, KIP-976.
+ */
 import { type Clock, LOGGER_LEVELS, type LoggerLevel, type LogLevels, ROOT_LOGGER } from '@skarab/base';
 
 /** The level of a logger, and when a request has last changed it. */

@@ -14,7 +14,10 @@ export interface Membership {
   readonly hasLostCoordinator: boolean;
   /** Returns the connectors and tasks that are assigned to this worker. */
   jobs(): readonly Job[];
-  /** The config topic offset on which the assignment is based. Task configurations committed after it wait for the next rebalance. */
+  /**
+   * The config topic offset on which the assignment is based. Task configurations committed after it wait for the next
+   * rebalance.
+   */
   readonly offset: number;
   /** Returns the URL of the worker that runs a job. Only the leader knows it. */
   ownerUrl(job: Job): string | undefined;

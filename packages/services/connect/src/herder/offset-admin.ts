@@ -87,7 +87,10 @@ export class OffsetAdmin {
     });
   }
 
-  /** Waits until the connector's tasks have stopped on all workers, because a task's final commit would overwrite the change. The tasks are known to have stopped once the rebalance has finished. */
+  /**
+   * Waits until the connector's tasks have stopped on all workers, because a task's final commit would overwrite the
+   * change. The tasks are known to have stopped once the rebalance has finished.
+   */
   async #untilStopped({ tasksRevision }: ConnectorState): Promise<void> {
     const { membership, clock } = this.#dependencies;
     for (let checks = 0; membership.offset < tasksRevision; checks++) {

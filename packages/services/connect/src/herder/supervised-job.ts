@@ -1,4 +1,7 @@
-/** Runs one revision of a connector or task on this worker: starts it, reports its status, restarts it after failures, and enforces the shutdown timeout. */
+/**
+ * Runs one revision of a connector or task on this worker: starts it, reports its status, restarts it after failures,
+ * and enforces the shutdown timeout.
+ */
 import { type Timer, withDeadline } from '@skarab/base';
 import type { TargetState } from '../core/config-records.ts';
 import type { ConnectorState } from '../core/config-state.ts';
@@ -27,7 +30,10 @@ export class SupervisedJob {
   #onTasksChanged: (() => void) | undefined;
   #onTargetChanged: (() => void) | undefined;
 
-  /** The job starts only after `predecessors` resolves, which is when the connector's previous instances or tasks on this worker have stopped. */
+  /**
+   * The job starts only after `predecessors` resolves, which is when the connector's previous instances or tasks on
+   * this worker have stopped.
+   */
   constructor(dependencies: LinkDependencies, job: Job, connector: ConnectorState, predecessors: Promise<unknown>) {
     this.#dependencies = dependencies;
     this.job = job;

@@ -1,4 +1,7 @@
-/** Reconciles the connectors and tasks that run on this worker with its assignment. It compares actual and desired state after every change, so it cannot miss an event. */
+/**
+ * Reconciles the connectors and tasks that run on this worker with its assignment. It compares actual and desired state
+ * after every change, so it cannot miss an event.
+ */
 import type { RestartScope } from '../core/config-records.ts';
 import type { ConnectorState } from '../core/config-state.ts';
 import { isTask, type Job, keyOf } from '../core/job.ts';
@@ -66,7 +69,10 @@ export class Supervisor {
       if (job.connector === connector && isInRestartScope(job, state, scope)) void this.restart(job);
   }
 
-  /** Rewrites a job's status if a previous owner has overwritten it. Otherwise, compaction would keep the previous owner's stale record. */
+  /**
+   * Rewrites a job's status if a previous owner has overwritten it. Otherwise, compaction would keep the previous
+   * owner's stale record.
+   */
   repairStatus(job: Job): void {
     const { stores, workerId, membership } = this.#dependencies;
     const last = stores.statuses.table.lastOf(job);
@@ -79,7 +85,10 @@ export class Supervisor {
     return this.settle();
   }
 
-  /** Returns the jobs that should run here. A new task generation waits for the rebalance in which all workers stop the previous one. */
+  /**
+   * Returns the jobs that should run here. A new task generation waits for the rebalance in which all workers stop the
+   * previous one.
+   */
   #wanted(): Map<string, { job: Job; connector: ConnectorState }> {
     const { membership, stores } = this.#dependencies;
     const wanted = new Map<string, { job: Job; connector: ConnectorState }>();

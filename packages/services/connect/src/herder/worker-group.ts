@@ -1,4 +1,7 @@
-/** Keeps a distributed worker in its group, which may also have JVM workers. Source: WorkerCoordinator, DistributedHerder. */
+/**
+ * Keeps a distributed worker in its group, which may also have JVM workers. Source: WorkerCoordinator,
+ * DistributedHerder.
+ */
 import { type Clock, type Logger, StateError, type Timer } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 import { GroupWorker, type WorkerRole } from '@skarab/service';
@@ -41,7 +44,10 @@ export class WorkerGroup implements Membership {
   #assignment: Assignment | undefined;
   /** The last assignment plan that this worker computed as leader, with its generation. */
   #led: { readonly plan: Plan; readonly generation: number } | undefined;
-  /** The assignment plan of the current generation, once its rebalance has completed. Undefined if this worker did not lead the generation. */
+  /**
+   * The assignment plan of the current generation, once its rebalance has completed. Undefined if this worker did not
+   * lead the generation.
+   */
   #plan: Plan | undefined;
   #delay: Timer | undefined;
   #watch: Timer | undefined;
@@ -178,7 +184,8 @@ export class WorkerGroup implements Membership {
 
     // Rejoin in two cases:
     // - Jobs were revoked. Other workers get these jobs only in the next rebalance.
-    // - Our JoinGroup listed jobs that we have since stopped. The leader does not reassign jobs that a worker reports as its own.
+    // - Our JoinGroup listed jobs that we have since stopped. The leader does not reassign jobs that a worker reports
+    //   as its own.
     if (revoked.length > 0 || this.#isClaimStale) this.#worker.rejoin();
     else this.onConfigChanged();
   }
@@ -188,7 +195,10 @@ export class WorkerGroup implements Membership {
     await this.#dependencies.settle();
   }
 
-  /** Checks contact with the coordinator periodically. A worker that has lost it stops its jobs, because the group may have reassigned them. */
+  /**
+   * Checks contact with the coordinator periodically. A worker that has lost it stops its jobs, because the group may
+   * have reassigned them.
+   */
   #watchCoordinator(): void {
     const { clock, settings, logger } = this.#dependencies;
     if (this.#jobs.length > 0 && this.hasLostCoordinator) {

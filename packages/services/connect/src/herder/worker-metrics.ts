@@ -1,4 +1,7 @@
-/** The metrics of a worker, its connectors and tasks, and their plugins. The names match what the Prometheus JMX exporter produces for a JVM worker. */
+/**
+ * The metrics of a worker, its connectors and tasks, and their plugins. The names match what the Prometheus JMX
+ * exporter produces for a JVM worker.
+ */
 import { withDeadline } from '@skarab/base';
 import type { CollectedSeries, Labels, MetricsRegistry } from '@skarab/telemetry';
 import { isTask } from '../core/job.ts';

@@ -16,7 +16,10 @@ export interface WorkerRequest {
   readonly signature: { readonly algorithm: string; readonly value: string } | undefined;
 }
 
-/** Delivers a request to `herder.onWorkerRequest` on the worker with this URL, and resolves or rejects as that call does. A `retriable` error is retried. */
+/**
+ * Delivers a request to `herder.onWorkerRequest` on the worker with this URL, and resolves or rejects as that call
+ * does. A `retriable` error is retried.
+ */
 export type LeaderPort = (leaderUrl: string, request: WorkerRequest) => Promise<void>;
 
 const hashOf = (algorithm: string): string => algorithm.replace(/^Hmac/i, '').toLowerCase();

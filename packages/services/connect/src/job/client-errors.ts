@@ -5,7 +5,10 @@ import { parseSecurityConfigs } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
 import { type ClientKind, knownToClients } from '../core/client-properties.ts';
 
-/** Security properties are validated only one by one, because the connector may supply just some of them and the worker the rest. */
+/**
+ * Security properties are validated only one by one, because the connector may supply just some of them and the worker
+ * the rest.
+ */
 const SECURITY_PROPERTY = /^(ssl|sasl|security)\./;
 const PROTOCOL = /^\s*(SASL_)?(PLAINTEXT|SSL)\s*$/i;
 
@@ -19,7 +22,10 @@ function checkSingleProperty(name: string, value: string): void {
   else kafkaWith({ [name]: value });
 }
 
-/** Validates the client properties in `given` on top of `inherited`, without opening a connection. Each error names its property with `prefix`. */
+/**
+ * Validates the client properties in `given` on top of `inherited`, without opening a connection. Each error names its
+ * property with `prefix`.
+ */
 export function clientErrors(
   kind: ClientKind,
   prefix: string,

@@ -1,7 +1,10 @@
 import { sleep } from '@skarab/base';
 import type { JobScope } from './job-scope.ts';
 
-/** The delay between a commit request and the commit. It merges requests, and includes the records that a source yields right after its request. */
+/**
+ * The delay between a commit request and the commit. It merges requests, and includes the records that a source yields
+ * right after its request.
+ */
 const REQUEST_DELAY_MS = 10;
 
 /** Commits a task's offsets periodically, and shortly after the task requests it. */
@@ -16,7 +19,10 @@ export class CommitTimer {
 
   readonly request = (): void => this.#wake.abort(null);
 
-  /** Calls `commit` every `intervalMs` and after each request, one call at a time, until the job stops. An error fails the job. */
+  /**
+   * Calls `commit` every `intervalMs` and after each request, one call at a time, until the job stops. An error fails
+   * the job.
+   */
   async run(intervalMs: number, commit: () => Promise<void>): Promise<void> {
     const { clock, signal, fail } = this.#scope;
     while (!signal.aborted) {

@@ -12,7 +12,10 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   DATA: 'org.apache.kafka.connect.errors.DataException',
   RETRIABLE: 'org.apache.kafka.connect.errors.RetriableException',
 };
-/** The limit on the message and stack trace headers. An error may quote its whole record, which the DLQ record already contains. */
+/**
+ * The limit on the message and stack trace headers. An error may quote its whole record, which the DLQ record already
+ * contains.
+ */
 const MAX_TEXT_LENGTH = 8000;
 
 export class DeadLetterQueue {

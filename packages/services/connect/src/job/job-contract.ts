@@ -1,4 +1,7 @@
-/** The interface between a worker and the code that runs a plugin. They may be in different threads, so everything that crosses it is plain data. */
+/**
+ * The interface between a worker and the code that runs a plugin. They may be in different threads, so everything that
+ * crosses it is plain data.
+ */
 import type { Properties, SinkOffsetChange, SourceOffsetChange } from '@skarab/connector';
 import type { StringRecord } from '../core/config-records.ts';
 import type { WorkerProfile } from '../core/connector-config.ts';
@@ -25,12 +28,18 @@ export interface WorkerLink {
   onStalled(reason: string | undefined): void;
   /** Reports that the task has used a topic, for topic tracking. */
   onTopic(topic: string): void;
-  /** Stores the connector's task configurations. Resolves when they are in the config topic, or when the job is stopping. */
+  /**
+   * Stores the connector's task configurations. Resolves when they are in the config topic, or when the job is
+   * stopping.
+   */
   publishTasks(tasks: readonly Properties[]): Promise<void>;
   /** Returns all offsets of the connector that were stored before the call. */
   readOffsets(): Promise<StoredOffsets>;
   writeOffsets(records: readonly StringRecord[]): Promise<void>;
-  /** Copies offsets that were committed to the connector's own offsets topic to the worker's offsets topic. It does nothing if they are the same topic. */
+  /**
+   * Copies offsets that were committed to the connector's own offsets topic to the worker's offsets topic. It does
+   * nothing if they are the same topic.
+   */
   copyOffsets(records: readonly StringRecord[]): void;
   /** Resolves when all tasks of the previous generation have been fenced. */
   fenceZombieTasks(): Promise<void>;
@@ -48,7 +57,10 @@ export interface MetricSample {
 
 export type OffsetChanges = readonly SourceOffsetChange[] | readonly SinkOffsetChange[];
 
-/** Runs the plugins of one connector configuration, either as a connector or task, or for a one-off call such as validation. */
+/**
+ * Runs the plugins of one connector configuration, either as a connector or task, or for a one-off call such as
+ * validation.
+ */
 export interface PluginHost {
   /** Runs the job. Resolves with its failure, or with undefined after a normal stop. */
   run(): Promise<Failure | undefined>;

@@ -1,4 +1,6 @@
-/** The state of one run of a connector or task: its stop signal, first failure, metrics, and the resources to release. */
+/**
+ * The state of one run of a connector or task: its stop signal, first failure, metrics, and the resources to release.
+ */
 import { setMaxListeners } from 'node:events';
 import { type Clock, type Logger, StateError, type Timer } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
@@ -44,7 +46,9 @@ export class JobScope {
   failure: Failure | undefined;
   isPaused = false;
   onPauseChanged: (() => void) | undefined;
-  /** Whether the plugin's abort signal is delayed during a stop, so that it can flush first. It is set for sink tasks. */
+  /**
+   * Whether the plugin's abort signal is delayed during a stop, so that it can flush first. It is set for sink tasks.
+   */
   flushesOnStop = false;
   readonly #workerContext: WorkerContext;
   readonly #stop = new AbortController();
@@ -80,7 +84,10 @@ export class JobScope {
     return this.#stop.signal;
   }
 
-  /** Whether the plugin's signal has been aborted. After that, a call may return without having finished, so its result must not be trusted. */
+  /**
+   * Whether the plugin's signal has been aborted. After that, a call may return without having finished, so its result
+   * must not be trusted.
+   */
   get isInterrupted(): boolean {
     return this.#pluginStop.signal.aborted;
   }

@@ -97,7 +97,8 @@ export class RecordErrors<Item> {
    * @throws KafkaError TOLERANCE, with `error` as its cause.
    */
   handleFailure(item: Item, stage: Stage, error: unknown): void {
-    // Never tolerate these errors. They would affect every record, as when a schema registry rejects the converter's credentials.
+    // Never tolerate these errors. They would affect every record, as when a schema registry rejects the converter's
+    // credentials.
     if (error instanceof PermanentError || (error as Error | undefined)?.name === 'PatternLimitError') throw error;
     const { logger, clock } = this.#scope;
     const where = { stage: stage.name, class: stage.className };

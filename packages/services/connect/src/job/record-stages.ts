@@ -1,4 +1,7 @@
-/** The transforms and converters between a task and Kafka. They work on one record at a time, and return a promise only if a converter does. */
+/**
+ * The transforms and converters between a task and Kafka. They work on one record at a time, and return a promise only
+ * if a converter does.
+ */
 import type { ConsumerRecord, ProducerRecord } from '@skarab/client';
 import {
   type ConnectRecord,
@@ -99,7 +102,8 @@ export class RecordStages {
   /**
    * Deserializes and transforms a consumed record. Returns null if a transform drops it.
    *
-   * Code path: connect-sink, step 2 — converts key, value and headers from bytes, and applies the transforms. The record keeps its original topic, partition and offset in `origin`.
+   * Code path: connect-sink, step 2 — converts key, value and headers from bytes, and applies the transforms. The
+   * record keeps its original topic, partition and offset in `origin`.
    */
   decode(consumed: ConsumerRecord, origin: PartitionOffset): Eventually<SinkRecord | null> {
     this.#consumed = consumed;

@@ -1,7 +1,10 @@
 import { type LogFields, type Logger, stackOf } from '@skarab/base';
 import { stringifyJson } from '@skarab/connector';
 
-/** Returns a logger that redacts secrets from messages and fields. It also converts all fields to primitives, so that they can be sent to another thread. */
+/**
+ * Returns a logger that redacts secrets from messages and fields. It also converts all fields to primitives, so that
+ * they can be sent to another thread.
+ */
 export function redactingLogger(inner: Logger, redact: (text: string) => string): Logger {
   const plain = (value: unknown): unknown => {
     if (value == null || typeof value === 'number' || typeof value === 'boolean') return value;

@@ -1,4 +1,7 @@
-/** Runs a sink task: consumes records, converts them, passes them to the task, and commits what the task has made durable. */
+/**
+ * Runs a sink task: consumes records, converts them, passes them to the task, and commits what the task has made
+ * durable.
+ */
 import { backoffMs, ConcurrencyLimit, sleep, TimeSlice } from '@skarab/base';
 import type { Consumer, ConsumerBatch, ConsumerRecord } from '@skarab/client';
 import {
@@ -23,7 +26,9 @@ import { UsedTopics } from './used-topics.ts';
 
 /** The backoff for retrying `put`. The maximum is short, because a consumer rebalance has to wait for it. */
 const BACKOFF = { initialMs: 100, maxMs: 5000 };
-/** Use the classic group protocol, because it is the JVM's default, and JVM and Skarab tasks may share a consumer group. */
+/**
+ * Use the classic group protocol, because it is the JVM's default, and JVM and Skarab tasks may share a consumer group.
+ */
 const CONSUMER_DEFAULTS = { 'auto.offset.reset': 'earliest', 'group.protocol': 'classic' };
 
 /** A record's `origin` that also keeps the consumed record, so that its original bytes can go to the DLQ. */
@@ -157,7 +162,8 @@ class SinkPump {
   /**
    * Consumes and delivers records until the task stops.
    *
-   * Code path: connect-sink, step 1 — takes the next batch of one partition from the consumer, once the task has taken the last one.
+   * Code path: connect-sink, step 1 — takes the next batch of one partition from the consumer, once the task has taken
+   * the last one.
    */
   async run(): Promise<void> {
     const { scope, decode, deadLetterQueue } = this.#dependencies;
@@ -202,7 +208,8 @@ class SinkPump {
   /**
    * Calls `put`, and retries with backoff after a retriable error.
    *
-   * Code path: connect-sink, step 3 — passes the records to the task's `put`, and again after a backoff while the target system is unavailable.
+   * Code path: connect-sink, step 3 — passes the records to the task's `put`, and again after a backoff while the
+   * target system is unavailable.
    */
   async #deliver(batch: ConsumerBatch, records: readonly SinkRecord[]): Promise<void> {
     const { scope, task } = this.#dependencies;
@@ -271,9 +278,11 @@ class SinkPump {
   }
 
   /**
-   * Flushes the task and commits. Returns false if the flush failed, so the task may have lost records that were not durable.
+   * Flushes the task and commits. Returns false if the flush failed, so the task may have lost records that were not
+   * durable.
    *
-   * Code path: connect-sink, step 4 — has the task flush, waits for the DLQ, and commits the offsets that the task reports as durable.
+   * Code path: connect-sink, step 4 — has the task flush, waits for the DLQ, and commits the offsets that the task
+   * reports as durable.
    */
   async #flush(positions: readonly PartitionOffset[], isLast: boolean): Promise<boolean> {
     const { scope, task, deadLetterQueue } = this.#dependencies;

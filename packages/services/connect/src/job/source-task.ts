@@ -22,7 +22,10 @@ import { AtLeastOnceWriter, isBatch, type SourceWriter } from './source-writer.t
 import { TransactionalWriter } from './transactional-writer.ts';
 import { UsedTopics } from './used-topics.ts';
 
-/** Producer settings that wait indefinitely while Kafka is unavailable. Giving up would only restart the task and duplicate records. */
+/**
+ * Producer settings that wait indefinitely while Kafka is unavailable. Giving up would only restart the task and
+ * duplicate records.
+ */
 const WAIT_INDEFINITELY = { 'max.block.ms': String(MAX_INT), 'delivery.timeout.ms': String(MAX_INT) };
 const TRANSACTION_TIMEOUT_MS = 60_000;
 /** The default of the brokers' `transaction.max.timeout.ms`. */
@@ -71,7 +74,10 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
   await withDeadline(scope.clock, worker.settings.stopTimeoutMs / 4, pumping, () => {});
 }
 
-/** Sets up the transactional producer, or returns undefined without exactly-once support. Read source offsets only after this call. Only then are all zombie tasks fenced, so that they can no longer change the offsets. */
+/**
+ * Sets up the transactional producer, or returns undefined without exactly-once support. Read source offsets only after
+ * this call. Only then are all zombie tasks fenced, so that they can no longer change the offsets.
+ */
 async function openTransactions(scope: JobScope) {
   const { job, config, worker } = scope.spec;
   const { cluster, settings } = worker;

@@ -1,4 +1,7 @@
-/** Writes the records of a source task to Kafka, and stores its offsets afterwards, so that each record arrives at least once. */
+/**
+ * Writes the records of a source task to Kafka, and stores its offsets afterwards, so that each record arrives at least
+ * once.
+ */
 import { type KafkaError, withDeadline } from '@skarab/base';
 import type { Producer } from '@skarab/client';
 import { writeBatch } from '@skarab/client/batches';
@@ -10,13 +13,19 @@ import type { JobScope } from './job-scope.ts';
 import type { RecordErrors } from './record-errors.ts';
 import type { EncodedRecord, Stage } from './record-stages.ts';
 
-/** Writes a source task's records and offsets to Kafka. There is one implementation for at-least-once and one for exactly-once. */
+/**
+ * Writes a source task's records and offsets to Kafka. There is one implementation for at-least-once and one for
+ * exactly-once.
+ */
 export interface SourceWriter {
   /** Runs `send`, which makes the `write` and `skip` calls for one batch from the task. */
   withBatch(send: () => Promise<void>): Promise<void>;
   /** Produces a record. Returns false if the caller must await `drained` before the next one. */
   write(record: SourceRecord, encoded: EncodedRecord): boolean;
-  /** Advances the source offset without producing: for an offset-only item, or for a record that was filtered out or skipped. */
+  /**
+   * Advances the source offset without producing: for an offset-only item, or for a record that was filtered out or
+   * skipped.
+   */
   skip(position: Partial<SourcePosition>, dropped?: SourceRecord): void;
   drained(): Promise<void>;
   /** Commits or aborts at a connector-defined transaction boundary. */
@@ -74,10 +83,16 @@ export function produce(producer: Producer, encoded: EncodedRecord, delivery: De
 
 type OnOutcome = (delivery: Delivery, metadata: PartitionOffset | undefined, error: unknown) => void;
 
-/** The limit on unacknowledged records. The producer limits only bytes, so tiny records could otherwise keep too many objects alive. */
+/**
+ * The limit on unacknowledged records. The producer limits only bytes, so tiny records could otherwise keep too many
+ * objects alive.
+ */
 const MAX_IN_FLIGHT = 16_384;
 const PRODUCE: Stage = { name: 'KAFKA_PRODUCE', className: 'org.apache.kafka.clients.producer.KafkaProducer' };
-/** The produce errors caused by the record itself. Only these can be tolerated, because any other would skip every record. */
+/**
+ * The produce errors caused by the record itself. Only these can be tolerated, because any other would skip every
+ * record.
+ */
 const RECORD_ERRORS =
   /^(MESSAGE_TOO_LARGE|RECORD_LIST_TOO_LARGE|INVALID_(RECORD|TIMESTAMP|TOPIC_EXCEPTION)|CORRUPT_MESSAGE)$/;
 
@@ -158,7 +173,8 @@ export class AtLeastOnceWriter implements SourceWriter {
   /**
    * Handles the acknowledgement or failure of one record.
    *
-   * Code path: connect-source, step 4 — when Kafka has acknowledged the record, moves the offset of its source partition up to the first record still in flight.
+   * Code path: connect-source, step 4 — when Kafka has acknowledged the record, moves the offset of its source
+   * partition up to the first record still in flight.
    */
   #settle({ record, submitted }: Delivery, metadata: PartitionOffset | undefined, error: unknown): void {
     const { scope, task, errors } = this.#dependencies;
@@ -179,7 +195,8 @@ export class AtLeastOnceWriter implements SourceWriter {
   /**
    * Waits up to `timeoutMs` for records in flight, and stores the offsets that are safe.
    *
-   * Code path: connect-source, step 5 — stores the offsets that have moved, and only then notifies the task, which may confirm them to its source.
+   * Code path: connect-source, step 5 — stores the offsets that have moved, and only then notifies the task, which may
+   * confirm them to its source.
    */
   async #commit(timeoutMs: number): Promise<void> {
     const { scope, task } = this.#dependencies;
@@ -200,7 +217,10 @@ export class AtLeastOnceWriter implements SourceWriter {
     await task.onCommitted?.(positions);
   }
 
-  /** Flushes the producer. Concurrent commits share one flush, so that flushes do not pile up while Kafka is unavailable. */
+  /**
+   * Flushes the producer. Concurrent commits share one flush, so that flushes do not pile up while Kafka is
+   * unavailable.
+   */
   #flush(): Promise<boolean> {
     const end = (): boolean => {
       this.#flushing = undefined;

@@ -1,16 +1,20 @@
 /**
  * Exactly-once delivery for source tasks. Source: KIP-618.
  *
- * Without transactions, records are written first and their source offset later, so a crash in between duplicates them. Here the offset is a record in the offsets topic, written in the same transaction as the data. For example:
+ * Without transactions, records are written first and their source offset later, so a crash in between duplicates them.
+ * Here the offset is a record in the offsets topic, written in the same transaction as the data. For example:
  *
  * ```text
  * transaction 1   records 1 to 100,   offset { position: 100 }   committed
  * transaction 2   records 101 to 160, and then the worker crashes
  * ```
  *
- * The next task first fences the old producer, which aborts transaction 2. Only then does it read its offset, finds 100, and sends 101 onwards again. `read_committed` consumers never see the aborted records, so they see each record once.
+ * The next task first fences the old producer, which aborts transaction 2. Only then does it read its offset, finds
+ * 100, and sends 101 onwards again. `read_committed` consumers never see the aborted records, so they see each record
+ * once.
  *
- * A transaction must not commit in the middle of a batch, because a batch may carry its offset only in its last item. Its first records would then be committed without the offset that covers them.
+ * A transaction must not commit in the middle of a batch, because a batch may carry its offset only in its last item.
+ * Its first records would then be committed without the offset that covers them.
  */
 import { ConcurrencyLimit } from '@skarab/base';
 import type { OpenTransaction } from '@skarab/client';
@@ -34,10 +38,16 @@ export class TransactionalWriter implements SourceWriter {
   readonly #exclusive = new ConcurrencyLimit(1);
   #transaction: TransactionDependencies['transaction'];
   #progress = new SourceProgress();
-  /** The records of the open transaction with their Kafka offsets. They are reported to `onWritten` after the transaction ends. */
+  /**
+   * The records of the open transaction with their Kafka offsets. They are reported to `onWritten` after the
+   * transaction ends.
+   */
   #outcomes: [SourceRecord, PartitionOffset | undefined][] = [];
   #isEmpty = true;
-  /** Set while a batch or commit is in progress. If that fails, it stays set, so the partial transaction can never be committed. */
+  /**
+   * Set while a batch or commit is in progress. If that fails, it stays set, so the partial transaction can never be
+   * committed.
+   */
   #isIncomplete = false;
 
   constructor(dependencies: TransactionDependencies) {
@@ -82,7 +92,10 @@ export class TransactionalWriter implements SourceWriter {
     if (this.#dependencies.boundary === 'interval') await this.#runAtomically(() => this.#end(true));
   }
 
-  /** Commits a pending interval, and closes the producer. Closing aborts anything uncommitted, so consumers need not wait for the transaction timeout. */
+  /**
+   * Commits a pending interval, and closes the producer. Closing aborts anything uncommitted, so consumers need not
+   * wait for the transaction timeout.
+   */
   async finish(): Promise<void> {
     const { producer, scope, boundary } = this.#dependencies;
     try {

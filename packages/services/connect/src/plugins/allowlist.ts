@@ -1,7 +1,8 @@
 /**
  * Restricts the files and URLs that a connector configuration may name.
  *
- * Whoever creates a connector is not necessarily the worker's operator. Without this check, a keystore, an assertion file or a token endpoint would let them read the worker's files and send them anywhere (CVE-2025-27817).
+ * Whoever creates a connector is not necessarily the worker's operator. Without this check, a keystore, an assertion
+ * file or a token endpoint would let them read the worker's files and send them anywhere (CVE-2025-27817).
  */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -21,7 +22,10 @@ interface Resource {
   readonly value: string;
 }
 
-/** Patterns for the names of settings that hold a file or URL. They match with any prefix, such as a converter's, a client's or a mirrored cluster's. */
+/**
+ * Patterns for the names of settings that hold a file or URL. They match with any prefix, such as a converter's, a
+ * client's or a mirrored cluster's.
+ */
 const FILE = /\.(location|file|filename)$|(^|\.)(keytab|ticketCache|sslrootcert|sslcert|sslkey)$/i;
 const OAUTH_URL = /(^|\.)sasl\.oauthbearer\.\w+\.endpoint\.url$/;
 const AWS_REGION = /^[a-z\d-]*$/;
@@ -41,7 +45,10 @@ export function resourcesIn(config: Properties, isFileConnector: boolean): Resou
   });
 }
 
-/** Returns the URL that represents an AWS bucket in any region. A malformed region yields '', because the region becomes part of the real host name. */
+/**
+ * Returns the URL that represents an AWS bucket in any region. A malformed region yields '', because the region becomes
+ * part of the real host name.
+ */
 const awsUrlOf = (bucket: string, region = ''): string =>
   AWS_REGION.test(region) ? `https://s3.amazonaws.com/${bucket}` : '';
 
@@ -60,7 +67,8 @@ function resourcesOf(name: string, text: string): [Allowlist, string][] {
 }
 
 function resourcesOfAddress(address: string): [Allowlist, string][] {
-  // Use the same lenient URL parser as the connectors (it skips spaces and needs no slashes), so that no file reference is missed.
+  // Use the same lenient URL parser as the connectors (it skips spaces and needs no slashes), so that no file reference
+  // is missed.
   const url = URL.parse(address.trim().replace(/^jdbc:/, ''));
   if (url?.protocol === 'file:') return [['allowedPaths', url.host === '' ? fileURLToPath(url) : address]];
   const files = [...(url?.searchParams ?? [])].filter(([name, value]) => /^ssl/.test(name) && FILE.test(name) && value);
@@ -69,11 +77,17 @@ function resourcesOfAddress(address: string): [Allowlist, string][] {
 
 const asFile = (path: string): [Allowlist, string] => ['allowedPaths', path.replace(/^FILE:/, '')];
 
-/** Whether a setting that looks like a file really is one. MirrorMaker's `offset-syncs.topic.location` names a cluster, and some boolean settings end in `file`. */
+/**
+ * Whether a setting that looks like a file really is one. MirrorMaker's `offset-syncs.topic.location` names a cluster,
+ * and some boolean settings end in `file`.
+ */
 const isPath = (name: string, value: string): boolean =>
   !name.endsWith('.topic.location') && !/^(true|false)$/i.test(value);
 
-/** Returns the options of a JAAS configuration. An unparsable one has none, which is safe because the client rejects it before reading any file. */
+/**
+ * Returns the options of a JAAS configuration. An unparsable one has none, which is safe because the client rejects it
+ * before reading any file.
+ */
 function jaasOptions(text: string): [string, string][] {
   try {
     return [...parseJaasConfig(text).options];
@@ -89,7 +103,10 @@ function isAllowed({ list, value }: Resource, settings: TaskSettings): boolean {
   return entries.length === 0 || entries.includes('*') || isListed(value, entries);
 }
 
-/** Builds the error for a file or address that is not allowed. It omits the value, which a placeholder may have filled with a secret. */
+/**
+ * Builds the error for a file or address that is not allowed. It omits the value, which a placeholder may have filled
+ * with a secret.
+ */
 function notAllowedError({ setting, list }: Pick<Resource, 'setting' | 'list'>): ConfigError {
   const what = list.endsWith('Urls') ? 'an address' : 'a file';
   const text = `${setting} names ${what} that is not allowed. Add it to ${taskSettings[list].kafkaName} of the worker.`;
@@ -103,7 +120,10 @@ export function checkAllowlist(config: Properties, isFileConnector: boolean, set
   checkAwsCredentials(config, settings);
 }
 
-/** Checks that an S3 sink without its own access key targets an allowlisted store. Such a sink signs with the worker's AWS credentials, and sends their session token. */
+/**
+ * Checks that an S3 sink without its own access key targets an allowlisted store. Such a sink signs with the worker's
+ * AWS credentials, and sends their session token.
+ */
 function checkAwsCredentials(config: Properties, { allowedUrls }: TaskSettings): void {
   if (config['s3.bucket.name'] === undefined || config['aws.access.key.id']?.trim()) return;
   const storeUrl = config['store.url']?.trim();

@@ -14,7 +14,10 @@ import type { WorkerContext } from '../job/worker-context.ts';
 import { checkAllowlist } from './allowlist.ts';
 import { ThreadHost } from './thread-host.ts';
 
-/** The timeout for validation and similar plugin calls. It is shorter than the time another worker waits for a forwarded request. */
+/**
+ * The timeout for validation and similar plugin calls. It is shorter than the time another worker waits for a forwarded
+ * request.
+ */
 const ONE_OFF_CALL_TIMEOUT_MS = 25_000;
 const MAX_ONE_OFF_CALLS = 8;
 const MAX_WAITING_ONE_OFF_CALLS = 1000;
@@ -72,7 +75,10 @@ export class PluginHosts {
     return { job, config, properties, secrets, worker: this.#worker };
   }
 
-  /** Creates the host for a job. It runs in its own thread if any of its plugins comes from `plugin.path`. The caller must dispose of it. */
+  /**
+   * Creates the host for a job. It runs in its own thread if any of its plugins comes from `plugin.path`. The caller
+   * must dispose of it.
+   */
   open(spec: JobSpec, link: WorkerLink, usesStages: boolean): PluginHost {
     const { plugins } = this.workerContext;
     const stages = usesStages ? pluginUses(spec.config, spec.worker) : [];

@@ -17,7 +17,10 @@ interface Manifest {
 const LOAD_TIMEOUT_MS = 60_000;
 const THREADS = 4;
 
-/** Returns the plugins in `plugin.path`. A package that fails to load is logged and skipped, so that it does not affect other connectors. */
+/**
+ * Returns the plugins in `plugin.path`. A package that fails to load is logged and skipped, so that it does not affect
+ * other connectors.
+ */
 export async function discoverPlugins(
   path: readonly string[],
   clock: Clock,

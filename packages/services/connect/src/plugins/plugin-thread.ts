@@ -10,7 +10,9 @@ import type { WorkerContext } from '../job/worker-context.ts';
 import { builtInPlugins } from './built-in-plugins.ts';
 import { pluginErrors, type ThreadSide, type WorkerSide } from './thread-contract.ts';
 
-/** Makes plugins import the worker's copy of `@skarab/connector`, so that both use the same classes, such as `Decimal`. */
+/**
+ * Makes plugins import the worker's copy of `@skarab/connector`, so that both use the same classes, such as `Decimal`.
+ */
 function shareContract(): void {
   Reflect.set(globalThis, Symbol.for('@skarab/connector'), contract);
   const source = `export const { ${Object.keys(contract).join(', ')} } = globalThis[Symbol.for('@skarab/connector')];`;
@@ -37,7 +39,10 @@ function loggerWith(context: LogFields): Logger {
   return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error'), child };
 }
 
-/** Creates this thread's context. It uses the system clock and randomness, because custom ones cannot be shared across threads. */
+/**
+ * Creates this thread's context. It uses the system clock and randomness, because custom ones cannot be shared across
+ * threads.
+ */
 function createWorkerContext(plugins: PluginCatalogue, clock = systemClock, random = systemRandom): WorkerContext {
   return { plugins, clock, random, logger: loggerWith({}), kafka: undefined, clients: {} };
 }

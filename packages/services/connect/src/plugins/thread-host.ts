@@ -1,4 +1,7 @@
-/** Runs a job in its own thread, together with its converters, transforms and Kafka clients. Records never cross between threads. */
+/**
+ * Runs a job in its own thread, together with its converters, transforms and Kafka clients. Records never cross between
+ * threads.
+ */
 import { startThread, type Timer } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
 import { CallableThread, type ThreadCalls } from '@skarab/threads/calls';
@@ -67,7 +70,10 @@ export class ThreadHost implements PluginHost {
     this.#loaded.then(() => this.#thread.calls.send('stop')).catch(() => {});
   }
 
-  /** Samples the thread's metrics. Concurrent scrapes share one call, so that calls do not pile up behind a blocked thread. */
+  /**
+   * Samples the thread's metrics. Concurrent scrapes share one call, so that calls do not pile up behind a blocked
+   * thread.
+   */
   metrics(): Promise<readonly MetricSample[]> {
     this.#sampling ??= this.#callThread((calls) => calls.call('metrics')).finally(() => {
       this.#sampling = undefined;

@@ -1,4 +1,6 @@
-/** What all routes of the REST API share: content types, errors, and forwarding to the worker that can serve a request. */
+/**
+ * What all routes of the REST API share: content types, errors, and forwarding to the worker that can serve a request.
+ */
 
 import { type Clock, KafkaError, type Logger } from '@skarab/base';
 import { parseWithSource } from '@skarab/base/json';
@@ -37,7 +39,9 @@ export interface ApiCall {
   forwardAs(body: object): void;
 }
 
-/** Parses a JSON configuration. Numbers and booleans become strings with their original spelling, so `1.0` stays `1.0`. */
+/**
+ * Parses a JSON configuration. Numbers and booleans become strings with their original spelling, so `1.0` stays `1.0`.
+ */
 export const parseConfigJson = (text: string): unknown => parseWithSource(text, (source) => source);
 
 export function connectRoutes(
@@ -52,7 +56,8 @@ export function connectRoutes(
       const body = await request.bytes();
       bodies.set(request, body);
       try {
-        // Use TextDecoder, because unlike `Buffer.toString` it drops the byte order mark that some Windows editors write.
+        // Use TextDecoder, because unlike `Buffer.toString` it drops the byte order mark that some Windows editors
+        // write.
         return parse(new TextDecoder().decode(body));
       } catch {
         throw new HttpError(400, 'The request body is not valid JSON');
@@ -96,7 +101,10 @@ function checkContentType({ method, headers }: HttpRequest): void {
   if (!/^application\/json\b/i.test(type)) throw new HttpError(415, '');
 }
 
-/** Forwards a request to the worker that can handle it. As on the JVM, the query parameter `forward` limits this to two hops: to the leader, and from there to the task's owner. */
+/**
+ * Forwards a request to the worker that can handle it. As on the JVM, the query parameter `forward` limits this to two
+ * hops: to the leader, and from there to the task's owner.
+ */
 async function forward(
   dependencies: ApiDependencies,
   request: HttpRequest,
@@ -112,7 +120,8 @@ async function forward(
   const worker = dependencies.worker();
   const { authentication, ...withoutAuthentication } = dependencies.security;
 
-  // All authenticated callers have the same permissions, so this worker's client certificate can stand in for the caller's.
+  // All authenticated callers have the same permissions, so this worker's client certificate can stand in for the
+  // caller's.
   const identity = authentication?.forwardingHeaders({ caller: request.caller, method: request.method, url: path });
   const security = identity === undefined ? withoutAuthentication : dependencies.security;
   const response = await forwardRequest(wrongWorker.url, request, { path, body }, security).catch((error: unknown) => {

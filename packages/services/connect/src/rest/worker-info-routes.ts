@@ -1,4 +1,7 @@
-/** The routes about the worker itself: its version, its plugins and its loggers. Source: RootResource, ConnectorPluginsResource, LoggingResource. */
+/**
+ * The routes about the worker itself: its version, its plugins and its loggers. Source: RootResource,
+ * ConnectorPluginsResource, LoggingResource.
+ */
 import { asIs, type DeclaredRoute, maybe, tolerantObject } from '@skarab/http/api';
 import * as v from 'valibot';
 import { ConnectError } from '../core/connect-error.ts';

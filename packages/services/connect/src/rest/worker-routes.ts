@@ -13,7 +13,10 @@ const MAX_QUOTED_LENGTH = 500;
 export const errorResponse = (status: number, message: string): HttpResponse =>
   json(status, { error_code: status, message });
 
-/** Returns a `LeaderPort` that sends requests over HTTP. `prefix` is put before each path, such as `/primary/backup` for a MirrorMaker flow. */
+/**
+ * Returns a `LeaderPort` that sends requests over HTTP. `prefix` is put before each path, such as `/primary/backup` for
+ * a MirrorMaker flow.
+ */
 export function httpLeaderPort(security: HttpSecurity = {}, prefix = ''): LeaderPort {
   return async (leaderUrl, { kind, connector, body, signature }) => {
     const path = `${prefix}/connectors/${encodeURIComponent(connector)}/${kind}`;
@@ -27,9 +30,11 @@ export function httpLeaderPort(security: HttpSecurity = {}, prefix = ''): Leader
 }
 
 /**
- * Returns the routes for internal requests to the leader. They skip HTTP authentication, because the requests are signed with the session key. With `security.authentication`, the signature is mandatory.
+ * Returns the routes for internal requests to the leader. They skip HTTP authentication, because the requests are
+ * signed with the session key. With `security.authentication`, the signature is mandatory.
  *
- * `prefix` may contain path parameters, which `herderOf` uses to select the worker. `herderOf` may throw a `ConnectError`.
+ * `prefix` may contain path parameters, which `herderOf` uses to select the worker. `herderOf` may throw a
+ * `ConnectError`.
  */
 export function workerRoutes(
   herderOf: (request: HttpRequest) => Herder,

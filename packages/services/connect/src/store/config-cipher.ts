@@ -1,7 +1,9 @@
 /**
- * Encrypts the literal secrets in the records of the config topic, with AES-256-GCM. The rest of the worker sees them only in cleartext.
+ * Encrypts the literal secrets in the records of the config topic, with AES-256-GCM. The rest of the worker sees them
+ * only in cleartext.
  *
- * A value is authenticated together with the key of its record and the name of its setting, so that it cannot be moved to another connector or setting.
+ * A value is authenticated together with the key of its record and the name of its setting, so that it cannot be moved
+ * to another connector or setting.
  */
 import { Buffer } from 'node:buffer';
 import { crypto, type Logger, type Random } from '@skarab/base';
@@ -31,7 +33,10 @@ export class ConfigCipher {
     this.#random = random;
   }
 
-  /** Encrypts the literal secrets in a connector or task record. `config` is the connector's configuration. Without a key, the record is returned unchanged. */
+  /**
+   * Encrypts the literal secrets in a connector or task record. `config` is the connector's configuration. Without a
+   * key, the record is returned unchanged.
+   */
   encrypt([key, value]: StringRecord, config: Properties): StringRecord {
     if (this.#keys.length === 0 || value === null) return [key, value];
     const properties = { ...requireProperties(parseFields(value)) };
@@ -61,7 +66,10 @@ export class ConfigCipher {
     return JSON.stringify({ properties: Object.fromEntries(entries) });
   }
 
-  /** Warns once per connector whose secrets are stored in cleartext, where anyone who can read the config topic sees them. */
+  /**
+   * Warns once per connector whose secrets are stored in cleartext, where anyone who can read the config topic sees
+   * them.
+   */
   warnIfReadable({ name, config }: ConnectorState, logger: Logger): void {
     const key = `connector-${name}`;
     const settings = this.#encrypted.has(key) || this.#warned.has(key) ? [] : this.#secrets.namesIn(config);

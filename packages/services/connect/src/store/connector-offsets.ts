@@ -1,4 +1,7 @@
-/** The offsets of one source connector. They are kept in the worker's offset store. A connector may also have its own offsets topic, and the offsets in that topic then take precedence. Source: ConnectorOffsetBackingStore. */
+/**
+ * The offsets of one source connector. They are kept in the worker's offset store. A connector may also have its own
+ * offsets topic, and the offsets in that topic then take precedence. Source: ConnectorOffsetBackingStore.
+ */
 import type { Logger } from '@skarab/base';
 import { OnDemand } from '@skarab/service';
 import type { StringRecord } from '../core/config-records.ts';
@@ -46,13 +49,17 @@ export class ConnectorOffsets {
   /** Stores offsets. `append` overrides how they are written to the primary store, for example in a transaction. */
   async write(records: readonly StringRecord[], append?: RecordLog['append']): Promise<void> {
     const own = await this.#own?.get();
-    // Write tombstones to the worker's store first. Reads fall back on the worker's store, so an offset would reappear if it were deleted only from the connector's topic.
+    // Write tombstones to the worker's store first. Reads fall back on the worker's store, so an offset would reappear
+    // if it were deleted only from the connector's topic.
     if (own !== undefined) await this.#shared.log.append(records.filter(([, value]) => value === null));
     await (append === undefined ? (own ?? this.#shared).log.append(records) : append(records));
     this.copy(records);
   }
 
-  /** Copies offsets from the connector's own topic to the worker's store in the background, so that the connector can later switch back to it. A failure is only logged. */
+  /**
+   * Copies offsets from the connector's own topic to the worker's store in the background, so that the connector can
+   * later switch back to it. A failure is only logged.
+   */
   copy(records: readonly StringRecord[]): void {
     if (this.#own === undefined) return;
     for (const [key, value] of records) this.#copies.set(key, value);

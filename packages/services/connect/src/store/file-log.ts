@@ -33,12 +33,16 @@ export class FileLog implements RecordLog {
     return new FileLog(path, table);
   }
 
-  /** Applies the records and replaces the file atomically, so that a crash leaves either the old offsets or the new ones. */
+  /**
+   * Applies the records and replaces the file atomically, so that a crash leaves either the old offsets or the new
+   * ones.
+   */
   append(records: readonly StringRecord[]): Promise<void> {
     return this.#writes.run(async () => {
       for (const [key, value] of records) this.#table.apply(key, value);
       const temporary = `${this.#path}.tmp`;
-      // Remove the file and create it exclusively. In a directory such as /tmp, another user may have put a symbolic link there.
+      // Remove the file and create it exclusively. In a directory such as /tmp, another user may have put a symbolic
+      // link there.
       await rm(temporary, { force: true });
       const file = await open(temporary, 'wx', 0o600);
       try {

@@ -86,7 +86,8 @@ export class KafkaLog implements RecordLog {
   }
 
   /**
-   * Reads up to the high watermark by default, because a committed record may follow another task's open transaction. With `read_committed`, it reads only to the last stable offset.
+   * Reads up to the high watermark by default, because a committed record may follow another task's open transaction.
+   * With `read_committed`, it reads only to the last stable offset.
    *
    * @throws AdminError; a retriable ConnectError if there is no progress for 10 s.
    */

@@ -1,4 +1,7 @@
-/** The statuses of all connectors and tasks. This worker's updates are written in the background, and retried after retriable errors. */
+/**
+ * The statuses of all connectors and tasks. This worker's updates are written in the background, and retried after
+ * retriable errors.
+ */
 import { type Clock, type Logger, sleep, withDeadline } from '@skarab/base';
 import type { StringRecord } from '../core/config-records.ts';
 import { isRetriable, messageOf } from '../core/connect-error.ts';

@@ -34,7 +34,9 @@ export interface StoreOptions extends WorkerContext {
   readonly fail: (error: Error) => void;
 }
 
-/** The properties under `config.storage.`, `status.storage.` and `offset.storage.` that are not topic configurations. */
+/**
+ * The properties under `config.storage.`, `status.storage.` and `offset.storage.` that are not topic configurations.
+ */
 const NON_TOPIC_CONFIG = /^(topic|partitions|replication\.factor|file\.filename)$/;
 
 /** The worker logs a warning if Kafka's first response takes longer than this. */
@@ -42,7 +44,9 @@ const SLOW_START_MS = 3000;
 
 export class WorkerStores {
   readonly config = new ConfigState();
-  /** The listener is set only after the existing records are read, so that old restart requests are not executed again. */
+  /**
+   * The listener is set only after the existing records are read, so that old restart requests are not executed again.
+   */
   listener: StoreListener | undefined;
   configLog!: RecordLog;
   statuses!: StatusStore;
@@ -93,7 +97,8 @@ export class WorkerStores {
       );
       this.#closers.unshift(() => opened.close());
       opened.log.failed.catch((error: Error) => this.#isClosed || this.#options.fail(error));
-      // Read only to the last stable offset here. A dead leader's open transaction ends only when the next leader fences it. This worker may be the next leader, so it must not wait for the transaction.
+      // Read only to the last stable offset here. A dead leader's open transaction ends only when the next leader
+      // fences it. This worker may be the next leader, so it must not wait for the transaction.
       if (kind !== 'offset') await opened.readToEnd('read_committed');
       return opened;
     };
@@ -111,7 +116,10 @@ export class WorkerStores {
     this.#offsets = { table, log };
   }
 
-  /** Waits until the config topic has been read up to `offset`. Returns false if there is no progress for `worker.sync.timeout.ms`. */
+  /**
+   * Waits until the config topic has been read up to `offset`. Returns false if there is no progress for
+   * `worker.sync.timeout.ms`.
+   */
   async reachesConfig(offset: number): Promise<boolean> {
     const { configLog } = this;
     return !(configLog instanceof KafkaLog) || configLog.log.reaches(0, offset, this.#options.settings.syncTimeoutMs);
@@ -128,7 +136,8 @@ export class WorkerStores {
     const topic = config['offsets.storage.topic']?.trim();
     const servers = clientProperties('producer', config, worker)['bootstrap.servers'];
     const isElsewhere = servers !== worker.properties['bootstrap.servers'];
-    // With exactly-once, a connector that produces to another cluster needs an offsets topic there, because a transaction cannot span clusters.
+    // With exactly-once, a connector that produces to another cluster needs an offsets topic there, because a
+    // transaction cannot span clusters.
     const hasOwn =
       topic === undefined ? isElsewhere && worker.settings.exactlyOnce === 'enabled' : isElsewhere || topic !== shared;
     const openOwn = shared !== undefined && hasOwn ? () => this.#openOwn(topic ?? shared, spec) : undefined;

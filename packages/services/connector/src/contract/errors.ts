@@ -1,7 +1,13 @@
-/** The errors by which a plugin tells the worker what to do. Any other error fails the task, which a restart policy may then restart. */
+/**
+ * The errors by which a plugin tells the worker what to do. Any other error fails the task, which a restart policy may
+ * then restart.
+ */
 import { KafkaError } from '@skarab/base';
 
-/** A value does not fit its schema, or cannot be converted. In a converter or a transform, `errors.tolerance` decides what happens to the record. */
+/**
+ * A value does not fit its schema, or cannot be converted. In a converter or a transform, `errors.tolerance` decides
+ * what happens to the record.
+ */
 export class DataError extends KafkaError {
   /** Always `DataError`. */
   override readonly name = 'DataError';
@@ -29,7 +35,10 @@ export class RetriableError extends KafkaError {
   }
 }
 
-/** An operator must intervene, for example because the source has lost changes. The task fails regardless of `errors.tolerance`, and is not restarted automatically. */
+/**
+ * An operator must intervene, for example because the source has lost changes. The task fails regardless of
+ * `errors.tolerance`, and is not restarted automatically.
+ */
 export class PermanentError extends KafkaError {
   /** Always `PermanentError`. */
   override readonly name = 'PermanentError';

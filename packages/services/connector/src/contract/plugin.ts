@@ -5,7 +5,10 @@ import type { PluginSettings, Properties, SettingsOf } from '../settings/setting
 
 /** The names and settings of a plugin. */
 export interface PluginIdentity<Table extends PluginSettings> {
-  /** The name that configurations use, such as `org.apache.kafka.connect.file.FileStreamSourceConnector`. Its last part also works alone. */
+  /**
+   * The name that configurations use, such as `org.apache.kafka.connect.file.FileStreamSourceConnector`. Its last part
+   * also works alone.
+   */
   readonly className: string;
   /** Additional names that select the plugin. */
   readonly aliases?: readonly string[];
@@ -18,7 +21,10 @@ export interface PluginIdentity<Table extends PluginSettings> {
 /** One value of a metric, with its labels. */
 export type Sample = readonly [labels: Readonly<Record<string, string>>, value: number];
 
-/** Adds metrics to the worker's `/metrics`. The worker adds the labels `connector` and `task`, and removes the metrics when their owner stops. */
+/**
+ * Adds metrics to the worker's `/metrics`. The worker adds the labels `connector` and `task`, and removes the metrics
+ * when their owner stops.
+ */
 export interface PluginMetrics {
   /** Registers a gauge. `read` is called on each scrape. */
   gauge(name: string, help: string, read: () => number | Iterable<Sample>): void;
@@ -30,7 +36,10 @@ export interface PluginMetrics {
 export interface PluginContext<Table extends PluginSettings> {
   /** The parsed and checked settings, with defaults. */
   readonly settings: SettingsOf<Table>;
-  /** The raw configuration, with placeholders resolved. For a converter, transform or predicate, the prefix is removed from the names. It may contain secrets. */
+  /**
+   * The raw configuration, with placeholders resolved. For a converter, transform or predicate, the prefix is removed
+   * from the names. It may contain secrets.
+   */
   readonly properties: Properties;
   /** Writes to the worker's log. */
   readonly logger: Logger;
@@ -38,7 +47,10 @@ export interface PluginContext<Table extends PluginSettings> {
   readonly clock: Clock;
 }
 
-/** What a connector and each of its tasks receive. They may run in different threads and on different machines, so they share no state. */
+/**
+ * What a connector and each of its tasks receive. They may run in different threads and on different machines, so they
+ * share no state.
+ */
 export interface ConnectorContext<Table extends PluginSettings> extends PluginContext<Table> {
   /** The name of the connector. */
   readonly name: string;
@@ -55,7 +67,8 @@ export interface ConnectorContext<Table extends PluginSettings> extends PluginCo
    */
   kafka(properties: Properties): Kafka;
   /**
-   * Returns the path to open for a file that a setting names, with its symbolic links resolved. Call it each time before you open the file.
+   * Returns the path to open for a file that a setting names, with its symbolic links resolved. Call it each time
+   * before you open the file.
    *
    * @throws ConfigError if the worker's `connector.allowed.paths` does not cover it.
    */
@@ -72,11 +85,20 @@ export interface Problem {
 
 /** What sources and sinks have in common. */
 export interface Connector<Table extends PluginSettings> extends PluginIdentity<Table> {
-  /** The value of `task.class` in task configurations. It is needed only for a connector that also exists for the JVM. */
+  /**
+   * The value of `task.class` in task configurations. It is needed only for a connector that also exists for the JVM.
+   */
   readonly taskClass?: string;
-  /** Validates rules that involve several settings, and may test the connection. It is called only if each setting is valid on its own. */
+  /**
+   * Validates rules that involve several settings, and may test the connection. It is called only if each setting is
+   * valid on its own.
+   */
   validate?(context: ConnectorContext<Table>): readonly Problem[] | Promise<readonly Problem[]>;
-  /** Yields the task configurations, at most `maxTasks` of them, and yields a new list whenever the work changes. It runs on one worker until the signal aborts. Default: one task for a source and `maxTasks` for a sink, each with the connector's configuration. */
+  /**
+   * Yields the task configurations, at most `maxTasks` of them, and yields a new list whenever the work changes. It
+   * runs on one worker until the signal aborts. Default: one task for a source and `maxTasks` for a sink, each with the
+   * connector's configuration.
+   */
   tasks?(
     context: ConnectorContext<Table>,
     maxTasks: number,

@@ -3,13 +3,19 @@ import type { PartitionOffset, SourceKey, SourcePosition, SourceRecord } from '.
 import type { PluginSettings, SettingsOf } from '../settings/setting.ts';
 import type { Connector, ConnectorContext } from './plugin.ts';
 
-/** Ends the Kafka transaction after the preceding items. The worker ignores it unless `transaction.boundary=connector`. */
+/**
+ * Ends the Kafka transaction after the preceding items. The worker ignores it unless `transaction.boundary=connector`.
+ */
 export interface TransactionEnd {
   /** Whether to commit or abort. An abort discards the records and offsets since the previous boundary. */
   readonly transaction: 'commit' | 'abort';
 }
 
-/** A whole record batch in Kafka's v2 format, which the worker produces without decoding it. A task may yield one only if its context has `acceptsBatches`. The worker treats it as one record: `onWritten` is called once, with the offset of its first record. */
+/**
+ * A whole record batch in Kafka's v2 format, which the worker produces without decoding it. A task may yield one only
+ * if its context has `acceptsBatches`. The worker treats it as one record: `onWritten` is called once, with the offset
+ * of its first record.
+ */
 export interface SourceBatch extends SourceRecord {
   /** The partition that the batch goes to. */
   readonly partition: number;
@@ -19,7 +25,10 @@ export interface SourceBatch extends SourceRecord {
   readonly recordCount: number;
 }
 
-/** What a source task yields. A position without a record advances the stored offset, once all earlier records are in Kafka. */
+/**
+ * What a source task yields. A position without a record advances the stored offset, once all earlier records are in
+ * Kafka.
+ */
 export type SourceItem = SourceRecord | SourceBatch | SourcePosition | TransactionEnd;
 
 /** What a source task receives. */
@@ -28,7 +37,10 @@ export interface SourceTaskContext<Table extends PluginSettings> extends Connect
   readonly taskId: number;
   /** Whether the worker writes records and offsets in transactions (KIP-618). */
   readonly isExactlyOnce: boolean;
-  /** Whether the task may yield a `SourceBatch`. That requires ByteArrayConverter for keys, values and headers, no transforms, and `errors.tolerance=none`. */
+  /**
+   * Whether the task may yield a `SourceBatch`. That requires ByteArrayConverter for keys, values and headers, no
+   * transforms, and `errors.tolerance=none`.
+   */
   readonly acceptsBatches: boolean;
   /** Returns the stored offset of each source partition, or undefined for one that has none. */
   storedOffsets(partitions: readonly SourceKey[]): Promise<(SourceKey | undefined)[]>;
@@ -38,11 +50,21 @@ export interface SourceTaskContext<Table extends PluginSettings> extends Connect
 
 /** A running source task. */
 export interface SourceTask {
-  /** Yields what the task reads, in order, until the signal aborts. The worker asks for the next batch only when it has room, and never while the connector is paused. Keep a batch small enough to compute in a few milliseconds. If the iteration ends, the task stays RUNNING. */
+  /**
+   * Yields what the task reads, in order, until the signal aborts. The worker asks for the next batch only when it has
+   * room, and never while the connector is paused. Keep a batch small enough to compute in a few milliseconds. If the
+   * iteration ends, the task stays RUNNING.
+   */
   batches(): AsyncIterable<readonly SourceItem[]>;
-  /** Called when Kafka has acknowledged a record, with its topic, partition and offset. That argument is undefined if a transform or `errors.tolerance` dropped the record. */
+  /**
+   * Called when Kafka has acknowledged a record, with its topic, partition and offset. That argument is undefined if a
+   * transform or `errors.tolerance` dropped the record.
+   */
   onWritten?(record: SourceRecord, metadata: PartitionOffset | undefined): void;
-  /** Called after source offsets are stored, with the latest offset of each source partition that advanced. Only now may the task acknowledge them to the external system. */
+  /**
+   * Called after source offsets are stored, with the latest offset of each source partition that advanced. Only now may
+   * the task acknowledge them to the external system.
+   */
   onCommitted?(positions: readonly SourcePosition[]): void | Promise<void>;
   /** Releases the task's resources. It is called once, after the last `onCommitted`, and also after a failure. */
   close?(): void | Promise<void>;
@@ -60,11 +82,17 @@ export interface SourceOffsetChange {
 export interface SourceConnector<Table extends PluginSettings = PluginSettings> extends Connector<Table> {
   /** Identifies the kind of plugin. */
   readonly kind: 'source';
-  /** Whether the connector supports exactly-once: a task that resumes from a stored offset yields exactly the records after it. Without this method, support is unknown. */
+  /**
+   * Whether the connector supports exactly-once: a task that resumes from a stored offset yields exactly the records
+   * after it. Without this method, support is unknown.
+   */
   isExactlyOnce?(settings: SettingsOf<Table>): boolean;
   /** Returns whether its tasks yield `TransactionEnd`s. Default: false. */
   definesTransactions?(settings: SettingsOf<Table>): boolean;
-  /** Called before a user alters or resets the offsets of the stopped connector. Throw to reject the change. Return true if the connector guarantees that the change takes effect. */
+  /**
+   * Called before a user alters or resets the offsets of the stopped connector. Throw to reject the change. Return true
+   * if the connector guarantees that the change takes effect.
+   */
   alterOffsets?(context: ConnectorContext<Table>, changes: readonly SourceOffsetChange[]): boolean | Promise<boolean>;
   /** Starts a task, which counts as RUNNING once this returns. If it throws, it must first release its resources. */
   start(context: SourceTaskContext<Table>): SourceTask | Promise<SourceTask>;

@@ -40,7 +40,8 @@ export interface PredicatePlugin<Table extends PluginSettings = PluginSettings> 
 export type Encoded = string | Uint8Array | null;
 
 /**
- * Converts the keys or the values of one task. Its methods return a promise only if they must wait, such as for a registry.
+ * Converts the keys or the values of one task. Its methods return a promise only if they must wait, such as for a
+ * registry.
  *
  * @throws DataError
  * @throws RetriableError
@@ -48,7 +49,10 @@ export type Encoded = string | Uint8Array | null;
 export interface Converter {
   /** Converts a value to bytes. */
   encode(topic: string, data: Data): Encoded | Promise<Encoded>;
-  /** Converts bytes to a value. It should return the same schema object for equal schemas. `header` looks up the last value of one of the record's headers. */
+  /**
+   * Converts bytes to a value. It should return the same schema object for equal schemas. `header` looks up the last
+   * value of one of the record's headers.
+   */
   decode(
     topic: string,
     bytes: Uint8Array | null,

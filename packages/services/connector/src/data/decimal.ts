@@ -5,7 +5,10 @@ import { bigDecimalToText } from '@skarab/base/java';
 import { DataError } from '../contract/errors.ts';
 
 const DECIMAL = /^([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d{1,9}))?$/;
-/** The limit on zero padding, so that a huge exponent in a small record cannot exhaust memory. PostgreSQL's numbers have at most 131,072 + 16,383 digits. */
+/**
+ * The limit on zero padding, so that a huge exponent in a small record cannot exhaust memory. PostgreSQL's numbers have
+ * at most 131,072 + 16,383 digits.
+ */
 const MAX_ZEROS = 200_000;
 /** A global symbol that makes `instanceof` work across copies of this package, because a plugin may bring its own. */
 const BRAND = Symbol.for('skarab.Decimal');
@@ -94,7 +97,10 @@ export class Decimal {
     return `${sign}${padded.slice(0, -zeros)}.${padded.slice(-zeros)}`;
   }
 
-  /** Prints the number as Java does, which uses an exponent for a negative scale and for very small numbers, such as `1E-8`. */
+  /**
+   * Prints the number as Java does, which uses an exponent for a negative scale and for very small numbers, such as
+   * `1E-8`.
+   */
   toString(): string {
     return bigDecimalToText(this.unscaled, BigInt(this.scale));
   }

@@ -1,9 +1,12 @@
 /**
  * Records as connectors, transforms and converters see them.
  *
- * If a value has a schema, the schema's type defines its JavaScript representation. A schemaless value is null, a boolean, a string, a number, a bigint (for an integer beyond 2^53), a Uint8Array, an array, or a plain object. A missing struct property counts as null. Records and values are immutable; a transform returns a copy.
+ * If a value has a schema, the schema's type defines its JavaScript representation. A schemaless value is null, a
+ * boolean, a string, a number, a bigint (for an integer beyond 2^53), a Uint8Array, an array, or a plain object. A
+ * missing struct property counts as null. Records and values are immutable; a transform returns a copy.
  *
- * A schemaless number that is a safe integer counts as an integer, so `1.0` is represented as a `WholeFloat`. Only TimestampConverter puts a `Date` into a schemaless value, and as on the JVM, JsonConverter rejects it.
+ * A schemaless number that is a safe integer counts as an integer, so `1.0` is represented as a `WholeFloat`. Only
+ * TimestampConverter puts a `Date` into a schemaless value, and as on the JVM, JsonConverter rejects it.
  */
 import type { Schema } from './schema.ts';
 
@@ -46,7 +49,10 @@ export type SourceKey = Readonly<Record<string, string | number | bigint | boole
 
 /** A source partition with an offset in it, which says how far a source has read. */
 export interface SourcePosition {
-  /** The source partition, such as `{ filename }`. Partitions are compared as JSON strings, so always use the same property order. */
+  /**
+   * The source partition, such as `{ filename }`. Partitions are compared as JSON strings, so always use the same
+   * property order.
+   */
   readonly sourcePartition: SourceKey;
   /** The source offset from which to resume once everything up to here is in Kafka, such as `{ position: 120 }`. */
   readonly sourceOffset: SourceKey;
@@ -71,7 +77,10 @@ export interface PartitionOffset extends TopicPartition {
 
 /** A record that a sink task receives. */
 export interface SinkRecord extends ConnectRecord {
-  /** The record's original topic, partition and offset, from before any transform. Offsets are committed for this partition. */
+  /**
+   * The record's original topic, partition and offset, from before any transform. Offsets are committed for this
+   * partition.
+   */
   readonly origin: PartitionOffset;
   /** Whether the producer or the broker has set the timestamp. */
   readonly timestampType: 'CreateTime' | 'LogAppendTime';

@@ -68,7 +68,10 @@ export interface Field {
   readonly schema: Schema;
 }
 
-/** The schema of a key, a value or a header. Schemas are immutable. Create one once and reuse the object for all records, because converters and transforms cache by object identity. */
+/**
+ * The schema of a key, a value or a header. Schemas are immutable. Create one once and reuse the object for all
+ * records, because converters and transforms cache by object identity.
+ */
 export type Schema = PrimitiveSchema | ArraySchema | MapSchema | StructSchema;
 
 /** The names of Connect's logical types. */
@@ -136,7 +139,9 @@ export const schemaOf = {
     values,
     ...details,
   }),
-  /** A plain object. Pass a list of fields if their names are dynamic, because JavaScript objects reorder numeric keys. */
+  /**
+   * A plain object. Pass a list of fields if their names are dynamic, because JavaScript objects reorder numeric keys.
+   */
   struct: (fields: Readonly<Record<string, Schema>> | readonly Field[], details?: SchemaDetails): StructSchema => ({
     type: 'struct',
     fields: Array.isArray(fields) ? fields : Object.entries(fields).map(([name, schema]) => ({ name, schema })),

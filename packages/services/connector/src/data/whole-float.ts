@@ -4,8 +4,8 @@
 const BRAND = Symbol.for('skarab.WholeFloat');
 
 /**
- * A floating-point number that has no fraction and no schema, such as the `1.0` in JSON. As a plain number it would become the integer `1`.
- * `Number(value)` and `JSON.stringify` unwrap it.
+ * A floating-point number that has no fraction and no schema, such as the `1.0` in JSON. As a plain number it would
+ * become the integer `1`. `Number(value)` and `JSON.stringify` unwrap it.
  *
  * @example
  * WholeFloat.orNumber(1); // WholeFloat { value: 1 }
@@ -26,7 +26,10 @@ export class WholeFloat {
     });
   }
 
-  /** Returns the schemaless representation of a floating-point number: a `WholeFloat` if it has no fraction, and otherwise the number itself. */
+  /**
+   * Returns the schemaless representation of a floating-point number: a `WholeFloat` if it has no fraction, and
+   * otherwise the number itself.
+   */
   static orNumber(value: number): WholeFloat | number {
     return Number.isSafeInteger(value) ? new WholeFloat(value) : value;
   }

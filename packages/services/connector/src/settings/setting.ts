@@ -1,4 +1,7 @@
-/** The settings of plugins, which document and validate themselves. Types, rules and error messages are those of Kafka's ConfigDef. */
+/**
+ * The settings of plugins, which document and validate themselves. Types, rules and error messages are those of Kafka's
+ * ConfigDef.
+ */
 
 import { ConfigError, reasonInvalidTopicName } from '@skarab/base';
 import { JavaPattern } from '@skarab/base/java-regex';
@@ -9,7 +12,10 @@ export type Properties = Readonly<Record<string, string>>;
 
 /** The options that settings of all types have. */
 export interface SettingOptions<Value> {
-  /** The default as a configuration would write it, or null for a setting that may be missing. Without a default, the setting is required. */
+  /**
+   * The default as a configuration would write it, or null for a setting that may be missing. Without a default, the
+   * setting is required.
+   */
   readonly default?: string | number | boolean | null;
   /** How prominently a form shows the setting. Default: HIGH if it is required, otherwise MEDIUM. */
   readonly importance?: 'HIGH' | 'MEDIUM' | 'LOW';
@@ -33,7 +39,9 @@ export interface PluginSetting<Value = unknown> {
   readonly type: ConfigType;
   /** A description of the setting, in whole sentences. */
   readonly documentation: string;
-  /** The default as a string. It is null if the setting is optional without a default, and undefined if it is required. */
+  /**
+   * The default as a string. It is null if the setting is optional without a default, and undefined if it is required.
+   */
   readonly defaultText: string | null | undefined;
   /** How prominently a form shows the setting. */
   readonly importance: 'HIGH' | 'MEDIUM' | 'LOW';

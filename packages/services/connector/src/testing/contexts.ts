@@ -28,7 +28,10 @@ export interface KitOptions {
   readonly random?: Random;
   /** Receives the plugin's log messages. Default: no logs. */
   readonly logger?: Logger;
-  /** Creates the Kafka clients that a connector asks for, such as `(properties) => Kafka.fromProperties(properties)`. Default: asking for one throws. */
+  /**
+   * Creates the Kafka clients that a connector asks for, such as `(properties) => Kafka.fromProperties(properties)`.
+   * Default: asking for one throws.
+   */
   readonly kafka?: (properties: Properties) => Kafka;
 }
 

@@ -59,7 +59,10 @@ export class SinkRun implements AsyncDisposable {
     return run;
   }
 
-  /** Assigns partitions, and returns the offsets from which the task wants to resume. `put` assigns partitions automatically. */
+  /**
+   * Assigns partitions, and returns the offsets from which the task wants to resume. `put` assigns partitions
+   * automatically.
+   */
   async assign(partitions: readonly TopicPartition[]): Promise<readonly PartitionOffset[]> {
     const wanted = (await this.#task.onAssigned?.(partitions)) ?? [];
     for (const { topic, partition } of partitions)

@@ -20,7 +20,8 @@ const byPartition = (positions: readonly SourcePosition[]): Map<string, SourcePo
   new Map(positions.map((position) => [stringifyJson(position.sourcePartition), position]));
 
 /**
- * A source task under test. The test decides how many records it takes and when their offsets are stored, and so it can stop the task after any record.
+ * A source task under test. The test decides how many records it takes and when their offsets are stored, and so it can
+ * stop the task after any record.
  *
  * @example
  * await using first = await SourceRun.start(counter, { topic: 'numbers' });

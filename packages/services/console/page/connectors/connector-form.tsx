@@ -1,4 +1,6 @@
-/** The form that creates or changes a connector. Its fields are generated from the plugin's configuration definition. */
+/**
+ * The form that creates or changes a connector. Its fields are generated from the plugin's configuration definition.
+ */
 import { useState } from 'preact/hooks';
 import type { Page } from '../../src/api/common.ts';
 import type { ConnectorDetails, ConnectorRow, Plugin, PluginSetting } from '../../src/api/services.ts';
@@ -11,7 +13,9 @@ import { WhenLoaded } from '../shared/states.tsx';
 const CLASS = 'connector.class';
 /** The name of the free-text form field for settings that the plugin does not declare. */
 const FURTHER = 'further settings';
-/** The generic settings that every connector has but few use. The form collapses them even if their importance is HIGH. */
+/**
+ * The generic settings that every connector has but few use. The form collapses them even if their importance is HIGH.
+ */
 const COMMON = /^(transforms|predicates|errors\.|config\.action|header\.converter|tasks\.max\.enforce)|\.version$/;
 
 type Settings = { readonly settings: readonly PluginSetting[] };
@@ -115,7 +119,10 @@ function NewFields({ errors }: { readonly errors: Values }) {
   );
 }
 
-/** Throws if a connector of this name exists, because the PUT request that creates a connector would silently replace it. */
+/**
+ * Throws if a connector of this name exists, because the PUT request that creates a connector would silently replace
+ * it.
+ */
 async function rejectIfExists(name: string): Promise<void> {
   const { rows } = await request<Page<ConnectorRow>>('GET', urlOf(['connectors'], { search: name, limit: 200 }));
   if (rows.some((row) => row.name === name))

@@ -9,7 +9,10 @@ import { ConnectorForm } from './connector-form.tsx';
 const tasksIn = (wanted: string, { tasks }: ConnectorRow): number =>
   tasks.filter(({ state }) => state === wanted).length;
 
-/** Shows the connector's state, or the number of failed tasks: Kafka Connect reports RUNNING even if all tasks have failed. */
+/**
+ * Shows the connector's state, or the number of failed tasks: Kafka Connect reports RUNNING even if all tasks have
+ * failed.
+ */
 export function ConnectorState({ connector }: { readonly connector: ConnectorRow }) {
   const failed = tasksIn('FAILED', connector);
   if (failed === 0 || connector.state !== 'RUNNING') return <State state={connector.state} />;

@@ -66,7 +66,9 @@ function Actions({ connector }: Props) {
   );
 }
 
-/** Returns the last "Caused by" line of a stack trace, which is usually the most informative, or else its first line. */
+/**
+ * Returns the last "Caused by" line of a stack trace, which is usually the most informative, or else its first line.
+ */
 const reasonIn = (trace: string): string => trace.match(/(?<=^Caused by: ).*/gm)?.at(-1) ?? trace.split('\n', 1)[0]!;
 
 const Trace = ({ of, trace }: { readonly of: string; readonly trace: string | undefined }) =>

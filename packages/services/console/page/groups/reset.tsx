@@ -24,7 +24,10 @@ function effectOf({ from, to }: ResetRow): string {
   return to < from ? `Reads ${count(from - to)} again` : `Skips ${count(to - from)}`;
 }
 
-/** The fields and the preview of an offset reset. The form submits the previewed rows, so the group gets exactly the offsets that the user has seen. */
+/**
+ * The fields and the preview of an offset reset. The form submits the previewed rows, so the group gets exactly the
+ * offsets that the user has seen.
+ */
 function ResetFields({ group }: { readonly group: GroupDetails }) {
   const [choice, setChoice] = useState<Record<keyof ResetQuery, string>>({
     to: 'earliest',

@@ -5,7 +5,10 @@ import { count, short, time } from '../shared/format.ts';
 
 const HEIGHT = 220;
 const MIN_SPAN_S = 30;
-/** The charts are drawn on a canvas, which CSS themes don't reach, so these colours must suit both the light and the dark theme. */
+/**
+ * The charts are drawn on a canvas, which CSS themes don't reach, so these colours must suit both the light and the
+ * dark theme.
+ */
 const GRID = { stroke: '#80889026', width: 1 };
 const AXIS = { stroke: '#7d858f', font: '11px system-ui, sans-serif', ticks: { show: false } };
 

@@ -1,4 +1,7 @@
-/** The health panel of the overview: it runs the health checks and lists their problems. A check that could not run is never shown as healthy. */
+/**
+ * The health panel of the overview: it runs the health checks and lists their problems. A check that could not run is
+ * never shown as healthy.
+ */
 import type { CheckName, CheckResult, Problem } from '../../src/api/health.ts';
 import { urlOf } from '../shared/api.ts';
 import { counted, words } from '../shared/format.ts';

@@ -3,13 +3,19 @@ import type { Field } from '../../src/api/records.ts';
 /** The number of characters to put into a table cell, which cannot show more. */
 const PREVIEW_LENGTH = 240;
 
-/** Returns the placeholder (`null`, `hidden` or `empty`) for a field without text, or undefined. It is styled so that record content cannot be mistaken for it. */
+/**
+ * Returns the placeholder (`null`, `hidden` or `empty`) for a field without text, or undefined. It is styled so that
+ * record content cannot be mistaken for it.
+ */
 export function placeholderFor({ format, text }: Field) {
   const word = format === 'null' || format === 'hidden' ? format : text === '' ? 'empty' : undefined;
   return word && <span class="absent">{word}</span>;
 }
 
-/** Shows the start of a key or value in a table cell. A format tag distinguishes hex bytes and guessed integers from strings with the same digits. */
+/**
+ * Shows the start of a key or value in a table cell. A format tag distinguishes hex bytes and guessed integers from
+ * strings with the same digits.
+ */
 export const FieldPreview = ({ field }: { readonly field: Field }) =>
   placeholderFor(field) ?? (
     <>

@@ -17,7 +17,10 @@ const FORMATS: Record<Field['format'], string> = {
   hidden: 'Hidden',
 };
 
-/** The maximum number of characters or bytes of a field to show. A browser needs seconds to lay out a million, and can crash with more. */
+/**
+ * The maximum number of characters or bytes of a field to show. A browser needs seconds to lay out a million, and can
+ * crash with more.
+ */
 const SHOWN_LENGTH = 200_000;
 
 function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
@@ -25,7 +28,9 @@ function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
   return new Uint8Array(binary.length).map((_, index) => binary.charCodeAt(index));
 }
 
-/** Decodes bytes as UTF-8, with dots for control characters. Binary formats such as Protobuf are often mostly readable. */
+/**
+ * Decodes bytes as UTF-8, with dots for control characters. Binary formats such as Protobuf are often mostly readable.
+ */
 const readable = (bytes: Uint8Array): string => new TextDecoder().decode(bytes).replace(/[^\P{Cc}\t\n\r]/gu, '·');
 
 /** Returns the start of a field in the chosen display form: Base64, Hex, Text, or else the server's decoded text. */
@@ -36,7 +41,9 @@ function textOf({ text, base64 = '' }: Field, form: string | undefined): string 
   return form === 'Text' ? readable(bytesOf(beginning)) : text.slice(0, SHOWN_LENGTH);
 }
 
-/** Downloads the field as a file: its raw bytes if `isStored` is set, otherwise its decoded and possibly masked text. */
+/**
+ * Downloads the field as a file: its raw bytes if `isStored` is set, otherwise its decoded and possibly masked text.
+ */
 function download(name: string, { text, base64 }: Field, isStored: boolean): void {
   const href = URL.createObjectURL(
     new Blob([isStored ? bytesOf(base64!) : text], { type: 'application/octet-stream' }),

@@ -15,7 +15,10 @@ const fieldOf = (values: Values, name: string): NewField => ({
   text: values[name] ?? '',
 });
 
-/** Tracks the format of the key or value to produce. It defaults to `schema` if the subject exists, because its consumers could not read plain JSON. */
+/**
+ * Tracks the format of the key or value to produce. It defaults to `schema` if the subject exists, because its
+ * consumers could not read plain JSON.
+ */
 function useFormat(subject: string) {
   const [chosen, choose] = useState<string>();
   const { data } = useLoaded(useCluster().hasRegistry ? urlOf(['subjects', subject]) : undefined, ONCE);

@@ -35,7 +35,8 @@ function ReadableRecords({ topic }: { readonly topic: TopicDetails }) {
   const { records, progress, failure, phase, restart } = search;
   useEffect(() => {
     if (from !== undefined) return;
-    // If the newest records are shown, repeat the search after each change. A record that the user has just produced then appears.
+    // If the newest records are shown, repeat the search after each change. A record that the user has just produced
+    // then appears.
     events.addEventListener('change', restart);
     return () => events.removeEventListener('change', restart);
   }, [from]);

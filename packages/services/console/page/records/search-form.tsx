@@ -12,7 +12,10 @@ export function searchQuery(): Query {
   return { from, at, partition, text, cel, uncommitted, cursor };
 }
 
-/** The record search form. It navigates to the new search, or calls `onRepeat` if the submitted search is already in the URL. */
+/**
+ * The record search form. It navigates to the new search, or calls `onRepeat` if the submitted search is already in the
+ * URL.
+ */
 export function SearchForm({ onRepeat }: { onRepeat(): void }) {
   const { path, query } = currentRoute();
   const { from = 'newest', at, partition, text, cel, uncommitted } = query;

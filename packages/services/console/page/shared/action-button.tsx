@@ -1,4 +1,7 @@
-/** A button that opens a confirmation dialog, which describes the action's effect. Every change that the page makes goes through it. */
+/**
+ * A button that opens a confirmation dialog, which describes the action's effect. Every change that the page makes goes
+ * through it.
+ */
 import type { ComponentChildren } from 'preact';
 import { useContext, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { events, type RequestError, toRequestError } from './api.ts';
@@ -19,11 +22,16 @@ interface ActionButtonProps {
   readonly isWide?: boolean;
   /** Whether the user's ACLs allow the action. If not, the button is hidden. Default: true. */
   readonly isAllowed?: boolean;
-  /** Why the action is impossible right now. The dialog then shows this instead of `effect`, and cannot be confirmed. */
+  /**
+   * Why the action is impossible right now. The dialog then shows this instead of `effect`, and cannot be confirmed.
+   */
   readonly blockedReason?: string | undefined;
   /** The form fields of the dialog. */
   readonly children?: ComponentChildren;
-  /** Performs the action, and resolves with the sentence to show as a notification. `signal` is aborted when the dialog closes. */
+  /**
+   * Performs the action, and resolves with the sentence to show as a notification. `signal` is aborted when the dialog
+   * closes.
+   */
   run(values: Values, signal: AbortSignal): Promise<string>;
 }
 

@@ -16,14 +16,20 @@ export class RequestError extends Error implements Failure {
 
 const UNREACHABLE = { message: 'The console does not respond.', advice: 'Check that it runs and that you reach it.' };
 
-/** The page's event bus. It fires `login` when the session may have ended, and `change` after the user has changed something in the cluster. */
+/**
+ * The page's event bus. It fires `login` when the session may have ended, and `change` after the user has changed
+ * something in the cluster.
+ */
 export const events = new EventTarget();
 
 /** Returns the API URL for a path below the currently selected cluster. */
 export const urlOf = (path: readonly (string | number)[], query: Query = {}): string =>
   `api/clusters/${[currentRoute().cluster, ...path].map(encodeURIComponent).join('/')}${queryText(query)}`;
 
-/** Converts any error to a `RequestError`. A TypeError means a lost connection, because that is how `fetch` and its streams report one. */
+/**
+ * Converts any error to a `RequestError`. A TypeError means a lost connection, because that is how `fetch` and its
+ * streams report one.
+ */
 export function toRequestError(error: unknown): RequestError {
   if (error instanceof RequestError) return error;
   return new RequestError(error instanceof TypeError ? UNREACHABLE : { message: (error as Error).message });

@@ -17,7 +17,10 @@ interface ConfigsProps {
   actionsOf?(config: Config): ComponentChildren;
 }
 
-/** Returns a readable form of a `.ms` or `.bytes` configuration, such as `7 d` or `no limit`. Returns undefined if it needs none. */
+/**
+ * Returns a readable form of a `.ms` or `.bytes` configuration, such as `7 d` or `no limit`. Returns undefined if it
+ * needs none.
+ */
 function meaningOf({ name, value }: Config): string | undefined {
   const format = name.endsWith('.ms') ? duration : name.endsWith('.bytes') ? size : undefined;
   if (format === undefined) return undefined;
@@ -34,7 +37,10 @@ function Value({ config }: { readonly config: Config }) {
   );
 }
 
-/** A table of the configurations of a topic or a broker. Default values are hidden unless the user turns them on or searches. */
+/**
+ * A table of the configurations of a topic or a broker. Default values are hidden unless the user turns them on or
+ * searches.
+ */
 export function Configs({ configs, actionsOf }: ConfigsProps) {
   const { defaults, search } = currentRoute().query;
 

@@ -37,7 +37,10 @@ export const duration = known((ms) => {
 
 export const counted = (number: number, noun: string): string => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
 
-/** Formats a timestamp in local time, such as `2026-03-01 14:05:09.120`. A value outside the range of dates is shown as a number. */
+/**
+ * Formats a timestamp in local time, such as `2026-03-01 14:05:09.120`. A value outside the range of dates is shown as
+ * a number.
+ */
 export function time(ms: number): string {
   if (ms < 0 || ms > 2.5e14) return String(ms);
   return new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, -1).replace('T', ' ');

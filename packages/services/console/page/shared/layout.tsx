@@ -25,7 +25,10 @@ export function Heading({ title, parent, children }: HeadingProps) {
   );
 }
 
-/** A tab bar with the selected tab's content. The first tab has the path `base`, and each other tab appends its lowercased name to it. */
+/**
+ * A tab bar with the selected tab's content. The first tab has the path `base`, and each other tab appends its
+ * lowercased name to it.
+ */
 export function Tabs({
   base,
   tabs,

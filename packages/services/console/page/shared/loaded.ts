@@ -12,7 +12,10 @@ export interface Loaded<Data> {
 
 export const ONCE = Number.POSITIVE_INFINITY;
 
-/** Loads a URL, and reloads it every `pauseMs` and after each change by the user. Requests never overlap, and polling pauses while the browser tab is hidden. */
+/**
+ * Loads a URL, and reloads it every `pauseMs` and after each change by the user. Requests never overlap, and polling
+ * pauses while the browser tab is hidden.
+ */
 export function useLoaded<Data>(
   url: string | undefined,
   pauseMs: number | ((data: Data) => number) = 5000,

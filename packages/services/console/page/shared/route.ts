@@ -27,7 +27,10 @@ let current = parse(location.hash);
 
 export const currentRoute = (): Route => current;
 
-/** Subscribes to route changes. The root component calls this, so that the whole page is rendered again when the URL changes. */
+/**
+ * Subscribes to route changes. The root component calls this, so that the whole page is rendered again when the URL
+ * changes.
+ */
 export function useRoute(): Route {
   const [, show] = useState(current);
   useEffect(() => {

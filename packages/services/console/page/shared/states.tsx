@@ -40,7 +40,10 @@ interface WhenLoadedProps<Data> {
   children(data: Data): ComponentChildren;
 }
 
-/** Renders `children` once the data has arrived. If a refresh fails, the old data stays on screen, so that an open dialog is not lost. */
+/**
+ * Renders `children` once the data has arrived. If a refresh fails, the old data stays on screen, so that an open
+ * dialog is not lost.
+ */
 export function WhenLoaded<Data>({ loaded: { data, failure, retry }, children }: WhenLoadedProps<Data>) {
   // A missing permission (403) or a disabled feature (409) is shown as an empty state, not as an error.
   if (data === undefined && (failure?.status === 403 || failure?.status === 409))

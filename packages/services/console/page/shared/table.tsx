@@ -2,7 +2,10 @@ import type { ComponentChildren } from 'preact';
 
 export interface Column<Row> {
   readonly title: string;
-  /** `number` columns are right-aligned, and `code` columns are monospaced. The title of an `actions` column is only visible to screen readers. */
+  /**
+   * `number` columns are right-aligned, and `code` columns are monospaced. The title of an `actions` column is only
+   * visible to screen readers.
+   */
   readonly kind?: 'number' | 'code' | 'actions';
   cell(row: Row): ComponentChildren;
 }

@@ -1,4 +1,7 @@
-/** The logo and product name. The icon's URL is read from the document, because the build puts a content hash into its file name. */
+/**
+ * The logo and product name. The icon's URL is read from the document, because the build puts a content hash into its
+ * file name.
+ */
 export const Brand = () => (
   <span class="brand">
     <img src={document.querySelector<HTMLLinkElement>('link[rel=icon]')!.href} alt="" />

@@ -21,7 +21,10 @@ interface Section {
   readonly View: ComponentType;
   /** The detail view, shown when the next path segment names an item, such as one topic. */
   readonly Item?: ComponentType<{ readonly name: string }>;
-  /** Set if the section needs an external service. The first element is the `ClusterSummary` flag that says whether the service is configured. The second is the property that configures the service. */
+  /**
+   * Set if the section needs an external service. The first element is the `ClusterSummary` flag that says whether the
+   * service is configured. The second is the property that configures the service.
+   */
   readonly needs?: readonly [Exclude<keyof ClusterSummary, 'name'>, string];
 }
 

@@ -3,7 +3,10 @@ export interface Brokers {
   readonly clusterId: string;
   readonly brokers: readonly BrokerRow[];
   readonly quorum: Quorum | undefined;
-  /** The user's authorized operations on the cluster. Changing ACLs, users and connectors, and rebalancing, need ALTER. Changing quotas needs ALTER_CONFIGS. */
+  /**
+   * The user's authorized operations on the cluster. Changing ACLs, users and connectors, and rebalancing, need ALTER.
+   * Changing quotas needs ALTER_CONFIGS.
+   */
   readonly operations: readonly string[];
 }
 
@@ -50,7 +53,10 @@ export interface TieredTopic {
   readonly localSize: number | undefined;
 }
 
-/** A row of `GET C/acls`, which returns a `Page` and searches principals and resources. `POST` creates the ACL in its body, and `DELETE` deletes it. */
+/**
+ * A row of `GET C/acls`, which returns a `Page` and searches principals and resources. `POST` creates the ACL in its
+ * body, and `DELETE` deletes it.
+ */
 export interface AclRow {
   readonly principal: string;
   readonly host: string;
@@ -61,14 +67,20 @@ export interface AclRow {
   readonly permissionType: 'ALLOW' | 'DENY';
 }
 
-/** A row of `GET C/users`, which returns a `Page`. `PUT C/users/NAME` takes `{ mechanism, password }`, and `DELETE` removes all the user's SCRAM credentials. */
+/**
+ * A row of `GET C/users`, which returns a `Page`. `PUT C/users/NAME` takes `{ mechanism, password }`, and `DELETE`
+ * removes all the user's SCRAM credentials.
+ */
 export interface UserRow {
   readonly name: string;
   /** The mechanisms for which the user has a credential: SCRAM-SHA-256, SCRAM-SHA-512, or both. */
   readonly mechanisms: readonly string[];
 }
 
-/** A row of `GET C/quotas`, which returns a `Page`. `PUT C/quotas` takes one row, in which a null value removes that quota. */
+/**
+ * A row of `GET C/quotas`, which returns a `Page`. `PUT C/quotas` takes one row, in which a null value removes that
+ * quota.
+ */
 export interface QuotaRow {
   /** The quota entity. A null name stands for the default user, client ID or IP address. */
   readonly entity: {

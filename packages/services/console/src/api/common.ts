@@ -1,7 +1,10 @@
 /**
- * The request and response types of the console's API. The files in this directory contain only types and import nothing from outside it, because the browser code imports them too.
+ * The request and response types of the console's API. The files in this directory contain only types and import
+ * nothing from outside it, because the browser code imports them too.
  *
- * Paths are relative to `api/`, and `C` stands for `clusters/NAME`. Times are in milliseconds since the epoch, and sizes in bytes. A number is undefined if the user may not see it, or if Kafka has not reported it. Every method other than GET counts as a change, and needs the header `x-skarab-confirmed: true` and a JSON body.
+ * Paths are relative to `api/`, and `C` stands for `clusters/NAME`. Times are in milliseconds since the epoch, and
+ * sizes in bytes. A number is undefined if the user may not see it, or if Kafka has not reported it. Every method other
+ * than GET counts as a change, and needs the header `x-skarab-confirmed: true` and a JSON body.
  */
 
 /** The body of every error response. The status 401 means that the user must log in. */
@@ -11,14 +14,20 @@ export interface Failure {
   readonly advice?: string | undefined;
 }
 
-/** One page of a list. The request's query has `search` (a substring of the name), `skip`, and `limit` (default 50, at most 200). */
+/**
+ * One page of a list. The request's query has `search` (a substring of the name), `skip`, and `limit` (default 50, at
+ * most 200).
+ */
 export interface Page<Row> {
   /** How many rows match the search. */
   readonly total: number;
   readonly rows: readonly Row[];
 }
 
-/** The response of `GET session`, which needs no login. `POST session` logs in with `{ username, password }`, and `DELETE session` logs out. An OIDC login starts at `login?return=HASH`. */
+/**
+ * The response of `GET session`, which needs no login. `POST session` logs in with `{ username, password }`, and
+ * `DELETE session` logs out. An OIDC login starts at `login?return=HASH`.
+ */
 export interface Session {
   readonly login: 'none' | 'kafka' | 'oidc';
   readonly user: string | undefined;
@@ -29,7 +38,10 @@ export interface Session {
 
 /** The response to `DELETE session`. */
 export interface Logout {
-  /** The identity provider's logout URL, if it has one. Unless the browser goes there, the next login would need no password. */
+  /**
+   * The identity provider's logout URL, if it has one. Unless the browser goes there, the next login would need no
+   * password.
+   */
   readonly location: string | undefined;
 }
 

@@ -1,6 +1,9 @@
 export type GroupKind = 'classic' | 'consumer' | 'share' | 'streams';
 
-/** A row of `GET C/groups`, which returns a `Page`. With `topic=NAME`, it lists only the groups that have offsets in that topic. */
+/**
+ * A row of `GET C/groups`, which returns a `Page`. With `topic=NAME`, it lists only the groups that have offsets in
+ * that topic.
+ */
 export interface GroupRow {
   readonly groupId: string;
   readonly kind: GroupKind;
@@ -41,7 +44,10 @@ export interface GroupOffset {
   readonly memberId: string | undefined;
 }
 
-/** The query of `GET C/groups/GROUP/reset-preview`, which returns `{ rows: ResetRow[] }`. `PUT C/groups/GROUP/offsets` takes the same `{ rows }`. */
+/**
+ * The query of `GET C/groups/GROUP/reset-preview`, which returns `{ rows: ResetRow[] }`. `PUT C/groups/GROUP/offsets`
+ * takes the same `{ rows }`.
+ */
 export interface ResetQuery {
   /** Where to move the offsets. `time`, `offset` and `shift` take their value from `at`. */
   readonly to: 'earliest' | 'latest' | 'time' | 'offset' | 'shift';

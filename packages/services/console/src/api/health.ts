@@ -9,7 +9,10 @@ export interface Problem {
   readonly link?: { readonly to: 'topic' | 'group' | 'connector' | 'brokers'; readonly name?: string } | undefined;
 }
 
-/** The response of `GET C/health/CHECK`. Each check is a separate request, so that a slow or forbidden one does not hide the others. */
+/**
+ * The response of `GET C/health/CHECK`. Each check is a separate request, so that a slow or forbidden one does not hide
+ * the others.
+ */
 export interface CheckResult {
   /** What was checked, such as "120 partitions of 14 topics". */
   readonly scope: string;
@@ -17,7 +20,10 @@ export interface CheckResult {
   readonly problems: readonly Problem[];
 }
 
-/** The response of `GET C/activity`, which the overview polls every few seconds. Each request takes a new sample unless the last one is still fresh. */
+/**
+ * The response of `GET C/activity`, which the overview polls every few seconds. Each request takes a new sample unless
+ * the last one is still fresh.
+ */
 export interface MetricsSample {
   readonly topics: number;
   readonly partitions: number;

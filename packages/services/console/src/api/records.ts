@@ -1,6 +1,8 @@
 import type { Failure } from './common.ts';
 
-/** A record's key, value, or header value. Display `text` as it is, because parsing it as JSON would round long numbers. */
+/**
+ * A record's key, value, or header value. Display `text` as it is, because parsing it as JSON would round long numbers.
+ */
 export interface Field {
   /**
    * How `text` was derived:
@@ -27,19 +29,31 @@ export interface ShownRecord {
   readonly timestamp: number;
   readonly key: Field;
   readonly value: Field;
-  /** The headers in their order; a name may repeat. In search results, only the last 32 are included, and long names are truncated. */
+  /**
+   * The headers in their order; a name may repeat. In search results, only the last 32 are included, and long names are
+   * truncated.
+   */
   readonly headers: readonly { readonly name: string; readonly value: Field }[];
 }
 
-/** The query of `GET C/topics/TOPIC/records`. The response is NDJSON, with one `SearchEvent` per line. Abort the request to stop the search. */
+/**
+ * The query of `GET C/topics/TOPIC/records`. The response is NDJSON, with one `SearchEvent` per line. Abort the request
+ * to stop the search.
+ */
 export interface SearchQuery {
-  /** Where the search starts. `newest` searches backwards, `live` follows new records forever, and `offset` and `time` search forwards from `at`. Default: newest. */
+  /**
+   * Where the search starts. `newest` searches backwards, `live` follows new records forever, and `offset` and `time`
+   * search forwards from `at`. Default: newest.
+   */
   readonly from?: 'newest' | 'oldest' | 'offset' | 'time' | 'live' | undefined;
   readonly at?: number | undefined;
   readonly partition?: number | undefined;
   /** A case-sensitive string that the key, the value or a header must contain. */
   readonly text?: string | undefined;
-  /** A CEL expression over `key`, `value`, `headers`, `partition`, `offset` and `timestamp`, such as `value.amount > 100`. */
+  /**
+   * A CEL expression over `key`, `value`, `headers`, `partition`, `offset` and `timestamp`, such as
+   * `value.amount > 100`.
+   */
   readonly cel?: string | undefined;
   /** The page size. Default: 50, at most 200. */
   readonly limit?: number | undefined;
@@ -55,7 +69,10 @@ export type SearchEvent = SearchProgress | ({ readonly type: 'failure' } & Failu
 export interface SearchProgress {
   /** The last event of a completed search has the type `end`. */
   readonly type: 'progress' | 'end';
-  /** In a live view, these are the newest matches since the last event, oldest first. In other searches, they are the whole page so far, or undefined if the page has not changed. */
+  /**
+   * In a live view, these are the newest matches since the last event, oldest first. In other searches, they are the
+   * whole page so far, or undefined if the page has not changed.
+   */
   readonly records: readonly ShownRecord[] | undefined;
   /** The number of offsets scanned so far, out of at most `total`. A live view has no total. */
   readonly scanned: number;
@@ -64,14 +81,20 @@ export interface SearchProgress {
   readonly withheld?: number;
   /** The number of matches so far, including those that do not fit on the page or in the live view. */
   readonly matched: number;
-  /** The number of records for which the CEL expression has failed, as it does for a missing field. They count as not matching. */
+  /**
+   * The number of records for which the CEL expression has failed, as it does for a missing field. They count as not
+   * matching.
+   */
   readonly failed: number;
   readonly firstFailure: string | undefined;
   /** The cursor for the next page. It is only set in the `end` event, and only if there may be more matches. */
   readonly cursor?: string | undefined;
 }
 
-/** A key or value to produce. With the format `schema`, `text` is JSON, and is serialized with the latest schema of the subject TOPIC-key or TOPIC-value. */
+/**
+ * A key or value to produce. With the format `schema`, `text` is JSON, and is serialized with the latest schema of the
+ * subject TOPIC-key or TOPIC-value.
+ */
 export interface NewField {
   readonly format: 'null' | 'text' | 'schema' | 'base64';
   readonly text: string;
@@ -85,7 +108,10 @@ export interface NewRecord {
   readonly partition?: number | undefined;
 }
 
-/** Where a record was written. `POST C/topics/TOPIC/records/PARTITION/OFFSET/resend` with `{ to?: TOPIC }` produces an exact copy of a record, and also returns this. */
+/**
+ * Where a record was written. `POST C/topics/TOPIC/records/PARTITION/OFFSET/resend` with `{ to?: TOPIC }` produces an
+ * exact copy of a record, and also returns this.
+ */
 export interface Produced {
   readonly topic: string;
   readonly partition: number;
@@ -93,7 +119,8 @@ export interface Produced {
 }
 
 /**
- * A progress event of a redrive, which sends the records of a DLQ back. A redrive continues after the last record that an earlier redrive has sent. There are three requests to `C/topics/TOPIC/redrive`:
+ * A progress event of a redrive, which sends the records of a DLQ back. A redrive continues after the last record that
+ * an earlier redrive has sent. There are three requests to `C/topics/TOPIC/redrive`:
  *
  * - `GET` is a preview. Its last event has the `targets` to confirm.
  * - `POST` with `{ targets }` sends the records to the topics that their headers name.

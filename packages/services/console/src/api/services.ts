@@ -37,9 +37,16 @@ export interface TaskRow {
   readonly trace: string | undefined;
 }
 
-/** The response of `GET C/connectors/NAME`. `PUT` takes `{ config }` and creates or updates the connector, and `DELETE` deletes it. `POST C/connectors/NAME/ACTION` runs `pause`, `resume`, `stop` or `restart`; the last restarts only what has failed. */
+/**
+ * The response of `GET C/connectors/NAME`. `PUT` takes `{ config }` and creates or updates the connector, and `DELETE`
+ * deletes it. `POST C/connectors/NAME/ACTION` runs `pause`, `resume`, `stop` or `restart`; the last restarts only what
+ * has failed.
+ */
 export interface ConnectorDetails extends ConnectorRow {
-  /** The connector configuration, with `[hidden]` in place of secrets. Sending that value back in a `PUT` keeps the secret unchanged. */
+  /**
+   * The connector configuration, with `[hidden]` in place of secrets. Sending that value back in a `PUT` keeps the
+   * secret unchanged.
+   */
   readonly config: Readonly<Record<string, string>>;
 }
 
@@ -49,7 +56,10 @@ export interface Plugin {
   readonly type: string;
 }
 
-/** One setting of a plugin. `GET C/connector-plugins/CLASS` returns `{ settings: PluginSetting[] }`. `POST C/connector-validation` returns the same for `{ config }`, with `errors` filled in. */
+/**
+ * One setting of a plugin. `GET C/connector-plugins/CLASS` returns `{ settings: PluginSetting[] }`.
+ * `POST C/connector-validation` returns the same for `{ config }`, with `errors` filled in.
+ */
 export interface PluginSetting {
   readonly name: string;
   /** Kafka's configuration type, such as STRING, INT, BOOLEAN, LIST or PASSWORD. */
@@ -63,7 +73,10 @@ export interface PluginSetting {
   readonly errors: readonly string[];
 }
 
-/** The response of `GET C/rebalance/proposal`. The status 202 means that it is still being computed, so poll again. `POST C/rebalance` starts a rebalance, and `DELETE` stops it. */
+/**
+ * The response of `GET C/rebalance/proposal`. The status 202 means that it is still being computed, so poll again.
+ * `POST C/rebalance` starts a rebalance, and `DELETE` stops it.
+ */
 export interface RebalanceProposal {
   readonly replicaMoves: number;
   readonly leaderMoves: number;

@@ -1,6 +1,9 @@
 import type { Config } from './common.ts';
 
-/** A row of `GET C/topics`, which returns a `Page`; `internal=true` includes internal topics. `POST C/topics` takes a `NewTopic`. */
+/**
+ * A row of `GET C/topics`, which returns a `Page`; `internal=true` includes internal topics. `POST C/topics` takes a
+ * `NewTopic`.
+ */
 export interface TopicRow {
   readonly name: string;
   readonly isInternal: boolean;
@@ -9,7 +12,10 @@ export interface TopicRow {
   readonly offlineCount: number;
   readonly underReplicatedCount: number;
   readonly cleanupPolicy: string | undefined;
-  /** The number of offsets in the topic. It only estimates the number of records, because compaction and transactions leave offsets without one. */
+  /**
+   * The number of offsets in the topic. It only estimates the number of records, because compaction and transactions
+   * leave offsets without one.
+   */
   readonly estimatedRecords: number | undefined;
   /** The topic's size on local disks, counting one replica of each partition. */
   readonly size: number | undefined;

@@ -1,8 +1,14 @@
-/** Redacts the records of a Kafka Connect config storage topic, which contain connector secrets. That topic can have any name, so the records are recognized by their key and value. */
+/**
+ * Redacts the records of a Kafka Connect config storage topic, which contain connector secrets. That topic can have any
+ * name, so the records are recognized by their key and value.
+ */
 import type { Buffer } from 'node:buffer';
 import { HIDDEN } from '@skarab/config';
 
-/** The connector settings that are known to be safe to show. Without the plugin's definitions, any other setting might be a password. */
+/**
+ * The connector settings that are known to be safe to show. Without the plugin's definitions, any other setting might
+ * be a password.
+ */
 export const NEVER_SECRET = /^(name|connector\.class|task\.class|tasks\.max|topics)$/;
 
 const KEY = /^(connector-|task-|session-key$)/;

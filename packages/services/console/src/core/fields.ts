@@ -10,10 +10,16 @@ const SHORT_LENGTH = 2000;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: text does not have these, but small numbers do.
 const CONTROL = /[\0-\x08\x0e-\x1a\x1c-\x1f]/;
 
-/** Larger fields are not decoded. A compressed batch of a few kilobytes can hold a huge record, whose parsed form would exhaust the memory. */
+/**
+ * Larger fields are not decoded. A compressed batch of a few kilobytes can hold a huge record, whose parsed form would
+ * exhaust the memory.
+ */
 export const MAX_DECODED_SIZE = 16 << 20;
 
-/** Guesses a field's format from its bytes: JSON, text, an integer, or raw bytes. `parse` must throw for a string that is not JSON. */
+/**
+ * Guesses a field's format from its bytes: JSON, text, an integer, or raw bytes. `parse` must throw for a string that
+ * is not JSON.
+ */
 export function guessField(bytes: Buffer | null, parse: (text: string) => unknown = JSON.parse): Field {
   if (bytes === null) return { format: 'null', text: '', size: 0 };
   const size = bytes.length;

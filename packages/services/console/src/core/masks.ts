@@ -7,7 +7,10 @@ export const MASK = '***';
 /** The lowercase names of the masked fields of one topic. */
 export type MaskedNames = ReadonlySet<string>;
 
-/** The syntax of a rule, `TOPIC:NAME`. It allows few characters. Any other character is probably a mistake, such as a wrong separator, and not part of a field name. */
+/**
+ * The syntax of a rule, `TOPIC:NAME`. It allows few characters. Any other character is probably a mistake, such as a
+ * wrong separator, and not part of a field name.
+ */
 const RULE = /^([\w.*-]+)\s*:\s*([\p{L}\p{N}_.*$@-]*[\p{L}\p{N}*]_*)$/u;
 /** A longer field name always counts as masked, so that a crafted record cannot make the pattern matching slow. */
 const MAX_NAME_LENGTH = 500;
@@ -48,14 +51,18 @@ export class Masks {
   }
 }
 
-/** Returns the regular expression for a field name. Underscores are optional, because Protobuf's `card_number` is `cardNumber` in JSON. */
+/**
+ * Returns the regular expression for a field name. Underscores are optional, because Protobuf's `card_number` is
+ * `cardNumber` in JSON.
+ */
 const patternOf = (leaf: string): string =>
   [...leaf.replaceAll('_', '').replace(/\*+/g, '*')]
     .map((sign) => (sign === '*' ? '.*' : `${escaped(sign)}_*`))
     .join('');
 
 /**
- * Returns a predicate that says whether a field or header name is masked. It masks at least what the rules ask for, and sometimes more:
+ * Returns a predicate that says whether a field or header name is masked. It masks at least what the rules ask for, and
+ * sometimes more:
  *
  * - The rule `card.number` masks every field named `number`.
  * - The rule `email` also masks `customer.email` and `customer_email`, which the Flatten SMT produces.

@@ -1,9 +1,15 @@
-/** Pagination of record searches: merges the matches of several partitions into one page, and tracks where the next page starts. */
+/**
+ * Pagination of record searches: merges the matches of several partitions into one page, and tracks where the next page
+ * starts.
+ */
 import type { ShownRecord } from '../api/records.ts';
 
 type Placed = Pick<ShownRecord, 'partition' | 'offset' | 'timestamp'>;
 
-/** Merges two lists by timestamp, and returns the first `limit` records. Each list keeps its own order, even if its timestamps are out of order. Otherwise, a page could skip a record of a partition. */
+/**
+ * Merges two lists by timestamp, and returns the first `limit` records. Each list keeps its own order, even if its
+ * timestamps are out of order. Otherwise, a page could skip a record of a partition.
+ */
 export function mergeByTimestamp<Item extends Placed>(
   a: readonly Item[],
   b: readonly Item[],
@@ -51,7 +57,10 @@ export function remainderOf(range: Range, cursor: Cursor, isBackwards: boolean):
 
 const MAX_WINDOW = 65_536;
 
-/** Splits a range into windows, newest first, because a log can only be read forwards. The windows grow, so that a search with rare matches needs few fetches. */
+/**
+ * Splits a range into windows, newest first, because a log can only be read forwards. The windows grow, so that a
+ * search with rare matches needs few fetches.
+ */
 export function* windowsBackwards({ partition, from, to }: Range, firstLength: number): Generator<Range> {
   for (let [end, length] = [to, firstLength]; end > from; end -= length, length = Math.min(4 * length, MAX_WINDOW))
     yield { partition, from: Math.max(from, end - length), to: end };

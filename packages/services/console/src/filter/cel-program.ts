@@ -1,4 +1,7 @@
-/** Interprets a filter in the Common Expression Language (CEL). An expression can access only the record. But it can run for hours, so only a worker thread may use this file. */
+/**
+ * Interprets a filter in the Common Expression Language (CEL). An expression can access only the record. But it can run
+ * for hours, so only a worker thread may use this file.
+ */
 import { type CelInput, CelScalar, celEnv, celFunc, isCelError, parse, plan } from '@bufbuild/cel';
 import { VARIABLES } from './cel-values.ts';
 import type { FilterRecord, Variable } from './record-batch.ts';
@@ -7,7 +10,10 @@ import type { FilterRecord, Variable } from './record-batch.ts';
 export type FilterResult = boolean | string;
 
 const { BYTES, STRING } = CelScalar;
-/** The CEL functions that allocate large values, and are therefore metered. The thread's heap limit does not cover byte arrays, and one huge string can crash the whole process. */
+/**
+ * The CEL functions that allocate large values, and are therefore metered. The thread's heap limit does not cover byte
+ * arrays, and one huge string can crash the whole process.
+ */
 const ALLOCATING = [
   ['_+_', [STRING, STRING], STRING],
   ['_+_', [BYTES, BYTES], BYTES],
@@ -51,7 +57,10 @@ export class CelProgram {
     if (this.variables.length === 0) throw new Error(`The filter uses none of ${all.join(', ')}.`);
   }
 
-  /** Code path: console-search, step 7 — in a worker thread, parses the fields that the expression uses, and evaluates it. */
+  /**
+   * Code path: console-search, step 7 — in a worker thread, parses the fields that the expression uses, and evaluates
+   * it.
+   */
   evaluate(record: FilterRecord): FilterResult {
     allocatedLength = 0;
     try {

@@ -36,7 +36,10 @@ function inputOf(given: FilterField): CelInput {
 
 type Json = Readonly<Record<string | number, unknown>>;
 
-/** Converts parsed JSON to a CEL value; whole numbers become CEL integers. `exactly` returns the same value parsed losslessly, which is slow and only needed for very large numbers. */
+/**
+ * Converts parsed JSON to a CEL value; whole numbers become CEL integers. `exactly` returns the same value parsed
+ * losslessly, which is slow and only needed for very large numbers.
+ */
 function toCelValue(value: unknown, exactly: () => unknown): CelInput {
   if (typeof value === 'number') {
     if (Math.abs(value) <= Number.MAX_SAFE_INTEGER) return Number.isInteger(value) ? BigInt(value) : value;
@@ -48,7 +51,10 @@ function toCelValue(value: unknown, exactly: () => unknown): CelInput {
   return value.map((item, index) => toCelValue(item, () => (exactly() as Json)[index]));
 }
 
-/** A JSON object as a CEL map, whose fields are converted only when the filter reads them. Inherited JavaScript properties such as `constructor` are not visible. */
+/**
+ * A JSON object as a CEL map, whose fields are converted only when the filter reads them. Inherited JavaScript
+ * properties such as `constructor` are not visible.
+ */
 class LazyMap implements ReadonlyMap<string, CelInput> {
   readonly #json: Json;
   readonly #exactly: () => unknown;

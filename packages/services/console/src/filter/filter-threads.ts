@@ -1,5 +1,6 @@
 /**
- * The pool of worker threads that evaluates the CEL filters of all searches. A thread starts on demand. It is terminated in these cases:
+ * The pool of worker threads that evaluates the CEL filters of all searches. A thread starts on demand. It is
+ * terminated in these cases:
  *
  * - It has been idle for a while.
  * - It exceeds its time or memory limit.
@@ -47,7 +48,8 @@ export class FilterThreads {
   }
 
   /**
-   * Code path: console-search, step 6 — passes a batch of records to a free thread, and terminates the thread if it takes too long or the search stops.
+   * Code path: console-search, step 6 — passes a batch of records to a free thread, and terminates the thread if it
+   * takes too long or the search stops.
    *
    * @throws ConsoleError 400 if the filter exceeds a limit.
    * @throws the signal's abort reason.

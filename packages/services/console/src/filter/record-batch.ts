@@ -1,8 +1,14 @@
-/** Packs a batch of records for a worker thread. The bytes go through shared memory, because cloning each object and buffer in a message is slow. */
+/**
+ * Packs a batch of records for a worker thread. The bytes go through shared memory, because cloning each object and
+ * buffer in a message is slow.
+ */
 import { Buffer } from 'node:buffer';
 import type { Field } from '../api/records.ts';
 
-/** A field as it is passed to a filter: the raw bytes if it needs neither a schema nor masking, otherwise the decoded and masked text. */
+/**
+ * A field as it is passed to a filter: the raw bytes if it needs neither a schema nor masking, otherwise the decoded
+ * and masked text.
+ */
 export type FilterField = Buffer | null | Pick<Field, 'format' | 'text'>;
 
 export interface FilterRecord {
@@ -18,7 +24,10 @@ export type Variable = keyof FilterRecord;
 
 export interface RecordBatch {
   readonly length: number;
-  /** The variables of all records, flattened in order. A field is encoded as null, as the size of its raw bytes, or as its format followed by the size of its text. */
+  /**
+   * The variables of all records, flattened in order. A field is encoded as null, as the size of its raw bytes, or as
+   * its format followed by the size of its text.
+   */
   readonly cells: readonly (number | string | null)[];
 }
 

@@ -13,7 +13,10 @@ export interface AuditEvent {
   readonly action: string;
   /** The path parameters of the request, such as the topic name. */
   readonly target: Readonly<Record<string, string>>;
-  /** What the request asks for, without secrets or record contents. If it is a function, it is called for each entry that is written. */
+  /**
+   * What the request asks for, without secrets or record contents. If it is a function, it is called for each entry
+   * that is written.
+   */
   readonly details?: unknown;
 }
 
@@ -37,7 +40,10 @@ export class AuditLog {
     });
   }
 
-  /** Records an action that changes nothing. If the file cannot be written, the entry goes to the console's log instead. It never rejects. */
+  /**
+   * Records an action that changes nothing. If the file cannot be written, the entry goes to the console's log instead.
+   * It never rejects.
+   */
   note(action: AuditEvent, outcome: 'succeeded' | 'failed' = 'succeeded'): Promise<void> {
     return this.#write(action, outcome).catch(() => {});
   }

@@ -1,4 +1,7 @@
-/** Scans all topics and groups of a cluster for throughput and lag. The number of requests hardly grows with the number of topics and groups. */
+/**
+ * Scans all topics and groups of a cluster for throughput and lag. The number of requests hardly grows with the number
+ * of topics and groups.
+ */
 import { mapSliced, ZERO_UUID } from '@skarab/base';
 import type { TopicDescription } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
@@ -26,7 +29,8 @@ const histories = new WeakMap<ClusterView, History>();
 export function allTopics(view: ClusterView): Promise<readonly TopicDescription[]> {
   return view.cached('all topics', async () => {
     const listed = await view.topicList();
-    // Describing topics by ID takes one request. By name, it takes one request after another for every 2,000 partitions.
+    // Describing topics by ID takes one request. By name, it takes one request after another for every 2,000
+    // partitions.
     const ids = listed.filter(({ topicId }) => topicId !== ZERO_UUID).map(({ topicId }) => ({ topicId }));
     const described = await unlessKafkaError(partialResults(view.admin.describeTopics(ids)));
     return described?.length === listed.length ? described : view.describe(listed.map(({ name }) => name));
@@ -37,7 +41,10 @@ export function allCommitted(view: ClusterView): Promise<ReadonlyMap<string, Pos
   return view.cached('all offsets', async () => fetchCommittedOffsets(view, await view.groupList()));
 }
 
-/** Resolves with the end offsets of all partitions. They are read after the groups' committed offsets, as `withEnd` requires. */
+/**
+ * Resolves with the end offsets of all partitions. They are read after the groups' committed offsets, as `withEnd`
+ * requires.
+ */
 export function allEnds(view: ClusterView) {
   return view.cached('all ends', async () => {
     const committed = allCommitted(view);

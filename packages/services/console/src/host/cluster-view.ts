@@ -1,4 +1,7 @@
-/** A cluster as one Kafka principal sees it, with a short-lived cache. Cached results are never shared with another principal. */
+/**
+ * A cluster as one Kafka principal sees it, with a short-lived cache. Cached results are never shared with another
+ * principal.
+ */
 import type { Clock } from '@skarab/base';
 import type { Admin, Kafka, OffsetSpec, Producer, TopicDescription, TopicPartition } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
@@ -66,7 +69,8 @@ export class ClusterView {
   }
 
   /**
-   * Requires an ACL on the cluster resource. It also guards Kafka Connect and the rebalancer, which have no Kafka ACLs of their own.
+   * Requires an ACL on the cluster resource. It also guards Kafka Connect and the rebalancer, which have no Kafka ACLs
+   * of their own.
    *
    * @throws ConsoleError 403.
    */
@@ -123,7 +127,10 @@ export class ClusterView {
     return partialResults(this.admin.describeTopics([...new Set(topics)]));
   }
 
-  /** Lists the offsets of the partitions, keyed by `TOPIC-PARTITION`. Partitions for which the request fails are left out. */
+  /**
+   * Lists the offsets of the partitions, keyed by `TOPIC-PARTITION`. Partitions for which the request fails are left
+   * out.
+   */
   async offsets(
     partitions: readonly TopicPartition[],
     at: OffsetSpec,

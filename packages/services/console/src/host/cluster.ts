@@ -87,7 +87,10 @@ export class Cluster {
   }
 }
 
-/** Determines how a user's identity is passed on to Kafka. An unsuitable `user.mechanism` is an error, because silently giving every user the console's own permissions would be worse than having no login. */
+/**
+ * Determines how a user's identity is passed on to Kafka. An unsuitable `user.mechanism` is an error, because silently
+ * giving every user the console's own permissions would be worse than having no login.
+ */
 function resolveUserAuthentication(
   name: string,
   login: LoginMethod,

@@ -28,7 +28,10 @@ const KAFKA_CODES: readonly (readonly [RegExp, number, string?])[] = [
   [/ALREADY_EXISTS/, 409, 'Choose another name.'],
 ];
 
-/** Converts a Kafka or registry error into a `ConsoleError` that the user may see. Any other error is returned unchanged. */
+/**
+ * Converts a Kafka or registry error into a `ConsoleError` that the user may see. Any other error is returned
+ * unchanged.
+ */
 export function toConsoleError(error: unknown): unknown {
   if (error instanceof HttpError || !(error instanceof KafkaError)) return error;
   if (error instanceof RegistryError)
@@ -49,7 +52,10 @@ export const failureOf = (error: HttpError): Failure => ({
 
 export const renderError = (error: HttpError): HttpResponse => json(error.status, failureOf(error));
 
-/** Resolves with the successful results of a batched Admin call. A list must not fail because one of its rows is forbidden or has just been deleted. */
+/**
+ * Resolves with the successful results of a batched Admin call. A list must not fail because one of its rows is
+ * forbidden or has just been deleted.
+ */
 export function partialResults<Result>(call: Promise<Result[]>): Promise<readonly Result[]> {
   return call.catch((error: unknown) => {
     if (error instanceof AdminError && error.code !== 'AUTHENTICATION') return error.results as readonly Result[];
@@ -57,7 +63,10 @@ export function partialResults<Result>(call: Promise<Result[]>): Promise<readonl
   });
 }
 
-/** Resolves with undefined if Kafka rejects the call or does not respond. Use it for data without which a page is still useful. */
+/**
+ * Resolves with undefined if Kafka rejects the call or does not respond. Use it for data without which a page is still
+ * useful.
+ */
 export function unlessKafkaError<Result>(call: Promise<Result>): Promise<Result | undefined> {
   return call.catch((error: unknown) => {
     if (!(error instanceof KafkaError)) throw error;

@@ -20,11 +20,17 @@ const PROBE_OPTIONS = { isolationLevel: 'read_uncommitted', fetchMaxWaitMs: 1, m
 
 export const kindOf = ({ type = 'Classic' }: GroupListing): GroupKind => type.toLowerCase() as GroupKind;
 
-/** Whether a group consumes topics. A classic group with another protocol type does not count, even if it commits offsets. A schema registry's group is an example. */
+/**
+ * Whether a group consumes topics. A classic group with another protocol type does not count, even if it commits
+ * offsets. A schema registry's group is an example.
+ */
 export const isConsuming = (group: GroupListing): boolean =>
   kindOf(group) !== 'classic' || ['', 'consumer'].includes(group.protocolType);
 
-/** Resolves with the committed offsets of each group that the user may see. `lag` is only filled in for share groups, for which Kafka reports it. */
+/**
+ * Resolves with the committed offsets of each group that the user may see. `lag` is only filled in for share groups,
+ * for which Kafka reports it.
+ */
 export async function fetchCommittedOffsets(
   view: ClusterView,
   groups: readonly GroupListing[],
@@ -59,7 +65,10 @@ export async function fetchCommittedOffsets(
   return new Map([...all].map(([groupId, positions]) => [groupId, positions.filter(({ offset }) => offset >= 0)]));
 }
 
-/** Adds the end offset and the lag to a position. `ends` must have been read after the position, or a fast consumer would seem to be ahead of its topic. */
+/**
+ * Adds the end offset and the lag to a position. `ends` must have been read after the position, or a fast consumer
+ * would seem to be ahead of its topic.
+ */
 export function withEnd(position: Position, ends: ReadonlyMap<string, number>): Position {
   const endOffset = ends.get(nameOf(position));
   const lag = position.lag ?? (endOffset === undefined ? undefined : Math.max(0, endOffset - position.offset));
@@ -67,7 +76,8 @@ export function withEnd(position: Position, ends: ReadonlyMap<string, number>): 
 }
 
 /**
- * Sets `lagMs` of the lagging positions. For each position, it fetches the first unread record. At most `MAX_PROBES` distinct offsets are fetched.
+ * Sets `lagMs` of the lagging positions. For each position, it fetches the first unread record. At most `MAX_PROBES`
+ * distinct offsets are fetched.
  *
  * - If no unread record exists, the lag becomes 0. This happens when only a transaction marker is left.
  * - If the user may not read the topic, or time runs out, the position is left unchanged.

@@ -5,7 +5,10 @@ import { allEnds, allTopics } from './cluster-lag.ts';
 import { type ClusterView, onlinePartitions } from './cluster-view.ts';
 import { partialResults } from './console-error.ts';
 
-/** The default of `transaction.max.timeout.ms`. The coordinator would normally have aborted a transaction that has been idle for longer. */
+/**
+ * The default of `transaction.max.timeout.ms`. The coordinator would normally have aborted a transaction that has been
+ * idle for longer.
+ */
 const HANGING_MS = 900_000;
 
 /** Resolves with the number of open transactions, and the hanging ones, which no coordinator will ever end. */
@@ -18,7 +21,8 @@ export async function openTransactions(view: ClusterView) {
   const open = await transactionsIn(view, held);
   const count = new Set(open.map(({ producerId }) => producerId)).size;
 
-  // The idle time comes from the last record's timestamp, which is also old when an application reprocesses old input. So ask the coordinators whether they know the transaction.
+  // The idle time comes from the last record's timestamp, which is also old when an application reprocesses old input.
+  // So ask the coordinators whether they know the transaction.
   const old = open.filter(({ idleMs }) => idleMs > HANGING_MS);
   if (old.length === 0) return { count, hanging: [] };
 

@@ -1,9 +1,15 @@
-/** Rechecks a session's password periodically, so that the session ends when the password is changed or deleted. The recheck also protects clusters that never see the password. */
+/**
+ * Rechecks a session's password periodically, so that the session ends when the password is changed or deleted. The
+ * recheck also protects clusters that never see the password.
+ */
 import type { Clock } from '@skarab/base';
 import { ConsoleError } from '../host/console-error.ts';
 
 const RECHECK_MS = 10_000;
-/** How long a session stays valid while its password cannot be checked, because the console is needed most during an outage. */
+/**
+ * How long a session stays valid while its password cannot be checked, because the console is needed most during an
+ * outage.
+ */
 const GRACE_MS = 300_000;
 
 export class LoginLease {

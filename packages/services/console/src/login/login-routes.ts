@@ -23,7 +23,10 @@ const redirect = (location: string): HttpResponse => ({
   body: '',
 });
 
-/** Awaits a login attempt, and records its result in the audit log. Throttled attempts are left out, so that a password guesser cannot fill the disk. */
+/**
+ * Awaits a login attempt, and records its result in the audit log. Throttled attempts are left out, so that a password
+ * guesser cannot fill the disk.
+ */
 async function audited<Result extends Login>(
   { dependencies }: Api,
   request: HttpRequest,

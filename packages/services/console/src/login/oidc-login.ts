@@ -13,7 +13,10 @@ import type { Login } from './sessions.ts';
 const MARGIN_MS = 20_000;
 const library = () => import('openid-client');
 
-/** Authenticates the console at the token endpoint, by default with HTTP Basic. The library's own implementation is not used. It percent-encodes even `-` and `.`, and some providers do not decode them. */
+/**
+ * Authenticates the console at the token endpoint, by default with HTTP Basic. The library's own implementation is not
+ * used. It percent-encodes even `-` and `.`, and some providers do not decode them.
+ */
 const clientAuthentication =
   (secret: string | undefined): ClientAuth =>
   ({ token_endpoint_auth_methods_supported: methods }, { client_id: id }, body, headers) => {
@@ -41,7 +44,10 @@ export class OidcLogin {
     this.#home = publicUrl.replace(/\/*$/, '/');
   }
 
-  /** Starts a login. Resolves with the provider URL to redirect to, and a cookie value that ties the login attempt to this browser. `view` is the URL fragment to return to. */
+  /**
+   * Starts a login. Resolves with the provider URL to redirect to, and a cookie value that ties the login attempt to
+   * this browser. `view` is the URL fragment to return to.
+   */
   async begin(view: string): Promise<{ location: string; attempt: string }> {
     const oidc = await library();
     const [verifier, state] = [oidc.randomPKCECodeVerifier(), oidc.randomState()];
@@ -105,7 +111,10 @@ export class OidcLogin {
     return authorizeUser({ ...info, ...claims, ...email }, this.#settings);
   }
 
-  /** Creates the session's login, which refreshes its tokens. It ends when the provider refuses a refresh, so a user whom the provider has blocked is soon logged out. */
+  /**
+   * Creates the session's login, which refreshes its tokens. It ends when the provider refuses a refresh, so a user
+   * whom the provider has blocked is soon logged out.
+   */
   #createLogin(user: string, claims: IDToken, first: TokenEndpointResponse): Login {
     const stateOf = (tokens: TokenEndpointResponse, earlier?: TokenEndpointResponse) => {
       const lifetimeMs = 1000 * (tokens.expires_in ?? claims.exp - claims.iat);
@@ -119,7 +128,8 @@ export class OidcLogin {
       const { refresh_token: token } = state.tokens;
       if (token === undefined) return undefined;
       const tokens = await (await library()).refreshTokenGrant(await this.#discovered(), token);
-      // Check the allowlists again, because the user may have left the allowed groups. If the refresh returns no ID token, the userinfo endpoint is asked.
+      // Check the allowlists again, because the user may have left the allowed groups. If the refresh returns no ID
+      // token, the userinfo endpoint is asked.
       const { sub, iss, aud, iat, exp } = claims;
       const isLimited = this.#settings.oidcGroups.length + this.#settings.oidcDomains.length > 0;
       if (
@@ -139,7 +149,8 @@ export class OidcLogin {
 
     const latest = async (): Promise<string> =>
       (await fresh())?.tokens.access_token ?? Promise.reject(new ConsoleError(401, 'The login has ended.'));
-    // Use one `Caller` object for the whole session, so that a refreshed token resets neither the user's Kafka connections nor the chart history.
+    // Use one `Caller` object for the whole session, so that a refreshed token resets neither the user's Kafka
+    // connections nor the chart history.
     const caller: Caller = {
       principal: { type: USER_TYPE, name: user },
       credentials: { kind: 'token', token: first.access_token, latest },

@@ -40,7 +40,8 @@ export function authorizeUser(claims: Claims, rules: Rules): string {
   const domain =
     String(claims['email_verified']) === 'true' ? /@([^@]+)$/.exec(String(claims['email']))?.[1] : undefined;
   const isAllowed =
-    // Nobody may log in as ANONYMOUS, because clusters often give that principal the permissions of an internal listener.
+    // Nobody may log in as ANONYMOUS, because clusters often give that principal the permissions of an internal
+    // listener.
     user !== ANONYMOUS.name &&
     (oidcUsers.length === 0 || oidcUsers.includes(user)) &&
     (oidcGroups.length === 0 || oidcGroups.some((group) => groups.includes(group))) &&

@@ -1,4 +1,7 @@
-/** The sessions of logged-in users. The browser only gets a random session ID. Passwords and tokens stay in this process's memory, so a restart ends all sessions. */
+/**
+ * The sessions of logged-in users. The browser only gets a random session ID. Passwords and tokens stay in this
+ * process's memory, so a restart ends all sessions.
+ */
 import { Buffer } from 'node:buffer';
 import type { Caller, HttpRequest } from '@skarab/http';
 import type { ServiceContext } from '@skarab/service';
@@ -10,7 +13,10 @@ const MAX_SESSIONS_PER_USER = 20;
 
 export interface Login {
   readonly user: string;
-  /** Resolves with the user's identity and credentials, or with undefined if the login has ended, as when its token cannot be refreshed. */
+  /**
+   * Resolves with the user's identity and credentials, or with undefined if the login has ended, as when its token
+   * cannot be refreshed.
+   */
   caller(): Promise<Caller | undefined>;
   /** Ends the login. Resolves with the identity provider's logout URL, if it has one. */
   end?(): Promise<string | undefined>;
@@ -59,7 +65,10 @@ export class Sessions {
     return caller;
   }
 
-  /** Ends the request's session. The result has the `set-cookie` value that clears the cookie, and the provider's logout URL. If there was a session, it also has the user's name. */
+  /**
+   * Ends the request's session. The result has the `set-cookie` value that clears the cookie, and the provider's logout
+   * URL. If there was a session, it also has the user's name.
+   */
   async close(
     request: HttpRequest,
   ): Promise<{ cookie: string; location: string | undefined; user: string | undefined }> {
@@ -69,11 +78,15 @@ export class Sessions {
     return { cookie: this.cookie(COOKIE, '', 0), location: await session?.login.end?.(), user: session?.login.user };
   }
 
-  /** Formats a `set-cookie` value. `SameSite=Lax` lets shared links and the provider's redirect arrive with the cookie. CSRF protection comes from a required header instead. */
+  /**
+   * Formats a `set-cookie` value. `SameSite=Lax` lets shared links and the provider's redirect arrive with the cookie.
+   * CSRF protection comes from a required header instead.
+   */
   cookie(name: string, value: string, lifetimeMs: number): string {
     const { login, publicUrl = '' } = this.#settings;
     const isSecure = this.#context.address().scheme === 'https' || /^https:/i.test(publicUrl);
-    // Limit the cookie's path, so that other applications behind the same proxy don't get the cookie. Without `Path`, the browser limits the cookie to the `api` directory, whatever prefix the proxy adds.
+    // Limit the cookie's path, so that other applications behind the same proxy don't get the cookie. Without `Path`,
+    // the browser limits the cookie to the `api` directory, whatever prefix the proxy adds.
     const path = login === 'OIDC' ? `; Path=${new URL(publicUrl).pathname}` : '';
     return `${name}=${value}${path}; Max-Age=${Math.ceil(lifetimeMs / 1000)}; HttpOnly; SameSite=Lax${isSecure ? '; Secure' : ''}`;
   }

@@ -1,4 +1,7 @@
-/** Produces exact copies of stored records. The bytes never pass through the browser, so this also works for masked topics. */
+/**
+ * Produces exact copies of stored records. The bytes never pass through the browser, so this also works for masked
+ * topics.
+ */
 import { reasonInvalidTopicName } from '@skarab/base';
 import type { ConsumerHeader, ConsumerRecord, RecordMetadata } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
@@ -40,7 +43,9 @@ export class RecordCopier {
     this.#checked.add(to);
   }
 
-  /** Produces a copy of the record; call `check` first. A copy to the record's own topic stays in the same partition. */
+  /**
+   * Produces a copy of the record; call `check` first. A copy to the record's own topic stays in the same partition.
+   */
   send(
     record: ConsumerRecord,
     topic: string,
@@ -62,11 +67,15 @@ export class RecordCopier {
 const MAX_TARGETS = 100;
 
 /**
- * Redrives a dead letter queue (DLQ): sends its records back to their source topics. Progress is committed as the offsets of a consumer group, so a second run repeats at most the batch that was interrupted.
+ * Redrives a dead letter queue (DLQ): sends its records back to their source topics. Progress is committed as the
+ * offsets of a consumer group, so a second run repeats at most the batch that was interrupted.
  *
- * Anyone who can write to the DLQ can forge the header that names the source topic, and the records are sent with the console user's permissions. So a header only proposes a target: `preview` counts the proposals, and `run` sends no more than the user has confirmed.
+ * Anyone who can write to the DLQ can forge the header that names the source topic, and the records are sent with the
+ * console user's permissions. So a header only proposes a target: `preview` counts the proposals, and `run` sends no
+ * more than the user has confirmed.
  *
- * For example, the preview shows 40 records for `orders`, and the user confirms. Meanwhile, a record that names `payments` is added. The run sends the 40 records, and stops with an error at the new one.
+ * For example, the preview shows 40 records for `orders`, and the user confirms. Meanwhile, a record that names
+ * `payments` is added. The run sends the 40 records, and stops with an error at the new one.
  */
 export class Redrive {
   readonly counts = { sent: 0, scanned: 0, total: 0 };
@@ -105,7 +114,8 @@ export class Redrive {
   }
 
   /**
-   * Sends the unsent records. `confirmed` is the result of a preview, and is not needed if the user has named the target topic.
+   * Sends the unsent records. `confirmed` is the result of a preview, and is not needed if the user has named the
+   * target topic.
    *
    * @throws ConsoleError
    * @throws KafkaError

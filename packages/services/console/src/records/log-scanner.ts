@@ -1,16 +1,24 @@
-/** Reads offset ranges of partitions over one set of connections. It joins no consumer group, and commits no offsets. */
+/**
+ * Reads offset ranges of partitions over one set of connections. It joins no consumer group, and commits no offsets.
+ */
 import { type Clock, KafkaError, TimeSlice } from '@skarab/base';
 import type { ConsumerOptions, ConsumerRecord, Kafka } from '@skarab/client';
 import { type AssignedPartition, nameOf, PartitionReader } from '@skarab/client/parts';
 import type { Range } from '../core/record-page.ts';
 
 const RECORDS_PER_STEP = 200;
-/** Reading a range fails after this long without records. For an endless range, any fetch response resets the timeout, even an empty one. */
+/**
+ * Reading a range fails after this long without records. For an endless range, any fetch response resets the timeout,
+ * even an empty one.
+ */
 const STALL_MS = 15_000;
 
 export interface Step {
   readonly records: readonly ConsumerRecord[];
-  /** The number of offsets that this step has advanced. Transaction markers, aborted records and compacted records count too. A range therefore ends even if its last offset has no record. */
+  /**
+   * The number of offsets that this step has advanced. Transaction markers, aborted records and compacted records count
+   * too. A range therefore ends even if its last offset has no record.
+   */
   readonly passed: number;
 }
 

@@ -1,4 +1,7 @@
-/** Decodes and masks the records of one topic. Filters get their records only from here, so a search cannot probe a masked field. */
+/**
+ * Decodes and masks the records of one topic. Filters get their records only from here, so a search cannot probe a
+ * masked field.
+ */
 import type { Buffer } from 'node:buffer';
 import type { ConsumerRecord } from '@skarab/client';
 import { RegistryError, schemaHeader } from '@skarab/serde';
@@ -20,7 +23,9 @@ import { segment } from '../host/rest-service.ts';
 
 type Part = 'key' | 'value';
 
-/** Limits the cache of unknown schema IDs, because arbitrary binary data can look as if every record had a different ID. */
+/**
+ * Limits the cache of unknown schema IDs, because arbitrary binary data can look as if every record had a different ID.
+ */
 const MAX_UNKNOWN_SCHEMAS = 100;
 const MAX_LISTED_HEADERS = 32;
 /** Detects JSON that is malformed or embedded in other text, by the `":` after a key. */
@@ -47,7 +52,10 @@ export class RecordDecoder {
     this.#isMasked = maskTest(masks);
   }
 
-  /** Whether a text search may run on the record's raw bytes, because decoding and masking would not change the result. That is much faster than decoding. */
+  /**
+   * Whether a text search may run on the record's raw bytes, because decoding and masking would not change the result.
+   * That is much faster than decoding.
+   */
   isVerbatim(record: ConsumerRecord): boolean {
     const { keyBytes, valueBytes, headers } = record;
     const mayBeCoded = (bytes: Buffer | null): boolean =>
@@ -55,7 +63,10 @@ export class RecordDecoder {
     return !this.#hidesParts(record) && headers.length === 0 && !mayBeCoded(keyBytes) && !mayBeCoded(valueBytes);
   }
 
-  /** Returns the record with its raw bytes for a CEL filter. The filter's thread guesses their format. Returns undefined if the record needs masking or a schema; the caller must then use `decode`. */
+  /**
+   * Returns the record with its raw bytes for a CEL filter. The filter's thread guesses their format. Returns undefined
+   * if the record needs masking or a schema; the caller must then use `decode`.
+   */
   undecoded(record: ConsumerRecord): FilterRecord | undefined {
     const { partition, offset, timestamp, keyBytes: key, valueBytes: value } = record;
     if (this.#hidesParts(record) || namesSchema(record, key, true) || namesSchema(record, value, false))
@@ -64,7 +75,10 @@ export class RecordDecoder {
     return { partition, offset, timestamp, key, value, headers };
   }
 
-  /** Code path: console-search, step 5 — decodes a record with the schema registry or by guessing its format, and masks it. Without masks and schemas, only the records on the page need this. */
+  /**
+   * Code path: console-search, step 5 — decodes a record with the schema registry or by guessing its format, and masks
+   * it. Without masks and schemas, only the records on the page need this.
+   */
   async decode(record: ConsumerRecord): Promise<ShownRecord> {
     const { partition, offset, timestamp } = record;
     const headers = record.headers.map(({ key: name, value }) => {
@@ -118,7 +132,10 @@ export class RecordDecoder {
     return this.#masked(field, part === 'value' || field.format === 'bytes' || field.note !== undefined);
   }
 
-  /** Masks a field. A field that is not JSON is hidden completely if it might contain a masked field. With `mayHaveFields`, every field that is not JSON is assumed to contain one. */
+  /**
+   * Masks a field. A field that is not JSON is hidden completely if it might contain a masked field. With
+   * `mayHaveFields`, every field that is not JSON is assumed to contain one.
+   */
   #masked(field: Field, mayHaveFields: boolean): Field {
     if (this.#masks.size === 0) return field;
     const unreadable = hidden(field, 'This topic has masked fields, and the console cannot find them in this format.');
@@ -135,7 +152,8 @@ export class RecordDecoder {
 
   async #withSchema(bytes: Buffer, header: Buffer | null | undefined, subject: string): Promise<Field> {
     const id = header == null ? schemaIdOf(bytes) : undefined;
-    // An 8-byte long usually starts with a zero byte too, like the wire format. Treat it as having a schema only if the subject exists.
+    // An 8-byte long usually starts with a zero byte too, like the wire format. Treat it as having a schema only if the
+    // subject exists.
     if (header == null && bytes.length === 8 && !(await this.#exists(subject))) return guessField(bytes);
     if (this.#registry === undefined)
       return { ...guessField(bytes), note: 'It seems to name a schema. Set schema.registry.url to decode it.' };

@@ -1,4 +1,7 @@
-/** One search through a topic. Its memory is bounded however much it reads: it keeps only counters and a page of records per partition being read. */
+/**
+ * One search through a topic. Its memory is bounded however much it reads: it keeps only counters and a page of records
+ * per partition being read.
+ */
 import { Buffer } from 'node:buffer';
 import { ConcurrencyLimit } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
@@ -20,9 +23,14 @@ export interface SearchPlan {
   readonly cel: CelFilter | undefined;
 }
 
-/** Limits the memory of a search, because each partition being read holds fetched records and its own page of matches. */
+/**
+ * Limits the memory of a search, because each partition being read holds fetched records and its own page of matches.
+ */
 const PARTITIONS_AT_ONCE = 8;
-/** The batch size for a CEL filter. It is large because waking a worker thread costs as much as filtering dozens of records. */
+/**
+ * The batch size for a CEL filter. It is large because waking a worker thread costs as much as filtering dozens of
+ * records.
+ */
 const RECORDS_PER_BATCH = 1000;
 
 export class RecordSearch {
@@ -30,7 +38,10 @@ export class RecordSearch {
   readonly #decoder: RecordDecoder;
   readonly #needle: Buffer | undefined;
   readonly #counts = { scanned: 0, matched: 0, failed: 0, firstFailure: undefined as string | undefined };
-  /** The merged page of the partitions that have been searched. `#pending` holds the matches of each partition that is still being read. */
+  /**
+   * The merged page of the partitions that have been searched. `#pending` holds the matches of each partition that is
+   * still being read.
+   */
   #finished: readonly ShownRecord[] = [];
   readonly #pending = new Set<ShownRecord[]>();
   /** The newest matches of a live view. They are decoded only when they are sent to the browser. */
@@ -58,7 +69,10 @@ export class RecordSearch {
     );
   }
 
-  /** Code path: console-search, step 8 — merges the matches of the partitions into one page, which the browser gets five times a second. */
+  /**
+   * Code path: console-search, step 8 — merges the matches of the partitions into one page, which the browser gets five
+   * times a second.
+   */
   async progress(hasEnded: boolean): Promise<SearchProgress> {
     const { direction, ranges, withheld, cursor, limit } = this.#plan;
     const type = hasEnded ? 'end' : 'progress';
@@ -124,7 +138,10 @@ export class RecordSearch {
     return mergeByTimestamp(a, b, this.#plan.direction === 'backwards', this.#plan.limit);
   }
 
-  /** Code path: console-search, step 4 — drops the records that lack the search string, and passes the others to the CEL filter. */
+  /**
+   * Code path: console-search, step 4 — drops the records that lack the search string, and passes the others to the CEL
+   * filter.
+   */
   async #matchesIn(
     records: readonly ConsumerRecord[],
     passed: number,
@@ -160,7 +177,10 @@ export class RecordSearch {
   }
 }
 
-/** Whether the key, the value or a header contains the string. Binary fields are searched as raw bytes, not as their hexadecimal digits. */
+/**
+ * Whether the key, the value or a header contains the string. Binary fields are searched as raw bytes, not as their
+ * hexadecimal digits.
+ */
 function contains({ key, value, headers }: ShownRecord, wanted: string): boolean {
   const isIn = ({ format, text }: Field): boolean =>
     format === 'bytes' ? Buffer.from(text, 'hex').includes(wanted) : text.includes(wanted);

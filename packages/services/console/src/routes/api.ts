@@ -1,4 +1,7 @@
-/** The only way to declare an API route. It checks the login, the read-only mode and the confirmation header first, so that no route can forget them. */
+/**
+ * The only way to declare an API route. It checks the login, the read-only mode and the confirmation header first, so
+ * that no route can forget them.
+ */
 import { stackOf } from '@skarab/base';
 import type { SettingsOf } from '@skarab/config/settings';
 import { type Caller, HttpError, type HttpRequest, type HttpResponse } from '@skarab/http';
@@ -93,7 +96,10 @@ export class Api {
     return this.dependencies.settings.login === 'NONE' ? request.caller : this.dependencies.sessions.callerOf(request);
   }
 
-  /** Converts an error for a streaming response that has already started. An unexpected error is logged, and replaced by a generic one. */
+  /**
+   * Converts an error for a streaming response that has already started. An unexpected error is logged, and replaced by
+   * a generic one.
+   */
   explain(error: unknown): HttpError {
     const known = toConsoleError(error);
     if (known instanceof HttpError) return known;

@@ -36,7 +36,8 @@ export async function describeDisks(view: ClusterView): Promise<ReadonlyMap<numb
 
 export async function describeQuorum(view: ClusterView): Promise<Quorum> {
   const { leaderId, leaderEpoch, highWatermark, voters, observers } = await view.admin.describeMetadataQuorum();
-  // These timestamps come from the leader's clock, which may differ from ours. So use the leader's own timestamp as the current time.
+  // These timestamps come from the leader's clock, which may differ from ours. So use the leader's own timestamp as the
+  // current time.
   const nowMs = voters.find(({ nodeId }) => nodeId === leaderId)?.lastCaughtUpTimestamp ?? view.clock.nowMs();
   const members = [...voters, ...observers].map((member): QuorumMember => {
     const { nodeId: id, logEndOffset, lastCaughtUpTimestamp } = member;
@@ -100,7 +101,8 @@ export function brokerRoutes({ route }: Api): Route[] {
       { returns: typed<{ configs: Config[] }>() },
       async ({ view, param }) => {
         const name = param('id');
-        // Check the broker first, because the Admin client would wait for an unknown or fenced broker until its timeout.
+        // Check the broker first, because the Admin client would wait for an unknown or fenced broker until its
+        // timeout.
         const broker = (await describeBrokers(view)).find(({ id }) => String(id) === name);
         if (broker === undefined) throw new ConsoleError(404, `There is no broker ${name}.`, 'Go back to the list.');
         if (broker.isFenced)

@@ -1,4 +1,7 @@
-/** The connector routes, which call the Kafka Connect REST API. Reading needs the DESCRIBE permission on the cluster, and changes need ALTER. */
+/**
+ * The connector routes, which call the Kafka Connect REST API. Reading needs the DESCRIBE permission on the cluster,
+ * and changes need ALTER.
+ */
 import { HIDDEN, isAddressName, mayBeSecret, redact } from '@skarab/config';
 import type { Route } from '@skarab/http';
 import { mapOf, object } from '@skarab/http/api';

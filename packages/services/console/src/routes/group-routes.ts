@@ -63,7 +63,10 @@ const tasksText = (role: string, tasks: readonly StreamsTasks[]): string[] =>
       `${role} ${partitions.map((partition) => `${subtopologyId}_${partition}`).join(', ')}`,
   );
 
-/** Describes each group with the Admin call for its type. The assignments of a classic group with another protocol, such as Kafka Connect's, cannot be decoded and are left out. */
+/**
+ * Describes each group with the Admin call for its type. The assignments of a classic group with another protocol, such
+ * as Kafka Connect's, cannot be decoded and are left out.
+ */
 async function describeGroups(
   { admin }: ClusterView,
   groups: readonly GroupListing[],

@@ -38,7 +38,10 @@ export class Jobs {
     this.#api = api;
   }
 
-  /** Starts a job, and returns its streaming response. The job ends when the client disconnects or is logged out. A slow client gets fewer progress events, so nothing is buffered. */
+  /**
+   * Starts a job, and returns its streaming response. The job ends when the client disconnects or is logged out. A slow
+   * client gets fewer progress events, so nothing is buffered.
+   */
   respond(context: RequestContext, job: Job): HttpResponse {
     const response = text(200, this.#lines(context, job), 'application/x-ndjson');
     // Without this header, nginx would buffer the progress events.

@@ -10,7 +10,10 @@ const TYPES: Readonly<Record<string, string>> = {
   css: 'text/css; charset=utf-8',
   svg: 'image/svg+xml',
 };
-/** The Content Security Policy: the browser runs only the page's own script, connects only to the console, and refuses to turn any string into HTML. */
+/**
+ * The Content Security Policy: the browser runs only the page's own script, connects only to the console, and refuses
+ * to turn any string into HTML.
+ */
 const POLICY = [
   "default-src 'none'",
   ...['script', 'style', 'img', 'connect'].map((kind) => `${kind}-src 'self'`),

@@ -98,7 +98,9 @@ export function produceRoutes({ route }: Api): Route[] {
 }
 
 export function redriveRoutes({ route, jobs }: Api): Route[] {
-  /** The DLQs that are being redriven, as `CLUSTER TOPIC`. A concurrent second run would send the same records twice. */
+  /**
+   * The DLQs that are being redriven, as `CLUSTER TOPIC`. A concurrent second run would send the same records twice.
+   */
   const redriven = new Set<string>();
 
   const runAlone = async (
@@ -133,7 +135,8 @@ export function redriveRoutes({ route, jobs }: Api): Route[] {
     route('POST /topics/:topic/redrive', 'Sends dead letters back', { body: REDRIVE }, async (context, { body }) => {
       const { to, targets } = await body();
       const redrive = new Redrive(context.view, context.cluster.masks, context.param('topic'), to);
-      // `details` is a function, so it is evaluated for each audit entry. The first entry shows what the user has confirmed. The second entry also shows what was sent.
+      // `details` is a function, so it is evaluated for each audit entry. The first entry shows what the user has
+      // confirmed. The second entry also shows what was sent.
       const details = () => ({ to, confirmed: targets, sent: redrive.targets });
       return respond(context, redrive, (scanner) =>
         context.change(details, () => runAlone(context, redrive, scanner, targets ?? [])),

@@ -1,4 +1,7 @@
-/** The rebalance routes, which call the Cruise Control REST API. Reading needs the DESCRIBE permission on the cluster, and starting or stopping a rebalance needs ALTER. */
+/**
+ * The rebalance routes, which call the Cruise Control REST API. Reading needs the DESCRIBE permission on the cluster,
+ * and starting or stopping a rebalance needs ALTER.
+ */
 import { json, type Route } from '@skarab/http';
 import { asIs } from '@skarab/http/api';
 import type { RebalanceProgress, RebalanceProposal } from '../api/services.ts';
@@ -71,7 +74,9 @@ function proposalOf({
 }
 
 export function rebalanceRoutes({ route }: Api): Route[] {
-  /** The user task ID of the proposal being computed, by cluster. Without it, each poll would start another computation. */
+  /**
+   * The user task ID of the proposal being computed, by cluster. Without it, each poll would start another computation.
+   */
   const pending = new Map<string, string>();
 
   return [

@@ -60,7 +60,8 @@ export async function describeAuthorized(
 /**
  * Resolves with each partition's offset range from `start` to its end.
  *
- * A search must never omit records silently. So this fails if a partition is offline. Offsets that open transactions hide are counted in `withheld`.
+ * A search must never omit records silently. So this fails if a partition is offline. Offsets that open transactions
+ * hide are counted in `withheld`.
  */
 export async function listRanges(
   context: RequestContext,
@@ -85,7 +86,8 @@ export async function listRanges(
     );
 
   const [starts, highs] = await Promise.all([listed(start, isCommitted), listed('latest', false)]);
-  // Read the last stable offsets after the high watermarks. In the opposite order, a record that arrives between the two requests would seem to be withheld.
+  // Read the last stable offsets after the high watermarks. In the opposite order, a record that arrives between the
+  // two requests would seem to be withheld.
   const ends = isCommitted ? await listed('latest', true) : highs;
   return ends.map(({ partition, offset: to }, index) => ({
     partition,
@@ -95,7 +97,10 @@ export async function listRanges(
   }));
 }
 
-/** Code path: console-search, step 2 — checks the READ permission, finds the offsets to read in each partition, and compiles the CEL filter in a worker thread. */
+/**
+ * Code path: console-search, step 2 — checks the READ permission, finds the offsets to read in each partition, and
+ * compiles the CEL filter in a worker thread.
+ */
 async function buildSearchPlan(
   context: RequestContext,
   query: QueryOf<typeof SEARCH>,

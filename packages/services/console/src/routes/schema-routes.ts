@@ -1,4 +1,7 @@
-/** The schema registry routes. A user sees the subjects of the topics that they may describe, or all subjects with the DESCRIBE permission on the cluster. */
+/**
+ * The schema registry routes. A user sees the subjects of the topics that they may describe, or all subjects with the
+ * DESCRIBE permission on the cluster.
+ */
 import { ConcurrencyLimit } from '@skarab/base';
 import type { Route } from '@skarab/http';
 import type { RegisteredSchema } from '@skarab/serde';

@@ -26,7 +26,10 @@ const CHANGE = object({ configs: maybe(mapOf(v.nullable(v.string()))), partition
 const valueIn = (configs: readonly ConfigEntry[] | undefined, wanted: string): string | undefined =>
   configs?.find(({ name }) => name === wanted)?.value ?? undefined;
 
-/** Reads the offsets and sizes of the topics. Resolves with a function that returns the partition rows of any one of them. */
+/**
+ * Reads the offsets and sizes of the topics. Resolves with a function that returns the partition rows of any one of
+ * them.
+ */
 async function measure(view: ClusterView, topics: readonly TopicDescription[], isTiered = false) {
   const online = onlinePartitions(topics);
   const [starts, ends, locals, sizes] = await Promise.all([

@@ -20,7 +20,10 @@ const CLIENT_DEFAULTS = {
   'max.request.size': String(32 << 20),
 };
 
-/** The settings that restrict one additional cluster further. They cannot lift a restriction that applies to the whole console. */
+/**
+ * The settings that restrict one additional cluster further. They cannot lift a restriction that applies to the whole
+ * console.
+ */
 const CLUSTER_RESTRICTIONS = {
   isReadOnly: { ...consoleSettings.isReadOnly, fallback: false },
   masks: consoleSettings.masks,
@@ -53,7 +56,8 @@ function buildClusterOptions(properties: Properties, login: string, { clients }:
   const { userMechanism = 'NONE' } = settings;
   const isOnlyAsUser = userMechanism === 'OAUTHBEARER' || (login === 'KAFKA' && userMechanism !== 'NONE');
   const protocol = client.get('security.protocol');
-  // The console only ever connects as its users here, so it needs no SASL credentials of its own. Each user's client turns SASL on again.
+  // The console only ever connects as its users here, so it needs no SASL credentials of its own. Each user's client
+  // turns SASL on again.
   if (isOnlyAsUser && protocol !== undefined && !client.has('sasl.jaas.config'))
     client.set('security.protocol', protocol.replace(/^SASL_/i, ''));
   return { ...settings, kafka: Kafka.fromProperties(client, clients) };

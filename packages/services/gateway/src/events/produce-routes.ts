@@ -26,7 +26,10 @@ import { ERROR } from '../requests/rest-error.ts';
 import { WritePermission } from '../requests/write-permission.ts';
 
 const HEADER_PREFIX = 'header.';
-/** How long a request waits before it checks that its topic exists. The producer alone would wait a minute for a topic that is never created. */
+/**
+ * How long a request waits before it checks that its topic exists. The producer alone would wait a minute for a topic
+ * that is never created.
+ */
 const CREATION_MS = 5000;
 const JSON_TYPE = /^application\/([\w.-]+\+)?json\s*(;|$)/i;
 
@@ -51,7 +54,10 @@ const WRITE_LIST = { headers, body: longList(NEW_RECORD), returns: RESULTS, stat
 
 /** Code path: gateway-request, step 5 — reads the body as one record, as CloudEvents or as a list of records. */
 export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites): Route[] {
-  /** Produces the records. With `isList`, the response lists the partition and offset of each record; otherwise it has those of the single record. */
+  /**
+   * Produces the records. With `isList`, the response lists the partition and offset of each record; otherwise it has
+   * those of the single record.
+   */
   const respond = async (request: HttpRequest, given: readonly RecordToWrite[], isList: boolean) => {
     const topic = request.params['topic']!;
     const checkPermission = () =>
@@ -64,7 +70,8 @@ export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites)
       idempotencyKey: String(idempotencyKey),
       topic,
       records,
-      // Hash the records before serialization. A retry then has the same hash, even if the topic has got a new schema in the meantime.
+      // Hash the records before serialization. A retry then has the same hash, even if the topic has got a new schema
+      // in the meantime.
       request: records === given ? undefined : await finishInTurns(requestHash(given), context.clock),
     });
     const response = json(200, isList ? { records: written } : written[0]);
@@ -95,9 +102,11 @@ export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites)
 }
 
 /**
- * Produces records without a transaction. If only some succeed, the status is 207 and the response has an error for each failed record.
+ * Produces records without a transaction. If only some succeed, the status is 207 and the response has an error for
+ * each failed record.
  *
- * Code path: gateway-request, step 7 — produces the records and awaits their outcomes. With an `Idempotency-Key`, `KeyedWrites` does this instead.
+ * Code path: gateway-request, step 7 — produces the records and awaits their outcomes. With an `Idempotency-Key`,
+ * `KeyedWrites` does this instead.
  */
 async function writeEach(
   { clients, clock }: GatewayContext,

@@ -43,7 +43,10 @@ const HEADERS = {
 const RETRY_MS = 1000;
 
 interface CallerStream extends OpenStream {
-  /** The batches of records. The iteration ends when the client disconnects, and throws when the caller's credentials expire. */
+  /**
+   * The batches of records. The iteration ends when the client disconnects, and throws when the caller's credentials
+   * expire.
+   */
   readonly batches: AsyncIterable<readonly StreamRecord[]>;
 }
 
@@ -56,7 +59,10 @@ export function streamRoutes(context: GatewayContext, streams: TopicStreams): Fe
     return { ...stream, batches: untilExpired(stream.cursor.batches(signal), caller, context.clock) };
   };
 
-  /** Returns a function that renders a record in the requested format, or returns undefined if the request's filter excludes the record. */
+  /**
+   * Returns a function that renders a record in the requested format, or returns undefined if the request's filter
+   * excludes the record.
+   */
   const renderer = (request: HttpRequest, { format }: Query): Render => {
     const { query, params } = request;
     const isWanted = recordFilter(query);
@@ -95,7 +101,8 @@ async function* renderEvents(stream: CallerStream, render: Render, { limit }: Qu
   let count = 0;
 
   try {
-    // Send the starting position first. The client dispatches no event without data, but remembers its ID. Source: HTML Standard, 9.2.6.
+    // Send the starting position first. The client dispatches no event without data, but remembers its ID. Source: HTML
+    // Standard, 9.2.6.
     yield `retry: ${RETRY_MS}\nid: ${cursor.id}\n\n`;
     for await (const records of stream.batches) {
       let text = '';

@@ -1,4 +1,7 @@
-/** Stores the results of requests with an idempotency key in a topic that every gateway node reads. The topic's retention determines when a key expires. */
+/**
+ * Stores the results of requests with an idempotency key in a topic that every gateway node reads. The topic's
+ * retention determines when a key expires.
+ */
 import type { Clock, Logger } from '@skarab/base';
 import type { ConsumerRecord, Kafka, ProducerRecord } from '@skarab/client';
 import { type PreparedTopic, prepareTopic, TopicLog } from '@skarab/service';
@@ -9,12 +12,18 @@ export interface KeyResult {
   /** A hash of the request's content, which a retry must match. */
   readonly request: string;
   readonly records: readonly WrittenRecord[];
-  /** Identifies the caller against whose quota of keys this entry counts. It is undefined in records from earlier releases of the gateway. */
+  /**
+   * Identifies the caller against whose quota of keys this entry counts. It is undefined in records from earlier
+   * releases of the gateway.
+   */
   readonly owner: string | undefined;
 }
 
 interface StoredResult extends Omit<KeyResult, 'records'> {
-  /** The written records' `[partition, offset, timestamp]` tuples as a JSON string, which takes a third of the memory of objects. */
+  /**
+   * The written records' `[partition, offset, timestamp]` tuples as a JSON string, which takes a third of the memory of
+   * objects.
+   */
   readonly positions: string;
   readonly expiresMs: number;
 }
@@ -23,7 +32,10 @@ export const KEY_TOPIC = '_skarab_idempotency_keys';
 const PARTITIONS = 8;
 /** The retention of a newly created topic. A node reads the topic's actual retention only when it opens the log. */
 const DEFAULT_WINDOW_MS = 3_600_000;
-/** The approximate memory of a key with few records. A key with many records counts as several keys towards the limit: one for every `KEY_BYTES` of its `positions`. */
+/**
+ * The approximate memory of a key with few records. A key with many records counts as several keys towards the limit:
+ * one for every `KEY_BYTES` of its `positions`.
+ */
 const KEY_BYTES = 300;
 const MAX_KEYS = 1_000_000;
 
@@ -36,7 +48,10 @@ export class KeyLog {
   readonly #results: readonly Map<string, StoredResult>[];
   /** For each partition of the key topic, the ID of the node that appended the last result. */
   readonly #writers: string[] = [];
-  /** The number of keys, with large results counted as several (see `KEY_BYTES`). `#countByOwner` has the same count for each caller. */
+  /**
+   * The number of keys, with large results counted as several (see `KEY_BYTES`). `#countByOwner` has the same count for
+   * each caller.
+   */
   #count = 0;
   readonly #countByOwner = new Map<string | undefined, number>();
 
@@ -77,14 +92,20 @@ export class KeyLog {
     return this.#log.isUsable;
   }
 
-  /** Returns the result for a key unless it has expired. Results from other nodes arrive a few milliseconds late; `catchUp` waits for them. */
+  /**
+   * Returns the result for a key unless it has expired. Results from other nodes arrive a few milliseconds late;
+   * `catchUp` waits for them.
+   */
   find(partition: number, key: string): KeyResult | undefined {
     const result = this.#results[partition]!.get(key);
     if (result === undefined || result.expiresMs <= this.#clock.nowMs()) return undefined;
     return { request: result.request, records: recordsAt(JSON.parse(result.positions)), owner: result.owner };
   }
 
-  /** Returns whether a caller may use another key. The last part of the capacity is reserved for callers that have few keys. */
+  /**
+   * Returns whether a caller may use another key. The last part of the capacity is reserved for callers that have few
+   * keys.
+   */
   hasRoomFor(owner: string | undefined): boolean {
     const hasRoom = (): boolean => hasFreeSlot(MAX_KEYS, this.#count, () => this.#countByOwner.get(owner) ?? 0);
     if (hasRoom()) return true;

@@ -1,14 +1,18 @@
 /**
- * Produces the records of a request with an idempotency key. They share a transaction with the record that stores the request's result.
+ * Produces the records of a request with an idempotency key. They share a transaction with the record that stores the
+ * request's result.
  *
- * A client that gets no response retries, perhaps at another gateway node. The first attempt may still be running then. Checking for the key is not enough, because both nodes could find nothing and both produce.
+ * A client that gets no response retries, perhaps at another gateway node. The first attempt may still be running then.
+ * Checking for the key is not enough, because both nodes could find nothing and both produce.
  *
- * So each key hashes to a slot. A slot is one partition of the key log, with a transactional ID that all nodes share. For example, a key belongs to slot 3:
+ * So each key hashes to a slot. A slot is one partition of the key log, with a transactional ID that all nodes share.
+ * For example, a key belongs to slot 3:
  *
  * 1. Node A stalls with its transaction open. The client retries at node B.
  * 2. B takes the slot over by initializing the transactional ID `_skarab_idempotency_keys-3`. This fences A.
  * 3. B reads partition 3 to its end.
- * 4. If A's transaction was committed, B finds the result and returns the original offsets. If it was aborted, B produces the records.
+ * 4. If A's transaction was committed, B finds the result and returns the original offsets. If it was aborted, B
+ *    produces the records.
  *
  * In both cases, consumers with `read_committed` see the records once.
  */
@@ -35,7 +39,10 @@ export interface KeyedResponse {
   readonly isRepeated: boolean;
 }
 
-/** Another node has taken the slot over, or a broker has not responded. A retry is safe: if the records were committed, the key log has their result. */
+/**
+ * Another node has taken the slot over, or a broker has not responded. A retry is safe: if the records were committed,
+ * the key log has their result.
+ */
 export class SlotInterruption extends Error {
   override readonly name = 'SlotInterruption';
 }
@@ -43,7 +50,9 @@ export class SlotInterruption extends Error {
 interface PendingRequest extends KeyedRequest {
   readonly resolve: (response: KeyedResponse) => void;
   readonly reject: (error: unknown) => void;
-  /** True if the request must be retried in a transaction of its own, because a transaction that it shared has failed. */
+  /**
+   * True if the request must be retried in a transaction of its own, because a transaction that it shared has failed.
+   */
   needsOwnTransaction: boolean;
 }
 
@@ -54,7 +63,10 @@ const CLOSE_TIMEOUT_MS = 1000;
 /** The maximum number of requests that share one transaction. */
 const MAX_GROUP = 500;
 const BACKOFF = { initialMs: 20, maxMs: 1000 };
-/** Errors that are not the fault of the records: they mean that another node has ended the transaction or taken the slot over. */
+/**
+ * Errors that are not the fault of the records: they mean that another node has ended the transaction or taken the slot
+ * over.
+ */
 const INTERRUPTIONS = new Set([
   'PRODUCER_FENCED',
   'INVALID_PRODUCER_EPOCH',
@@ -173,7 +185,10 @@ export class KeySlot {
     }
   }
 
-  /** Begins a transaction. Unless this node already owns the slot, it first takes the slot over, and reads the results that other nodes have stored. */
+  /**
+   * Begins a transaction. Unless this node already owns the slot, it first takes the slot over, and reads the results
+   * that other nodes have stored.
+   */
   async #begin(): Promise<OpenTransaction<Bytes, Bytes>> {
     if (this.#producer !== undefined) return this.#producer.beginTransaction();
     this.#producer = this.#producers.producer<Bytes, Bytes>({
@@ -198,7 +213,10 @@ export class KeySlot {
     return true;
   }
 
-  /** Retries the requests of a failed group one by one, because the records of a single request may be at fault. An interruption rejects them all. */
+  /**
+   * Retries the requests of a failed group one by one, because the records of a single request may be at fault. An
+   * interruption rejects them all.
+   */
   #onFailed(group: readonly PendingRequest[], error: unknown): void {
     const { code = '', retriable = false } = error as { readonly code?: string; readonly retriable?: boolean };
     const isInterrupted = retriable || INTERRUPTIONS.has(code);
@@ -210,7 +228,10 @@ export class KeySlot {
     for (const { reject } of group) reject(reason);
   }
 
-  /** Closes the producer, which aborts an open transaction if `timeoutMs` allows. Otherwise, the slot's next producer aborts it. */
+  /**
+   * Closes the producer, which aborts an open transaction if `timeoutMs` allows. Otherwise, the slot's next producer
+   * aborts it.
+   */
   async #release(timeoutMs: number): Promise<void> {
     const producer = this.#producer;
     this.#producer = undefined;
@@ -218,7 +239,10 @@ export class KeySlot {
   }
 }
 
-/** Waits before a retry. The whole delay is random, because nodes that need the same slot would otherwise keep fencing each other. */
+/**
+ * Waits before a retry. The whole delay is random, because nodes that need the same slot would otherwise keep fencing
+ * each other.
+ */
 export function pauseAfterFencing(clock: Clock, random: Random, failures: number): Promise<void> {
   return sleep(clock, random.next() * backoffMs(BACKOFF, failures));
 }

@@ -1,4 +1,7 @@
-/** Produces the records of a request with an `Idempotency-Key` only once, even if the client retries at another node of the gateway. */
+/**
+ * Produces the records of a request with an `Idempotency-Key` only once, even if the client retries at another node of
+ * the gateway.
+ */
 
 import { createHash } from 'node:crypto';
 import { finishInTurns, mapSliced } from '@skarab/base';
@@ -48,7 +51,10 @@ const FORWARD_TIMEOUT_MS = 2000;
 const MAX_FORWARDED_BYTES = 512 << 10;
 /** How long this node forwards no requests to a node that did not respond. */
 const AVOIDED_MS = 30_000;
-/** The HTTP status with which forwarding fails if the other node did not respond, or does not know whether the records were written. */
+/**
+ * The HTTP status with which forwarding fails if the other node did not respond, or does not know whether the records
+ * were written.
+ */
 const NO_RESPONSE = 504;
 
 export class KeyedWrites {
@@ -98,7 +104,10 @@ export class KeyedWrites {
       }
   }
 
-  /** If possible, forwards the request to the node that last used the slot. Taking the slot over instead would abort the other node's transaction. */
+  /**
+   * If possible, forwards the request to the node that last used the slot. Taking the slot over instead would abort the
+   * other node's transaction.
+   */
   async #route(keyed: KeyedRequest): Promise<KeyedResponse> {
     const { nodes, clock } = this.#context;
     const { log, slots } = await this.#slots.get();
@@ -136,7 +145,10 @@ export class KeyedWrites {
     return this.#slots.close();
   }
 
-  /** Checks the caller's permission, because the gateway produces these records with its own credentials. It also checks the partitions, because a request that cannot succeed would delay the other requests in its transaction. */
+  /**
+   * Checks the caller's permission, because the gateway produces these records with its own credentials. It also checks
+   * the partitions, because a request that cannot succeed would delay the other requests in its transaction.
+   */
   async #check(admin: Admin, topic: string, records: readonly RecordToWrite[]): Promise<void> {
     const { authorizedOperations, partitions } = await admin.describeTopics(topic, {
       includeAuthorizedOperations: true,
@@ -149,7 +161,8 @@ export class KeyedWrites {
   async #open(): Promise<OpenSlots> {
     const { clients, nodes, clock, random, logger } = this.#context;
     const { kafka, producers } = clients.of(ANONYMOUS_CALLER);
-    // Open the node link first, because other nodes start forwarding requests to this node as soon as it has stored a result.
+    // Open the node link first, because other nodes start forwarding requests to this node as soon as it has stored a
+    // result.
     await nodes.open();
     const log = await KeyLog.open(kafka, clock, logger);
     this.#log = log;

@@ -1,4 +1,7 @@
-/** Hashes the records of a request, so that the reuse of an idempotency key for a different request is detected. This file does no I/O. */
+/**
+ * Hashes the records of a request, so that the reuse of an idempotency key for a different request is detected. This
+ * file does no I/O.
+ */
 import { createHash } from 'node:crypto';
 import type { Steps } from '@skarab/base';
 import { packRecord } from '../records/packed-record.ts';
@@ -7,7 +10,10 @@ import type { RecordToWrite } from '../records/record-to-write.ts';
 /** How many bytes are hashed before yielding to the event loop. A longer string is still hashed in one piece. */
 export const TURN_BYTES = 256 << 10;
 
-/** Returns a SHA-256 hash in Base64url. The hash of small records must not change between releases, because clients retry requests during an upgrade. */
+/**
+ * Returns a SHA-256 hash in Base64url. The hash of small records must not change between releases, because clients
+ * retry requests during an upgrade.
+ */
 export function* requestHash(records: readonly RecordToWrite[]): Steps<string> {
   const hash = createHash('sha256').update('[');
   let size = 0;

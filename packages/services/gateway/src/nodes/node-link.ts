@@ -1,4 +1,7 @@
-/** Passes requests between the nodes of a gateway through a Kafka topic. Nodes therefore need not know each other's addresses. The only secret that they need is their Kafka credentials. */
+/**
+ * Passes requests between the nodes of a gateway through a Kafka topic. Nodes therefore need not know each other's
+ * addresses. The only secret that they need is their Kafka credentials.
+ */
 import { type Clock, type Logger, type Random, withDeadline } from '@skarab/base';
 import type { ConsumerRecord, Kafka } from '@skarab/client';
 import { HttpError } from '@skarab/http';

@@ -88,7 +88,10 @@ function decode(value: string): string {
   }
 }
 
-/** Returns a record as a CloudEvent in structured mode. A record that is not a CloudEvent becomes the data of a new event with the given `source`. */
+/**
+ * Returns a record as a CloudEvent in structured mode. A record that is not a CloudEvent becomes the data of a new
+ * event with the given `source`.
+ */
 export function recordToEvent(record: ConsumerRecord, source: string, decoded: DecodedFields = {}): string {
   const givenType = record.header('content-type')?.toString();
   const value = decoded.value === undefined ? record.valueBytes : Buffer.from(decoded.value);

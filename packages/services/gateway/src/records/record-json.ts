@@ -4,14 +4,17 @@
  * ```
  * {"partition":0,"offset":7,"timestamp":1766570000000,"key":"customer-7","value":{"product":"tea"},"headers":{"trace":"abc"}}
  * ```
- * A record value that is valid JSON appears as `value`, with its numbers unrounded. Other UTF-8 appears as `text`, and anything else as `base64`.
+ * A record value that is valid JSON appears as `value`, with its numbers unrounded. Other UTF-8 appears as `text`, and
+ * anything else as `base64`.
  */
 
 import { type Buffer, isUtf8 } from 'node:buffer';
 import { boundedJson } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
 
-/** Matches the characters with which JSON can begin. This check avoids an expensive exception for most other strings. */
+/**
+ * Matches the characters with which JSON can begin. This check avoids an expensive exception for most other strings.
+ */
 const JSON_START = /^\s*[[{"\d\-tfn]/;
 
 /** The key and the value of a record as JSON strings. Each is set only if it was decoded with a schema. */
@@ -27,7 +30,10 @@ export function recordToJson(record: ConsumerRecord, decoded: DecodedFields = {}
   return `{"partition":${partition},"offset":${offset},"timestamp":${timestamp},"key":${key},${value}${headersToJson(record)}}`;
 }
 
-/** Converts a decoded key to the form in which callers give keys: a string loses its quotes, and any other value stays JSON. */
+/**
+ * Converts a decoded key to the form in which callers give keys: a string loses its quotes, and any other value stays
+ * JSON.
+ */
 export function keyTextOf(json: string): string {
   return json.startsWith('"') ? (JSON.parse(json) as string) : json;
 }

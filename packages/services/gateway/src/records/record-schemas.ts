@@ -1,4 +1,7 @@
-/** The request and response schemas for records in the `/v1` API. A record to produce has the form that `recordToJson` writes, without `offset`. */
+/**
+ * The request and response schemas for records in the `/v1` API. A record to produce has the form that `recordToJson`
+ * writes, without `offset`.
+ */
 import { Buffer } from 'node:buffer';
 import type { HeaderValue } from '@skarab/client';
 import { COUNT, integer, mapOf, noted, object, type Schema, titled, tolerantObject } from '@skarab/http/api';

@@ -21,7 +21,10 @@ export class StreamRecords {
     this.#schemas = schemas;
   }
 
-  /** Decodes and renders a record. It copies the record, so that the result does not keep the whole Fetch response in memory. */
+  /**
+   * Decodes and renders a record. It copies the record, so that the result does not keep the whole Fetch response in
+   * memory.
+   */
   async read(received: ConsumerRecord): Promise<StreamRecord> {
     const record = received.copy();
     const schemas = this.#schemas;

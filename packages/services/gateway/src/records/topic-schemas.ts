@@ -31,14 +31,19 @@ interface Lookup {
   untilMs: number;
 }
 
-/** How long a lookup is cached. After a topic gets its first schema, records may be produced unchecked for this long. */
+/**
+ * How long a lookup is cached. After a topic gets its first schema, records may be produced unchecked for this long.
+ */
 const LOOKUP_MS = 1000;
 /** How long a request waits for the registry before it falls back on an earlier result. */
 const REGISTRY_WAIT_MS = 500;
 const MAX_LOOKUPS = 10_000;
 /** The size of the magic byte and the schema ID that precede a serialized value. */
 const PREFIX_SIZE = 5;
-/** Kafka's LongSerializer writes 8 bytes. The first is usually 0, so a plain long looks as if it began with the magic byte. */
+/**
+ * Kafka's LongSerializer writes 8 bytes. The first is usually 0, so a plain long looks as if it began with the magic
+ * byte.
+ */
 const LONG_SIZE = 8;
 
 export class TopicSchemas {
@@ -47,7 +52,9 @@ export class TopicSchemas {
   readonly #clock: Clock;
   /** The cached lookups by subject, oldest first. */
   readonly #lookups = new Map<string, Lookup>();
-  /** The requests to the registry that are in flight, by subject. A slow request may outlast the lookup that sent it. */
+  /**
+   * The requests to the registry that are in flight, by subject. A slow request may outlast the lookup that sent it.
+   */
   readonly #requests = new Map<string, Promise<RegisteredSchema | undefined>>();
 
   constructor(registry: SchemaRegistry, clock: Clock) {
@@ -57,11 +64,14 @@ export class TopicSchemas {
   }
 
   /**
-   * Serializes the JSON in the records with the topic's schemas. Returns the same array if the topic has no schemas. It awaits `checkPermission` before it contacts the registry or uses a schema.
+   * Serializes the JSON in the records with the topic's schemas. Returns the same array if the topic has no schemas. It
+   * awaits `checkPermission` before it contacts the registry or uses a schema.
    *
-   * Code path: gateway-request, step 6 — serializes JSON with the topic's schemas, if the gateway has a registry and the topic has schemas.
+   * Code path: gateway-request, step 6 — serializes JSON with the topic's schemas, if the gateway has a registry and
+   * the topic has schemas.
    *
-   * @throws HttpError 422 for a key or value that does not match its schema, 503 if it is unknown whether the topic has a schema.
+   * @throws HttpError 422 for a key or value that does not match its schema, 503 if it is unknown whether the topic has
+   * a schema.
    */
   async encode(
     topic: string,
@@ -191,7 +201,8 @@ function encodeField(record: RecordToWrite, part: Part, write: JsonWriter): Fiel
   if (!isUtf8(bytes)) throw new TypeError('it is neither JSON nor bytes that name a schema');
 
   const text = withinJsonLimits(bytes.toString());
-  // Keys arrive as plain text: `customer-7` for a string schema, but `7` or `{"id":7}` for others. So try the key as a string first, and then as JSON.
+  // Keys arrive as plain text: `customer-7` for a string schema, but `7` or `{"id":7}` for others. So try the key as a
+  // string first, and then as JSON.
   if (part === 'key' && !/^\s*[[{]/.test(text))
     try {
       return write(text);

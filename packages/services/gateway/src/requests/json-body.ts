@@ -1,4 +1,7 @@
-/** Parses JSON request bodies without blocking the event loop. In a large body, the records of a list are parsed one by one, with yields in between. */
+/**
+ * Parses JSON request bodies without blocking the event loop. In a large body, the records of a list are parsed one by
+ * one, with yields in between.
+ */
 
 import { Buffer, isUtf8 } from 'node:buffer';
 import { type Clock, finishInTurns, type Steps } from '@skarab/base';
@@ -11,7 +14,10 @@ import { withinJsonLimits } from './json-limits.ts';
 const SHORT_BYTES = 32 << 10;
 /** How many bytes are processed before yielding to the event loop. */
 const STEP_BYTES = 128 << 10;
-/** The maximum size of one record's JSON, and also of everything outside the records together, because each is parsed without yielding. */
+/**
+ * The maximum size of one record's JSON, and also of everything outside the records together, because each is parsed
+ * without yielding.
+ */
 export const MAX_JSON_BYTES = 2 << 20;
 /** The maximum number of records in a request. A parsed record takes much more memory than its JSON. */
 const MAX_RECORDS = 10_000;
@@ -51,7 +57,10 @@ function checkSize(size: number): void {
     throw new HttpError(413, `a record in JSON may have at most ${MAX_JSON_BYTES} bytes; send a larger one as bytes`);
 }
 
-/** Parses each record separately and replaces it by a placeholder, then parses the remaining text and puts the records back. */
+/**
+ * Parses each record separately and replaces it by a placeholder, then parses the remaining text and puts the records
+ * back.
+ */
 function* parseInSteps(body: Uint8Array): Steps<unknown> {
   // One check of the whole body costs much less than a decoder that checks each piece.
   if (!isUtf8(body)) throw new SyntaxError('not UTF-8');
@@ -84,7 +93,10 @@ function* parseInSteps(body: Uint8Array): Steps<unknown> {
   return withRecords(parse(outline), records);
 }
 
-/** Yields the byte range of each object in a top-level list. The list is either the body itself or one of its fields. Empty ranges are yielded regularly too, so that the caller can let the event loop run. */
+/**
+ * Yields the byte range of each object in a top-level list. The list is either the body itself or one of its fields.
+ * Empty ranges are yielded regularly too, so that the caller can let the event loop run.
+ */
 function* recordsIn(body: Uint8Array): Generator<readonly [start: number, end: number]> {
   /** The opening brackets of the two outermost open values. */
   const openers: (number | undefined)[] = [];

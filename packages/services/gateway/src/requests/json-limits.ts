@@ -1,6 +1,6 @@
 /**
- * Limits the depth and the number of values in one JSON record. A record is parsed and serialized without yielding to the event loop, and many tiny values take
- * far more time than their size suggests.
+ * Limits the depth and the number of values in one JSON record. A record is parsed and serialized without yielding to
+ * the event loop, and many tiny values take far more time than their size suggests.
  */
 import { HttpError } from '@skarab/http';
 

@@ -3,7 +3,10 @@ import { KafkaError } from '@skarab/base';
 import { HttpError } from '@skarab/http';
 import { RestError } from './rest-error.ts';
 
-/** The Kafka error codes that mean that the request itself is invalid or badly timed. They are reported as the client's fault. */
+/**
+ * The Kafka error codes that mean that the request itself is invalid or badly timed. They are reported as the client's
+ * fault.
+ */
 const CLIENT_ERRORS =
   /^(INVALID_.*|TOPIC_ALREADY_EXISTS|POLICY_VIOLATION|NON_EMPTY_GROUP|STATE|CONFIG|UNSUPPORTED_VERSION|NO_REASSIGNMENT_IN_PROGRESS|MESSAGE_TOO_LARGE|INCONSISTENT_.*|UNKNOWN_MEMBER_ID)$/;
 
@@ -23,7 +26,10 @@ export function toRestError(error: unknown): HttpError | undefined {
   return new RestError(retriable ? 50003 : 50002, message);
 }
 
-/** Finds an HttpError in the error or its causes. A failure to authenticate on behalf of a caller arrives as the cause of a KafkaError. */
+/**
+ * Finds an HttpError in the error or its causes. A failure to authenticate on behalf of a caller arrives as the cause
+ * of a KafkaError.
+ */
 export function httpErrorIn(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error;
   return error instanceof KafkaError ? httpErrorIn(error.cause) : undefined;
@@ -38,7 +44,10 @@ export function reasonOf(error: KafkaError): string {
   return reason.message.replace(/: $/, `: ${reason.code}`);
 }
 
-/** Returns the JSON that reports an error where no HTTP status is available, such as in a stream or for one record of a list. */
+/**
+ * Returns the JSON that reports an error where no HTTP status is available, such as in a stream or for one record of a
+ * list.
+ */
 export function toErrorBody(error: unknown): object {
   const { status, message } = toRestError(error) ?? new HttpError(500, 'internal error');
   return { error_code: status, message };

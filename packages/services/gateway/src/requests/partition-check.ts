@@ -7,7 +7,10 @@ interface PlacedRecord {
 
 const ERRORS_LEFT_TO_PRODUCER = ['UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'];
 
-/** Rejects records for partitions that the topic does not have. The producer alone would wait a minute for such a partition to appear. */
+/**
+ * Rejects records for partitions that the topic does not have. The producer alone would wait a minute for such a
+ * partition to appear.
+ */
 export class PartitionCheck {
   readonly #admin: Admin;
   readonly #topic: string;

@@ -2,7 +2,10 @@
 import type { Clock } from '@skarab/base';
 import { type Caller, HttpError } from '@skarab/http';
 
-/** Every stream lasts at least this long. To allow for clock skew, a token is still accepted shortly after its expiry. Such a token must also work for a short stream. */
+/**
+ * Every stream lasts at least this long. To allow for clock skew, a token is still accepted shortly after its expiry.
+ * Such a token must also work for a short stream.
+ */
 const MIN_LIFETIME_MS = 1000;
 /** How often the credentials are checked while a stream is idle. */
 const CHECK_INTERVAL_MS = 1000;

@@ -1,4 +1,8 @@
-/** Checks that a caller may write to a topic before the gateway uses the schema registry on the caller's behalf. The gateway uses its own credentials at the registry, so only this check keeps callers from registering and reading the schemas of other topics. */
+/**
+ * Checks that a caller may write to a topic before the gateway uses the schema registry on the caller's behalf. The
+ * gateway uses its own credentials at the registry, so only this check keeps callers from registering and reading the
+ * schemas of other topics.
+ */
 import { type Admin, AdminError } from '@skarab/client';
 import { RestError } from './rest-error.ts';
 
@@ -51,7 +55,10 @@ export class WritePermission {
   }
 }
 
-/** Whether the caller may write to the topic. For a missing topic, Kafka reports no permissions. Producing would create the topic, so the permission to create it decides instead. */
+/**
+ * Whether the caller may write to the topic. For a missing topic, Kafka reports no permissions. Producing would create
+ * the topic, so the permission to create it decides instead.
+ */
 async function mayWrite(admin: Admin, topic: string): Promise<boolean> {
   try {
     const { authorizedOperations } = await admin.describeTopics(topic, { includeAuthorizedOperations: true });

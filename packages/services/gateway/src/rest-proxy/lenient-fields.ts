@@ -1,4 +1,7 @@
-/** The schemas for scalar values in REST Proxy requests. As in Confluent's proxy, a string is accepted for a number or a boolean, and the other way round. */
+/**
+ * The schemas for scalar values in REST Proxy requests. As in Confluent's proxy, a string is accepted for a number or a
+ * boolean, and the other way round.
+ */
 import { describedAs, integer, orDigits, type Schema } from '@skarab/http/api';
 import * as v from 'valibot';
 import { RestError } from '../requests/rest-error.ts';

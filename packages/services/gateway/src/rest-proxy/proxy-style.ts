@@ -17,7 +17,10 @@ export function checkType({ headers }: HttpRequest): void {
 export const refuseField: Refuse = ({ kind, path, message }) =>
   kind === 'unknown' ? new RestError(422, `Unrecognized field: ${path.at(-1)}`) : new RestError(400, message);
 
-/** Returns the body handling of REST Proxy routes. An empty body is read as undefined; if the route's schema does not allow that, `noBody` supplies the error. */
+/**
+ * Returns the body handling of REST Proxy routes. An empty body is read as undefined; if the route's schema does not
+ * allow that, `noBody` supplies the error.
+ */
 export function proxyStyle(clock: Clock, noBody: () => RestError): Omit<ApiStyle<unknown>, 'serve'> {
   return {
     clock,

@@ -64,8 +64,8 @@ export class RecordFormats {
   }
 
   /**
-   * Deserializes a key or value. `header` is the record's header that names the schema, if any. `subject` selects the context in which a schema ID is looked
-   * up.
+   * Deserializes a key or value. `header` is the record's header that names the schema, if any. `subject` selects the
+   * context in which a schema ID is looked up.
    *
    * @throws any error of the parser if the bytes are not in this format.
    */

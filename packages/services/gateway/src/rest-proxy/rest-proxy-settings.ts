@@ -1,6 +1,9 @@
 import { integer, type SettingsOf } from '@skarab/config/settings';
 
-/** The settings of the REST Proxy's consumer instances. They are not passed to Kafka clients, although some have the prefix `consumer.`. */
+/**
+ * The settings of the REST Proxy's consumer instances. They are not passed to Kafka clients, although some have the
+ * prefix `consumer.`.
+ */
 export const restProxySettings = {
   /** How long a request for records waits, unless the instance has its own limit. */
   requestTimeoutMs: integer('consumer.request.timeout.ms', 1000),

@@ -35,7 +35,8 @@ export async function findSchema(
   const { id, definition, version, subjectOf } = choice;
   await permission.checkTopic();
 
-  // The subject selects the schema context in which the ID is looked up. With a record name strategy, the real subject depends on the schema, which is not known yet. So this first guess uses an empty record name.
+  // The subject selects the schema context in which the ID is looked up. With a record name strategy, the real subject
+  // depends on the schema, which is not known yet. So this first guess uses an empty record name.
   const likelySubject = id === undefined ? '' : await subjectOf(async () => '');
   const byId =
     id === undefined

@@ -1,4 +1,7 @@
-/** Passes node:http and node:http2 requests to the handlers of a ConnectRPC router, which speak gRPC, gRPC-Web and the Connect protocol. */
+/**
+ * Passes node:http and node:http2 requests to the handlers of a ConnectRPC router, which speak gRPC, gRPC-Web and the
+ * Connect protocol.
+ */
 import { Code, ConnectError, type ContextValues, cors } from '@connectrpc/connect';
 import { type UniversalHandler, type UniversalServerRequest, uResponseNotFound } from '@connectrpc/connect/protocol';
 import { universalRequestFromNodeRequest, universalResponseToNodeResponse } from '@connectrpc/connect-node';
@@ -18,7 +21,10 @@ export interface CallDispatcherOptions {
   readonly handlers: ReadonlyMap<string, UniversalHandler>;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** A client that reads none of a response for this long is disconnected. Default: 5 minutes, like Kafka's `max.poll.interval.ms`. */
+  /**
+   * A client that reads none of a response for this long is disconnected. Default: 5 minutes, like Kafka's
+   * `max.poll.interval.ms`.
+   */
   readonly stallMs?: number;
 }
 
@@ -65,7 +71,10 @@ export class CallDispatcher {
     }
   }
 
-  /** Yields the request body. A client stream is read message by message. Any other body is buffered whole, so its size is reserved against the server's memory limit. */
+  /**
+   * Yields the request body. A client stream is read message by message. Any other body is buffered whole, so its size
+   * is reserved against the server's memory limit.
+   */
   async *#bodyOf(
     { method }: UniversalHandler,
     { body }: UniversalServerRequest,

@@ -35,7 +35,10 @@ type Written = MessageInitShape<typeof ProduceResponseSchema>;
 interface CheckedRecords {
   /** The records, serialized with the topic's schemas if it has any. */
   readonly records: readonly RecordToWrite[];
-  /** The hash of the records as the caller sent them. It is set only if the request has an idempotency key and the topic has a schema. */
+  /**
+   * The hash of the records as the caller sent them. It is set only if the request has an idempotency key and the topic
+   * has a schema.
+   */
   readonly request: string | undefined;
 }
 
@@ -108,13 +111,15 @@ async function validateRecords(context: RpcContext, caller: Caller, request: Pro
   const checkPermission = () => new WritePermission(admin, topic).checkTopic();
   const records = (await context.topicSchemas?.encode(topic, given, checkPermission)) ?? given;
   if (idempotencyKey === '') await new PartitionCheck(admin(), topic).check(records);
-  // Hash the records before serialization. A retry then has the same hash, even if the topic has got a new schema in the meantime.
+  // Hash the records before serialization. A retry then has the same hash, even if the topic has got a new schema in
+  // the meantime.
   const needsHash = idempotencyKey !== '' && records !== given;
   return { records, request: needsHash ? await finishInTurns(requestHash(given), context.clock) : undefined };
 }
 
 /**
- * Produces the records. Without an idempotency key, it queues them before its first await, which preserves the order of a stream's requests.
+ * Produces the records. Without an idempotency key, it queues them before its first await, which preserves the order of
+ * a stream's requests.
  *
  * @throws ConnectError
  * @throws HttpError
@@ -144,7 +149,10 @@ async function write(
   throw toRpcError(failed.reason, context.logger, written);
 }
 
-/** Starts one request of a stream. The next request waits for the returned promise, which keeps the order of requests without an idempotency key. */
+/**
+ * Starts one request of a stream. The next request waits for the returned promise, which keeps the order of requests
+ * without an idempotency key.
+ */
 async function startWrite(
   context: RpcContext,
   caller: Caller,

@@ -33,7 +33,10 @@ const HTTP_CODES: Readonly<Record<number, Code>> = {
 
 type Failure = MessageInitShape<typeof FailureSchema>;
 
-/** Converts any error to a ConnectError. `written` has the indexes of the records that were produced despite the error. An unexpected error is logged, and the client gets no details. */
+/**
+ * Converts any error to a ConnectError. `written` has the indexes of the records that were produced despite the error.
+ * An unexpected error is logged, and the client gets no details.
+ */
 export function toRpcError(error: unknown, logger: Logger, written: readonly number[] = []): ConnectError {
   if (error instanceof ConnectError) return error;
   if (isAbort(error)) return new ConnectError('the call was canceled', Code.Canceled);

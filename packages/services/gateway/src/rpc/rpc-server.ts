@@ -15,7 +15,10 @@ import { reflectionService } from './reflection-service.ts';
 import type { RpcContext } from './rpc-context.ts';
 import { toRpcError } from './rpc-error.ts';
 
-/** The largest message, both before and after decompression. It is limited because a message in JSON is parsed without yielding. */
+/**
+ * The largest message, both before and after decompression. It is limited because a message in JSON is parsed without
+ * yielding.
+ */
 const MAX_MESSAGE_BYTES = 4 << 20;
 
 export class RpcServer {

@@ -15,7 +15,10 @@ interface FeatureOptions {
   readonly webhooks: WebhookOptions;
 }
 
-/** Starts everything that the gateway serves, and the parts that several features share. The first feature with a matching route responds. */
+/**
+ * Starts everything that the gateway serves, and the parts that several features share. The first feature with a
+ * matching route responds.
+ */
 export function startFeatures(context: GatewayContext, options: FeatureOptions): Feature[] {
   const streams = new TopicStreams(context);
   const keyedWrites = new KeyedWrites(context);

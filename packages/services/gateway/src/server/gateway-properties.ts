@@ -1,4 +1,7 @@
-/** Reads the property file of Confluent's REST Proxy, so that a gateway can replace a Confluent proxy with the same configuration. */
+/**
+ * Reads the property file of Confluent's REST Proxy, so that a gateway can replace a Confluent proxy with the same
+ * configuration.
+ */
 import { readFileSync } from 'node:fs';
 import { ConfigError } from '@skarab/base';
 import { Kafka } from '@skarab/client';
@@ -29,7 +32,10 @@ type Properties = ReadonlyMap<string, string>;
 type Settings = SettingsOf<typeof gatewaySettings>;
 
 const REGISTRY_TLS = /^schema\.registry\.(ssl\.(?:keystore\..+|truststore\..+|key\.password))$/;
-/** Settings of Confluent's proxy that the gateway ignores. They have the prefix of client properties, but must not be passed to Kafka clients. */
+/**
+ * Settings of Confluent's proxy that the gateway ignores. They have the prefix of client properties, but must not be
+ * passed to Kafka clients.
+ */
 const WITHOUT_EFFECT =
   /^(consumer\.(threads|iterator\..*)|client\.(init\.timeout\.ms|timeout\.ms|zk\..*)|producer\.threads)$/;
 const CLIENT = /^(client|consumer|producer|admin)\.(.+)$/;
@@ -97,7 +103,10 @@ function webhooksText(path: string): string {
   }
 }
 
-/** Returns the properties for one kind of Kafka client. Those with its own prefix override those with the prefix `client.`. */
+/**
+ * Returns the properties for one kind of Kafka client. Those with its own prefix override those with the prefix
+ * `client.`.
+ */
 function clientProperties(kind: string, bootstrapServers: string, properties: Properties): Properties {
   const withPrefix = (prefix: string): [string, string][] =>
     [...properties]
@@ -129,7 +138,10 @@ function buildRegistryOptions(
   };
 }
 
-/** Returns the options for passing on callers' credentials. They use the same SASL mechanism as the gateway's own Kafka clients. */
+/**
+ * Returns the options for passing on callers' credentials. They use the same SASL mechanism as the gateway's own Kafka
+ * clients.
+ */
 function resolveCredentialPropagation(
   { propagation }: Settings,
   mechanism: string | undefined,

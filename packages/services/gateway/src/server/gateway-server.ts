@@ -20,7 +20,10 @@ import { startFeatures } from './features.ts';
 
 /** The options of `GatewayServer.start`. */
 export interface GatewayOptions extends ServiceOptions {
-  /** The Kafka cluster, with the gateway's own credentials. Callers share these credentials unless the gateway authenticates on their behalf. */
+  /**
+   * The Kafka cluster, with the gateway's own credentials. Callers share these credentials unless the gateway
+   * authenticates on their behalf.
+   */
   readonly kafka: Kafka;
   /** The same cluster, with the options for producers. Default: `kafka`. */
   readonly producers?: Kafka | undefined;
@@ -28,21 +31,29 @@ export interface GatewayOptions extends ServiceOptions {
   readonly admins?: Kafka | undefined;
   /** The schema registry with which records are serialized and deserialized. Default: none. */
   readonly schemaRegistry?: SchemaRegistryOptions | undefined;
-  /** Passes the passwords of callers on to Kafka with this SASL mechanism, so that Kafka's ACLs apply to each caller. Default: passwords are not passed on. */
+  /**
+   * Passes the passwords of callers on to Kafka with this SASL mechanism, so that Kafka's ACLs apply to each caller.
+   * Default: passwords are not passed on.
+   */
   readonly passwordMechanism?: PasswordMechanism | undefined;
   /** Passes the bearer tokens of callers on to Kafka with OAUTHBEARER. Default: false. */
   readonly passesTokens?: boolean | undefined;
   /**
-   * The mechanism for authenticating to Kafka with delegation tokens. Tokens are used for callers whose credentials are not passed on, such as mTLS callers. The gateway needs the CreateTokens permission on their users.
+   * The mechanism for authenticating to Kafka with delegation tokens. Tokens are used for callers whose credentials are
+   * not passed on, such as mTLS callers. The gateway needs the CreateTokens permission on their users.
    *
-   * Without this option, such callers share the credentials of `kafka`. If the credentials of other callers are passed on, they are rejected instead.
+   * Without this option, such callers share the credentials of `kafka`. If the credentials of other callers are passed
+   * on, they are rejected instead.
    */
   readonly tokenMechanism?: TokenMechanism | undefined;
   /** The settings of the REST Proxy's consumer instances. */
   readonly restProxy?: OptionsOf<typeof restProxySettings> | undefined;
   /** The incoming and outgoing webhooks; see `parseWebhooks`. Default: none. */
   readonly webhooks?: WebhookOptions | undefined;
-  /** The base of the URLs in responses. Set it if the gateway is behind a proxy. Default: `advertisedHost`, or else the host that each request names. */
+  /**
+   * The base of the URLs in responses. Set it if the gateway is behind a proxy. Default: `advertisedHost`, or else the
+   * host that each request names.
+   */
   readonly advertisedUrl?: string | undefined;
 }
 
@@ -60,7 +71,10 @@ const OWN_OPTIONS: readonly (keyof GatewayOptions)[] = [
 /** How long the latest version of a subject is cached. Other clients may register a new version at any time. */
 const LATEST_SCHEMA_MS = 30_000;
 const MAX_BODY_BYTES = 16 << 20;
-/** The gateway ignores messages on WebSockets, but each connection buffers a message until it is complete, so the limit is small. */
+/**
+ * The gateway ignores messages on WebSockets, but each connection buffers a message until it is complete, so the limit
+ * is small.
+ */
 const MAX_MESSAGE_BYTES = 16 << 10;
 /** The limit is high because most connections are idle event streams. */
 const MAX_CONNECTIONS = 10_000;
@@ -143,7 +157,8 @@ function gatewayLogic(options: GatewayOptions, service: ServiceContext): Service
 }
 
 /**
- * A gateway that authenticates on behalf of its callers must reject anonymous ones, who would get the gateway's own permissions.
+ * A gateway that authenticates on behalf of its callers must reject anonymous ones, who would get the gateway's own
+ * permissions.
  *
  * @throws ConfigError
  */

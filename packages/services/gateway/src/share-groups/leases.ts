@@ -1,9 +1,15 @@
-/** Tracks the records that HTTP clients have acquired from a queue. A client must settle or renew a record with its receipt before the lock expires. */
+/**
+ * Tracks the records that HTTP clients have acquired from a queue. A client must settle or renew a record with its
+ * receipt before the lock expires.
+ */
 import { randomBytes } from 'node:crypto';
 import type { Clock, Timer } from '@skarab/base';
 import type { ShareConsumer, ShareOutcome, ShareRecord } from '@skarab/client';
 
-/** What a client can do with an acquired record: `renew` extends the lock, and all other actions acknowledge the record and end the lease. */
+/**
+ * What a client can do with an acquired record: `renew` extends the lock, and all other actions acknowledge the record
+ * and end the lease.
+ */
 export type LeaseAction = ShareOutcome | 'renew';
 
 interface Lease {
@@ -26,14 +32,20 @@ export class Leases {
     this.#clock = clock;
   }
 
-  /** Adds a lease and returns its ID, which cannot be guessed. The record is released after `lockMs` unless the client acts first. */
+  /**
+   * Adds a lease and returns its ID, which cannot be guessed. The record is released after `lockMs` unless the client
+   * acts first.
+   */
   add(lease: Omit<Lease, 'timer'>): string {
     const id = randomBytes(ID_BYTES).toString('base64url');
     this.#leases.set(id, { ...lease, timer: this.#startTimer(id, lease.lockMs) });
     return id;
   }
 
-  /** Applies an action to a lease. Returns false if the client has lost the record: the lock has expired, or the share session has ended. */
+  /**
+   * Applies an action to a lease. Returns false if the client has lost the record: the lock has expired, or the share
+   * session has ended.
+   */
   async apply(id: string, principal: string, action: LeaseAction): Promise<boolean> {
     const lease = this.#leases.get(id);
     if (lease?.principal !== principal) return false;

@@ -6,7 +6,10 @@ export interface QueueName {
   readonly group: string;
 }
 
-/** How long a broker parks a ShareFetch. It is short because the acknowledgements of other records wait behind that request. */
+/**
+ * How long a broker parks a ShareFetch. It is short because the acknowledgements of other records wait behind that
+ * request.
+ */
 const FETCH_WAIT_MS = 250;
 
 /**

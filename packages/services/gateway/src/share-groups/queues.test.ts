@@ -5,7 +5,10 @@ import { ANONYMOUS_CALLER, type Caller } from '@skarab/http';
 import type { GatewayContext } from '../context/gateway-context.ts';
 import { Queues } from './queues.ts';
 
-/** Returns a function that opens a new queue for a caller. It returns false if there is no place, and otherwise waits for brokers that never respond. */
+/**
+ * Returns a function that opens a new queue for a caller. It returns false if there is no place, and otherwise waits
+ * for brokers that never respond.
+ */
 function opener(): (caller: Caller) => Promise<boolean> {
   const client = { admin: () => ({ describeTopics: () => new Promise(() => {}) }) };
   const nodes = { serve: () => {}, open: async () => {} };

@@ -1,12 +1,14 @@
 /**
- * Queues for clients without a Kafka connection. A client acquires records of a share group with one request, and acknowledges them with another. The two requests may go to different gateway nodes:
+ * Queues for clients without a Kafka connection. A client acquires records of a share group with one request, and
+ * acknowledges them with another. The two requests may go to different gateway nodes:
  *
  * 1. The client asks node A for records. A acquires them in its share session with the broker.
  * 2. A returns a receipt for each record. The receipt names A and the record's lease.
  * 3. The client sends the receipt to node B. B forwards it to A.
  * 4. A acknowledges the record to the broker.
  *
- * A share session belongs to the node that has opened it. If that node stops, the brokers give its records to other members.
+ * A share session belongs to the node that has opened it. If that node stops, the brokers give its records to other
+ * members.
  */
 
 import type { Timer } from '@skarab/base';
@@ -53,12 +55,18 @@ interface OpenQueue {
   idle: Timer | undefined;
 }
 
-/** A queue without requests and leases is closed after this time, so that the group assigns its partitions to other members. */
+/**
+ * A queue without requests and leases is closed after this time, so that the group assigns its partitions to other
+ * members.
+ */
 const IDLE_MS = 10_000;
 const MAX_QUEUES = 1000;
 /** The maximum number of receipts in one request. */
 const MAX_RECEIPTS = 10_000;
-/** The maximum number of nodes that the receipts of one request may name. Each node costs a message, and a client can invent node IDs. */
+/**
+ * The maximum number of nodes that the receipts of one request may name. Each node costs a message, and a client can
+ * invent node IDs.
+ */
 const MAX_NODES = 100;
 const MESSAGE = 'settle';
 
@@ -97,7 +105,8 @@ export class Queues {
         const lease = this.#leases.add({ record, consumer, principal, lockMs, onEnd });
         return { record, receipt: `${this.#context.nodes.ownId}.${lease}` };
       });
-      // The credentials may have been revoked during the wait. The records then return to the queue when their leases expire.
+      // The credentials may have been revoked during the wait. The records then return to the queue when their leases
+      // expire.
       return caller.isRevoked?.() === true ? [] : acquired;
     } catch (error) {
       this.#onFailed(queue);
@@ -108,7 +117,8 @@ export class Queues {
   }
 
   /**
-   * Applies the action to each receipt. Returns the receipts that are no longer valid, whose records will be or have been delivered again.
+   * Applies the action to each receipt. Returns the receipts that are no longer valid, whose records will be or have
+   * been delivered again.
    *
    * @throws HttpError 504 if the node that has the leases does not respond, 413 for too many receipts.
    */

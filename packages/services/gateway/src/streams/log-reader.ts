@@ -1,4 +1,7 @@
-/** Reads older records for streams that lag. It reads a small part at a time, so that slow clients tie up neither memory nor connections. */
+/**
+ * Reads older records for streams that lag. It reads a small part at a time, so that slow clients tie up neither memory
+ * nor connections.
+ */
 import type { Clock } from '@skarab/base';
 import type { Consumer, Kafka } from '@skarab/client';
 import type { StreamRecord, StreamRecords } from '../records/stream-record.ts';
@@ -18,7 +21,10 @@ export interface LogPart {
   readonly next: Positions;
 }
 
-/** The maximum number of consumers that are open at once; other streams wait. With more, each turn of the event loop would take too long. */
+/**
+ * The maximum number of consumers that are open at once; other streams wait. With more, each turn of the event loop
+ * would take too long.
+ */
 const MAX_OPEN = 8;
 /** The number of bytes read at a time, and so about the memory that a stalled client occupies. */
 const PART_BYTES = 128 << 10;
@@ -45,7 +51,8 @@ export class LogReader {
   }
 
   /**
-   * Reads the next part of the range. The part is empty if the range has only gaps, or if nothing arrives for some seconds.
+   * Reads the next part of the range. The part is empty if the range has only gaps, or if nothing arrives for some
+   * seconds.
    *
    * @throws ClientError
    */
@@ -69,7 +76,9 @@ export class LogReader {
     const endMs = this.#clock.monotonicMs() + PART_MS;
     const isDone = (): boolean => behind.every(({ partition }) => next[partition]! >= to[partition]!);
 
-    /** Polls the consumer's positions, because a gap at the end of the range produces no batch that would end the loop. */
+    /**
+     * Polls the consumer's positions, because a gap at the end of the range produces no batch that would end the loop.
+     */
     const check = (): void => {
       skipGaps(consumer, next);
       if (isDone() || this.#clock.monotonicMs() > endMs) stop.abort();

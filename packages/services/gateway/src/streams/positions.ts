@@ -1,7 +1,8 @@
 /**
  * A stream's position in all partitions of a topic: the next offset to read, indexed by partition.
  *
- * As a string, `16.7.9` means offset 16 in partition 0, 7 in partition 1 and 9 in partition 2. Partitions that were added later are read from their start.
+ * As a string, `16.7.9` means offset 16 in partition 0, 7 in partition 1 and 9 in partition 2. Partitions that were
+ * added later are read from their start.
  */
 export type Positions = readonly number[];
 

@@ -9,7 +9,10 @@ import type { Positions } from './positions.ts';
 
 export class RecentRecords {
   readonly #maxBytes: number;
-  /** For each partition, the first offset that the buffer covers: every record from there on is in the buffer, or will be added to it. */
+  /**
+   * For each partition, the first offset that the buffer covers: every record from there on is in the buffer, or will
+   * be added to it.
+   */
   readonly #starts: number[];
   readonly #entries: StreamRecord[] = [];
   #bytes = 0;

@@ -18,7 +18,10 @@ const PIECE_BYTES = 64 << 10;
 export class StreamCursor {
   readonly #source: StreamSource;
   readonly #positions: number[];
-  /** The positions at which to continue after the records that `take` last read from the log. They may be past the last record, if offsets without records follow it. */
+  /**
+   * The positions at which to continue after the records that `take` last read from the log. They may be past the last
+   * record, if offsets without records follow it.
+   */
   #next: Positions | undefined;
   /** The number of the next entry to read from `RecentRecords`. */
   #number = 0;

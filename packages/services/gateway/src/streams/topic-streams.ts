@@ -80,7 +80,8 @@ export class TopicStreams {
     const known = topics.get(topic);
     if (known !== undefined) return known;
 
-    // After a failure, forget this shared consumer. New streams then open a new one, while the current streams end with the error.
+    // After a failure, forget this shared consumer. New streams then open a new one, while the current streams end with
+    // the error.
     const onFailed = (): void => this.#forget(client, topic, shared);
     const opening = TopicTailer.open({
       topic,

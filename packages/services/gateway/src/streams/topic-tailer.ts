@@ -1,7 +1,8 @@
 /**
  * Tails a topic. One consumer reads the newest records into a buffer in memory.
  *
- * All streams that have caught up read from this buffer. A stream that lags reads the log itself, until it reaches the first record in the buffer.
+ * All streams that have caught up read from this buffer. A stream that lags reads the log itself, until it reaches the
+ * first record in the buffer.
  */
 import { type Clock, KafkaError, type Timer } from '@skarab/base';
 import type { Admin, Consumer, Kafka } from '@skarab/client';
@@ -21,17 +22,23 @@ export interface TopicTailerOptions {
 }
 
 const MAX_BYTES = 4 << 20;
-/** How many offsets before the end of each partition the consumer starts, because many streams resume shortly before the end. */
+/**
+ * How many offsets before the end of each partition the consumer starts, because many streams resume shortly before the
+ * end.
+ */
 const HISTORY = 200;
 /** The interval at which idle streams are woken, and the topic is checked for new partitions. */
 const TICK_MS = 15_000;
-/** The error codes of a consumer whose position is no longer in the log, because the topic was recreated or truncated. */
+/**
+ * The error codes of a consumer whose position is no longer in the log, because the topic was recreated or truncated.
+ */
 const REPLACED = ['STATE', 'LOG_TRUNCATION'];
 
 /** The consumer skips aborted transactions, which interrupted requests with an idempotency key leave behind. */
 const CONSUMER_OPTIONS = {
   isolationLevel: 'read_committed',
-  // Fail instead of resetting the offset: the records of a recreated topic have offsets that streams have already passed.
+  // Fail instead of resetting the offset: the records of a recreated topic have offsets that streams have already
+  // passed.
   autoOffsetReset: 'none',
   allowAutoTopicCreation: false,
   fetchMaxBytes: MAX_BYTES,
@@ -125,7 +132,10 @@ export class TopicTailer {
     }
   }
 
-  /** Returns the error for a recreated or truncated log. A client that reconnects with its last event ID continues in the new log. */
+  /**
+   * Returns the error for a recreated or truncated log. A client that reconnects with its last event ID continues in
+   * the new log.
+   */
   #replaced(): HttpError {
     return new HttpError(503, `the log of ${this.#options.topic} was replaced; continue with the last ID`);
   }

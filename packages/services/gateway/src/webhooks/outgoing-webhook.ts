@@ -1,8 +1,8 @@
 /**
  * Sends the records of a topic to a URL, at least once and in order within each partition.
  *
- * All nodes of a gateway are members of the same consumer group, so one node sends each record. An undeliverable record delays the later records of its
- * partition until it is moved to the dead-letter topic.
+ * All nodes of a gateway are members of the same consumer group, so one node sends each record. An undeliverable record
+ * delays the later records of its partition until it is moved to the dead-letter topic.
  */
 
 import { backoffMs, type Clock, type Logger, type Random, sleep } from '@skarab/base';
@@ -106,7 +106,10 @@ export class OutgoingWebhookSender {
       }
   }
 
-  /** Retries until the record is delivered or dead-lettered. Returns false if the partition has moved to another node, or the sender is closing. */
+  /**
+   * Retries until the record is delivered or dead-lettered. Returns false if the partition has moved to another node,
+   * or the sender is closing.
+   */
   async #deliver(batch: ConsumerBatch, record: ConsumerRecord): Promise<boolean> {
     const { name, webhook, clock, random, logger } = this.#options;
     const { retryMs, format } = this.#settings;
@@ -178,7 +181,10 @@ export class OutgoingWebhookSender {
   }
 }
 
-/** Exponential backoff with jitter, so that many records are not retried at once. A longer Retry-After is honoured up to the longest delay. */
+/**
+ * Exponential backoff with jitter, so that many records are not retried at once. A longer Retry-After is honoured up to
+ * the longest delay.
+ */
 function retryDelayMs(attempt: number, delivery: Delivery, random: Random): number {
   const wantedMs = delivery.isDelivered ? 0 : Math.min(delivery.retryAfterMs ?? 0, RETRY.maxMs);
   return Math.max(backoffMs(RETRY, attempt) * (0.5 + random.next() / 2), wantedMs);

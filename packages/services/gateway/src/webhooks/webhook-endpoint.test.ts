@@ -5,7 +5,10 @@ import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { WebhookEndpoint } from './webhook-endpoint.ts';
 
-/** Sends a message to a server on this machine, which redirects it. Returns why that has failed, and the paths that were called. */
+/**
+ * Sends a message to a server on this machine, which redirects it. Returns why that has failed, and the paths that were
+ * called.
+ */
 async function send(t: TestContext, host: string, allowPrivateNetworks: boolean): Promise<[string, string[]]> {
   const paths: string[] = [];
   const server = createServer((request, response) => {

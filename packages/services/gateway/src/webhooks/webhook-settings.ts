@@ -20,7 +20,10 @@ export const outgoingSettings = {
   topic: nonEmpty('topic'),
   /** The URL to which each record is posted. */
   url: secret(checkedText('url', 'a URL with http or https', isHttpUrl)),
-  /** The secret that signs the messages, as https://www.standardwebhooks.com describes. By default, messages have no signature. */
+  /**
+   * The secret that signs the messages, as https://www.standardwebhooks.com describes. By default, messages have no
+   * signature.
+   */
   secret: secret(nonEmpty('secret')),
   /** The format of the request body. */
   format: choice('format', 'json', ['json', 'cloudevents']),
@@ -28,7 +31,10 @@ export const outgoingSettings = {
   from: choice('from', 'latest', ['earliest', 'latest']),
   /** How long the delivery of a record is retried, with growing pauses of up to 5 minutes. The default is a day. */
   retryMs: integer('retryMs', 86_400_000, 0, Number.MAX_SAFE_INTEGER),
-  /** The dead letter queue (DLQ) for records that were not delivered within `retryMs`, or were rejected five times. It is created if it is missing. Default: `NAME-dead-letters`. */
+  /**
+   * The dead letter queue (DLQ) for records that were not delivered within `retryMs`, or were rejected five times. It
+   * is created if it is missing. Default: `NAME-dead-letters`.
+   */
   deadLetterTopic: nonEmpty('deadLetterTopic'),
   /** Whether `url` may resolve to a private or loopback address. This is checked for each connection. */
   allowPrivateNetworks: flag('allowPrivateNetworks', false),

@@ -1,5 +1,6 @@
 /**
- * Verifies the webhook signatures of GitHub, Stripe and the Standard Webhooks specification, and creates Standard Webhooks signatures. This file does no I/O.
+ * Verifies the webhook signatures of GitHub, Stripe and the Standard Webhooks specification, and creates Standard
+ * Webhooks signatures. This file does no I/O.
  *
  * Source: https://www.standardwebhooks.com, and the public documentation of GitHub and Stripe.
  */

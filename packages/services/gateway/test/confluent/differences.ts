@@ -1,6 +1,6 @@
 /**
- * Where we respond differently on purpose; docs/gateway/confluent.md has the reasons. The keys are lines of the recordings, and the values our
- * error codes, or our status if there is none.
+ * Where we respond differently on purpose; docs/gateway/confluent.md has the reasons. The keys are lines of the
+ * recordings, and the values our error codes, or our status if there is none.
  */
 export const differences: Readonly<Record<string, number>> = {
   // Theirs responds with 500.

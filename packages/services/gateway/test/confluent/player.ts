@@ -85,7 +85,10 @@ export class Player {
   }
 }
 
-/** Keeps the digits of long numbers, leaves out most configurations, and sorts lists whose order is that of a hash table. */
+/**
+ * Keeps the digits of long numbers, leaves out most configurations, and sorts lists whose order is that of a hash
+ * table.
+ */
 function normalized(name: string, value: unknown, context?: { readonly source?: string }): unknown {
   if (Number.isInteger(value) && !Number.isSafeInteger(value)) return `number ${context?.source}`;
   if (typeof value !== 'object' || value === null) return value;

@@ -1,5 +1,6 @@
 /**
- * Records how a proxy responds to the script: `node record.ts URL`. It needs an empty cluster as that of `../running-gateway.ts`, and its registry.
+ * Records how a proxy responds to the script: `node record.ts URL`. It needs an empty cluster as that of
+ * `../running-gateway.ts`, and its registry.
  */
 import { writeFileSync } from 'node:fs';
 import { Player } from './player.ts';

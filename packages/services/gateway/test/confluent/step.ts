@@ -1,8 +1,14 @@
-/** A request of the script, such as `GET /topics`. `~` stands for `/v3/clusters/ID`, and MEMBER for the member of a group that was listed last. */
+/**
+ * A request of the script, such as `GET /topics`. `~` stands for `/v3/clusters/ID`, and MEMBER for the member of a
+ * group that was listed last.
+ */
 export type Step = readonly [request: string, body?: unknown, options?: StepOptions];
 
 export interface StepOptions {
-  /** The content type, or '' for none. A body that is a string is sent unchanged. Default: the plain type of the API's version. */
+  /**
+   * The content type, or '' for none. A body that is a string is sent unchanged. Default: the plain type of the API's
+   * version.
+   */
   readonly type?: string;
   readonly accept?: string;
   /** The request is repeated until so many records have arrived, or an error. */

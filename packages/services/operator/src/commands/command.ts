@@ -6,7 +6,10 @@ export interface CommandContext {
   /** The arguments after the name of the command. */
   readonly operands: readonly string[];
   readonly api: KubernetesApi;
-  /** The operator settings to assume. `namespace` is the command's namespace, and `image` is '' unless the user has named one. */
+  /**
+   * The operator settings to assume. `namespace` is the command's namespace, and `image` is '' unless the user has
+   * named one.
+   */
   readonly installation: Installation;
   /** The properties of a Kafka client, from --bootstrap-server and --command-config. */
   readonly client: ReadonlyMap<string, string>;

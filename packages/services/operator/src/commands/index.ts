@@ -1,4 +1,7 @@
-/** The subcommands of `skarab operator`. This file imports only types, so that printing the help loads none of their code. */
+/**
+ * The subcommands of `skarab operator`. This file imports only types, so that printing the help loads none of their
+ * code.
+ */
 import type { RunCommand } from './command.ts';
 
 interface OperatorCommand {

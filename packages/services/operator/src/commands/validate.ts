@@ -1,4 +1,6 @@
-/** The offline validation of `skarab operator plan`: checks one resource without access to its cluster or its Secrets. */
+/**
+ * The offline validation of `skarab operator plan`: checks one resource without access to its cluster or its Secrets.
+ */
 import { SERVED_KINDS } from '../chart.ts';
 import { InvalidResourceError, type Notice } from '../core/conditions.ts';
 import { toConfigStrings } from '../core/config-values.ts';
@@ -45,7 +47,8 @@ export const isRejection = (line: string): boolean => line.startsWith('Rejected:
 /**
  * Formats a validation error for the report, and rethrows any other error.
  *
- * A TypeError counts as a validation error too. The operator's code assumes that a resource matches its CRD. A local file may not match, because the API server has not validated it.
+ * A TypeError counts as a validation error too. The operator's code assumes that a resource matches its CRD. A local
+ * file may not match, because the API server has not validated it.
  */
 export function formatRejection(error: unknown): string[] {
   if (error instanceof InvalidResourceError) return [`Rejected: ${error.message}`];

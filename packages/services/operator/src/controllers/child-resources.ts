@@ -1,4 +1,6 @@
-/** Helpers for child resources, such as a KafkaTopic, that name their parent resource in the label `strimzi.io/cluster`. */
+/**
+ * Helpers for child resources, such as a KafkaTopic, that name their parent resource in the label `strimzi.io/cluster`.
+ */
 import { KAFKA, type KafkaResource } from '../core/cluster/resources.ts';
 import { InvalidResourceError } from '../core/conditions.ts';
 import { type Kind, type KubeObject, labelOf } from '../core/objects.ts';
@@ -52,7 +54,10 @@ export async function requireCluster(
   return { kafka, connection };
 }
 
-/** Adds and removes one finalizer. It lets the operator clean up after a resource that was deleted while the operator was not running. */
+/**
+ * Adds and removes one finalizer. It lets the operator clean up after a resource that was deleted while the operator
+ * was not running.
+ */
 export class Finalizer {
   readonly #kind: Kind;
   readonly #name: string;
@@ -78,13 +83,18 @@ export class Finalizer {
     await objects.patch(this.#kind, resource, { metadata: { resourceVersion, finalizers: next } });
   }
 
-  /** Removes the finalizer if the parent resource is gone. There is nothing left to clean up then, and the finalizer would only block the deletion of the namespace. */
+  /**
+   * Removes the finalizer if the parent resource is gone. There is nothing left to clean up then, and the finalizer
+   * would only block the deletion of the namespace.
+   */
   async dropIfOrphan(parent: Kind, resource: KubeObject, context: ReconcileContext): Promise<void> {
     if (parentOf(parent, resource, context) === undefined) await this.set(resource, false, context);
   }
 }
 
-/** Removes command annotations that the operator has acted on, unless a user has changed their values in the meantime. */
+/**
+ * Removes command annotations that the operator has acted on, unless a user has changed their values in the meantime.
+ */
 export async function removeAnnotations(
   kind: Kind,
   object: KubeObject,

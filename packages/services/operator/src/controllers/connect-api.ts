@@ -14,7 +14,10 @@ import type { ReconcileContext } from '../host/controller.ts';
 
 const STATE_CALLS = { RUNNING: 'resume', PAUSED: 'pause', STOPPED: 'stop' };
 const MAX_REMEMBERED = 10_000;
-/** The connector configuration that each operator instance has last sent, keyed by connector URL. Workers mask secrets in their responses, so a configuration with secrets is sent again if it has no entry here. */
+/**
+ * The connector configuration that each operator instance has last sent, keyed by connector URL. Workers mask secrets
+ * in their responses, so a configuration with secrets is sent again if it has no entry here.
+ */
 const written = new WeakMap<object, Map<string, StringMap>>();
 
 export interface ConnectorResult {
@@ -57,7 +60,10 @@ export class ConnectApi {
     this.#written.delete(this.#url + pathOf(name));
   }
 
-  /** Creates or updates a connector, moves it to the desired state (running, paused or stopped), and restarts it if an automatic restart is due. */
+  /**
+   * Creates or updates a connector, moves it to the desired state (running, paused or stopped), and restarts it if an
+   * automatic restart is due.
+   */
   async apply(connector: Connector, former: AutoRestart | undefined): Promise<ConnectorResult> {
     const { name, state } = connector;
     const status = (await this.#configure(connector))
@@ -73,7 +79,10 @@ export class ConnectApi {
     return { status, problem, autoRestart: next };
   }
 
-  /** Restarts a connector. `options` is the value of the restart annotation, and may contain `includeTasks` and `onlyFailed`. */
+  /**
+   * Restarts a connector. `options` is the value of the restart annotation, and may contain `includeTasks` and
+   * `onlyFailed`.
+   */
   async restart(name: string, options: string): Promise<void> {
     const query = ['includeTasks', 'onlyFailed'].map((option) => `${option}=${options.includes(option)}`);
     await this.#call('POST', `${pathOf(name)}/restart?${query.join('&')}`);

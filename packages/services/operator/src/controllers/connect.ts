@@ -20,7 +20,10 @@ import { readSecrets, runWorkload, WORKLOAD_KINDS, watchingSecrets } from './wor
 const FINALIZER = new Finalizer(CONNECTOR, 'skarab.io/connector');
 export const OFFSETS = 'strimzi.io/connector-offsets';
 
-/** How long to wait until a connector's status is polled again. The wait is short while the connector changes its state. Polling is needed because Kafka Connect has no watch API. */
+/**
+ * How long to wait until a connector's status is polled again. The wait is short while the connector changes its state.
+ * Polling is needed because Kafka Connect has no watch API.
+ */
 export const nextCheckMs = (reason: string | undefined): number => (reason === 'ConnectorState' ? 1000 : 15_000);
 
 const connectApiFor = (connect: ConnectResource, context: ReconcileContext) =>

@@ -8,7 +8,10 @@ import { topicController } from './topics.ts';
 import { userController } from './users.ts';
 import { bridgeController, serviceController } from './workloads.ts';
 
-/** All controllers. Adding one here reconciles its kind, adds its RBAC rules to the Helm chart, and lists its fields in the manual and in the CRD coverage test. */
+/**
+ * All controllers. Adding one here reconciles its kind, adds its RBAC rules to the Helm chart, and lists its fields in
+ * the manual and in the CRD coverage test.
+ */
 export const CONTROLLERS: readonly Controller[] = [
   kafkaController,
   topicController,

@@ -1,4 +1,7 @@
-/** Executes rebalance proposals on behalf of KafkaRebalance and KafkaTopic resources. A cluster runs one execution at a time, and stores its progress in a topic. */
+/**
+ * Executes rebalance proposals on behalf of KafkaRebalance and KafkaTopic resources. A cluster runs one execution at a
+ * time, and stores its progress in a topic.
+ */
 import type { ExecutionStatus, RebalanceRequest, Rebalancer } from '@skarab/rebalancer/engine';
 import { InvalidResourceError } from '../core/conditions.ts';
 import type { KubeObject } from '../core/objects.ts';
@@ -7,7 +10,10 @@ import { ignoring } from './child-resources.ts';
 
 type Limits = Parameters<Rebalancer['propose']>[1];
 
-/** Returns the status of the latest execution, or undefined if `id` is given and differs. If an earlier operator process left the execution unfinished, this call resumes it. */
+/**
+ * Returns the status of the latest execution, or undefined if `id` is given and differs. If an earlier operator process
+ * left the execution unfinished, this call resumes it.
+ */
 export async function followExecution(
   connection: ClusterConnection,
   id?: string,

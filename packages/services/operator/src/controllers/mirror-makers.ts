@@ -1,4 +1,6 @@
-/** The KafkaMirrorMaker2 controller: runs Kafka Connect workers, and the MirrorMaker connectors of each mirror on them. */
+/**
+ * The KafkaMirrorMaker2 controller: runs Kafka Connect workers, and the MirrorMaker connectors of each mirror on them.
+ */
 import { InvalidResourceError, notReady, READY } from '../core/conditions.ts';
 import type { Connector } from '../core/connect/connector.ts';
 import { buildMirrorMaker, clustersOf, isMirrorConnector } from '../core/connect/mirrors.ts';
@@ -24,7 +26,8 @@ export const mirrorMakerController: Controller<MirrorResource> = {
     const { workload, connectors } = buildMirrorMaker(resource, await readSecrets(clustersOf(resource), context));
     const pods = await runWorkload(workload, context);
     const restarts = resource.status?.autoRestartStatuses;
-    // Change no connector until the rollout has finished, because a new connector may need files that only the new pods have.
+    // Change no connector until the rollout has finished, because a new connector may need files that only the new pods
+    // have.
     if (!pods.isReady || workload.spec.replicas === 0)
       return { ...pods, status: { ...pods.status, autoRestartStatuses: restarts } };
 

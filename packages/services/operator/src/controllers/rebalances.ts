@@ -1,4 +1,6 @@
-/** The KafkaRebalance controller: computes a proposal with the built-in rebalancer, and executes it once it is approved. */
+/**
+ * The KafkaRebalance controller: computes a proposal with the built-in rebalancer, and executes it once it is approved.
+ */
 import type { ExecutionStatus } from '@skarab/rebalancer/engine';
 import { KAFKA } from '../core/cluster/resources.ts';
 import { InvalidResourceError, type Notice, notReady } from '../core/conditions.ts';
@@ -14,7 +16,10 @@ import { hasStatus } from '../host/kubernetes-api.ts';
 import { Finalizer, parentOf, removeAnnotations, requireCluster } from './child-resources.ts';
 import { computeProposal, followExecution, startExecution } from './executions.ts';
 
-/** With this finalizer, deleting the resource stops the moves and removes the throttles. The finalizer is present only while replicas move. */
+/**
+ * With this finalizer, deleting the resource stops the moves and removes the throttles. The finalizer is present only
+ * while replicas move.
+ */
 const FINALIZER = new Finalizer(REBALANCE, 'skarab.io/rebalance');
 const CHECK_MS = 2000;
 const RETRY_MS = 10_000;
@@ -37,7 +42,8 @@ export const rebalanceController: Controller<RebalanceResource> = {
     try {
       return await advance(resource, (await requireCluster(resource, context)).connection, context);
     } catch (error) {
-      // Keep the current state after a transient error. Reporting NotReady would lose the state, and with it the user's approval.
+      // Keep the current state after a transient error. Reporting NotReady would lose the state, and with it the user's
+      // approval.
       const state = stateOf(resource);
       if (state === undefined || state === 'PendingProposal' || error instanceof InvalidResourceError) throw error;
       if (state !== 'Rebalancing' || hasStatus(error, 409)) return { requeueAfterMs: CHECK_MS };
@@ -118,7 +124,9 @@ async function propose(
   return { ...inState('ProposalReady'), status, requeueAfterMs: 0 };
 }
 
-/** Starts an approved rebalance. The moves are computed again, because the cluster may have changed since the proposal. */
+/**
+ * Starts an approved rebalance. The moves are computed again, because the cluster may have changed since the proposal.
+ */
 async function start(resource: RebalanceResource, connection: ClusterConnection): Promise<ReconcileResult> {
   const { spec, status } = resource;
   const started = await startExecution(

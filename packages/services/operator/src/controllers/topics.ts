@@ -109,7 +109,10 @@ async function reconcile(resource: TopicResource, context: ReconcileContext): Pr
   };
 }
 
-/** Reads a topic's configuration overrides and the replication factor of each partition. It lists reassignments only if some partition does not have the `expected` number of replicas. */
+/**
+ * Reads a topic's configuration overrides and the replication factor of each partition. It lists reassignments only if
+ * some partition does not have the `expected` number of replicas.
+ */
 export async function readTopic(
   admin: Admin,
   { name, partitions }: TopicDescription,
@@ -135,12 +138,16 @@ async function alter(
 ): Promise<void> {
   const change = configChange(wanted, configs);
   if (change !== undefined) await admin.alterConfigs({ type: 'TOPIC', name, ...change });
-  // INVALID_PARTITIONS means that the previous reconciliation has already added the partitions, and a broker with stale metadata did not show them.
+  // INVALID_PARTITIONS means that the previous reconciliation has already added the partitions, and a broker with stale
+  // metadata did not show them.
   if (partitions > factors.length)
     await admin.createPartitions({ topic: name, total: partitions }).catch(ignoring('INVALID_PARTITIONS'));
 }
 
-/** Starts or follows a change of the replication factor, and returns its status. `targetReplicas` is undefined if all partitions have, or are moving to, the desired number of replicas. */
+/**
+ * Starts or follows a change of the replication factor, and returns its status. `targetReplicas` is undefined if all
+ * partitions have, or are moving to, the desired number of replicas.
+ */
 async function changeReplicas(
   resource: TopicResource,
   targetReplicas: number | undefined,

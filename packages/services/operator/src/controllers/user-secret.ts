@@ -21,7 +21,8 @@ const FORCE_RENEW = 'strimzi.io/force-renew';
 const MAX_NAME_LENGTH = 64;
 
 /**
- * Writes the user's Secret. The password or certificate in the `existing` Secret is kept for as long as it is valid. `signer` is the clients CA.
+ * Writes the user's Secret. The password or certificate in the `existing` Secret is kept for as long as it is valid.
+ * `signer` is the clients CA.
  *
  * @throws InvalidResourceError
  */
@@ -70,7 +71,8 @@ async function readPassword(
   { objects, namespace }: ReconcileContext,
 ): Promise<string> {
   const source = name === '' ? undefined : await objects.fetch(SECRET, namespace, name);
-  // The value is copied into the user's Secret, so it must not be the private key of a CA or a node. The Secret's name is checked as well as its owner. A CA Secret has no owner annotation if a user or Strimzi has created it.
+  // The value is copied into the user's Secret, so it must not be the private key of a CA or a node. The Secret's name
+  // is checked as well as its owner. A CA Secret has no owner annotation if a user or Strimzi has created it.
   if (source !== undefined && (ownerOf(source)?.kind === 'Kafka' || /-(cluster|clients)-ca$/.test(name)))
     throw new InvalidResourceError(`The Secret ${name} belongs to a Kafka. Put the password into one of your own.`);
   if (source !== undefined) checkPasswordSource(source, user, kafka);
@@ -110,7 +112,10 @@ async function certificateData(
   return { ...secretData(files), ...ca };
 }
 
-/** Returns when the certificate in the Secret expires. Returns 0 if the Secret is incomplete, or the certificate does not match the user, the private key or the signer. */
+/**
+ * Returns when the certificate in the Secret expires. Returns 0 if the Secret is incomplete, or the certificate does
+ * not match the user, the private key or the signer.
+ */
 function expiryOf(secret: DataObject | undefined, name: string, signer: Signer): number {
   try {
     const certificate = new X509Certificate(secretText(secret, 'user.crt') ?? '');

@@ -15,7 +15,10 @@ import { writeUserSecret } from './user-secret.ts';
 
 const FINALIZER = new Finalizer(USER, 'skarab.io/user-operator');
 const mechanism = 'SCRAM-SHA-512';
-/** A reconciliation that has changed ACLs or quotas is repeated after this delay, because it may have read them from a broker with stale metadata. */
+/**
+ * A reconciliation that has changed ACLs or quotas is repeated after this delay, because it may have read them from a
+ * broker with stale metadata.
+ */
 const RECHECK_MS = 2000;
 
 export const userController: Controller<UserResource> = {
@@ -85,7 +88,8 @@ async function reconcile(resource: UserResource, context: ReconcileContext): Pro
     await setQuotas(admin, username, toKafkaQuotas(quotas)),
   ];
 
-  // Kafka does not reveal passwords, so every reconciliation sets it. The salt is fixed, because a new salt would fail the SCRAM authentications in flight.
+  // Kafka does not reveal passwords, so every reconciliation sets it. The salt is fixed, because a new salt would fail
+  // the SCRAM authentications in flight.
   if (username === name) await setPassword(admin, name, secretText(secret, 'password') ?? null, Buffer.from(uid!));
   return {
     conditions: [READY],

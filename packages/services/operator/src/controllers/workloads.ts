@@ -1,4 +1,7 @@
-/** Reconciles the pods of Kafka Connect, MirrorMaker 2, the schema registry and the gateway, each of which runs as a StatefulSet. */
+/**
+ * Reconciles the pods of Kafka Connect, MirrorMaker 2, the schema registry and the gateway, each of which runs as a
+ * StatefulSet.
+ */
 
 import { describeUnreadyPod, isReady } from '../core/cluster/pods.ts';
 import { notReady, READY, warning } from '../core/conditions.ts';
@@ -42,7 +45,10 @@ export interface WorkloadResult {
   readonly requeueAfterMs: number | undefined;
 }
 
-/** Returns a watch on the Secrets that the operator manages, such as CA certificates. When one of them changes, the resources that refer to it are queued for reconciliation. */
+/**
+ * Returns a watch on the Secrets that the operator manages, such as CA certificates. When one of them changes, the
+ * resources that refer to it are queued for reconciliation.
+ */
 export const watchingSecrets = <Type extends Resource>(
   kind: Kind<Type>,
   clientsOf: (resource: Type) => readonly ClientSpec[],
@@ -103,7 +109,10 @@ export async function runWorkload(workload: Workload, context: ReconcileContext)
   };
 }
 
-/** Writes the Secret with the service's configuration files. Resolves with their revision, which changes whenever their content does. */
+/**
+ * Writes the Secret with the service's configuration files. Resolves with their revision, which changes whenever their
+ * content does.
+ */
 async function writeFiles(workload: Workload, { objects, namespace, random }: ReconcileContext): Promise<string> {
   const [name, data] = [`${nameOf(workload.resource, workload)}-config`, renderFiles(workload)];
   const existing = objects.get(SECRET, namespace, name);

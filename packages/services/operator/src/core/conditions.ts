@@ -1,13 +1,19 @@
 /** The conditions in the status of a resource. */
 import { type Condition, formatTimestamp } from './objects.ts';
 
-/** The reason and message of a condition or an event. `reason` is one word in UpperCamelCase, and `message` tells the user what to do. */
+/**
+ * The reason and message of a condition or an event. `reason` is one word in UpperCamelCase, and `message` tells the
+ * user what to do.
+ */
 export interface Notice {
   readonly reason: string;
   readonly message: string;
 }
 
-/** A resource is invalid, or asks for a dangerous change. When a controller throws this error, the resource gets the condition NotReady. */
+/**
+ * A resource is invalid, or asks for a dangerous change. When a controller throws this error, the resource gets the
+ * condition NotReady.
+ */
 export class InvalidResourceError extends Error implements Notice {
   readonly reason: string;
 
@@ -33,7 +39,10 @@ export const warning = ({ reason, message }: Notice): Condition => ({
   message,
 });
 
-/** Sets each condition's `lastTransitionTime`. A condition with the same type, status and reason as before keeps its time. */
+/**
+ * Sets each condition's `lastTransitionTime`. A condition with the same type, status and reason as before keeps its
+ * time.
+ */
 export function withTimes(next: readonly Condition[], previous: readonly Condition[], nowMs: number): Condition[] {
   return next.map((condition) => {
     const same = previous.find(

@@ -1,4 +1,7 @@
-/** Declares for each field of a custom resource whether it is supported, ignored with a warning, or rejected, and validates resources against that. */
+/**
+ * Declares for each field of a custom resource whether it is supported, ignored with a warning, or rejected, and
+ * validates resources against that.
+ */
 import type { Notice } from './conditions.ts';
 import { isRecord, type Resource } from './objects.ts';
 
@@ -8,7 +11,11 @@ export interface FieldSupport {
   readonly text: string;
 }
 
-/** The support levels of a kind's fields, keyed by path below `spec`, such as `kafka.listeners.{name,port}`. Paths leave out list indexes. An entry also covers all nested fields that have no entry of their own. The empty path stands for the whole resource. */
+/**
+ * The support levels of a kind's fields, keyed by path below `spec`, such as `kafka.listeners.{name,port}`. Paths leave
+ * out list indexes. An entry also covers all nested fields that have no entry of their own. The empty path stands for
+ * the whole resource.
+ */
 export type FieldSupportMap = Readonly<Record<string, FieldSupport>>;
 
 export const supported = (text = ''): FieldSupport => ({ kind: 'supported', text });
@@ -40,7 +47,10 @@ export class FieldValidator {
       for (const { index } of path.matchAll(/\./g)) this.#branches.add(path.slice(0, index));
   }
 
-  /** Returns the warnings and errors for the fields that a resource sets. An unknown field is an error, because it might be meant to restrict access. */
+  /**
+   * Returns the warnings and errors for the fields that a resource sets. An unknown field is an error, because it might
+   * be meant to restrict access.
+   */
   validate(resource: Resource): { warnings: Notice[]; errors: string[] } {
     const whole = this.#byPath.get('');
     if (whole?.kind === 'rejected') return { warnings: [], errors: [whole.text] };
@@ -59,7 +69,10 @@ export class FieldValidator {
     return { warnings: [...warnings].map((message) => ({ reason: 'IgnoredField', message })), errors: [...errors] };
   }
 
-  /** Compares the table with the CRD schema of `spec`. Returns one line for each field without an entry, and for each entry without a field. */
+  /**
+   * Compares the table with the CRD schema of `spec`. Returns one line for each field without an entry, and for each
+   * entry without a field.
+   */
   compareWithSchema(schema: Schema): string[] {
     const unused = new Set(this.#byPath.keys());
     const visit = ({ items, properties = items?.properties }: Schema, path: string, hasEntry: boolean): string[] => {

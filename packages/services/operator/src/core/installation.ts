@@ -12,9 +12,14 @@ export interface Installation {
   readonly podLabels: StringMap;
   /** The DNS domain of the Kubernetes cluster, such as `cluster.local`. */
   readonly dnsDomain: string;
-  /** Whether the platform assigns each pod's user ID, as OpenShift does. The pods then get no default security context. */
+  /**
+   * Whether the platform assigns each pod's user ID, as OpenShift does. The pods then get no default security context.
+   */
   readonly leavesUser: boolean;
 }
 
-/** The cluster state ConfigMap holds a copy of the `Installation` under this key, so that `plan` renders the same objects as the operator. */
+/**
+ * The cluster state ConfigMap holds a copy of the `Installation` under this key, so that `plan` renders the same
+ * objects as the operator.
+ */
 export const INSTALLATION_KEY = 'installation.json';

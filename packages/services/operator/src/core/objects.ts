@@ -95,7 +95,10 @@ export function canonicalJson(value: unknown): string {
 
 export const isSame = (a: unknown, b: unknown): boolean => canonicalJson(a) === canonicalJson(b);
 
-/** Returns a 64-bit hash of the value as 16 hexadecimal digits. It only serves to detect changes, and is not cryptographic. */
+/**
+ * Returns a 64-bit hash of the value as 16 hexadecimal digits. It only serves to detect changes, and is not
+ * cryptographic.
+ */
 export function digestOf(value: unknown): string {
   const text = canonicalJson(value);
   let [low, high] = [0x811c9dc5, 0x9e3779b9];

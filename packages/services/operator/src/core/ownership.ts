@@ -1,4 +1,7 @@
-/** Tracks which Kubernetes objects belong to a custom resource, and updates them without removing the labels, annotations and finalizers that others have added. */
+/**
+ * Tracks which Kubernetes objects belong to a custom resource, and updates them without removing the labels,
+ * annotations and finalizers that others have added.
+ */
 import { InvalidResourceError } from './conditions.ts';
 import {
   annotationOf,
@@ -12,19 +15,31 @@ import {
   type StringMap,
 } from './objects.ts';
 
-/** Names the cluster to which a pool, topic or user belongs. Every object that the operator creates has it too, and the operator's watches select on it. */
+/**
+ * Names the cluster to which a pool, topic or user belongs. Every object that the operator creates has it too, and the
+ * operator's watches select on it.
+ */
 export const CLUSTER_LABEL = 'strimzi.io/cluster';
 /** Where Strimzi is installed, the operator serves only resources on which this label is `true`. */
 export const SERVED_LABEL = 'skarab.io/operator';
 const MANAGER_LABEL = 'app.kubernetes.io/managed-by';
 const INSTANCE_LABEL = 'app.kubernetes.io/instance';
-/** An annotation with the owner's `KIND/NAME`. Unlike an owner reference, it does not cause garbage collection, and still matches if the owner is recreated. */
+/**
+ * An annotation with the owner's `KIND/NAME`. Unlike an owner reference, it does not cause garbage collection, and
+ * still matches if the owner is recreated.
+ */
 const OWNER = 'skarab.io/owner';
 const REVISION = 'skarab.io/revision';
-/** An annotation that lists the keys of the labels and annotations that the operator has set. The operator later removes only the listed keys. */
+/**
+ * An annotation that lists the keys of the labels and annotations that the operator has set. The operator later removes
+ * only the listed keys.
+ */
 const KEYS = 'skarab.io/keys';
 
-/** Labels with these prefixes are not copied from a resource to its objects. GitOps tools would prune an object that has their labels but is not in their repository. */
+/**
+ * Labels with these prefixes are not copied from a resource to its objects. GitOps tools would prune an object that has
+ * their labels but is not in their repository.
+ */
 const UNINHERITED =
   /^(.+\.)?(kubernetes\.io|k8s\.io|argoproj\.io|fluxcd\.io|helm\.sh|k14s\.io|strimzi\.io|skarab\.io)\//;
 
@@ -67,7 +82,10 @@ export function checkOwner(object: KubeObject, owner: KubeObject): void {
   throw new InvalidResourceError(message, 'ObjectNotOwned');
 }
 
-/** Adds the namespace, labels, annotations and owner reference that every owned object has. An object that sets `ownerReferences: []` is not garbage-collected with its owner. */
+/**
+ * Adds the namespace, labels, annotations and owner reference that every owned object has. An object that sets
+ * `ownerReferences: []` is not garbage-collected with its owner.
+ */
 export function withOwnership<Type extends KubeObject>(object: Type, owner: KubeObject): Type {
   const { name, namespace, labels: ownerLabels = {} } = owner.metadata;
   const labels = {
@@ -94,7 +112,11 @@ export function withOwnership<Type extends KubeObject>(object: Type, owner: Kube
   return { ...object, metadata: { ...metadata, annotations: { ...annotations, [REVISION]: revision } } };
 }
 
-/** Whether an object needs no update. It compares the digest of the previous desired state with that of the current desired state. The actual fields are not compared, because an admission webhook may have changed them, which would cause endless updates. */
+/**
+ * Whether an object needs no update. It compares the digest of the previous desired state with that of the current
+ * desired state. The actual fields are not compared, because an admission webhook may have changed them, which would
+ * cause endless updates.
+ */
 export function isUpToDate(existing: KubeObject, wanted: KubeObject): boolean {
   return (
     annotationOf(existing, REVISION) === annotationOf(wanted, REVISION) &&
@@ -103,7 +125,10 @@ export function isUpToDate(existing: KubeObject, wanted: KubeObject): boolean {
   );
 }
 
-/** Returns the update for an existing object: the desired state, plus the labels, annotations and finalizers that others have added. */
+/**
+ * Returns the update for an existing object: the desired state, plus the labels, annotations and finalizers that others
+ * have added.
+ */
 export function mergeUpdate(existing: KubeObject, wanted: KubeObject): Manifest {
   const ours = new Set(annotationOf(existing, KEYS)?.split(','));
   const others = (texts: StringMap = {}): StringMap =>

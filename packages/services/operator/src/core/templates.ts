@@ -1,4 +1,6 @@
-/** Strimzi's `template` sections, which customize pods and other generated objects. All kinds that run pods share them. */
+/**
+ * Strimzi's `template` sections, which customize pods and other generated objects. All kinds that run pods share them.
+ */
 import { InvalidResourceError } from './conditions.ts';
 import { type FieldSupportMap, supported } from './field-support.ts';
 import type { ObjectMeta, StringMap } from './objects.ts';
@@ -49,7 +51,10 @@ export const CONTAINER_FIELDS: FieldSupportMap = {
   volumeMounts: supported('The paths must be below /mnt.'),
 };
 
-/** The default security contexts, which meet the Pod Security Standard `restricted`. Strimzi's images run as user 1001, so that ID keeps existing volumes readable. */
+/**
+ * The default security contexts, which meet the Pod Security Standard `restricted`. Strimzi's images run as user 1001,
+ * so that ID keeps existing volumes readable.
+ */
 export const POD_SECURITY = {
   runAsNonRoot: true,
   runAsUser: 1001,
@@ -68,7 +73,10 @@ export const CONTAINER_SECURITY = {
 export const podFieldsOf = (template: PodTemplate = {}): object =>
   Object.fromEntries(Object.entries(template).filter(([name]) => PASSED_ON.includes(name)));
 
-/** Builds object metadata with the labels and annotations of the templates. `labels` override those of a template, because selectors depend on them. */
+/**
+ * Builds object metadata with the labels and annotations of the templates. `labels` override those of a template,
+ * because selectors depend on them.
+ */
 export function buildMetadata(
   name: string,
   labels: StringMap,
@@ -79,7 +87,10 @@ export function buildMetadata(
   return { name, labels: { ...all('labels'), ...labels }, annotations: all('annotations') };
 }
 
-/** @throws InvalidResourceError if a volume is mounted outside /mnt, where it could hide the program or its configuration. */
+/**
+ * @throws InvalidResourceError if a volume is mounted outside /mnt, where it could hide the program or its
+ * configuration.
+ */
 export function checkMounts({ volumeMounts = [] }: ContainerTemplate = {}): void {
   for (const { mountPath } of volumeMounts)
     if (!/^\/mnt(\/|$)/.test(mountPath) || mountPath.split('/').includes('..'))

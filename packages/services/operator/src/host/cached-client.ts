@@ -1,4 +1,7 @@
-/** The Kubernetes client that controllers use. Reads come from the informer caches. Writes go to the API server, and their results into the caches. */
+/**
+ * The Kubernetes client that controllers use. Reads come from the informer caches. Writes go to the API server, and
+ * their results into the caches.
+ */
 import { assert } from '@skarab/base';
 import type { Kind, KubeObject } from '../core/objects.ts';
 import { checkOwner, isUpToDate, mergeUpdate, withOwnership } from '../core/ownership.ts';
@@ -8,7 +11,9 @@ import type { KubernetesApi } from './kubernetes-api.ts';
 export class CachedClient {
   readonly #context: InformerContext;
   readonly #namespaces: readonly (string | undefined)[];
-  /** The informers by kind, and then by namespace. The namespace is undefined for an informer that watches all of them. */
+  /**
+   * The informers by kind, and then by namespace. The namespace is undefined for an informer that watches all of them.
+   */
   readonly #informers = new Map<string, Map<string | undefined, Informer>>();
 
   /** If `namespaces` is empty, it watches all namespaces. Once the context's signal is aborted, every write fails. */
@@ -42,7 +47,10 @@ export class CachedClient {
     return all.filter(({ metadata }) => metadata.namespace === namespace) as Type[];
   }
 
-  /** Returns an object from the cache, or else from the API server. Use it for objects that may not be watched, such as a Secret that a user has created. */
+  /**
+   * Returns an object from the cache, or else from the API server. Use it for objects that may not be watched, such as
+   * a Secret that a user has created.
+   */
   async fetch<Type extends KubeObject>(
     kind: Kind<Type>,
     namespace: string | undefined,
@@ -53,7 +61,8 @@ export class CachedClient {
   }
 
   /**
-   * Creates or updates an object for `owner`, in the owner's namespace and with the standard labels. It sends no request if nothing has changed.
+   * Creates or updates an object for `owner`, in the owner's namespace and with the standard labels. It sends no
+   * request if nothing has changed.
    *
    * @throws InvalidResourceError if an object of this name belongs to someone else.
    * @throws ApiError

@@ -8,11 +8,17 @@ import type { CaName } from '../core/cluster/names.ts';
 import type { LiveState } from '../core/cluster/observed.ts';
 import type { ClusterSpec } from '../core/cluster/spec/cluster-spec.ts';
 
-/** A connection to a Kafka cluster for the controllers of topics, users and rebalances. It authenticates as a super user. */
+/**
+ * A connection to a Kafka cluster for the controllers of topics, users and rebalances. It authenticates as a super
+ * user.
+ */
 export interface ClusterConnection {
   readonly kafka: Kafka;
   readonly admin: Admin;
-  /** Returns the cluster CA or the clients CA. To issue a user certificate that all nodes trust, pass `ca('clients').current` to `context.pki.issue`. */
+  /**
+   * Returns the cluster CA or the clients CA. To issue a user certificate that all nodes trust, pass
+   * `ca('clients').current` to `context.pki.issue`.
+   */
   ca(which: CaName): CertificateAuthority;
   /** Returns the rebalancer of this cluster, with the settings of `spec.cruiseControl.config`. Scaling uses it too. */
   rebalancer(): Promise<Rebalancer>;
@@ -26,7 +32,9 @@ export interface NodeClient {
 }
 
 export interface ClusterConnections {
-  /** Resolves with a connection to a cluster, or with undefined if the cluster does not exist or has not started yet. */
+  /**
+   * Resolves with a connection to a cluster, or with undefined if the cluster does not exist or has not started yet.
+   */
   to(namespace: string, name: string): Promise<ClusterConnection | undefined>;
   nodes(namespace: string, name: string): NodeClient;
   /** Closes the connection to a deleted cluster. */

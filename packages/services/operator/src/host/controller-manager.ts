@@ -1,4 +1,6 @@
-/** Watches the kinds that the controllers need, and queues a resource for reconciliation whenever a change concerns it. */
+/**
+ * Watches the kinds that the controllers need, and queues a resource for reconciliation whenever a change concerns it.
+ */
 import { backoffMs, type Random, sleep } from '@skarab/base';
 import type { Notice } from '../core/conditions.ts';
 import { FieldValidator } from '../core/field-support.ts';
@@ -28,7 +30,10 @@ export interface ManagerContext extends InformerContext {
 const BACKOFF = { initialMs: 250, maxMs: 30_000 };
 const STRIMZI_CHECK_MS = 10_000;
 
-/** The metadata whose change triggers a reconciliation. It includes `generation`, and so covers the spec, but not the status or the finalizers. */
+/**
+ * The metadata whose change triggers a reconciliation. It includes `generation`, and so covers the spec, but not the
+ * status or the finalizers.
+ */
 const triggeringMetadata = (object: KubeObject | undefined) =>
   object && { ...object.metadata, resourceVersion: undefined, finalizers: undefined };
 const stateOf = (resource: Resource | undefined) => resource?.status?.conditions?.map(({ type }) => type);
@@ -76,7 +81,10 @@ export class ControllerManager {
     await Promise.all(this.#queues.values().map((queue) => queue.close()));
   }
 
-  /** Removes the finalizers in the operator's own namespace, if the namespace is being deleted. Its deletion may be the reason why this pod is stopping. Call this after `close`, and only on the leader. */
+  /**
+   * Removes the finalizers in the operator's own namespace, if the namespace is being deleted. Its deletion may be the
+   * reason why this pod is stopping. Call this after `close`, and only on the leader.
+   */
   leave(): Promise<void> {
     return this.#terminating.check(this.#context.installation.namespace);
   }

@@ -1,4 +1,8 @@
-/** Implements `KubernetesApi` with the official Kubernetes client, which finds the API server, authenticates and sends the requests. So kubeconfigs, credential plugins, proxies and rotated tokens all work. Objects stay plain JSON, because the client's generated models drop unknown fields. */
+/**
+ * Implements `KubernetesApi` with the official Kubernetes client, which finds the API server, authenticates and sends
+ * the requests. So kubeconfigs, credential plugins, proxies and rotated tokens all work. Objects stay plain JSON,
+ * because the client's generated models drop unknown fields.
+ */
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
@@ -19,7 +23,10 @@ const REQUEST_TIMEOUT_MS = 15_000;
 const PAGE_LENGTH = 250;
 /** The connection pool is replaced this often, so that a renewed client certificate is picked up. */
 const POOL_MAX_AGE_MS = 60_000;
-/** The official client falls back to this address if there is no kubeconfig, and then fails with a misleading error about TLS. */
+/**
+ * The official client falls back to this address if there is no kubeconfig, and then fails with a misleading error
+ * about TLS.
+ */
 const NO_SERVER = 'http://localhost:8080';
 
 type Pool = NonNullable<ReturnType<RequestContext['getDispatcher']>>;
@@ -33,7 +40,10 @@ function queryPath(kind: Kind, { namespace, label }: Selection, query: Record<st
   return `${pathOf(kind, namespace)}?${new URLSearchParams({ ...query, ...(label && { labelSelector: label }) })}`;
 }
 
-/** Parses a response and drops `managedFields`, which is half the size of most objects. The API server keeps that field if an update leaves it out. */
+/**
+ * Parses a response and drops `managedFields`, which is half the size of most objects. The API server keeps that field
+ * if an update leaves it out.
+ */
 function parse(json: string) {
   const value = JSON.parse(json);
   for (const { metadata } of value.items ?? [value.object ?? value]) delete metadata?.managedFields;
@@ -46,7 +56,10 @@ function unlessStatus(...statuses: readonly number[]): (error: unknown) => undef
   };
 }
 
-/** A stub API class. Passing it to `makeApiClient` is how we obtain the official client's server address and HTTP transport. */
+/**
+ * A stub API class. Passing it to `makeApiClient` is how we obtain the official client's server address and HTTP
+ * transport.
+ */
 class GenericApi {
   readonly configuration: Configuration;
 
@@ -184,7 +197,10 @@ export class HttpApi implements KubernetesApi {
     );
   }
 
-  /** Makes requests share one connection pool. The official client creates a pool for each request, which costs a TLS handshake every time. */
+  /**
+   * Makes requests share one connection pool. The official client creates a pool for each request, which costs a TLS
+   * handshake every time.
+   */
   #reuseConnections(request: RequestContext): void {
     const dispatcher = request.getDispatcher();
     if (dispatcher === undefined) return;

@@ -15,7 +15,10 @@ export interface InformerContext {
 
 const BACKOFF = { initialMs: 500, maxMs: 15_000 };
 const SILENCE_MS = (WATCH_SECONDS + 5) * 1000;
-/** The backoff for a kind whose CRD is not installed. It starts short, because the Helm chart installs the CRDs at the same time as the operator. */
+/**
+ * The backoff for a kind whose CRD is not installed. It starts short, because the Helm chart installs the CRDs at the
+ * same time as the operator.
+ */
 const MISSING_KIND = { ...BACKOFF, maxMs: 60_000 };
 
 const keyOf = ({ metadata }: KubeObject): string => `${metadata.namespace}/${metadata.name}`;
@@ -48,7 +51,9 @@ export class Informer {
     return this.#objects.values();
   }
 
-  /** Caches the result of the operator's own write, so that the next decision sees it even if the watch event is late. */
+  /**
+   * Caches the result of the operator's own write, so that the next decision sees it even if the watch event is late.
+   */
   written(object: KubeObject): void {
     if (versionOf(object) > BigInt(this.#version ?? 0)) this.#put(object);
   }
@@ -82,7 +87,8 @@ export class Informer {
         if (hasStatus(error, 410) || hasStatus(error, 404) || hasStatus(error, 504)) this.#version = undefined;
         else if (!signal.aborted) logger.warn({ error: (error as Error).message }, `Cannot watch ${this.#kind.plural}`);
       }
-      // A watch that ends early counts as a failure, even without an error. Otherwise, the loop would spin instead of backing off.
+      // A watch that ends early counts as a failure, even without an error. Otherwise, the loop would spin instead of
+      // backing off.
       failures = clock.monotonicMs() - startMs < BACKOFF.maxMs ? failures + 1 : 0;
       if (failures > 0) await sleep(clock, backoffMs(backoff, failures), signal).catch(() => {});
     }

@@ -1,9 +1,12 @@
 /**
  * Leader election with a Kubernetes Lease, so that only one operator replica reconciles at a time.
  *
- * Two active operators could each restart a different broker. So the leader gives up before another replica may take over, and each replica measures these times on its own monotonic clock. The hosts' clocks need not agree.
+ * Two active operators could each restart a different broker. So the leader gives up before another replica may take
+ * over, and each replica measures these times on its own monotonic clock. The hosts' clocks need not agree.
  *
- * For example, the leader starts its last successful renewal at second 0, and then loses its connection to the API server. It retries every 2 seconds, and stops all work at second 10. A standby takes the Lease only after it has seen it unchanged for 15 seconds, so at second 15 at the earliest.
+ * For example, the leader starts its last successful renewal at second 0, and then loses its connection to the API
+ * server. It retries every 2 seconds, and stops all work at second 10. A standby takes the Lease only after it has seen
+ * it unchanged for 15 seconds, so at second 15 at the earliest.
  */
 import { sleep } from '@skarab/base';
 import { LEASE, type Lease } from '../core/kinds.ts';
@@ -33,7 +36,10 @@ export class LeaderElector {
     this.#context = context;
   }
 
-  /** Acquires the Lease and keeps renewing it until the context's signal is aborted. `onLost` must abort that signal. It never rejects. */
+  /**
+   * Acquires the Lease and keeps renewing it until the context's signal is aborted. `onLost` must abort that signal. It
+   * never rejects.
+   */
   async run(onAcquired: () => void, onLost: () => void): Promise<void> {
     const { clock, logger, signal } = this.#context;
     let expiry: { cancel(): void } | undefined;
@@ -54,7 +60,9 @@ export class LeaderElector {
     expiry?.cancel();
   }
 
-  /** Gives up the Lease, so that a standby can take over at once. Call it after all work has ended. It never rejects. */
+  /**
+   * Gives up the Lease, so that a standby can take over at once. Call it after all work has ended. It never rejects.
+   */
   async release(): Promise<void> {
     const lease = this.#seen?.lease;
     if (lease?.spec?.holderIdentity === this.#name.identity)

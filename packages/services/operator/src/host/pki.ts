@@ -24,7 +24,10 @@ export interface IdentityRequest {
 
 /** Certificates are backdated by this much, to allow for clock skew between hosts. */
 const SKEW_MS = 600_000;
-/** The maximum number of cross-signed certificates in a chain. Each CA key replacement adds one, which is used until the replaced CA expires. */
+/**
+ * The maximum number of cross-signed certificates in a chain. Each CA key replacement adds one, which is used until the
+ * replaced CA expires.
+ */
 const MAX_CROSS_CERTIFICATES = 3;
 
 const certificateOf = (parsed: X509Certificate): Certificate => ({
@@ -32,7 +35,10 @@ const certificateOf = (parsed: X509Certificate): Certificate => ({
   notAfterMs: parsed.validToDate.getTime(),
 });
 
-/** Builds a signer from a PEM private key and PEM certificates. Returns undefined if they are invalid, or no certificate matches the key. */
+/**
+ * Builds a signer from a PEM private key and PEM certificates. Returns undefined if they are invalid, or no certificate
+ * matches the key.
+ */
 export function parseSigner(key: string | undefined, certificates: string | undefined): Signer | undefined {
   if (key === undefined || certificates === undefined) return undefined;
   try {
@@ -57,7 +63,10 @@ export class Pki {
   readonly #random: Random;
   readonly #keyType: 'rsa' | 'ec';
 
-  /** Keys are RSA by default, as with Strimzi, because users' cipher suite lists often allow nothing else. Tests use EC keys, which are faster to generate. */
+  /**
+   * Keys are RSA by default, as with Strimzi, because users' cipher suite lists often allow nothing else. Tests use EC
+   * keys, which are faster to generate.
+   */
   constructor(clock: Clock, random: Random, keyType: 'rsa' | 'ec' = 'rsa') {
     this.#clock = clock;
     this.#random = random;
@@ -94,7 +103,10 @@ export class Pki {
     };
   }
 
-  /** Generates a self-signed CA. If `previous` is given, the previous CA cross-signs the new one. Clients that trust only the previous CA then keep working. */
+  /**
+   * Generates a self-signed CA. If `previous` is given, the previous CA cross-signs the new one. Clients that trust
+   * only the previous CA then keep working.
+   */
   async newSigner(
     subject: { commonName: string; organization: string },
     validityMs: number,

@@ -1,4 +1,7 @@
-/** Runs one reconciliation of one resource: the field validation, pausing, error handling and status update that all controllers share. */
+/**
+ * Runs one reconciliation of one resource: the field validation, pausing, error handling and status update that all
+ * controllers share.
+ */
 import { InvalidResourceError, notReady, PAUSED, warning, withTimes } from '../core/conditions.ts';
 import type { FieldValidator } from '../core/field-support.ts';
 import { isAnnotated, isSame, type Kind, type Resource } from '../core/objects.ts';
@@ -6,7 +9,10 @@ import type { Controller, ReconcileContext, ReconcileResult } from './controller
 import { hasStatus } from './kubernetes-api.ts';
 
 const RESYNC_MS = 120_000;
-/** How soon an invalid resource is checked again. It may only lack an object that is not watched, such as a user's Secret. */
+/**
+ * How soon an invalid resource is checked again. It may only lack an object that is not watched, such as a user's
+ * Secret.
+ */
 const INVALID_REQUEUE_MS = 30_000;
 export const PAUSE = 'strimzi.io/pause-reconciliation';
 

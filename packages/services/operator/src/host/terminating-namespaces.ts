@@ -6,7 +6,8 @@
  * 1. The pods.
  * 2. The custom resources, together with the operator's RoleBinding.
  *
- * So the finalizers must be removed while the pods stop. After that, the operator is gone or no longer has the permission.
+ * So the finalizers must be removed while the pods stop. After that, the operator is gone or no longer has the
+ * permission.
  */
 import { NAMESPACE } from '../core/kinds.ts';
 import type { Kind, KubeObject } from '../core/objects.ts';
@@ -23,7 +24,10 @@ const CONCURRENCY = 32;
 const MAX_CONFLICTS = 3;
 
 export class TerminatingNamespaces {
-  /** The UIDs of the resources whose finalizers have been removed. They are not reconciled again, because that would add the finalizer back. */
+  /**
+   * The UIDs of the resources whose finalizers have been removed. They are not reconciled again, because that would add
+   * the finalizer back.
+   */
   readonly released = new Set<string | undefined>();
   readonly #context: InformerContext;
   readonly #servedIn: (namespace: string) => Served[];

@@ -1,4 +1,7 @@
-/** A work queue of keys. A key is never processed twice at the same time. If it is added while it is being processed, it is processed once more afterwards. */
+/**
+ * A work queue of keys. A key is never processed twice at the same time. If it is added while it is being processed, it
+ * is processed once more afterwards.
+ */
 import type { Clock, Timer } from '@skarab/base';
 
 export class WorkQueue {
@@ -10,7 +13,10 @@ export class WorkQueue {
   readonly #timers = new Map<string, Timer>();
   #isOpen = false;
 
-  /** `work` must never reject. It resolves with the milliseconds after which to requeue the key, or with undefined to drop it. */
+  /**
+   * `work` must never reject. It resolves with the milliseconds after which to requeue the key, or with undefined to
+   * drop it.
+   */
   constructor(clock: Clock, concurrency: number, work: (key: string) => Promise<number | undefined>) {
     this.#clock = clock;
     this.#concurrency = concurrency;

@@ -1,4 +1,7 @@
-/** An in-memory Kubernetes API server for tests, with resource versions, generations, statuses, finalizers, garbage collection and watches. It validates no schemas and runs no pods. */
+/**
+ * An in-memory Kubernetes API server for tests, with resource versions, generations, statuses, finalizers, garbage
+ * collection and watches. It validates no schemas and runs no pods.
+ */
 import type { Clock } from '@skarab/base';
 import { POD_SET } from '../core/kinds.ts';
 import {
@@ -39,7 +42,10 @@ function patched(target: unknown, patch: unknown): unknown {
   return result;
 }
 
-/** The operator calls the `KubernetesApi` methods, and these calls are recorded. A test uses the synchronous methods to act as the user and the kubelet. */
+/**
+ * The operator calls the `KubernetesApi` methods, and these calls are recorded. A test uses the synchronous methods to
+ * act as the user and the kubelet.
+ */
 export class MemoryApi implements KubernetesApi {
   /** A log of the operator's requests, such as `update Secret a` or `update Kafka/status a`. */
   readonly requests: string[] = [];
@@ -82,7 +88,10 @@ export class MemoryApi implements KubernetesApi {
     return this.#store(patched(before, object) as Manifest, before) as KubeObject as Type;
   }
 
-  /** Deletes an object as `kubectl delete` does. A scheduled pod or an object with finalizers only gets a deletion timestamp, unless `isForced` is set. */
+  /**
+   * Deletes an object as `kubectl delete` does. A scheduled pod or an object with finalizers only gets a deletion
+   * timestamp, unless `isForced` is set.
+   */
   remove({ kind, metadata }: KubeObject, isForced = false): void {
     const object = this.#objects.get(keyOf(kind, metadata.namespace, metadata.name));
     if (object === undefined) return;

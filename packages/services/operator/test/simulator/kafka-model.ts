@@ -1,4 +1,7 @@
-/** A model of Kafka that is harder on an operator than the real one: its pods are ready long before their replicas are in sync. It records every loss of data or availability. */
+/**
+ * A model of Kafka that is harder on an operator than the real one: its pods are ready long before their replicas are
+ * in sync. It records every loss of data or availability.
+ */
 import type { KafkaAction } from '../../src/core/cluster/decide/step.ts';
 import type { KafkaState, LiveState, QuorumState } from '../../src/core/cluster/observed.ts';
 import type { NodeClient } from '../../src/host/cluster-connection.ts';

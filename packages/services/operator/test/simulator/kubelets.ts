@@ -1,4 +1,7 @@
-/** The scheduler and the kubelets of the simulator. They run each pod's node in the model of Kafka, from its ConfigMap, Secret and PVC. */
+/**
+ * The scheduler and the kubelets of the simulator. They run each pod's node in the model of Kafka, from its ConfigMap,
+ * Secret and PVC.
+ */
 import { X509Certificate } from 'node:crypto';
 import { getOrInsert } from '@skarab/base';
 import { parseProperties } from '@skarab/config';
@@ -104,7 +107,10 @@ export class Kubelets {
     return { serial: secret?.metadata.annotations?.['skarab.io/serial'] ?? '', chain, trust };
   }
 
-  /** Each node must trust the issuer of each other node directly, so that no certificate in between hides a step that came too early. */
+  /**
+   * Each node must trust the issuer of each other node directly, so that no certificate in between hides a step that
+   * came too early.
+   */
   #checkTrust(): void {
     const all = [...this.#kafka.processes.values()].filter(({ files }) => files.trust !== '');
     for (const { id, files } of all) {

@@ -1,4 +1,7 @@
-/** The whole operator on a manual clock, between an API server in memory and a model of Kafka. By default, it is killed after each of its writes. */
+/**
+ * The whole operator on a manual clock, between an API server in memory and a model of Kafka. By default, it is killed
+ * after each of its writes.
+ */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -62,7 +65,9 @@ export class World {
     });
   }
 
-  /** Returns a world with a ready cluster `c`, whose pool `a` has three nodes with both roles, and which has a topic. */
+  /**
+   * Returns a world with a ready cluster `c`, whose pool `a` has three nodes with both roles, and which has a topic.
+   */
   static async withCluster(
     t: TestContext,
     spec: object = {},

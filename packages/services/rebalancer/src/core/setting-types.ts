@@ -14,13 +14,19 @@ export function bytes(kafkaName: string, fallback: number, min = 0): Setting<num
   return { ...integer(kafkaName, fallback, min, Number.MAX_SAFE_INTEGER), values: `an integer of at least ${min}` };
 }
 
-/** Defines a setting for a regular expression that must match a whole topic name. The default is empty, and matches no topic. */
+/**
+ * Defines a setting for a regular expression that must match a whole topic name. The default is empty, and matches no
+ * topic.
+ */
 export function pattern(kafkaName: string): Setting<string> {
   const accepts = (value: unknown): boolean => typeof value === 'string' && compilePattern(value) !== undefined;
   return { ...text(kafkaName, ''), values: 'a regular expression', accepts };
 }
 
-/** Compiles a regular expression in Java's syntax, or returns undefined if it is invalid. The caller must limit the time spent on matching. */
+/**
+ * Compiles a regular expression in Java's syntax, or returns undefined if it is invalid. The caller must limit the time
+ * spent on matching.
+ */
 export function compilePattern(source: string): JavaPattern | undefined {
   try {
     return new JavaPattern(source);

@@ -1,4 +1,7 @@
-/** Checks and explains the ACLs that the rebalancer's principal needs, because Kafka's own errors don't say which one is missing. */
+/**
+ * Checks and explains the ACLs that the rebalancer's principal needs, because Kafka's own errors don't say which one is
+ * missing.
+ */
 import { KafkaError } from '@skarab/base';
 import { addedBy, type Move } from '../core/proposal/proposal.ts';
 import type { HostContext } from './context.ts';
@@ -32,7 +35,11 @@ export async function checkAcls(context: HostContext, moves: readonly Move[]): P
       reject(`AlterConfigs on the topic ${name}, which its throttle needs`);
 }
 
-/** Returns a `catch` handler that rethrows its error. For an authorization error, the handler adds which ACLs are needed. If `stateTopic` is given, these are the ACLs for that topic. Otherwise, they are the ACLs for reading the cluster. */
+/**
+ * Returns a `catch` handler that rethrows its error. For an authorization error, the handler adds which ACLs are
+ * needed. If `stateTopic` is given, these are the ACLs for that topic. Otherwise, they are the ACLs for reading the
+ * cluster.
+ */
 export function explainMissingAcls(stateTopic?: string): (error: unknown) => never {
   const needs =
     stateTopic === undefined

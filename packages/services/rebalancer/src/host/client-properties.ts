@@ -4,9 +4,11 @@ import { ConfigError } from '@skarab/base';
 export const CLIENT_PREFIX = 'client.';
 
 /**
- * Returns the Kafka client properties from a rebalancer's configuration: `bootstrap.servers`, and those with the prefix `client.`.
+ * Returns the Kafka client properties from a rebalancer's configuration: `bootstrap.servers`, and those with the prefix
+ * `client.`.
  *
- * @throws ConfigError if `security.protocol` is set without the prefix, as in a Cruise Control file, because it would be ignored.
+ * @throws ConfigError if `security.protocol` is set without the prefix, as in a Cruise Control file, because it would
+ * be ignored.
  */
 export function clientProperties(properties: ReadonlyMap<string, string>): Map<string, string> {
   const protocol = properties.get('security.protocol') ?? 'PLAINTEXT';

@@ -14,7 +14,10 @@ export interface ExecutionRecord {
   readonly parts: number;
   /** The final statuses of earlier executions, newest first. */
   readonly earlier: readonly ExecutionStatus[];
-  /** The brokers that earlier executions have removed. `demotedBrokers` lists the demoted brokers in the same way. A broker leaves its list when it is given replicas or leaders again. */
+  /**
+   * The brokers that earlier executions have removed. `demotedBrokers` lists the demoted brokers in the same way. A
+   * broker leaves its list when it is given replicas or leaders again.
+   */
   readonly removedBrokers: readonly number[];
   readonly demotedBrokers: readonly number[];
 }
@@ -22,12 +25,17 @@ export interface ExecutionRecord {
 const EXECUTION = 'execution';
 const STOP = 'stop';
 const MAX_EARLIER = 25;
-/** The number of characters in one record of a proposal. It stays far below `message.max.bytes`, even after JSON escaping. */
+/**
+ * The number of characters in one record of a proposal. It stays far below `message.max.bytes`, even after JSON
+ * escaping.
+ */
 const PART_LENGTH = 200_000;
 
 export const latestExecution = (store: StateStore): ExecutionRecord | undefined => store.get(EXECUTION);
 
-/** Returns the status of the latest execution, including the progress that its rebalancer has published with the lease. */
+/**
+ * Returns the status of the latest execution, including the progress that its rebalancer has published with the lease.
+ */
 export function latestStatus(store: StateStore): ExecutionStatus | undefined {
   const status = latestExecution(store)?.status;
   if (status?.state !== 'running') return status;
@@ -87,7 +95,10 @@ export async function saveStart(
   return record;
 }
 
-/** Serializes a proposal as JSON lines, in chunks of `PART_LENGTH`. The first line is the proposal without its moves, and each further line is one move. */
+/**
+ * Serializes a proposal as JSON lines, in chunks of `PART_LENGTH`. The first line is the proposal without its moves,
+ * and each further line is one move.
+ */
 function* serializeProposal({ moves, ...head }: Proposal): Generator<string> {
   let text = `${JSON.stringify(head)}\n`;
   for (let next = 0; text !== ''; text = text.slice(PART_LENGTH)) {

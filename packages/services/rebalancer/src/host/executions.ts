@@ -1,4 +1,7 @@
-/** Starts, resumes and stops executions. A cluster has at most one execution at a time, no matter how many rebalancers run. */
+/**
+ * Starts, resumes and stops executions. A cluster has at most one execution at a time, no matter how many rebalancers
+ * run.
+ */
 import { ConcurrencyLimit, StateError } from '@skarab/base';
 import { OnDemand } from '@skarab/service';
 import { Execution } from '../core/execution/execution.ts';
@@ -27,7 +30,10 @@ import { hasThrottlesToRestore, Throttles } from './throttles.ts';
 export interface RunningExecution {
   /** Returns the latest status. */
   status(): ExecutionStatus;
-  /** Resolves with the final status. It rejects if this process cannot continue; the execution then stays open, and `resume` can pick it up. */
+  /**
+   * Resolves with the final status. It rejects if this process cannot continue; the execution then stays open, and
+   * `resume` can pick it up.
+   */
   readonly ended: Promise<ExecutionStatus>;
 }
 
@@ -54,7 +60,8 @@ export class Executions {
 
   /**
    * Starts executing a proposal. Resolves once the execution has been stored in the state topic.
-   * Code path: rebalance, step 3 — checks the rebalancer's ACLs, acquires the lease, and stores the proposal in the state topic.
+   * Code path: rebalance, step 3 — checks the rebalancer's ACLs, acquires the lease, and stores the proposal in the
+   * state topic.
    *
    * @throws RebalanceError BUSY.
    * @throws KafkaError
@@ -91,7 +98,8 @@ export class Executions {
   }
 
   /**
-   * Resumes the execution that another rebalancer has left open, or restores throttles that it could not restore. Resolves with undefined if no execution is open.
+   * Resumes the execution that another rebalancer has left open, or restores throttles that it could not restore.
+   * Resolves with undefined if no execution is open.
    *
    * @throws RebalanceError BUSY if that rebalancer is still running.
    * @throws KafkaError
@@ -192,7 +200,10 @@ export class Executions {
     }
   }
 
-  /** Resolves with the state store, read to the end of its topic, or with undefined if no execution has created the topic yet. */
+  /**
+   * Resolves with the state store, read to the end of its topic, or with undefined if no execution has created the
+   * topic yet.
+   */
   async #open(): Promise<StateStore | undefined> {
     const { stateTopic } = this.#limits;
     const [topic] = await readTopics(this.#context, [stateTopic]);

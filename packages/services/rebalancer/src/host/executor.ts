@@ -1,11 +1,18 @@
 /**
- * Runs one execution while holding the lease. In a loop, it reads the cluster, lets `Execution` decide, sets the throttles, and sends the requests.
+ * Runs one execution while holding the lease. In a loop, it reads the cluster, lets `Execution` decide, sets the
+ * throttles, and sends the requests.
  *
- * The process can crash at any point, and must not leave throttles or half-done work behind for good. So the proposal and the original throttles are in the state topic before anything changes, and progress is always read from the cluster.
+ * The process can crash at any point, and must not leave throttles or half-done work behind for good. So the proposal
+ * and the original throttles are in the state topic before anything changes, and progress is always read from the
+ * cluster.
  *
- * For example, a proposal has 300 moves, and the process is killed when 120 are done and 10 are in flight. The brokers complete those 10 under the throttle. When the lease has expired, after 20 seconds by default, another rebalancer loads the proposal. Its first snapshot shows which moves are done, so it starts only the remaining 170, and finally restores the original throttles.
+ * For example, a proposal has 300 moves, and the process is killed when 120 are done and 10 are in flight. The brokers
+ * complete those 10 under the throttle. When the lease has expired, after 20 seconds by default, another rebalancer
+ * loads the proposal. Its first snapshot shows which moves are done, so it starts only the remaining 170, and finally
+ * restores the original throttles.
  *
- * Retriable errors are retried for up to `execution.stall.timeout.ms`. After the first non-retriable error, the executor cancels the moves in flight, and the execution ends as `failed`.
+ * Retriable errors are retried for up to `execution.stall.timeout.ms`. After the first non-retriable error, the
+ * executor cancels the moves in flight, and the execution ends as `failed`.
  */
 import { getOrInsert, KafkaError, sleep } from '@skarab/base';
 import { deriveBrokerRates } from '../core/cluster/rates.ts';
@@ -22,9 +29,15 @@ import { readCluster, type Selection } from './read-cluster.ts';
 import { sendStep } from './send-step.ts';
 import { Throttles } from './throttles.ts';
 
-/** The pause before the next check after a move has started or ended, so that small partitions move quickly. It doubles while nothing changes. */
+/**
+ * The pause before the next check after a move has started or ended, so that small partitions move quickly. It doubles
+ * while nothing changes.
+ */
 const SHORTEST_PAUSE_MS = 50;
-/** How many times to check that removed brokers and disks are empty. A broker deletes a replica a moment after the controller has removed it. */
+/**
+ * How many times to check that removed brokers and disks are empty. A broker deletes a replica a moment after the
+ * controller has removed it.
+ */
 const EMPTY_CHECKS = 6;
 
 export class Executor {
@@ -57,7 +70,8 @@ export class Executor {
    * Runs the execution to its end, and resolves with the final status.
    *
    * @throws the signal's abort reason.
-   * @throws KafkaError if the lease is lost or the cluster stays unreachable. The execution then stays open for another rebalancer.
+   * @throws KafkaError if the lease is lost or the cluster stays unreachable. The execution then stays open for another
+   * rebalancer.
    */
   async run(signal: AbortSignal): Promise<ExecutionStatus> {
     const { clock } = this.#context;
@@ -107,7 +121,10 @@ export class Executor {
     this.#lease.status = this.status;
   }
 
-  /** Code path: rebalance, step 7 — restores the throttles, checks that removed brokers and disks are empty, and stores the final status. */
+  /**
+   * Code path: rebalance, step 7 — restores the throttles, checks that removed brokers and disks are empty, and stores
+   * the final status.
+   */
   async #finish(signal: AbortSignal): Promise<ExecutionStatus> {
     const { progress, notes } = this.#execution;
     const errors = [...this.#errors, ...(await this.#throttles.restore())];
@@ -127,7 +144,10 @@ export class Executor {
     return status;
   }
 
-  /** Returns a sentence for each removed broker or disk that still has replicas, as happens if partitions were created on it during the execution. */
+  /**
+   * Returns a sentence for each removed broker or disk that still has replicas, as happens if partitions were created
+   * on it during the execution.
+   */
   async #findRemainingReplicas(signal: AbortSignal): Promise<string[]> {
     const { emptied } = this.#proposal;
     for (let check = 1; emptied.length > 0; check++) {

@@ -1,8 +1,14 @@
-/** Rejects ignored settings that look like restrictions, as the service does, for programs that use the rebalancer as a library. */
+/**
+ * Rejects ignored settings that look like restrictions, as the service does, for programs that use the rebalancer as a
+ * library.
+ */
 import { PropertyCatalogue } from '@skarab/service';
 import { engineSettings } from './rebalancer.ts';
 
-/** These properties are exempt: a library has no web server to restrict, takes its Kafka client from the caller, and never estimates capacity. */
+/**
+ * These properties are exempt: a library has no web server to restrict, takes its Kafka client from the caller, and
+ * never estimates capacity.
+ */
 const EXEMPT_PROPERTIES = /^(client|webserver)\.|\.capacity\.estimation$/;
 
 /** @throws ConfigError if a property is meant to limit what the rebalancer does, but has no effect. */

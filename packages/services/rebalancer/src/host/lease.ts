@@ -1,9 +1,12 @@
 /**
  * The lease that lets only one rebalancer of a cluster execute at a time.
  *
- * Two executors would overwrite each other's throttles and reassignments. So the holder stops sending requests before anyone else may take over. Each process measures time on its own monotonic clock, so the clocks need not agree.
+ * Two executors would overwrite each other's throttles and reassignments. So the holder stops sending requests before
+ * anyone else may take over. Each process measures time on its own monotonic clock, so the clocks need not agree.
  *
- * For example, with the default period of 20 seconds, the holder renews the lease every 5 seconds. If its last renewal was at second 0, it must renew again before sending a request after second 10, and every request times out by second 18. Another rebalancer takes the lease only after it has seen no renewal for 20 seconds.
+ * For example, with the default period of 20 seconds, the holder renews the lease every 5 seconds. If its last renewal
+ * was at second 0, it must renew again before sending a request after second 10, and every request times out by
+ * second 18. Another rebalancer takes the lease only after it has seen no renewal for 20 seconds.
  */
 import { KafkaError, sleep } from '@skarab/base';
 import type { ExecutionStatus } from '../core/execution/status.ts';
@@ -15,7 +18,10 @@ interface LeaseRecord {
   /** The `writer` ID of the holder's state store, or null after a release. */
   readonly holder: string | null;
   readonly periodMs: number;
-  /** When the record was written, in milliseconds since the epoch. It is only used for a hint in the status, because clocks can differ. */
+  /**
+   * When the record was written, in milliseconds since the epoch. It is only used for a hint in the status, because
+   * clocks can differ.
+   */
   readonly writtenMs: number;
   /** The holder's latest progress, so that other rebalancers can report it. */
   readonly status?: ExecutionStatus | undefined;
@@ -84,7 +90,8 @@ export class Lease {
   }
 
   /**
-   * Confirms that the lease is still held, renewing it if necessary. Resolves with the timeout, in milliseconds, within which a request must end.
+   * Confirms that the lease is still held, renewing it if necessary. Resolves with the timeout, in milliseconds, within
+   * which a request must end.
    *
    * @throws KafkaError if the lease is lost or cannot be renewed.
    */

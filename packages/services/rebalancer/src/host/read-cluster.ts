@@ -82,7 +82,10 @@ function* indexByBroker(topics: readonly TopicState[], selection: Selection | un
   return { holders, led };
 }
 
-/** Sends DescribeLogDirs to one broker. It adds the broker's logs to the partitions in `topics`, and returns its disks and counters. */
+/**
+ * Sends DescribeLogDirs to one broker. It adds the broker's logs to the partitions in `topics`, and returns its disks
+ * and counters.
+ */
 async function readLogs(
   { call }: HostContext,
   broker: number,
@@ -125,7 +128,10 @@ function diskOf({ logDir: path, errorCode, isCordoned, totalBytes, usableBytes }
   };
 }
 
-/** Measures a broker's latency with a small request, which waits in the same queues as client requests. It takes the faster of two tries, because this process may itself be busy. */
+/**
+ * Measures a broker's latency with a small request, which waits in the same queues as client requests. It takes the
+ * faster of two tries, because this process may itself be busy.
+ */
 async function probe({ call, clock }: HostContext, broker: number): Promise<number> {
   const time = async (): Promise<number> => {
     const startMs = clock.monotonicMs();

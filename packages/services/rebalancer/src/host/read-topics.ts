@@ -20,7 +20,8 @@ const MIN_IN_SYNC = 'min.insync.replicas';
  * @throws KafkaError
  */
 export async function readTopics(context: HostContext, names?: readonly string[]): Promise<TopicState[]> {
-  // The controller knows about a reassignment before the brokers do, so its replica lists override those in the metadata.
+  // The controller knows about a reassignment before the brokers do, so its replica lists override those in the
+  // metadata.
   const ongoing = await listReassignments(context.call());
   const byName = new Map(ongoing.map((one) => [`${one.topic}-${one.partition}`, one]));
   const topics = new Map<string, TopicState & { partitions: PartitionState[] }>();

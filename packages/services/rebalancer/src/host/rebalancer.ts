@@ -55,7 +55,10 @@ const CALL_TIMEOUT_MS = 15_000;
 /** Shorter than `CALL_TIMEOUT_MS`, so that a call has time to try another broker if one does not respond. */
 const REQUEST_TIMEOUT_MS = 5000;
 const MAX_WAITING = 32;
-/** The CPU time limit for matching one regular expression against all topics. A client's pattern could otherwise run forever. */
+/**
+ * The CPU time limit for matching one regular expression against all topics. A client's pattern could otherwise run
+ * forever.
+ */
 const MATCH_MS = 250;
 
 /**
@@ -108,7 +111,8 @@ export class Rebalancer implements AsyncDisposable {
 
   /**
    * Reads a snapshot of the cluster. The first call reads two, so that it can already report rates.
-   * Code path: rebalance, step 1 — reads the topics, and each broker's disks, log sizes and counters. Rates are derived from two such snapshots.
+   * Code path: rebalance, step 1 — reads the topics, and each broker's disks, log sizes and counters. Rates are derived
+   * from two such snapshots.
    *
    * @throws KafkaError
    */
@@ -132,7 +136,10 @@ export class Rebalancer implements AsyncDisposable {
       .catch(explainMissingAcls());
   }
 
-  /** Reads the cluster, and passes it to `use`. One such call runs at a time, because the model of a large cluster takes much memory. */
+  /**
+   * Reads the cluster, and passes it to `use`. One such call runs at a time, because the model of a large cluster takes
+   * much memory.
+   */
   withSample<Result>(use: (snapshot: ClusterSnapshot) => Promise<Result>): Promise<Result> {
     if (this.#searching.waitingCount >= MAX_WAITING)
       return Promise.reject(new RebalanceError('BUSY', 'Too many requests are waiting. Try again later'));
@@ -140,7 +147,8 @@ export class Rebalancer implements AsyncDisposable {
   }
 
   /**
-   * Reads the cluster and computes a proposal, without changing anything. `settings` should be those of the later execution, because the time estimate depends on them.
+   * Reads the cluster and computes a proposal, without changing anything. `settings` should be those of the later
+   * execution, because the time estimate depends on them.
    *
    * @throws RebalanceError
    * @throws KafkaError
@@ -189,7 +197,10 @@ export class Rebalancer implements AsyncDisposable {
     return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-');
   }
 
-  /** Closes the rebalancer. A running execution stays open and its lease is released, so that another rebalancer can resume it at once. */
+  /**
+   * Closes the rebalancer. A running execution stays open and its lease is released, so that another rebalancer can
+   * resume it at once.
+   */
   async close(): Promise<void> {
     this.#closed.abort();
     await this.#disconnect();
@@ -218,7 +229,10 @@ export function topicMatcher({ topics }: ClusterSnapshot): TopicMatcher {
   };
 }
 
-/** Returns the names of the matching topics, or undefined if matching exceeds the step limit for one name or the CPU time limit for all. */
+/**
+ * Returns the names of the matching topics, or undefined if matching exceeds the step limit for one name or the CPU
+ * time limit for all.
+ */
 function matchingNames(pattern: JavaPattern, topics: ClusterSnapshot['topics']): string[] | undefined {
   try {
     return withinCpuTime(() => topics.map(({ name }) => name).filter((name) => pattern.test(name)), MATCH_MS);

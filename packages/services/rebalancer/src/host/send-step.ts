@@ -1,4 +1,7 @@
-/** Sends the requests of one execution step, and reports their results to the `Execution`. A request that fails with a retriable error is decided again in the next step. */
+/**
+ * Sends the requests of one execution step, and reports their results to the `Execution`. A request that fails with a
+ * retriable error is decided again in the next step.
+ */
 import { KafkaError } from '@skarab/base';
 import { alterReassignments, electLeaders, errorIn } from '@skarab/client/admin';
 import { alterReplicaLogDirsApi } from '@skarab/protocol';
@@ -11,7 +14,8 @@ import type { Lease } from './lease.ts';
 const OUTDATED = ['NO_REASSIGNMENT_IN_PROGRESS', 'UNKNOWN_TOPIC_OR_PARTITION', 'PREFERRED_LEADER_NOT_AVAILABLE'];
 
 /**
- * Code path: rebalance, step 6 — confirms the lease before each request, and sends the log directory changes, the reassignments and the leader elections.
+ * Code path: rebalance, step 6 — confirms the lease before each request, and sends the log directory changes, the
+ * reassignments and the leader elections.
  *
  * @throws KafkaError
  */
@@ -48,7 +52,8 @@ export async function sendStep(
   const cancelled = await reassign(step.cancellations, () => null);
   for (const move of cancelled) execution.onCancelled(move);
 
-  // Restore the original replica order. A cancellation reorders the old replicas, which would change the preferred leader.
+  // Restore the original replica order. A cancellation reorders the old replicas, which would change the preferred
+  // leader.
   await reassign(cancelled, ({ from }) => from);
   const starting = step.reassignments.filter((move) => !rejected.has(move));
   for (const move of await reassign(starting, ({ to }) => to)) execution.onReassigned(move);
@@ -56,7 +61,10 @@ export async function sendStep(
     accepted(step.elections, await electLeaders(await call(), 'PREFERRED', step.elections));
 }
 
-/** Sends AlterReplicaLogDirs to one broker, and returns the errors by partition. REPLICA_NOT_AVAILABLE is no failure: the broker remembers the directory until it gets the replica. */
+/**
+ * Sends AlterReplicaLogDirs to one broker, and returns the errors by partition. REPLICA_NOT_AVAILABLE is no failure:
+ * the broker remembers the directory until it gets the replica.
+ */
 async function alterLogDirs(
   access: ReturnType<HostContext['call']>,
   brokerId: number,

@@ -1,11 +1,16 @@
 /**
- * A key-value store with compare-and-set writes, in a compacted topic with one partition. It lets several rebalancers share state without overwriting each other.
+ * A key-value store with compare-and-set writes, in a compacted topic with one partition. It lets several rebalancers
+ * share state without overwriting each other.
  *
- * Kafka has no conditional append. So each record contains the offset at which its writer expects it to land, and readers ignore a record that has any other offset.
+ * Kafka has no conditional append. So each record contains the offset at which its writer expects it to land, and
+ * readers ignore a record that has any other offset.
  *
- * For example, rebalancers A and B both read the topic to its end at offset 7, see a free lease, and append a claim with `at: 7`. A's record lands at offset 7, and is valid. B's lands at 8, and is ignored. B then reads again, and sees that A holds the lease.
+ * For example, rebalancers A and B both read the topic to its end at offset 7, see a free lease, and append a claim
+ * with `at: 7`. A's record lands at offset 7, and is valid. B's lands at 8, and is ignored. B then reads again, and
+ * sees that A holds the lease.
  *
- * The record keys are `NAME@WRITER`. With a shared key, compaction would keep B's ignored record and delete A's valid one.
+ * The record keys are `NAME@WRITER`. With a shared key, compaction would keep B's ignored record and delete A's valid
+ * one.
  */
 import { ConcurrencyLimit, KafkaError, withDeadline } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
@@ -91,7 +96,8 @@ export class StateStore {
   }
 
   /**
-   * Writes a value, and retries if another writer got in between. `check` runs before each attempt with the store up to date, and can throw to prevent the write.
+   * Writes a value, and retries if another writer got in between. `check` runs before each attempt with the store up to
+   * date, and can throw to prevent the write.
    *
    * @throws KafkaError
    * @throws the errors of `check`.
@@ -111,7 +117,8 @@ export class StateStore {
   }
 
   /**
-   * Writes tombstones for superseded and ignored records, and for the names that `isObsolete` selects. Only the lease holder may call it.
+   * Writes tombstones for superseded and ignored records, and for the names that `isObsolete` selects. Only the lease
+   * holder may call it.
    *
    * @throws KafkaError
    */
@@ -134,7 +141,8 @@ export class StateStore {
     if (value === null) {
       this.#keys.delete(key);
       this.#validOffsets.delete(key);
-      // A tombstone removes the value only if it is for a part of a proposal. The names of such parts have a slash. Any other key may have been written again since it was selected for deletion.
+      // A tombstone removes the value only if it is for a part of a proposal. The names of such parts have a slash. Any
+      // other key may have been written again since it was selected for deletion.
       if (name.includes('/') && this.#entries.get(name)?.key === key) this.#entries.delete(name);
       return;
     }

@@ -10,7 +10,8 @@ import { STATE_TOPIC_CONFIGS } from './state-store.ts';
 const STATE_REPLICAS = 3;
 
 /**
- * Creates the topic with replicas in different racks if possible, and on none of the brokers and disks that the proposal empties.
+ * Creates the topic with replicas in different racks if possible, and on none of the brokers and disks that the
+ * proposal empties.
  *
  * @throws KafkaError
  */

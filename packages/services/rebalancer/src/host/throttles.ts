@@ -1,11 +1,17 @@
 /**
  * Sets the replication throttles of an execution, and restores the original values afterwards.
  *
- * A forgotten throttle slows down every later recovery, and deleting all throttles would also delete those that an administrator has set. So each original value is written to the state topic before it is changed, and any later rebalancer can restore it.
+ * A forgotten throttle slows down every later recovery, and deleting all throttles would also delete those that an
+ * administrator has set. So each original value is written to the state topic before it is changed, and any later
+ * rebalancer can restore it.
  *
- * For example, a topic has `follower.replication.throttled.replicas=0:2`, and its partition 3 moves to broker 4. The rebalancer stores `0:2`, and sets `0:2,3:4`. When the topic's moves are done, it sets `0:2` again. A configuration that had no value is deleted.
+ * For example, a topic has `follower.replication.throttled.replicas=0:2`, and its partition 3 moves to broker 4. The
+ * rebalancer stores `0:2`, and sets `0:2,3:4`. When the topic's moves are done, it sets `0:2` again. A configuration
+ * that had no value is deleted.
  *
- * The rates are set as cluster-wide defaults. That takes one request for any number of brokers, and does not depend on a broker that may have died. A per-broker value would override the default, so existing per-broker values are changed too.
+ * The rates are set as cluster-wide defaults. That takes one request for any number of brokers, and does not depend on
+ * a broker that may have died. A per-broker value would override the default, so existing per-broker values are changed
+ * too.
  */
 import { KafkaError } from '@skarab/base';
 import { alterConfigs, describeConfigs, resourceName } from '@skarab/client/admin';
@@ -51,7 +57,9 @@ export async function hasThrottlesToRestore(context: HostContext, store: StateSt
   return (await onDeadBrokers(context, originals)).length < originals.length;
 }
 
-/** Returns the entries for brokers that are dead. A per-broker configuration can only be changed through that broker. */
+/**
+ * Returns the entries for brokers that are dead. A per-broker configuration can only be changed through that broker.
+ */
 async function onDeadBrokers({ call }: HostContext, settings: readonly Setting[]): Promise<Setting[]> {
   const ofBrokers = settings.filter(({ type, name }) => type === 'BROKER' && name !== '');
   if (ofBrokers.length === 0) return [];
@@ -64,9 +72,15 @@ const keyOf = (resource: Resource): string => `${resourceName(resource)} ${resou
 export class Throttles {
   readonly #context: HostContext;
   readonly #lease: Lease;
-  /** The original throttle values of each resource. They are read only once, because a later read could return a value that this execution has set. */
+  /**
+   * The original throttle values of each resource. They are read only once, because a later read could return a value
+   * that this execution has set.
+   */
   readonly #originals = new Map<string, Setting>();
-  /** The resources whose throttles may differ from the originals. The value is the JSON of the values last set, or undefined if they are unknown. */
+  /**
+   * The resources whose throttles may differ from the originals. The value is the JSON of the values last set, or
+   * undefined if they are unknown.
+   */
   readonly #changed = new Map<string, string | undefined>();
   #saved: string;
 
@@ -82,7 +96,8 @@ export class Throttles {
 
   /**
    * Throttles the moves of a step, and restores the topics whose moves have ended.
-   * Code path: rebalance, step 5 — stores the original throttles, and then sets a rate that adapts to the brokers' latency.
+   * Code path: rebalance, step 5 — stores the original throttles, and then sets a rate that adapts to the brokers'
+   * latency.
    *
    * @throws KafkaError
    */
@@ -120,7 +135,8 @@ export class Throttles {
   }
 
   /**
-   * Restores all original throttles. Resolves with a sentence for each resource that it could not restore; those stay recorded in the state topic.
+   * Restores all original throttles. Resolves with a sentence for each resource that it could not restore; those stay
+   * recorded in the state topic.
    *
    * @throws KafkaError
    */

@@ -46,7 +46,9 @@ export function detectorState(rest: RestContext): object {
   };
 }
 
-/** Returns one number for each Cruise Control anomaly type, which `read` computes from our anomaly kinds of that type. */
+/**
+ * Returns one number for each Cruise Control anomaly type, which `read` computes from our anomaly kinds of that type.
+ */
 function byType(read: (kinds: readonly AnomalyKind[]) => number): Record<string, number> {
   const groups = Map.groupBy(KINDS, (kind) => TYPES[kind][0]);
   return Object.fromEntries([['MAINTENANCE_EVENT', 0], ...[...groups].map(([type, kinds]) => [type, read(kinds)])]);

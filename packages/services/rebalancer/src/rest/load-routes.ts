@@ -161,7 +161,10 @@ function* partitionLoads(
     });
 }
 
-/** A merge sort that can yield to the event loop. The final `sort` is cheap, because V8 merges two sorted runs in linear time. */
+/**
+ * A merge sort that can yield to the event loop. The final `sort` is cheap, because V8 merges two sorted runs in linear
+ * time.
+ */
 function* sortInSteps(items: readonly number[], compare: (a: number, b: number) => number): Steps<number[]> {
   yield;
   if (items.length <= 2048) return items.toSorted(compare);

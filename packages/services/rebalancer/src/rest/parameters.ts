@@ -52,7 +52,10 @@ export const COMMON = {
   get_response_schema: onlyIf(false, '/openapi.json describes the API'),
 };
 
-/** In Cruise Control, these parameters control how stale or missing samples are handled. This rebalancer always reads the current state, so it accepts any value. */
+/**
+ * In Cruise Control, these parameters control how stale or missing samples are handled. This rebalancer always reads
+ * the current state, so it accepts any value.
+ */
 export const SAMPLING = {
   allow_capacity_estimation: flag('Capacities come from the brokers and the settings with either value.'),
   data_from: text('All partitions are used with any value.'),

@@ -1,4 +1,7 @@
-/** Converts proposals and loads to Cruise Control's JSON, whose units are MiB and KiB per second. Fields that Cruise Control lacks are named in lowerCamelCase. */
+/**
+ * Converts proposals and loads to Cruise Control's JSON, whose units are MiB and KiB per second. Fields that Cruise
+ * Control lacks are named in lowerCamelCase.
+ */
 import type { GoalSettings } from '../core/goal-settings.ts';
 import type { BrokerLoad, BrokerReport, GoalReport, Move, Proposal } from '../core/proposal/proposal.ts';
 
@@ -43,7 +46,10 @@ export function optimizationJson(proposal: Proposal, settings: GoalSettings) {
 const scoreOf = (goals: readonly GoalReport[], when: 'before' | 'after'): number =>
   balancednessScore(goals.map((goal) => ({ isHard: goal.isHard, isMet: goal[when].problems === 0 })));
 
-/** Returns Cruise Control's balancedness score: the weighted percentage of goals that are met. Each goal weighs 1.1 times as much as the next, and a hard goal gets a further factor of 1.5. */
+/**
+ * Returns Cruise Control's balancedness score: the weighted percentage of goals that are met. Each goal weighs 1.1
+ * times as much as the next, and a hard goal gets a further factor of 1.5.
+ */
 export function balancednessScore(goals: readonly { readonly isHard: boolean; readonly isMet: boolean }[]): number {
   const weights = goals.map(({ isHard }, rank) => 1.1 ** -rank * (isHard ? 1.5 : 1));
   const total = weights.reduce((sum, weight) => sum + weight, 0);

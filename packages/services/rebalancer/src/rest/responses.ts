@@ -1,7 +1,10 @@
 /** The response formats that all endpoints share. */
 import { type HttpError, type HttpResponse, json, text } from '@skarab/http';
 
-/** Cruise Control clients conclude from this version header that the status 202 means "still in progress", and any other status is final. */
+/**
+ * Cruise Control clients conclude from this version header that the status 202 means "still in progress", and any other
+ * status is final.
+ */
 const VERSION = { 'cruise-control-version': '2.5.0' };
 export const TASK_HEADER = 'user-task-id';
 

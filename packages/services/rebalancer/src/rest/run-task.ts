@@ -16,7 +16,10 @@ const LISTED_MOVES = 20;
 const STOP_TIMEOUT_MS = 120_000;
 const STOP_CHECK_MS = 250;
 
-/** Starts the request's user task, or finds the existing one, and waits a limited time for its result. `operationOf` is called only after the caller has been authorized. */
+/**
+ * Starts the request's user task, or finds the existing one, and waits a limited time for its result. `operationOf` is
+ * called only after the caller has been authorized.
+ */
 export async function runTask(
   rest: RestContext,
   request: HttpRequest,
@@ -44,7 +47,8 @@ export async function runTask(
   };
 
   const known = tasks.find(asked);
-  // Don't restart an unknown task that executes moves. The task may already have run, before a restart or on another instance. If it is an undo, running it twice would redo the moves.
+  // Don't restart an unknown task that executes moves. The task may already have run, before a restart or on another
+  // instance. If it is an undo, running it twice would redo the moves.
   if (known === undefined && asked.id !== undefined && asked.executes)
     throw new HttpError(
       400,
@@ -113,7 +117,10 @@ async function untilIdle(rest: RestContext, mayStop: boolean): Promise<void> {
     );
 }
 
-/** Waits for a stopping execution to end, because Strimzi sends its next request right after a stop. Resolves with the latest status. */
+/**
+ * Waits for a stopping execution to end, because Strimzi sends its next request right after a stop. Resolves with the
+ * latest status.
+ */
 async function whileStopping({ rebalancer, context: { clock } }: RestContext): Promise<ExecutionStatus | undefined> {
   for (const endMs = clock.monotonicMs() + STOP_TIMEOUT_MS; ; await sleep(clock, STOP_CHECK_MS)) {
     const status = (await rebalancer.executions.latest())?.status;

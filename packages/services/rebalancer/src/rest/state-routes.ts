@@ -138,11 +138,16 @@ interface ListedTask {
   readonly response: () => object | undefined | Promise<object>;
 }
 
-/** Lists this instance's user tasks and the stored executions. Executions come from the state topic, so every instance knows them, even after a restart. */
+/**
+ * Lists this instance's user tasks and the stored executions. Executions come from the state topic, so every instance
+ * knows them, even after a restart.
+ */
 async function listTasks(rest: RestContext, ids: readonly string[] | undefined): Promise<ListedTask[]> {
-  // Capture the local tasks before reading the state topic. Otherwise a task that starts its execution in between would be listed as completed.
+  // Capture the local tasks before reading the state topic. Otherwise a task that starts its execution in between would
+  // be listed as completed.
   const own = rest.tasks.all.map((task) => listedTask(rest, task));
-  // Skip the state topic if the client asks only for dry runs. The client then gets its proposal even while the state topic is offline.
+  // Skip the state topic if the client asks only for dry runs. The client then gets its proposal even while the state
+  // topic is offline.
   if (ids?.every((id) => rest.tasks.all.some((task) => task.id === id && !task.executes))) return own;
   const record = await rest.rebalancer.executions.latest();
   const executions = record === undefined ? [] : [record.status, ...record.earlier];
@@ -164,7 +169,10 @@ function listedTask({ rebalancer }: RestContext, { id, url, client, startMs, out
   };
 }
 
-/** Describes an execution as a user task. A stopped execution is `CompletedWithError`, because it has not completed its moves. */
+/**
+ * Describes an execution as a user task. A stopped execution is `CompletedWithError`, because it has not completed its
+ * moves.
+ */
 function listedExecution(
   { rebalancer, tasks }: RestContext,
   status: ExecutionStatus,

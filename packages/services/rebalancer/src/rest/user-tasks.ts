@@ -1,4 +1,7 @@
-/** Cruise Control's user tasks: the proposal requests that this instance is working on or has recently completed. A client that repeats its request gets the same task. */
+/**
+ * Cruise Control's user tasks: the proposal requests that this instance is working on or has recently completed. A
+ * client that repeats its request gets the same task.
+ */
 import { type Clock, KafkaError } from '@skarab/base';
 import { HttpError } from '@skarab/http';
 import type { Proposal } from '../core/proposal/proposal.ts';
@@ -55,7 +58,8 @@ export class UserTasks {
   }
 
   /**
-   * Starts a task. Executing tasks have their own limit, so that users who may only request proposals cannot block them.
+   * Starts a task. Executing tasks have their own limit, so that users who may only request proposals cannot block
+   * them.
    *
    * @throws HttpError if too many tasks are active.
    */
@@ -88,7 +92,10 @@ export class UserTasks {
   }
 }
 
-/** Returns the error message for a client. For an unknown broker, it names Java's exception, because Strimzi looks for that. */
+/**
+ * Returns the error message for a client. For an unknown broker, it names Java's exception, because Strimzi looks for
+ * that.
+ */
 export function messageOf(error: Error): string {
   if (!(error instanceof KafkaError)) return 'The rebalancer has failed; see its log';
   return error.code === 'BROKER_NOT_AVAILABLE' ? `IllegalArgumentException: ${error.message}` : error.message;

@@ -1,4 +1,6 @@
-/** The service's background loops: they sample the cluster, report and fix anomalies, and resume abandoned executions. */
+/**
+ * The service's background loops: they sample the cluster, report and fix anomalies, and resume abandoned executions.
+ */
 import { KafkaError, sleep } from '@skarab/base';
 import type { SettingsOf } from '@skarab/config/settings';
 import type { ServiceContext } from '@skarab/service';

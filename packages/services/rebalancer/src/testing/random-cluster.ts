@@ -27,7 +27,10 @@ export interface Shape {
   readonly disks?: number;
   /** How many brokers have no replicas. These are the brokers with the highest IDs. Default: 0. */
   readonly emptyBrokers?: number;
-  /** How strongly replicas favor the brokers with low IDs. With 1, the first gets about twice as many as the last. Default: 0, for no skew. */
+  /**
+   * How strongly replicas favor the brokers with low IDs. With 1, the first gets about twice as many as the last.
+   * Default: 0, for no skew.
+   */
   readonly skew?: number;
   /** Whether replicas are placed without regard to racks. Default: false. */
   readonly ignoresRacks?: boolean;
@@ -37,7 +40,10 @@ export interface Shape {
 
 const GIB = 2 ** 30;
 
-/** Generates a cluster. Sizes and rates are log-normal, and differ more between topics than within one. The largest partitions are several hundred times the median. */
+/**
+ * Generates a cluster. Sizes and rates are log-normal, and differ more between topics than within one. The largest
+ * partitions are several hundred times the median.
+ */
 export function randomCluster(random: Random, shape: Shape): ClusterSnapshot {
   const { partitions: total, factors = [3], topicSize = 100, racks = 0, disks = 1, fullness = 0.3 } = shape;
   const spread = (sigma: number): number =>

@@ -1,4 +1,7 @@
-/** Finds the records of a partition that no compaction may remove. These are the latest record of each key, except for tombstones that may have expired. */
+/**
+ * Finds the records of a partition that no compaction may remove. These are the latest record of each key, except for
+ * tombstones that may have expired.
+ */
 import { Buffer } from 'node:buffer';
 import type { DecodedRecord } from '@skarab/records';
 

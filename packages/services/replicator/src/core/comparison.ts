@@ -17,7 +17,10 @@ export type Verdict = 'equal' | 'extra' | 'compacted' | 'behind' | 'different' |
 /** The number and checksum of the records that were compared on one side. */
 export interface SideReport {
   readonly count: number;
-  /** Eight hexadecimal digits. It depends on keys, values, headers and their order, but not on offsets, batches or compression. */
+  /**
+   * Eight hexadecimal digits. It depends on keys, values, headers and their order, but not on offsets, batches or
+   * compression.
+   */
   readonly checksum: string;
 }
 
@@ -31,7 +34,10 @@ export interface PartitionReport {
   readonly olderCount: number;
 }
 
-/** The parts of a record that are compared: a hash of its key, value and headers, and its timestamp. The timestamp is undefined if the target broker assigned it, or if the record has none. */
+/**
+ * The parts of a record that are compared: a hash of its key, value and headers, and its timestamp. The timestamp is
+ * undefined if the target broker assigned it, or if the record has none.
+ */
 export interface Fingerprint {
   readonly offset: number;
   readonly hash: number;
@@ -76,11 +82,17 @@ class RunningChecksum {
 export class Comparison {
   readonly #source = new RunningChecksum();
   readonly #target = new RunningChecksum();
-  /** Whether the current remote records may predate the source's log start. This holds if the source has deleted records and none has matched yet. */
+  /**
+   * Whether the current remote records may predate the source's log start. This holds if the source has deleted records
+   * and none has matched yet.
+   */
   #mayBeOlder: boolean;
   #olderCount = 0;
   #unmatchedCount = 0;
-  /** Whether the last remote record is newer than the source record being looked for. If so, the remote partition has skipped that record and is not merely behind. */
+  /**
+   * Whether the last remote record is newer than the source record being looked for. If so, the remote partition has
+   * skipped that record and is not merely behind.
+   */
   #endsLater = false;
   #firstMissingOffset: number | null = null;
   readonly #isCompacted: boolean;
@@ -91,7 +103,10 @@ export class Comparison {
     this.#mayBeOlder = hasSourceDeleted;
   }
 
-  /** Compares the current record of each side; undefined means that the side has ended. The caller always advances the remote side, and advances the source only if this returns true. */
+  /**
+   * Compares the current record of each side; undefined means that the side has ended. The caller always advances the
+   * remote side, and advances the source only if this returns true.
+   */
   step(source: Fingerprint | undefined, target: Fingerprint | undefined): boolean {
     const isMatch = source !== undefined && target !== undefined && areEqual(source, target);
     this.#mayBeOlder &&= !isMatch;

@@ -1,4 +1,7 @@
-/** Keeps the passwords of `mm2.properties` out of the config topic: connectors get placeholders, which each process resolves from its own file. */
+/**
+ * Keeps the passwords of `mm2.properties` out of the config topic: connectors get placeholders, which each process
+ * resolves from its own file.
+ */
 import { type ConfigProviderFactory, isSecretSetting, providerDefinitions } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
 
@@ -20,7 +23,8 @@ export function withPlaceholders(file: Properties): Properties {
 /**
  * Returns the worker properties that add the config provider for this file's placeholders.
  *
- * The properties also give full access to environment providers that have no allowlist. This is safe because the author of `mm2.properties` operates the process.
+ * The properties also give full access to environment providers that have no allowlist. This is safe because the author
+ * of `mm2.properties` operates the process.
  */
 export function providerProperties(file: Properties): Properties {
   const names = [file['config.providers'], NAME].filter((name) => name !== undefined);

@@ -14,7 +14,10 @@ export const nameOfFlow = ({ source, target }: Flow): string => `${source}->${ta
 
 const BYTE_ARRAYS = 'org.apache.kafka.connect.converters.ByteArrayConverter';
 const CLIENT_PROPERTY = /^(producer|consumer|admin)/;
-/** The unprefixed properties that are passed to workers. `CONNECTOR_PROPERTY` matches those passed to connectors in addition to their own settings. */
+/**
+ * The unprefixed properties that are passed to workers. `CONNECTOR_PROPERTY` matches those passed to connectors in
+ * addition to their own settings.
+ */
 const WORKER_PROPERTY =
   /^((offset|config|status)\.storage|(key|value|header)\.converter|task|worker|config\.providers)/;
 const CONNECTOR_PROPERTY =
@@ -52,12 +55,15 @@ function parseAliases(file: Properties): string[] {
 const emitsHeartbeats = (file: Properties, flow: Flow): boolean =>
   isTrue(file[`${nameOfFlow(flow)}.emit.heartbeats.enabled`] ?? file['emit.heartbeats.enabled'] ?? 'true');
 
-/** Whether a flow replicates topics. As on the JVM, an unprefixed `enabled` applies only to flows that emit heartbeats. */
+/**
+ * Whether a flow replicates topics. As on the JVM, an unprefixed `enabled` applies only to flows that emit heartbeats.
+ */
 export const isEnabled = (file: Properties, flow: Flow): boolean =>
   isTrue(file[`${nameOfFlow(flow)}.enabled`] ?? (emitsHeartbeats(file, flow) ? file['enabled'] : undefined));
 
 /**
- * Returns the flows whose target is in `targets`, or all flows if that list is empty. A disabled flow is included if it emits heartbeats.
+ * Returns the flows whose target is in `targets`, or all flows if that list is empty. A disabled flow is included if it
+ * emits heartbeats.
  *
  * @throws ConfigError
  */
@@ -90,7 +96,10 @@ export function parseFlows(file: Properties, targets: readonly string[] = []): F
   return flows;
 }
 
-/** Returns the file's properties for one flow. In the result, `config.providers` lists all config providers that apply: the flow's own, its target cluster's, and the unprefixed ones. */
+/**
+ * Returns the file's properties for one flow. In the result, `config.providers` lists all config providers that apply:
+ * the flow's own, its target cluster's, and the unprefixed ones.
+ */
 export function withFlowProviders(file: Properties, flow: Flow): Properties {
   const scopes = [`${flow.target}.`, '', `${nameOfFlow(flow)}.`].map((prefix) =>
     picked(withoutPrefix(file, prefix), (name) => name.startsWith('config.providers')),
@@ -99,7 +108,10 @@ export function withFlowProviders(file: Properties, flow: Flow): Properties {
   return names.size === 0 ? file : Object.assign({}, file, ...scopes, { 'config.providers': [...names].join() });
 }
 
-/** Returns a cluster's properties without the alias prefix. Connection properties are also repeated under `producer.`, `consumer.` and `admin.`. */
+/**
+ * Returns a cluster's properties without the alias prefix. Connection properties are also repeated under `producer.`,
+ * `consumer.` and `admin.`.
+ */
 function clusterProperties(file: Properties, alias: string): Properties {
   const own = { ...picked(file, isConnectionProperty), ...withoutPrefix(file, `${alias}.`) };
   const shared = Object.entries(picked(own, isConnectionProperty)).flatMap(([name, value]) =>
@@ -128,7 +140,8 @@ export function workerProperties(file: Properties, flow: Flow): Properties {
     ...clusterProperties(file, target),
     ...picked(file, (name) => WORKER_PROPERTY.test(name)),
     // As on the JVM, the file's author is trusted to override any client property and to name any file or URL.
-    // The brokers are listed explicitly, so that their clients may use the process's JAAS file and Kerberos ticket cache.
+    // The brokers are listed explicitly, so that their clients may use the process's JAAS file and Kerberos ticket
+    // cache.
     'connector.allowed.paths': '/',
     'connector.allowed.urls': [
       '*',
@@ -139,7 +152,10 @@ export function workerProperties(file: Properties, flow: Flow): Properties {
   };
 }
 
-/** Returns the configuration that a flow's three connectors share, without `name` and `connector.class`. `resolved` is the file with its placeholders resolved. */
+/**
+ * Returns the configuration that a flow's three connectors share, without `name` and `connector.class`. `resolved` is
+ * the file with its placeholders resolved.
+ */
 export function connectorProperties(file: Properties, flow: Flow, resolved = file): Properties {
   const ofSide = (side: keyof Flow): [string, string][] =>
     Object.entries(clusterProperties(file, flow[side])).map(([name, value]) => [
@@ -174,7 +190,10 @@ function isCopiedBack(file: Properties, flow: Flow): boolean {
   return keepsNames && isEnabled(file, { source: flow.target, target: flow.source });
 }
 
-/** Returns the topic filters of the flow in the opposite direction. If topics get no prefixes, a topic's name does not show that the topic came from the target. The filters are then the only way to prevent a cycle. */
+/**
+ * Returns the topic filters of the flow in the opposite direction. If topics get no prefixes, a topic's name does not
+ * show that the topic came from the target. The filters are then the only way to prevent a cycle.
+ */
 function returningTopics(file: Properties, flow: Flow): Properties {
   const back = oppositeSettings(file, flow);
   const listOf = (name: 'topics' | 'topics.exclude'): string => back[name] ?? sourceSettings[name].defaultText!;
@@ -207,7 +226,8 @@ export function ignoredProperties(file: Properties): string[] {
 }
 
 /**
- * Rejects an ignored property that looks like a topic or group filter, because ignoring it would replicate data that the user meant to exclude.
+ * Rejects an ignored property that looks like a topic or group filter, because ignoring it would replicate data that
+ * the user meant to exclude.
  *
  * @throws ConfigError
  */
@@ -234,7 +254,8 @@ function checkExclusion(name: string, value: string): void {
  * @throws ConfigError
  */
 export function collectWarnings(file: Properties): string[] {
-  // A PEM key without line continuations is parsed as property names. Fail early, so that the warnings below do not log the key.
+  // A PEM key without line continuations is parsed as property names. Fail early, so that the warnings below do not log
+  // the key.
   if ('-----END' in file)
     throw new ConfigError(
       'ssl.keystore.key',

@@ -19,7 +19,8 @@ export interface AssociationSettings {
 }
 
 /**
- * Returns a new association. If the request includes a schema, the association is STRONG by default, and with `isCreate` also frozen.
+ * Returns a new association. If the request includes a schema, the association is STRONG by default, and with
+ * `isCreate` also frozen.
  *
  * @throws RestError 42212.
  */
@@ -66,7 +67,10 @@ export function changedAssociation(old: Association, requested: AssociationSetti
   return association;
 }
 
-/** @throws RestError 40904 or 40905 if a strong association would share its subject. `old` is the association being replaced, which is ignored. */
+/**
+ * @throws RestError 40904 or 40905 if a strong association would share its subject. `old` is the association being
+ * replaced, which is ignored.
+ */
 export function checkOwnership(state: RegistryState, { subject, lifecycle }: Association, old?: Association): void {
   const others = state.associations.with('subject', subject).filter((other) => other !== old);
   if (lifecycle === 'STRONG' && others.length > 0) throw associationExists(subject);
@@ -81,16 +85,21 @@ export function checkChangeable(state: RegistryState, { subject }: Association):
 }
 
 /**
- * Returns the records that delete associations. With `isCascading`, they also permanently delete the subjects of strong associations, except in mode IMPORT.
+ * Returns the records that delete associations. With `isCascading`, they also permanently delete the subjects of strong
+ * associations, except in mode IMPORT.
  *
- * @throws RestError 40908 if an association is frozen and `isCascading` is false, 40904 or 42206 if a subject is still in use, 42205 if a subject is read-only.
+ * @throws RestError 40908 if an association is frozen and `isCascading` is false, 40904 or 42206 if a subject is still
+ * in use, 42205 if a subject is read-only.
  */
 export function deleteAssociations(
   state: RegistryState,
   deleted: readonly Association[],
   isCascading: boolean,
 ): RegistryRecord[] {
-  /** Maps each subject to delete to its last association in `deleted`. The subject's records follow the record of that association. */
+  /**
+   * Maps each subject to delete to its last association in `deleted`. The subject's records follow the record of that
+   * association.
+   */
   const owners = new Map<string, Association>();
   for (const association of deleted) {
     const { subject, associationType, lifecycle, frozen } = association;

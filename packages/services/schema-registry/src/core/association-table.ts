@@ -1,6 +1,9 @@
 /** Stores associations. An association gives serializers the subject to use for the keys or values of a topic. */
 
-/** A weak association may share its subject with other associations. A strong association owns its subject, and both can be deleted together. */
+/**
+ * A weak association may share its subject with other associations. A strong association owns its subject, and both can
+ * be deleted together.
+ */
 export const LIFECYCLES = ['WEAK', 'STRONG'] as const;
 export type Lifecycle = (typeof LIFECYCLES)[number];
 
@@ -24,7 +27,10 @@ export interface Association extends AssociationKey {
 }
 
 export interface StoredAssociation extends Association {
-  /** The timestamp of the association's first record in the topic, in ms since the epoch. `updateTs` is the timestamp of its latest record. */
+  /**
+   * The timestamp of the association's first record in the topic, in ms since the epoch. `updateTs` is the timestamp of
+   * its latest record.
+   */
   readonly createTs: number;
   readonly updateTs: number;
 }

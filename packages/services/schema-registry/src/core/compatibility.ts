@@ -10,7 +10,10 @@ import { fieldConflicts } from './reserved-fields.ts';
 import { RestError } from './rest-error.ts';
 import { pauseAfter, type Schema, type SchemaParser } from './schema-parser.ts';
 
-/** Returns the versions that a new schema is compared with, newest first: the latest one, or all with a transitive level. */
+/**
+ * Returns the versions that a new schema is compared with, newest first: the latest one, or all with a transitive
+ * level.
+ */
 export function versionsToCheck(
   { compatibilityLevel = 'NONE', compatibilityGroup }: SubjectConfig,
   versions: readonly SubjectVersion[],
@@ -32,13 +35,16 @@ function groupOf({ metadata }: SchemaContent, property: string | undefined): str
 export interface CompatibilityResult {
   /** Why the schema is rejected; empty if it is accepted. */
   readonly messages: readonly string[];
-  /** Why records may become unreadable, although Confluent's registry accepts the schema. With `failOnWarnings`, these go into `messages` instead. */
+  /**
+   * Why records may become unreadable, although Confluent's registry accepts the schema. With `failOnWarnings`, these
+   * go into `messages` instead.
+   */
   readonly warnings: readonly string[];
 }
 
 /**
- * Compares a new schema with `versions` and stops at the first incompatible version. The warnings come from the first version that has any. Yields between
- * versions, because comparing many large schemas would block the event loop.
+ * Compares a new schema with `versions` and stops at the first incompatible version. The warnings come from the first
+ * version that has any. Yields between versions, because comparing many large schemas would block the event loop.
  *
  * @throws RestError 42201 if the new schema is invalid.
  */
@@ -78,7 +84,10 @@ export function* findIncompatibilities(
   return { messages, warnings };
 }
 
-/** Compares the new schema with one old version. An old schema that this registry cannot parse gives only a warning, because an error would keep the subject from ever getting a corrected version. */
+/**
+ * Compares the new schema with one old version. An old schema that this registry cannot parse gives only a warning,
+ * because an error would keep the subject from ever getting a corrected version.
+ */
 function* compare(config: SubjectConfig, schema: Schema, parsing: Steps<Schema>): Steps<CompatibilityResult> {
   const { compatibilityLevel: level = 'NONE', compatibilityPolicy } = config;
   const options = { isLenient: compatibilityPolicy === 'LENIENT' };

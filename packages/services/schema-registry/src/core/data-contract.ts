@@ -12,7 +12,10 @@ import {
   type SubjectConfig,
 } from './registry-record.ts';
 
-/** Returns the schema with the contract to register. The client's metadata and rules take precedence over the defaults, and the overrides over both. */
+/**
+ * Returns the schema with the contract to register. The client's metadata and rules take precedence over the defaults,
+ * and the overrides over both.
+ */
 export function withContract(config: SubjectConfig, content: SchemaContent): SchemaContent {
   const { defaultMetadata, overrideMetadata, defaultRuleSet, overrideRuleSet } = config;
   const metadata = merge([defaultMetadata, content.metadata, overrideMetadata], mergeMetadata);
@@ -25,14 +28,17 @@ export function withContract(config: SubjectConfig, content: SchemaContent): Sch
 }
 
 /**
- * Fills in missing metadata and rules from the latest version. A client sends empty metadata or rules to remove them. Serializers register schemas without
- * either, and that must not switch off a rule such as the encryption of a field.
+ * Fills in missing metadata and rules from the latest version. A client sends empty metadata or rules to remove them.
+ * Serializers register schemas without either, and that must not switch off a rule such as the encryption of a field.
  */
 export function inheritContract(latest: SchemaContent | undefined, content: SchemaContent): SchemaContent {
   return { ...content, metadata: content.metadata ?? latest?.metadata, ruleSet: content.ruleSet ?? latest?.ruleSet };
 }
 
-/** The metadata property that holds the version number. It makes the content unique, so that the same schema can be registered again as a later version. */
+/**
+ * The metadata property that holds the version number. It makes the content unique, so that the same schema can be
+ * registered again as a later version.
+ */
 const VERSION_PROPERTY = 'confluent:version';
 
 export const hasVersionProperty = ({ metadata }: SchemaContent): boolean =>
@@ -69,7 +75,10 @@ function mergeRules(under: RuleSet, over: RuleSet): RuleSet {
   return { ...Object.fromEntries(lists), enableAt: over.enableAt ?? under.enableAt };
 }
 
-/** Returns `ruleSet` with the rules of `merged` added, replacing rules of the same name, and without the rules named in `removed`. */
+/**
+ * Returns `ruleSet` with the rules of `merged` added, replacing rules of the same name, and without the rules named in
+ * `removed`.
+ */
 export function changedRules(ruleSet: RuleSet = {}, merged: RuleSet = {}, removed: readonly string[] = []): RuleSet {
   const all = mergeRules(ruleSet, merged);
   const names = new Set(removed);
@@ -85,7 +94,10 @@ function contractText({ metadata, ruleSet }: SchemaContent): string {
   return JSON.stringify([metadata && canonicalMetadata(metadata), ruleSet && canonicalRules(ruleSet)]);
 }
 
-/** Returns a form in which equal metadata serialize to the same JSON: keys are sorted, values are strings, and empty parts are dropped. */
+/**
+ * Returns a form in which equal metadata serialize to the same JSON: keys are sorted, values are strings, and empty
+ * parts are dropped.
+ */
 export function canonicalMetadata({ tags, properties, sensitive }: Metadata): Metadata {
   return {
     tags: sortedMap(tags, (names) => sortedSet(names) ?? []),

@@ -1,6 +1,6 @@
 /**
- * Decides on the deletion of subjects and versions. The first deletion is soft: clients still find the schemas by their IDs. A second, permanent deletion
- * removes the schemas.
+ * Decides on the deletion of subjects and versions. The first deletion is soft: clients still find the schemas by their
+ * IDs. A second, permanent deletion removes the schemas.
  */
 import { lastIdRecord } from './last-id.ts';
 import { contextOf, inContext } from './qualified-subject.ts';
@@ -20,7 +20,10 @@ import {
 } from './rest-error.ts';
 import { existingVersions, findVersion } from './schema-lookup.ts';
 
-/** Deletes a subject. The result lists the deleted version numbers. A permanent deletion also removes the subject's config and mode. */
+/**
+ * Deletes a subject. The result lists the deleted version numbers. A permanent deletion also removes the subject's
+ * config and mode.
+ */
 export function deleteSubject(state: RegistryState, subject: string, isPermanent: boolean): RegistryDecision {
   const all = existingVersions(state, subject, true);
   checkWritable(state, subject);
@@ -36,7 +39,10 @@ export function deleteSubject(state: RegistryState, subject: string, isPermanent
   return { records, result: deleted.map(({ version }) => version) };
 }
 
-/** Deletes one version. The result is its number. Permanently deleting a subject's only remaining version also removes the subject's config and mode. */
+/**
+ * Deletes one version. The result is its number. Permanently deleting a subject's only remaining version also removes
+ * the subject's config and mode.
+ */
 export function deleteVersion(
   state: RegistryState,
   subject: string,
@@ -93,10 +99,11 @@ export function deleteContext(state: RegistryState, context: string): RegistryDe
 }
 
 /**
- * Returns the records that remove soft-deleted versions before an import, because imported IDs could clash with their IDs.
- * `scope` is as in `RegistryState.versionsWithin`.
+ * Returns the records that remove soft-deleted versions before an import, because imported IDs could clash with their
+ * IDs. `scope` is as in `RegistryState.versionsWithin`.
  *
- * @throws RestError 42205 if the scope has versions that are not deleted, 42206 if schemas outside the scope reference its versions.
+ * @throws RestError 42205 if the scope has versions that are not deleted, 42206 if schemas outside the scope reference
+ * its versions.
  */
 export function clearForImport(state: RegistryState, scope: string): RegistryRecord[] {
   const versions = state.versionsWithin(scope);
@@ -117,7 +124,10 @@ function settingsRemoval(state: RegistryState, subject: string): RegistryRecord[
   ];
 }
 
-/** Returns the records of a permanent deletion. The record that preserves the highest ID comes first, so that a crash in between cannot lose the ID. */
+/**
+ * Returns the records of a permanent deletion. The record that preserves the highest ID comes first, so that a crash in
+ * between cannot lose the ID.
+ */
 function removalRecords(state: RegistryState, versions: readonly SubjectVersion[]): RegistryRecord[] {
   const removals = versions.map(({ subject, version }) => ({ keytype: 'SCHEMA', subject, version }) as const);
   return [...lastIdRecords(state, versions), ...removals];
@@ -132,7 +142,10 @@ function lastIdRecords(state: RegistryState, versions: readonly SubjectVersion[]
   });
 }
 
-/** @throws RestError 42206 if another schema references one of the versions. For a permanent deletion, references from soft-deleted schemas count too, because clients still read records with those schemas. */
+/**
+ * @throws RestError 42206 if another schema references one of the versions. For a permanent deletion, references from
+ * soft-deleted schemas count too, because clients still read records with those schemas.
+ */
 function checkUnused(state: RegistryState, deleted: readonly SubjectVersion[], isPermanent: boolean): void {
   const gone = new Set(deleted);
   for (const { subject, version } of deleted)

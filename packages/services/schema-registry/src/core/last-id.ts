@@ -1,9 +1,12 @@
 /**
  * Preserves the highest ID of a context after its schema is deleted permanently.
  *
- * The next ID is derived from the records in the topic. For example, schema 42 is the newest and is deleted permanently. Once Kafka has compacted the topic, a restarted registry would see 41 as the highest ID, and assign 42 again. Consumers would then read old records with the wrong schema.
+ * The next ID is derived from the records in the topic. For example, schema 42 is the newest and is deleted
+ * permanently. Once Kafka has compacted the topic, a restarted registry would see 41 as the highest ID, and assign 42
+ * again. Consumers would then read old records with the wrong schema.
  *
- * So the ID is stored as that of a soft-deleted placeholder schema. Every registry that reads the topic understands such records and counts their IDs, whereas a new kind of record could stop Confluent's registry.
+ * So the ID is stored as that of a soft-deleted placeholder schema. Every registry that reads the topic understands
+ * such records and counts their IDs, whereas a new kind of record could stop Confluent's registry.
  */
 import { inContext, nameOf } from './qualified-subject.ts';
 import type { SchemaRecord } from './registry-record.ts';

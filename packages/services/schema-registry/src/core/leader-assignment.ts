@@ -1,6 +1,7 @@
 /**
- * The protocol by which the nodes of a registry agree on their leader. The nodes are members of a Kafka group, and the group leader names the registry's leader
- * in its assignment. The JSON is the same as that of Confluent's nodes, so both kinds of node can share a group.
+ * The protocol by which the nodes of a registry agree on their leader. The nodes are members of a Kafka group, and the
+ * group leader names the registry's leader in its assignment. The JSON is the same as that of Confluent's nodes, so
+ * both kinds of node can share a group.
  */
 
 export interface NodeIdentity {

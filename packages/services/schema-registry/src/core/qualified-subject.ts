@@ -1,6 +1,7 @@
 /**
- * Subjects and their contexts. `orders-value` is in the default context, `:.staging:orders-value` in the context `.staging`. IDs and settings belong to
- * one context. An empty name, as in `:.staging:`, stands for the whole context in the keys of settings.
+ * Subjects and their contexts. `orders-value` is in the default context, `:.staging:orders-value` in the context
+ * `.staging`. IDs and settings belong to one context. An empty name, as in `:.staging:`, stands for the whole context
+ * in the keys of settings.
  */
 
 export const DEFAULT_CONTEXT = '.';
@@ -18,7 +19,10 @@ export function nameOf(subject: string): string {
   return QUALIFIED.exec(subject)?.[2] ?? subject;
 }
 
-/** Returns the subject qualified with its context; the default context is omitted. If `subject` already names a context, that context wins. */
+/**
+ * Returns the subject qualified with its context; the default context is omitted. If `subject` already names a context,
+ * that context wins.
+ */
 export function inContext(context: string, subject: string): string {
   const [, ownContext = context, name = subject] = QUALIFIED.exec(subject) ?? [];
   return ownContext === DEFAULT_CONTEXT ? name : `:${ownContext}:${name}`;

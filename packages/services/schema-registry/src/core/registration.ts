@@ -51,7 +51,10 @@ export interface RegisteredSchema {
   readonly version: number;
   readonly guid: string;
   readonly content: SchemaContent;
-  /** The existing version, if it was matched by its number or by ignoring its `confluent:version`. Confluent's registry then responds with its timestamp. */
+  /**
+   * The existing version, if it was matched by its number or by ignoring its `confluent:version`. Confluent's registry
+   * then responds with its timestamp.
+   */
   readonly found?: SubjectVersion | undefined;
 }
 
@@ -70,7 +73,8 @@ export function* findRegistered(
   const same = yield* versionsWithSchema(dependencies, subject, given, { normalize, withDeleted: false });
   const latest = state.versionsOf(subject).findLast(({ isDeleted }) => !isDeleted);
 
-  // A match must also have the requested ID and version, because a schema may be imported again with another ID, or registered again as another version.
+  // A match must also have the requested ID and version, because a schema may be imported again with another ID, or
+  // registered again as another version.
   const versions = same.filter(
     (other) =>
       (id === undefined || id === other.stored.id) &&
@@ -100,12 +104,14 @@ export function* findRegistered(
 }
 
 /**
- * Decides on a registration. If the context already has the schema, its ID is reused. `earlier` are the records for other subjects that will be appended
- * together with this registration.
+ * Decides on a registration. If the context already has the schema, its ID is reused. `earlier` are the records for
+ * other subjects that will be appended together with this registration.
  *
- * Code path: registration, step 6 — decides: checks mode, references and compatibility, chooses ID and version, and returns records.
+ * Code path: registration, step 6 — decides: checks mode, references and compatibility, chooses ID and version, and
+ * returns records.
  *
- * @throws RestError 40901 for an incompatible schema, 42201 for an invalid schema, 42205 if the mode forbids the change or another schema has the ID.
+ * @throws RestError 40901 for an incompatible schema, 42201 for an invalid schema, 42205 if the mode forbids the change
+ * or another schema has the ID.
  */
 export function* register(
   dependencies: RegistryDependencies,
@@ -134,7 +140,8 @@ export function* register(
     stored = { ...withContract(config, inheritContract(state.latestSchema(subject), given)), schema: text };
     if (version !== undefined || hasVersionProperty(stored)) stored = withVersionProperty(stored, number);
     checkReferences(state, context, given);
-    // Check the schema as the request spells it, because the canonical text may hide a mistake, such as `required` in proto3.
+    // Check the schema as the request spells it, because the canonical text may hide a mistake, such as `required` in
+    // proto3.
     yield* checkCompatibility(dependencies, subject, { ...stored, schema: given.schema });
   } else {
     stored = { ...withContract(config, given), schema: text };
@@ -164,7 +171,10 @@ export function* register(
 const isSchemaRecord = (record: RegistryRecord): record is SchemaRecord =>
   record.keytype === 'SCHEMA' && record.id !== undefined;
 
-/** Returns the records that remove earlier soft-deleted versions with the same ID, unless other schemas reference those versions. */
+/**
+ * Returns the records that remove earlier soft-deleted versions with the same ID, unless other schemas reference those
+ * versions.
+ */
 function supersededVersions(state: RegistryState, subject: string, id: number, before: number): RegistryRecord[] {
   return state
     .versionsOf(subject)

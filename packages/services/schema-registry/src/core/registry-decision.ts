@@ -1,4 +1,7 @@
-/** A decision on a change: the records to append, in order, and the response to send afterwards. An empty list means that nothing changes. */
+/**
+ * A decision on a change: the records to append, in order, and the response to send afterwards. An empty list means
+ * that nothing changes.
+ */
 import type { RegistryRecord } from './registry-record.ts';
 
 export interface RegistryDecision {

@@ -1,6 +1,6 @@
 /**
- * The records of the topic `_schemas`. Keys and values are JSON with Confluent's names. The order of the fields in a key matters: compaction compares
- * keys byte by byte.
+ * The records of the topic `_schemas`. Keys and values are JSON with Confluent's names. The order of the fields in a
+ * key matters: compaction compares keys byte by byte.
  */
 import type { SchemaReference, SchemaType } from '@skarab/schemas';
 import { type Association, type AssociationKey, keyOf } from './association-table.ts';
@@ -51,12 +51,18 @@ export type RuleSet = { readonly [List in (typeof RULE_LISTS)[number]]?: readonl
   readonly enableAt?: string | undefined;
 };
 
-/** The settings of a subject or context. Unknown fields from the topic are preserved, because another registry may need them. */
+/**
+ * The settings of a subject or context. Unknown fields from the topic are preserved, because another registry may need
+ * them.
+ */
 export interface SubjectConfig {
   readonly compatibilityLevel?: CompatibilityLevel | undefined;
   /** LENIENT lets JSON Schemas gain and lose optional properties, whether they are open or closed. */
   readonly compatibilityPolicy?: CompatibilityPolicy | undefined;
-  /** Rejects changes after which records may be unreadable, even if Confluent's registry accepts them. Only Skarab has this setting. */
+  /**
+   * Rejects changes after which records may be unreadable, even if Confluent's registry accepts them. Only Skarab has
+   * this setting.
+   */
   readonly failOnWarnings?: boolean | undefined;
   /** Whether schemas are normalized even if the request does not say so. */
   readonly normalize?: boolean | undefined;
@@ -64,7 +70,10 @@ export interface SubjectConfig {
   readonly validateFields?: boolean | undefined;
   /** If false, Avro schemas with invalid names or defaults are accepted, as older registries do. */
   readonly validateNewSchemas?: boolean | undefined;
-  /** The name of a metadata property. A new schema is compared only with versions that have the same value for this property. */
+  /**
+   * The name of a metadata property. A new schema is compared only with versions that have the same value for this
+   * property.
+   */
   readonly compatibilityGroup?: string | undefined;
   /** Makes this subject an alias: requests for it go to the named subject. */
   readonly alias?: string | undefined;
@@ -74,7 +83,10 @@ export interface SubjectConfig {
   readonly overrideRuleSet?: RuleSet | undefined;
 }
 
-/** FORWARD is for a registry whose IDs are assigned by another registry. Like IMPORT, it accepts only schemas that come with an ID. */
+/**
+ * FORWARD is for a registry whose IDs are assigned by another registry. Like IMPORT, it accepts only schemas that come
+ * with an ID.
+ */
 export const MODES = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT', 'FORWARD'] as const;
 export type Mode = (typeof MODES)[number];
 
@@ -153,7 +165,10 @@ function subjectRecord(record: { keytype: string; subject: string }, fields: obj
   return { key, value: fields === undefined ? null : JSON.stringify({ subject, ...fields }) };
 }
 
-/** Serializes a record key. It escapes characters beyond U+FFFF as Jackson does, so that keys equal Confluent's byte for byte. */
+/**
+ * Serializes a record key. It escapes characters beyond U+FFFF as Jackson does, so that keys equal Confluent's byte for
+ * byte.
+ */
 function keyText(fields: object): string {
   return JSON.stringify(fields).replace(
     /[\ud800-\udfff]/g,
@@ -235,7 +250,10 @@ function associationRecord(keyFields: Fields, value: Fields | undefined): Regist
   return { keytype: 'ASSOC', key, association };
 }
 
-/** Returns the settings in a CONFIG record. Null values are dropped, because some registries write null for settings that are not set. */
+/**
+ * Returns the settings in a CONFIG record. Null values are dropped, because some registries write null for settings
+ * that are not set.
+ */
 function settingsIn(value: Fields): Fields {
   return Object.fromEntries(Object.entries(value).filter(([name, field]) => field !== null && name !== 'subject'));
 }

@@ -33,7 +33,10 @@ export interface SubjectVersion {
 
 interface SchemaContext {
   readonly byId: Map<number, StoredSchema>;
-  /** The schemas by GUID. Several can share one if a schema was imported with another ID, or if they differ only in something that the GUID ignores. */
+  /**
+   * The schemas by GUID. Several can share one if a schema was imported with another ID, or if they differ only in
+   * something that the GUID ignores.
+   */
   readonly byGuid: Map<string, readonly StoredSchema[]>;
   /** The highest ID assigned so far, including the IDs of deleted schemas. */
   lastId: number;
@@ -42,7 +45,10 @@ interface SchemaContext {
 export class RegistryState {
   readonly #associations = new AssociationTable();
   readonly #contexts = new Map<string, SchemaContext>();
-  /** The contexts that exist. A deleted context is missing here, but stays in `#contexts`, which preserves its highest ID. */
+  /**
+   * The contexts that exist. A deleted context is missing here, but stays in `#contexts`, which preserves its highest
+   * ID.
+   */
   readonly #contextNames = new Set(['.']);
   /** The versions of each subject, in ascending order. */
   readonly #subjects = new Map<string, SubjectVersion[]>();
@@ -92,7 +98,10 @@ export class RegistryState {
     }
   }
 
-  /** Makes this new state continue after the highest IDs of `other`, because clients may have produced records with those IDs. */
+  /**
+   * Makes this new state continue after the highest IDs of `other`, because clients may have produced records with
+   * those IDs.
+   */
   skipIdsOf(other: RegistryState): void {
     for (const [name, { lastId }] of other.#contexts) this.#context(name).lastId = lastId;
   }
@@ -125,7 +134,10 @@ export class RegistryState {
     return this.#subjects.get(subject) ?? [];
   }
 
-  /** Returns the versions of a subject, of a context such as `:.test:`, or of all subjects if `scope` is ''. They are sorted by context and subject. */
+  /**
+   * Returns the versions of a subject, of a context such as `:.test:`, or of all subjects if `scope` is ''. They are
+   * sorted by context and subject.
+   */
   versionsWithin(scope: string): SubjectVersion[] {
     if (!isContext(scope)) return [...this.versionsOf(scope)];
     const byContext = Map.groupBy(this.subjects(), contextOf);
@@ -156,7 +168,10 @@ export class RegistryState {
     return this.#contexts.get(context)?.lastId ?? 0;
   }
 
-  /** Returns the versions that directly reference the given version. Soft-deleted versions are included only with `withDeleted`. */
+  /**
+   * Returns the versions that directly reference the given version. Soft-deleted versions are included only with
+   * `withDeleted`.
+   */
   referencesTo(subject: string, version: number, withDeleted = false): SubjectVersion[] {
     const users = this.#references.get(referenceKey(subject, version)) ?? [];
     return [...users].filter(({ isDeleted }) => withDeleted || !isDeleted);
@@ -183,7 +198,10 @@ export class RegistryState {
     return [...this.#modes.keys()];
   }
 
-  /** Returns the settings that apply to a subject: its own, or else its context's, or else the global settings. These three are not merged. */
+  /**
+   * Returns the settings that apply to a subject: its own, or else its context's, or else the global settings. These
+   * three are not merged.
+   */
   config(subject: string): SubjectConfig {
     const [ofAll, ofContext] = settingKeys(subject).map((key) => this.#configs.get(key));
     return this.withDefaults(this.#configs.get(subject) ?? ofContext ?? ofAll);
@@ -195,7 +213,8 @@ export class RegistryState {
 
   mode(subject: string): Mode {
     const [ofAll, ofContext] = settingKeys(subject).map((key) => this.#modes.get(key));
-    // As in Confluent's registry, a subject's mode takes precedence over READONLY_OVERRIDE, although Confluent's documentation says otherwise.
+    // As in Confluent's registry, a subject's mode takes precedence over READONLY_OVERRIDE, although Confluent's
+    // documentation says otherwise.
     return this.#modes.get(subject) ?? ofContext ?? ofAll ?? 'READWRITE';
   }
 
@@ -223,7 +242,10 @@ export class RegistryState {
     return context;
   }
 
-  /** Returns the stored schema with this ID and content, and creates it if needed. Versions with the same schema share one object. */
+  /**
+   * Returns the stored schema with this ID and content, and creates it if needed. Versions with the same schema share
+   * one object.
+   */
   #stored(contextName: string, id: number, content: SchemaContent): StoredSchema {
     const context = this.#context(contextName);
     const known = context.byId.get(id);

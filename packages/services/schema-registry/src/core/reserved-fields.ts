@@ -1,5 +1,6 @@
 /**
- * Implements the setting `validateFields`. The metadata property `confluent:reserved` lists reserved names, and two rules apply:
+ * Implements the setting `validateFields`. The metadata property `confluent:reserved` lists reserved names, and two
+ * rules apply:
  *
  * - No top-level field may have a reserved name.
  * - A reserved name must stay reserved in the next version.
@@ -27,7 +28,10 @@ function reservedIn({ metadata }: SchemaContent): Set<string> {
   return new Set(names.map((name) => name.trim()).filter((name) => name !== ''));
 }
 
-/** Returns the field names of the Avro record or of the first Protobuf message, or the property names of the JSON Schema. */
+/**
+ * Returns the field names of the Avro record or of the first Protobuf message, or the property names of the JSON
+ * Schema.
+ */
 function topLevelFields(schema: Schema): string[] {
   if (schema instanceof AvroSchema)
     return schema.root.type === 'record' ? schema.root.fields.map(({ name }) => name) : [];

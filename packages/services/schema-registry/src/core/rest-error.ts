@@ -71,7 +71,10 @@ export const invalidMode = (
 
 export const notPermitted = (text: string): RestError => new RestError(42205, text);
 
-/** The error for a change that the subject's mode forbids. `state` completes the message, such as `in read-only mode`. As in Confluent's message, the name of the default context is empty. */
+/**
+ * The error for a change that the subject's mode forbids. `state` completes the message, such as `in read-only mode`.
+ * As in Confluent's message, the name of the default context is empty.
+ */
 export const wrongMode = (subject: string, state: string): RestError =>
   notPermitted(`Subject ${subject || 'null'} in context ${inContext(contextOf(subject), '')} is ${state}`);
 

@@ -1,4 +1,7 @@
-/** Rejects rule sets that no client can run. Source: the entities Rule and RuleSet of Confluent's Java client, which has the Apache licence. */
+/**
+ * Rejects rule sets that no client can run. Source: the entities Rule and RuleSet of Confluent's Java client, which has
+ * the Apache licence.
+ */
 import { RULE_LISTS, type Rule, type RuleSet } from './registry-record.ts';
 import { RestError } from './rest-error.ts';
 

@@ -1,5 +1,6 @@
 /**
- * Computes the GUID of a schema, which a record may carry in a header instead of the ID. It is the MD5 hash of the content's parts, joined without separators.
+ * Computes the GUID of a schema, which a record may carry in a header instead of the ID. It is the MD5 hash of the
+ * content's parts, joined without separators.
  *
  * Source: the entities Schema, Metadata, Rule and RuleSet of Confluent's Java client, which has the Apache licence.
  */
@@ -12,7 +13,10 @@ type Part = string | Uint8Array | undefined;
 
 const PRESENT = Uint8Array.of(1);
 
-/** Different contents can have the same GUID, such as the same text with two schema types. Use `isSameContent` to test for equality. */
+/**
+ * Different contents can have the same GUID, such as the same text with two schema types. Use `isSameContent` to test
+ * for equality.
+ */
 export function computeGuid({ schema, references, metadata, ruleSet }: SchemaContent): string {
   const parts = [
     ...references.flatMap(({ name, subject, version }) => [name, subject, int32(version)]),

@@ -68,7 +68,8 @@ export interface LookupOptions {
 }
 
 /**
- * Returns the versions that have this schema, ignoring metadata and rules. The best match comes last. A version with identical text is better than one that is only equivalent, and a newer version is better than an older one.
+ * Returns the versions that have this schema, ignoring metadata and rules. The best match comes last. A version with
+ * identical text is better than one that is only equivalent, and a newer version is better than an older one.
  *
  * @throws RestError 42201 if the schema is invalid.
  */
@@ -117,7 +118,8 @@ function referencesKey({ references }: SchemaContent): string {
 /**
  * Returns the newest version with this schema and exactly this contract.
  *
- * If there is none, it searches again, and ignores the parts of the contract (metadata or rules) that the request omits. Returns undefined if no version matches.
+ * If there is none, it searches again, and ignores the parts of the contract (metadata or rules) that the request
+ * omits. Returns undefined if no version matches.
  *
  * @throws RestError 42201 if the schema is invalid.
  */

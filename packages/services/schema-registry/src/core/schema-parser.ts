@@ -15,11 +15,19 @@ import { invalidSchema, RestError, unparsableSchema } from './rest-error.ts';
 
 export type Schema = ReturnType<typeof parseSchema>;
 
-/** The limit for the total length of the schemas in the cache, in characters. It fits the largest request, its stored form and the previous version. A parsed schema takes up to 50 times as much memory as its source. */
+/**
+ * The limit for the total length of the schemas in the cache, in characters. It fits the largest request, its stored
+ * form and the previous version. A parsed schema takes up to 50 times as much memory as its source.
+ */
 const MAX_CACHED_LENGTH = 4_000_000;
-/** If a schema and its references have more characters than this, the work on the schema yields to the event loop between phases. */
+/**
+ * If a schema and its references have more characters than this, the work on the schema yields to the event loop
+ * between phases.
+ */
 const SHORT_LENGTH = 20_000;
-/** The maximum number of characters of a schema and its references together. Parsing more would block the event loop. */
+/**
+ * The maximum number of characters of a schema and its references together. Parsing more would block the event loop.
+ */
 const MAX_LENGTH = 10_000_000;
 
 interface CachedSchema {
@@ -71,7 +79,8 @@ export class SchemaParser {
   }
 
   /**
-   * Like `parseWhole`, but also validates the schema. Stored schemas skip this, so that what other registries accepted stays readable.
+   * Like `parseWhole`, but also validates the schema. Stored schemas skip this, so that what other registries accepted
+   * stays readable.
    *
    * @throws RestError 42201.
    */
@@ -123,9 +132,11 @@ export class SchemaParser {
   }
 
   /**
-   * Like `identify`, but cached for each stored schema. Returns undefined if this registry cannot parse the schema. As in Confluent's registry, a stored schema is never normalized.
+   * Like `identify`, but cached for each stored schema. Returns undefined if this registry cannot parse the schema. As
+   * in Confluent's registry, a stored schema is never normalized.
    *
-   * It yields to the event loop after parsing, because the first lookup after a start parses all versions of its subject.
+   * It yields to the event loop after parsing, because the first lookup after a start parses all versions of its
+   * subject.
    */
   *identifyStored(context: string, stored: StoredSchema): Steps<string | undefined> {
     if (!this.#identities.has(stored)) {
@@ -151,7 +162,10 @@ export class SchemaParser {
     }
   }
 
-  /** Clears the cache after a permanent deletion, because a referenced version may then be registered again with a different schema. */
+  /**
+   * Clears the cache after a permanent deletion, because a referenced version may then be registered again with a
+   * different schema.
+   */
   #clearCache(): void {
     this.#removals = this.#state.removals;
     this.#cache.clear();
@@ -217,7 +231,10 @@ function toRestError({ schemaType }: SchemaContent, error: unknown): unknown {
   return error instanceof SchemaError ? unparsableSchema(schemaType, error.message) : error;
 }
 
-/** Caches the canonical and the normalized form of each schema, because clients register the same schemas whenever they start. The inner key is `normalize`. */
+/**
+ * Caches the canonical and the normalized form of each schema, because clients register the same schemas whenever they
+ * start. The inner key is `normalize`.
+ */
 const textsBySchema = new WeakMap<Schema, Map<boolean, string>>();
 const identitiesBySchema = new WeakMap<Schema, Map<boolean, string>>();
 

@@ -1,9 +1,13 @@
 /**
  * Fences former leaders, so that two registry nodes can never assign the same schema ID.
  *
- * All leaders append with the same producer ID, each with a higher epoch than its predecessors. For example, a leader with epoch 4 assigns ID 42, and its Produce request is delayed. The next leader gets epoch 5, appends a NOOP record, and reads up to it. If the delayed record arrived first, the new leader sees ID 42 and continues with 43. Otherwise the broker rejects that record for its stale epoch, however late it arrives.
+ * All leaders append with the same producer ID, each with a higher epoch than its predecessors. For example, a leader
+ * with epoch 4 assigns ID 42, and its Produce request is delayed. The next leader gets epoch 5, appends a NOOP record,
+ * and reads up to it. If the delayed record arrived first, the new leader sees ID 42 and continues with 43. Otherwise
+ * the broker rejects that record for its stale epoch, however late it arrives.
  *
- * The nodes' group stores the latest epoch in the metadata of a committed offset. Only the leader of the group's current generation can replace it.
+ * The nodes' group stores the latest epoch in the metadata of a committed offset. Only the leader of the group's
+ * current generation can replace it.
  */
 export interface WriterEpoch {
   readonly producerId: number;
@@ -15,7 +19,10 @@ const MAX_EPOCH = 0x7fff;
 
 export const encodeEpoch = ({ producerId, epoch }: WriterEpoch): string => JSON.stringify({ producerId, epoch });
 
-/** Returns the epoch that follows `encoded`. Returns undefined if a new producer ID is needed. This is the case for the first leader, and when the epochs are exhausted. */
+/**
+ * Returns the epoch that follows `encoded`. Returns undefined if a new producer ID is needed. This is the case for the
+ * first leader, and when the epochs are exhausted.
+ */
 export function epochAfter(encoded: string | null): WriterEpoch | undefined {
   if (!encoded) return undefined;
   const { producerId, epoch } = JSON.parse(encoded) as WriterEpoch;

@@ -6,7 +6,8 @@
  *  orders-service = Read:*, Write:orders-*
  *  * = Read:public-*
  * ```
- * Each line has a user name, or `*` for all callers, and the operations that they may perform. Everything else is denied.
+ * Each line has a user name, or `*` for all callers, and the operations that they may perform. Everything else is
+ * denied.
  */
 
 import { type Clock, ConfigError, type Logger } from '@skarab/base';

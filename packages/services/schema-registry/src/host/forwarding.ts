@@ -3,7 +3,10 @@ import type { HttpRequest, HttpResponse, HttpSecurity } from '@skarab/http';
 import { type ForwardingError, forwardRequest } from '@skarab/service';
 import { RestError } from '../core/rest-error.ts';
 
-/** Marks a forwarded request, so that it is not forwarded in a loop while the nodes disagree about the leader. Confluent's nodes use the same header. */
+/**
+ * Marks a forwarded request, so that it is not forwarded in a loop while the nodes disagree about the leader.
+ * Confluent's nodes use the same header.
+ */
 const FORWARDED = 'x-forward';
 
 export const isForwarded = ({ headers }: HttpRequest): boolean => headers[FORWARDED] !== undefined;
@@ -19,7 +22,8 @@ export const isUnsent = ({ cause }: RestError): boolean => (cause as ForwardingE
  *
  * Code path: registration, step 4 — on a follower, sends the request to the leader, where it starts again at step 1.
  *
- * @throws RestError 50003 if the leader does not respond or no longer leads; 50005 if the caller's identity cannot be forwarded.
+ * @throws RestError 50003 if the leader does not respond or no longer leads; 50005 if the caller's identity cannot be
+ * forwarded.
  */
 export async function forward(
   leaderUrl: string,

@@ -1,4 +1,7 @@
-/** Gives read-your-writes consistency across nodes: a read sees every change that any node has already acknowledged. To that end, a follower first reads to the end of the topic. */
+/**
+ * Gives read-your-writes consistency across nodes: a read sees every change that any node has already acknowledged. To
+ * that end, a follower first reads to the end of the topic.
+ */
 import type { Logger } from '@skarab/base';
 import type { LeaderElection } from './leader-election.ts';
 import type { SchemaLog } from './schema-log.ts';
@@ -7,11 +10,17 @@ export class FreshReads {
   readonly #log: Pick<SchemaLog, 'refresh'>;
   readonly #election: Pick<LeaderElection, 'leader'>;
   readonly #logger: Logger;
-  /** The reads that wait for the next refresh. They cannot use the refresh in flight, which may have begun before a change that they must see. */
+  /**
+   * The reads that wait for the next refresh. They cannot use the refresh in flight, which may have begun before a
+   * change that they must see.
+   */
   readonly #waiting: (() => void)[] = [];
   #isRefreshing = false;
   #isFailing = false;
-  /** The term in which this node is the leader and has read all changes of earlier leaders. Reads need no refresh during this term. */
+  /**
+   * The term in which this node is the leader and has read all changes of earlier leaders. Reads need no refresh during
+   * this term.
+   */
   #currentTerm: number | undefined;
 
   constructor(log: Pick<SchemaLog, 'refresh'>, election: Pick<LeaderElection, 'leader'>, logger: Logger) {
@@ -20,7 +29,10 @@ export class FreshReads {
     this.#logger = logger;
   }
 
-  /** Resolves when the state is fresh, and never rejects. While Kafka is unreachable, it resolves at once, and the read may be stale. */
+  /**
+   * Resolves when the state is fresh, and never rejects. While Kafka is unreachable, it resolves at once, and the read
+   * may be stale.
+   */
   async ready(): Promise<void> {
     if (this.#currentTerm !== undefined && this.#currentTerm === this.#ownTerm()) return;
     const { promise, resolve } = Promise.withResolvers<void>();

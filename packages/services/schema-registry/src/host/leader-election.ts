@@ -1,8 +1,8 @@
 /**
  * Takes part in the election of the registry's leader, as a member of a Kafka group.
  *
- * A node leads only while the coordinator acknowledges its heartbeats. It stops early enough that its last append ends before the group can elect another
- * leader.
+ * A node leads only while the coordinator acknowledges its heartbeats. It stops early enough that its last append ends
+ * before the group can elect another leader.
  */
 import { type Logger, withDeadline, ZERO_UUID } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
@@ -64,7 +64,10 @@ export class LeaderElection {
   readonly #listeners = new Set<() => void>();
   #leader: ElectedLeader | undefined;
   #term = 0;
-  /** The monotonic time at which this node sent the last successful SyncGroup or Heartbeat request. A leader's lease runs from this time. */
+  /**
+   * The monotonic time at which this node sent the last successful SyncGroup or Heartbeat request. A leader's lease
+   * runs from this time.
+   */
   #contactMs = 0;
   #isClosed = false;
 
@@ -86,7 +89,10 @@ export class LeaderElection {
     );
   }
 
-  /** The current leader. It is undefined during an election, and while this node is the leader but its lease has expired. */
+  /**
+   * The current leader. It is undefined during an election, and while this node is the leader but its lease has
+   * expired.
+   */
   get leader(): ElectedLeader | undefined {
     const isSilent = this.#worker.clock.monotonicMs() - this.#contactMs > LEASE_MS;
     return this.#leader?.writer && isSilent ? undefined : this.#leader;
@@ -108,7 +114,10 @@ export class LeaderElection {
     }
   }
 
-  /** Gives up the leadership. The node leaves the group and joins it again, which makes the group elect a leader with a new epoch. */
+  /**
+   * Gives up the leadership. The node leaves the group and joins it again, which makes the group elect a leader with a
+   * new epoch.
+   */
   leave(): void {
     this.#leader = undefined;
     this.#worker.restart('the partition refuses the epoch of the leader');
@@ -173,9 +182,11 @@ export class LeaderElection {
   }
 
   /**
-   * Proves the leadership by committing an offset, which only the group's real coordinator can accept. The commit also stores the epoch for the next leader.
+   * Proves the leadership by committing an offset, which only the group's real coordinator can accept. The commit also
+   * stores the epoch for the next leader.
    *
-   * A heartbeat is not enough. A broker that is cut off from the cluster may still respond to heartbeats. Meanwhile, another broker may have taken over the group and elected another leader.
+   * A heartbeat is not enough. A broker that is cut off from the cluster may still respond to heartbeats. Meanwhile,
+   * another broker may have taken over the group and elected another leader.
    *
    * @throws KafkaError
    */

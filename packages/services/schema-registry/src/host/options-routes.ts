@@ -1,7 +1,10 @@
 import type { Route } from '@skarab/http';
 import type { Endpoint } from '../core/api/endpoint.ts';
 
-/** Returns routes that respond to OPTIONS with the methods of their path, as Confluent's registry does. Some load balancers probe with it. */
+/**
+ * Returns routes that respond to OPTIONS with the methods of their path, as Confluent's registry does. Some load
+ * balancers probe with it.
+ */
 export function optionsRoutes(endpoints: readonly Endpoint[]): Route[] {
   return [...Map.groupBy(endpoints, ({ path }) => path)].map(([path, those]) => {
     const methods = those.flatMap(({ method }) => (method === 'GET' ? ['HEAD', 'GET'] : [method]));

@@ -1,9 +1,16 @@
-/** Works around a bug in confluent-kafka 2.16 for Python. That client caches the schema text from the response to a registration, and its deserializer then mistakes the text for a serialized Protobuf schema. If the response has no text, the client caches the serialized schema that it sent, which works. */
+/**
+ * Works around a bug in confluent-kafka 2.16 for Python. That client caches the schema text from the response to a
+ * registration, and its deserializer then mistakes the text for a serialized Protobuf schema. If the response has no
+ * text, the client caches the serialized schema that it sent, which works.
+ */
 import { Buffer } from 'node:buffer';
 import type { HttpRequest, HttpResponse } from '@skarab/http';
 import type { Endpoint } from '../core/api/endpoint.ts';
 
-/** Removes the schema text from the response if the Python client has registered a Protobuf schema. Returns any other response unchanged. */
+/**
+ * Removes the schema text from the response if the Python client has registered a Protobuf schema. Returns any other
+ * response unchanged.
+ */
 export function forPythonClient(
   { method, path }: Endpoint,
   { headers }: HttpRequest,

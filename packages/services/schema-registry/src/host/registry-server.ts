@@ -1,5 +1,6 @@
 /**
- * One node of a schema registry: serves the REST API. Every node responds to reads; the leader makes the changes, and other nodes forward them.
+ * One node of a schema registry: serves the REST API. Every node responds to reads; the leader makes the changes, and
+ * other nodes forward them.
  */
 
 import { finishInTurns, KafkaError, type Steps } from '@skarab/base';
@@ -60,7 +61,8 @@ const ACCEPTED_TYPES = /^application\/(json|octet-stream|vnd\.schemaregistry(\.v
  */
 export class SchemaRegistryServer extends Service {
   /**
-   * Starts a node, by default on port 8081, and resolves when it has read all schemas and serves them. `failed` rejects if it cannot read its topic any more.
+   * Starts a node, by default on port 8081, and resolves when it has read all schemas and serves them. `failed` rejects
+   * if it cannot read its topic any more.
    *
    * @throws ConfigError, ClientError, StateError, TransportError LISTEN.
    */
@@ -130,7 +132,10 @@ class RegistryLogic implements ServiceLogic {
     }
   }
 
-  /** Code path: registration, step 1 — checks the content types and parses the body of `POST /subjects/SUBJECT/versions`. */
+  /**
+   * Code path: registration, step 1 — checks the content types and parses the body of
+   * `POST /subjects/SUBJECT/versions`.
+   */
   async #handle(endpoint: Endpoint, request: HttpRequest): Promise<HttpResponse> {
     const hasBody = request.method === 'POST' || request.method === 'PUT';
     if (acceptedType(request.headers.accept) === undefined) throw new HttpError(406, '');
@@ -144,7 +149,10 @@ class RegistryLogic implements ServiceLogic {
     }
   }
 
-  /** Code path: registration, step 2 — checks the caller's access. If the subject already has the schema, any node responds at once. */
+  /**
+   * Code path: registration, step 2 — checks the caller's access. If the subject already has the schema, any node
+   * responds at once.
+   */
   async #respond(node: RegistryNode, endpoint: Endpoint, request: HttpRequest, body: unknown): Promise<HttpResponse> {
     const { dependencies } = node;
     const { read, known, write } = endpoint;
@@ -164,7 +172,8 @@ class RegistryLogic implements ServiceLogic {
       return finishInTurns(toSteps(act(dependencies, call)), this.#context.clock);
     };
 
-    // Refresh before reads that could be stale. A plain write needs no refresh here, because the leader catches up before it decides.
+    // Refresh before reads that could be stale. A plain write needs no refresh here, because the leader catches up
+    // before it decides.
     if (known !== undefined || (read !== undefined && !endpoint.isImmutable?.(dependencies, call)))
       await node.reads.ready();
     checkAccess(endpoint, call);
@@ -228,7 +237,10 @@ class RegistryLogic implements ServiceLogic {
   }
 }
 
-/** Runs a read. If the read finds nothing, this refreshes the state and runs the read again. Another node may have registered the missing item a moment ago. */
+/**
+ * Runs a read. If the read finds nothing, this refreshes the state and runs the read again. Another node may have
+ * registered the missing item a moment ago.
+ */
 async function readOrRefresh(log: SchemaLog, read: () => unknown): Promise<unknown> {
   try {
     return await read();
@@ -248,7 +260,10 @@ function unlessRestError(error: unknown): undefined {
   throw error;
 }
 
-/** Returns whether the headers show that there is no body. In HTTP/2, a body needs no header. So an empty HTTP/2 body without a length is not recognized here, and counts as invalid JSON. */
+/**
+ * Returns whether the headers show that there is no body. In HTTP/2, a body needs no header. So an empty HTTP/2 body
+ * without a length is not recognized here, and counts as invalid JSON.
+ */
 function isEmpty({ headers }: HttpRequest): boolean {
   const length = headers['content-length'];
   return length === undefined

@@ -31,7 +31,8 @@ export class RegistryWriter {
    */
   write(decide: () => RegistryDecision | Promise<RegistryDecision>, signal: AbortSignal): Promise<unknown> {
     const done = this.#last.then(() => {
-      // Drop abandoned requests. While Kafka is down, each change takes seconds to fail, so the retries of clients would pile up.
+      // Drop abandoned requests. While Kafka is down, each change takes seconds to fail, so the retries of clients
+      // would pile up.
       if (signal.aborted) throw new RestError(50002, 'Write operation timed out');
       return this.#write(decide);
     });
@@ -44,7 +45,10 @@ export class RegistryWriter {
     await this.#last;
   }
 
-  /** Code path: registration, step 5 — on the leader, runs one change at a time, after the state has caught up with all earlier writes. */
+  /**
+   * Code path: registration, step 5 — on the leader, runs one change at a time, after the state has caught up with all
+   * earlier writes.
+   */
   async #write(decide: () => RegistryDecision | Promise<RegistryDecision>): Promise<unknown> {
     const writer = this.#ownEpoch();
     if (this.#sequence?.writer !== writer) {
@@ -54,7 +58,8 @@ export class RegistryWriter {
 
     const sequence = this.#sequence;
     try {
-      // Append NOOP records for all sequence numbers with an unknown outcome. Afterwards, no earlier append can add a record to the topic any more, whether it came from this leader or a predecessor. The state is then complete.
+      // Append NOOP records for all sequence numbers with an unknown outcome. Afterwards, no earlier append can add a
+      // record to the topic any more, whether it came from this leader or a predecessor. The state is then complete.
       await this.#append(sequence.pendingNoops, sequence);
       const { records, result } = await decide();
       // Check the lease again, because reading and deciding may have taken a long time.
@@ -70,7 +75,8 @@ export class RegistryWriter {
 
   /**
    * @throws the same errors as `SchemaLog.append`.
-   * @throws ApiError INVALID_PRODUCER_EPOCH if the offset has not advanced. That happens if the topic has lost records, or if the group has lost an epoch and the broker mistakes the records for duplicates of another leader's records.
+   * @throws ApiError INVALID_PRODUCER_EPOCH if the offset has not advanced. That happens if the topic has lost records,
+   * or if the group has lost an epoch and the broker mistakes the records for duplicates of another leader's records.
    */
   async #append(records: readonly RegistryRecord[], sequence: RecordSequence): Promise<void> {
     const offset = await this.#log.append(records, sequence);
@@ -86,7 +92,10 @@ export class RegistryWriter {
   }
 }
 
-/** Whether the broker rejects further records from this leader, because there is a newer leader or an unclean leader election has lost records. */
+/**
+ * Whether the broker rejects further records from this leader, because there is a newer leader or an unclean leader
+ * election has lost records.
+ */
 function isFenced(error: unknown): boolean {
   const { errorCode } = error as Partial<ApiError>;
   return errorCode === ErrorCode.INVALID_PRODUCER_EPOCH || errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;

@@ -1,5 +1,6 @@
 /**
- * Appends records to the topic `_schemas`, and applies all records in the topic to the state, including the records of other nodes.
+ * Appends records to the topic `_schemas`, and applies all records in the topic to the state, including the records of
+ * other nodes.
  *
  * A change is visible in the state once `append` has resolved.
  */
@@ -78,7 +79,10 @@ export class SchemaLog {
     this.#clock = clock;
   }
 
-  /** Rejects when this log stops reading the topic. A `LostRecordsError` means that a new log can recover by reading from the start. */
+  /**
+   * Rejects when this log stops reading the topic. A `LostRecordsError` means that a new log can recover by reading
+   * from the start.
+   */
   get failed(): Promise<never> {
     return this.#log.failed;
   }
@@ -89,7 +93,8 @@ export class SchemaLog {
   }
 
   /**
-   * Appends a leader's records in order. Resolves with the last appended offset once the state contains these and all earlier records.
+   * Appends a leader's records in order. Resolves with the last appended offset once the state contains these and all
+   * earlier records.
    *
    * @throws ApiError or TransportError if appending failed or its outcome is unknown.
    * @throws StateError if the records cannot be read back in time.
@@ -116,7 +121,10 @@ export class SchemaLog {
     return offset;
   }
 
-  /** Like `catchUp`, but usually appends nothing. It looks up the end offset, and waits for the last record. If that record does not arrive soon, as after a compaction, it appends a NOOP record. */
+  /**
+   * Like `catchUp`, but usually appends nothing. It looks up the end offset, and waits for the last record. If that
+   * record does not arrive soon, as after a compaction, it appends a NOOP record.
+   */
   async refresh(): Promise<void> {
     const end = await withDeadline(this.#clock, WRITE_TIMEOUT_MS, this.#log.endOf(0), (): never => {
       throw new StateError(`cannot look up the end of ${this.#log.topic} in time`);

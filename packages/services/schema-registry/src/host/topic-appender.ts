@@ -1,4 +1,7 @@
-/** Appends records to the schemas topic with the caller's producer ID, epoch and sequence numbers. A producer of @skarab/client would choose its own. */
+/**
+ * Appends records to the schemas topic with the caller's producer ID, epoch and sequence numbers. A producer
+ * of @skarab/client would choose its own.
+ */
 
 import { TransportError } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
@@ -30,7 +33,8 @@ export class TopicAppender {
   }
 
   /**
-   * Appends records as one batch and returns the offset of the last record. Without a `sequence`, a retry may append them twice.
+   * Appends records as one batch and returns the offset of the last record. Without a `sequence`, a retry may append
+   * them twice.
    *
    * Code path: registration, step 7 — produces the records to `_schemas` with acks=all, under the leader's epoch.
    *

@@ -43,7 +43,10 @@ function ours(registry: MemoryRegistry, [request, body]: RegistryRequest): unkno
 const isAssociation = (value: unknown): value is { guid: unknown } =>
   typeof value === 'object' && value !== null && 'resourceId' in value && 'guid' in value;
 
-/** Leaves out the times, the GUIDs of associations, the order of tagged fields, and what the parsers say about an invalid schema. */
+/**
+ * Leaves out the times, the GUIDs of associations, the order of tagged fields, and what the parsers say about an
+ * invalid schema.
+ */
 function comparable(response: unknown): unknown {
   return JSON.parse(JSON.stringify(response), (name, value: unknown) => {
     if (name === 'ts' || name.endsWith('Ts')) return TIMESTAMP_MS;
@@ -77,8 +80,8 @@ for (const part of equalParts) {
   test(`${part}: writes the same records, with keys that are equal to the byte`, () => {
     const registry = new MemoryRegistry();
     for (const request of script[part]!) ours(registry, request);
-    // Ignore two differences. Our DELETE_SUBJECT names the last version, and Confluent's the last undeleted version. Confluent's associations have random
-    // GUIDs.
+    // Ignore two differences. Our DELETE_SUBJECT names the last version, and Confluent's the last undeleted version.
+    // Confluent's associations have random GUIDs.
     const parsed = ({ key, value }: EncodedRecord): unknown[] => [
       key,
       JSON.parse(value ?? 'null', (name, field: unknown) =>

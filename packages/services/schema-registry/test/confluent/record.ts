@@ -1,5 +1,6 @@
 /**
- * Records how an empty registry responds to one part of the script, and what it writes: `node record.ts PART URL BOOTSTRAP_SERVER TOPIC`.
+ * Records how an empty registry responds to one part of the script, and what it writes:
+ * `node record.ts PART URL BOOTSTRAP_SERVER TOPIC`.
  */
 import { writeFileSync } from 'node:fs';
 import { Kafka, text } from '@skarab/client';

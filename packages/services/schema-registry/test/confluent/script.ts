@@ -1,4 +1,7 @@
-/** The parts of the script. Confluent's registry and this one get the requests of each part in their order, and are empty at its start. */
+/**
+ * The parts of the script. Confluent's registry and this one get the requests of each part in their order, and are
+ * empty at its start.
+ */
 import { associations } from './requests/associations.ts';
 import { compatibility } from './requests/compatibility.ts';
 import { config } from './requests/config.ts';

@@ -9,7 +9,10 @@ type Json = null | boolean | number | string | readonly Json[] | { readonly [nam
 
 const responses = JSON.parse(readFileSync(new URL('responses.json', import.meta.url), 'utf8')) as [number, Json][];
 
-/** Returns whether ours has everything that theirs has. Lists may differ in their order, and schemas in that of their attributes. */
+/**
+ * Returns whether ours has everything that theirs has. Lists may differ in their order, and schemas in that of their
+ * attributes.
+ */
 function contains(ours: unknown, theirs: Json): boolean {
   if (ours === theirs || theirs === null) return true;
   if (typeof ours === 'string' && /^[{["]/.test(ours))

@@ -1,6 +1,7 @@
 /**
- * Measures registries one after the other: `node measure.ts URL[,PID]…`. Prints requests per second and the 99th percentile of their duration. Given the ID of
- * the registry's process, on Linux, it also prints the CPU time and memory.
+ * Measures registries one after the other: `node measure.ts URL[,PID]…`. Prints requests per second and the 99th
+ * percentile of their duration. Given the ID of the registry's process, on Linux, it also prints the CPU time and
+ * memory.
  */
 import { usageOf } from '../process-usage.ts';
 

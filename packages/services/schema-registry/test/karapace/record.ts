@@ -1,6 +1,6 @@
 /**
- * Records the responses of an empty registry: `node record.ts http://127.0.0.1:8081 > responses.json`. Start Karapace 5.0.3 with `KARAPACE_KARAPACE_REGISTRY=true
- * KARAPACE_BOOTSTRAP_URI=HOST:PORT python -m karapace`.
+ * Records the responses of an empty registry: `node record.ts http://127.0.0.1:8081 > responses.json`. Start Karapace
+ * 5.0.3 with `KARAPACE_KARAPACE_REGISTRY=true KARAPACE_BOOTSTRAP_URI=HOST:PORT python -m karapace`.
  */
 import { requests } from './requests.ts';
 

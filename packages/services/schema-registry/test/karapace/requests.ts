@@ -1,5 +1,6 @@
 /**
- * Requests that Karapace and this registry got in this order, each starting empty. `responses.json` has Karapace's responses; `record.ts` has recorded them.
+ * Requests that Karapace and this registry got in this order, each starting empty. `responses.json` has Karapace's
+ * responses; `record.ts` has recorded them.
  */
 
 /** `difference` says why the responses differ. */

@@ -1,7 +1,9 @@
 /**
- * Keeps separate Kafka clients for each caller's credentials, so that the cluster's ACLs decide what each caller may do.
+ * Keeps separate Kafka clients for each caller's credentials, so that the cluster's ACLs decide what each caller may
+ * do.
  *
- * The service either passes on the caller's password or token, or authenticates with a delegation token in the caller's name. If neither is configured, all callers share the service's own clients, which `of(ANONYMOUS_CALLER)` returns.
+ * The service either passes on the caller's password or token, or authenticates with a delegation token in the caller's
+ * name. If neither is configured, all callers share the service's own clients, which `of(ANONYMOUS_CALLER)` returns.
  */
 
 import { createHash } from 'node:crypto';
@@ -24,7 +26,10 @@ export interface CallerClientsOptions {
   readonly passwordMechanism: PasswordMechanism | undefined;
   /** Whether callers' OAuth tokens are passed on to Kafka with OAUTHBEARER. */
   readonly passesTokens: boolean;
-  /** The mechanism for delegation tokens, which serve callers whose credentials are not passed on. Undefined if delegation tokens are not used. */
+  /**
+   * The mechanism for delegation tokens, which serve callers whose credentials are not passed on. Undefined if
+   * delegation tokens are not used.
+   */
   readonly tokenMechanism?: TokenMechanism | undefined;
   readonly clock: Clock;
   readonly random: Random;
@@ -66,7 +71,10 @@ export class CallerClients {
   readonly #own: CallerClient;
   readonly #tokens: CallerTokens | undefined;
   #timer: Timer | undefined;
-  /** The entries that are being closed. They still need the service's own admin client to expire their delegation tokens. */
+  /**
+   * The entries that are being closed. They still need the service's own admin client to expire their delegation
+   * tokens.
+   */
   readonly #closing = new Set<Promise<void>>();
 
   constructor(options: CallerClientsOptions) {
@@ -86,9 +94,11 @@ export class CallerClients {
   /**
    * Returns the caller's clients.
    *
-   * Code path: gateway-request, step 8 — supplies the producer for step 7, authenticated as the caller if the gateway is configured for that.
+   * Code path: gateway-request, step 8 — supplies the producer for step 7, authenticated as the caller if the gateway
+   * is configured for that.
    *
-   * @throws HttpError 503 if there are too many callers, 403 if the service cannot authenticate to Kafka with this kind of credentials.
+   * @throws HttpError 503 if there are too many callers, 403 if the service cannot authenticate to Kafka with this kind
+   * of credentials.
    */
   of(caller: Caller): CallerClient {
     const sasl = this.#resolveCredentials(caller);
@@ -130,7 +140,8 @@ export class CallerClients {
   /**
    * Returns how to authenticate to Kafka as the caller, or undefined if the caller shares the service's own clients.
    *
-   * If the service passes on credentials, a caller with another kind of credentials is rejected. Falling back on the service's own credentials could give the caller more permissions.
+   * If the service passes on credentials, a caller with another kind of credentials is rejected. Falling back on the
+   * service's own credentials could give the caller more permissions.
    *
    * @throws HttpError 403 if only other kinds of credentials are passed on.
    */

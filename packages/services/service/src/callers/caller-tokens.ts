@@ -1,5 +1,6 @@
 /**
- * Creates the delegation tokens with which the service acts in its callers' names (KIP-373). The service needs the permission CreateTokens on those users.
+ * Creates the delegation tokens with which the service acts in its callers' names (KIP-373). The service needs the
+ * permission CreateTokens on those users.
  *
  * A token lives for an hour at most, so the tokens of a service that has crashed expire by themselves.
  */
@@ -119,7 +120,8 @@ export class CallerTokens {
           await probe.describeFeatures({ nodeId, timeoutMs });
           return;
         } catch (error) {
-          // Remember the rejection. The client backs off before it reconnects, so its last attempt may end in a timeout, which would hide the real error.
+          // Remember the rejection. The client backs off before it reconnects, so its last attempt may end in a
+          // timeout, which would hide the real error.
           if (codeOf(error) === 'AUTHENTICATION') rejection = error;
           // Ignore a broker that does not respond, because callers cannot reach it either.
           else if (rejection === undefined) return;

@@ -1,7 +1,10 @@
 /**
- * Authenticates to Kafka with a delegation token, in the name of a caller whose credentials cannot be passed on, such as an mTLS certificate.
+ * Authenticates to Kafka with a delegation token, in the name of a caller whose credentials cannot be passed on, such
+ * as an mTLS certificate.
  *
- * Brokers close a connection when its token expires, and clients reauthenticate before that. Once half of a token's lifetime has passed, the next authentication gets a new token. So no token has to be renewed, and the previous one expires by itself.
+ * Brokers close a connection when its token expires, and clients reauthenticate before that. Once half of a token's
+ * lifetime has passed, the next authentication gets a new token. So no token has to be renewed, and the previous one
+ * expires by itself.
  */
 import type { Clock } from '@skarab/base';
 import type { SaslClient, SaslClientExchange } from '@skarab/security';
@@ -15,7 +18,10 @@ export interface DelegationTokenOptions {
   readonly owner: string;
   readonly tokens: CallerTokens;
   readonly clock: Clock;
-  /** Called when creating a token fails. Kafka clients do not retry a failed authentication, so their owner must replace them. */
+  /**
+   * Called when creating a token fails. Kafka clients do not retry a failed authentication, so their owner must replace
+   * them.
+   */
   readonly onFailed: () => void;
 }
 
@@ -44,7 +50,8 @@ export class DelegationTokenSaslClient implements SaslClient {
     const current = this.#current;
     return {
       respond: async (challenge) => (await exchange).respond(challenge),
-      // The token may have been expired early, so replace it. But wait a little, because brokers may just not know a new token yet.
+      // The token may have been expired early, so replace it. But wait a little, because brokers may just not know a
+      // new token yet.
       onFailed: () => {
         if (current !== undefined) current.replaceAtMs = Math.min(current.replaceAtMs, current.createdMs + MIN_AGE_MS);
       },

@@ -1,4 +1,6 @@
-/** Kafka clients that act in the name of a service's callers, so that the cluster's ACLs decide what each caller may do. */
+/**
+ * Kafka clients that act in the name of a service's callers, so that the cluster's ACLs decide what each caller may do.
+ */
 export type { CallerClient } from './caller-client.ts';
 export {
   CallerClients,

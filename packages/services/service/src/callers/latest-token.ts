@@ -1,4 +1,7 @@
-/** Holds a caller's newest OAuth token, for a Kafka client that outlives a single token, such as that of a consumer instance. */
+/**
+ * Holds a caller's newest OAuth token, for a Kafka client that outlives a single token, such as that of a consumer
+ * instance.
+ */
 import { Buffer } from 'node:buffer';
 import type { Clock } from '@skarab/base';
 
@@ -27,7 +30,10 @@ export class LatestToken {
     this.#next = Promise.withResolvers();
   }
 
-  /** Returns a valid token. If the token has expired, this waits for a new one instead of failing. Kafka clients retry an authentication that times out, but they do not retry one that is rejected. */
+  /**
+   * Returns a valid token. If the token has expired, this waits for a new one instead of failing. Kafka clients retry
+   * an authentication that times out, but they do not retry one that is rejected.
+   */
   async get(): Promise<string> {
     while (this.#clock.nowMs() + MARGIN_MS > this.#expiresMs) await this.#next.promise;
     return this.#token;

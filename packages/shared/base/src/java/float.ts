@@ -9,7 +9,10 @@ function rounded(value: number, digits: number): number {
   return Number(isHalf ? longer.replace('5e', 'e') : value.toPrecision(digits));
 }
 
-/** Returns the number with the fewest digits that has the same single-precision value, such as 0.1 for 0.10000000149011612. */
+/**
+ * Returns the number with the fewest digits that has the same single-precision value, such as 0.1 for
+ * 0.10000000149011612.
+ */
 export function shortestFloat(value: number): number {
   const float = Math.fround(value);
   if (float === 0 || !Number.isFinite(float)) return float;

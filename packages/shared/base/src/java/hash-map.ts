@@ -1,7 +1,8 @@
 import { grownCapacity, type HashOf, hashOrder } from './hash-order.ts';
 
 /**
- * A `HashMap` whose iteration order matters. The entries are in JavaScript maps; only the capacity of the Java table is tracked.
+ * A `HashMap` whose iteration order matters. The entries are in JavaScript maps; only the capacity of the Java table is
+ * tracked.
  *
  * `put` appends a new key to its bucket; Java's `compute`, `computeIfAbsent` and `merge` prepend it.
  */

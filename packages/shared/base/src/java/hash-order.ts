@@ -1,7 +1,10 @@
 /**
- * The iteration order of Java's hash tables. Kafka's assignments depend on it wherever Kafka iterates over a map or takes its first entry.
+ * The iteration order of Java's hash tables. Kafka's assignments depend on it wherever Kafka iterates over a map or
+ * takes its first entry.
  *
- * A table with capacity c (a power of 2) keeps a key in bucket `spread(hash) & (c - 1)`. Within a bucket, keys stay in insertion order, even when the table grows. A stable sort by bucket therefore gives the iteration order. Source: java.util.HashMap.
+ * A table with capacity c (a power of 2) keeps a key in bucket `spread(hash) & (c - 1)`. Within a bucket, keys stay in
+ * insertion order, even when the table grows. A stable sort by bucket therefore gives the iteration order. Source:
+ * java.util.HashMap.
  */
 import { intHashCode, javaHashCode } from './hash-code.ts';
 import { listToText } from './text.ts';
@@ -53,7 +56,9 @@ export function inHashOrder(keys: readonly string[]): string[] {
   return hashOrder(keys, javaHashCode, grownCapacity(keys.length));
 }
 
-/** Returns the distinct names in the order of a `HashSet` that was created for `sizedFor` elements, and grew as needed. */
+/**
+ * Returns the distinct names in the order of a `HashSet` that was created for `sizedFor` elements, and grew as needed.
+ */
 export function inHashSetOrder(names: Iterable<string>, sizedFor = 0): string[] {
   const distinct = [...new Set(names)];
   return sortByBucket(distinct, javaHashCode, grownCapacity(distinct.length, copiedSetCapacity(sizedFor)));

@@ -1,4 +1,7 @@
-/** `JSON.parse` and `JSON.stringify` without the rounding of long numbers. These functions are faster than `JsonTokenizer`. */
+/**
+ * `JSON.parse` and `JSON.stringify` without the rounding of long numbers. These functions are faster than
+ * `JsonTokenizer`.
+ */
 
 /** An object whose JSON text `JSON.stringify` writes unchanged. */
 export interface RawJson {

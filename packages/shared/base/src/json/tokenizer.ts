@@ -1,6 +1,6 @@
 /**
- * A JSON tokenizer for documents that `JSON.parse` would change. `JSON.parse` rounds numbers, does not tell `1.0` from `1`, and
- * moves members with numeric names to the front.
+ * A JSON tokenizer for documents that `JSON.parse` would change. `JSON.parse` rounds numbers, does not tell `1.0` from
+ * `1`, and moves members with numeric names to the front.
  */
 
 export type JsonKind = 'OBJECT' | 'ARRAY' | 'STRING' | 'NUMBER' | 'BOOLEAN' | 'NULL';
@@ -18,7 +18,10 @@ const COMMENT = /\/\/[^\n]*|\/\*[\s\S]*?\*\//y;
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?(?![\w.+-])/y;
 const PADDED_NUMBER = /-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?(?![\w.+-])/y;
 const WORD = /(?:null|true|false)(?!\w)/y;
-/** These limits are the same as Jackson's. The length of numbers is limited because the time to parse a bigint grows faster than its length. */
+/**
+ * These limits are the same as Jackson's. The length of numbers is limited because the time to parse a bigint grows
+ * faster than its length.
+ */
 const MAX_DEPTH = 1000;
 const MAX_NUMBER_LENGTH = 1000;
 

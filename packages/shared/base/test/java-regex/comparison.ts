@@ -9,7 +9,9 @@ export const JAVA_PROGRAM = new URL('JavaRegex.java', import.meta.url);
 /** A pattern, a replacement, and texts. */
 export type Case = readonly [pattern: string, replacement: string, ...texts: string[]];
 
-/** After these, Java keeps groups from attempts that it has given up, or drops empty ones. We do not copy those bugs. */
+/**
+ * After these, Java keeps groups from attempts that it has given up, or drops empty ones. We do not copy those bugs.
+ */
 const UNRELIABLE_GROUPS = /\(\?[=!>]|\(\?<[=!]|[*+?}]\+|\)[*+{]/;
 
 export function randomCases(seed: number, count: number): Case[] {

@@ -13,7 +13,10 @@ export function nameWithoutListener(name: string): string | undefined {
   return /^listener\.name\.[^.]*\.(.*)$/.exec(name)?.[1];
 }
 
-/** Returns the names from which a value can come, in order of precedence. A listener's or mechanism's override comes before the plain name. */
+/**
+ * Returns the names from which a value can come, in order of precedence. A listener's or mechanism's override comes
+ * before the plain name.
+ */
 export function brokerConfigSynonyms(name: string): readonly string[] {
   const chain = synonymsOf(name);
   const base = nameWithoutListener(name);

@@ -1,5 +1,6 @@
 /**
- * The warnings that a node logs about its configuration when it starts. JVM Kafka logs the same warnings, except for those about configurations without effect.
+ * The warnings that a node logs about its configuration when it starts. JVM Kafka logs the same warnings, except for
+ * those about configurations without effect.
  *
  * Source: KafkaConfig's warnings, AbstractConfig.logUnused.
  */

@@ -1,5 +1,6 @@
 /**
- * Limits dynamic assignment intervals to the bounds in the broker's file, which may have changed since the intervals were stored.
+ * Limits dynamic assignment intervals to the bounds in the broker's file, which may have changed since the intervals
+ * were stored.
  *
  * Source: GroupCoordinatorConfig.clampDynamicConfigs.
  */

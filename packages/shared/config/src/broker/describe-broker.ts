@@ -47,7 +47,10 @@ export function describeClusterDefaults(broker: DynamicBrokerConfig, options: De
     .map(([name, value]) => describe(broker, name, value, false, options));
 }
 
-/** Returns the sources of a broker configuration's value, in order of precedence. Leading sources that set only a synonym are left out: the list starts with the first source that uses the configuration's own name. */
+/**
+ * Returns the sources of a broker configuration's value, in order of precedence. Leading sources that set only a
+ * synonym are left out: the list starts with the first source that uses the configuration's own name.
+ */
 export function brokerSynonymEntries(broker: DynamicBrokerConfig, name: string): DescribedSynonym[] {
   const names = brokerConfigSynonyms(name);
   const isSensitive = isSensitiveType(brokerConfigType(name));

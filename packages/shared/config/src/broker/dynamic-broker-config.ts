@@ -1,9 +1,11 @@
 /**
- * A broker's configuration with its dynamic layers: the properties file, the defaults of the cluster, and the overrides of this broker.
+ * A broker's configuration with its dynamic layers: the properties file, the defaults of the cluster, and the overrides
+ * of this broker.
  *
- * The broker owns one instance. Metadata records of the resource type BROKER replace a layer, and listeners are notified of changes. The current
- * configuration is always valid: a layer that cannot be applied does not change it. Only `validate` limits how much a single update may change,
- * because stored configurations have already passed that check, or were set before this broker started. Source: DynamicBrokerConfig.
+ * The broker owns one instance. Metadata records of the resource type BROKER replace a layer, and listeners are
+ * notified of changes. The current configuration is always valid: a layer that cannot be applied does not change it.
+ * Only `validate` limits how much a single update may change, because stored configurations have already passed that
+ * check, or were set before this broker started. Source: DynamicBrokerConfig.
  */
 import { ConfigError } from '@skarab/base';
 import { type ConfigProblem, catchConfigProblem, invalidRequest } from '../config-problem.ts';
@@ -52,7 +54,10 @@ export class DynamicBrokerConfig {
    */
   readonly #unapplied = new Map<boolean | 'merged', readonly string[]>();
   readonly #providerFor: ConfigProviderFactory;
-  /** Prefixes that cannot be set dynamically. Tiered storage reads its settings only at startup, so a client could otherwise break the next start, or redirect records to a store of its own. */
+  /**
+   * Prefixes that cannot be set dynamically. Tiered storage reads its settings only at startup, so a client could
+   * otherwise break the next start, or redirect records to a store of its own.
+   */
   readonly #fixedPrefixes: readonly string[];
   readonly #listeners = new Set<(change: BrokerConfigChange) => void>();
   #check: (next: BrokerConfig) => string | undefined = () => undefined;
@@ -71,8 +76,8 @@ export class DynamicBrokerConfig {
   }
 
   /**
-   * False while a layer that changes retention cannot be applied, for example because a config provider fails. The current
-   * configuration may then delete records that the operator wants to keep.
+   * False while a layer that changes retention cannot be applied, for example because a config provider fails. The
+   * current configuration may then delete records that the operator wants to keep.
    */
   get isRetentionKnown(): boolean {
     return this.#unappliedNames.length === 0;
@@ -98,7 +103,10 @@ export class DynamicBrokerConfig {
     return () => void this.#listeners.delete(listener);
   }
 
-  /** Adds a validation of dynamic updates. `check` returns Kafka's error message if the node cannot apply the new configuration, for example because of its certificates. */
+  /**
+   * Adds a validation of dynamic updates. `check` returns Kafka's error message if the node cannot apply the new
+   * configuration, for example because of its certificates.
+   */
   checkWith(check: (next: BrokerConfig) => string | undefined): void {
     this.#check = check;
   }
@@ -122,7 +130,10 @@ export class DynamicBrokerConfig {
     return catchConfigProblem(() => this.#tryLayer(configs, perBroker, check), invalidRequest);
   }
 
-  /** Returns a problem if one of `names` is meant to restrict access but would have no effect. `names` are the configurations that an update sets, and `configs` is the resulting layer, which must be valid. */
+  /**
+   * Returns a problem if one of `names` is meant to restrict access but would have no effect. `names` are the
+   * configurations that an update sets, and `configs` is the resulting layer, which must be valid.
+   */
   validateRestrictions(configs: Configs, perBroker: boolean, names: readonly string[]): ConfigProblem | undefined {
     return catchConfigProblem(() =>
       this.#tryLayer(configs, perBroker, (next) => checkAlteredRestrictions(next, names, perBroker)),
@@ -144,7 +155,10 @@ export class DynamicBrokerConfig {
     });
   }
 
-  /** Replaces one dynamic layer. The new layer is stored whenever it can be read, even if it makes the combined configuration invalid. A later change of the other dynamic layer may make the combination valid. */
+  /**
+   * Replaces one dynamic layer. The new layer is stored whenever it can be read, even if it makes the combined
+   * configuration invalid. A later change of the other dynamic layer may make the combination valid.
+   */
   #replace(configs: Configs, perBroker: boolean): LayerUpdate {
     const replaced = perBroker ? this.#brokerConfigs : this.#clusterConfigs;
     const wasUnapplied = this.#unappliedNames;
@@ -183,7 +197,10 @@ export class DynamicBrokerConfig {
     return { changed, warnings };
   }
 
-  /** Returns the configurations of the properties file with the dynamic layers applied. A name in a layer replaces all of its synonyms. */
+  /**
+   * Returns the configurations of the properties file with the dynamic layers applied. A name in a layer replaces all
+   * of its synonyms.
+   */
   #merge(layers: readonly Configs[]): Map<string, string> {
     const merged = new Map(this.staticConfigs);
     for (const [name, value] of layers.flatMap((layer) => [...layer])) {

@@ -1,8 +1,9 @@
 /**
  * Broker configurations of Kafka that have no effect in Skarab.
  *
- * They are accepted so that existing files work, and listed in a warning at the start if they are set, so that nothing is ignored silently. To
- * implement a feature, remove its lines from the table; `npm run check` then requires that the sources read each of its configurations.
+ * They are accepted so that existing files work, and listed in a warning at the start if they are set, so that nothing
+ * is ignored silently. To implement a feature, remove its lines from the table; `npm run check` then requires that the
+ * sources read each of its configurations.
  */
 
 import { formatValue } from '../config-value.ts';
@@ -95,7 +96,10 @@ export function inertAmong(names: Iterable<string>): InertConfig[] {
   });
 }
 
-/** Returns the configurations without effect that are set to a value other than their default, including listener overrides. */
+/**
+ * Returns the configurations without effect that are set to a value other than their default, including listener
+ * overrides.
+ */
 export function inertConfigsIn(config: ParsedBrokerConfig): InertConfig[] {
   const inert = inertAmong(config.originals.keys()).filter(({ name }) => {
     const base = withoutListener(name);

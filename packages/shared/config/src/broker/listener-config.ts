@@ -1,6 +1,6 @@
 /**
- * The configuration of one listener: `listener.name.<name>.<key>` overrides `<key>`, and `listener.name.<name>.<mechanism>.<key>` applies to one SASL
- * mechanism.
+ * The configuration of one listener: `listener.name.<name>.<key>` overrides `<key>`, and
+ * `listener.name.<name>.<mechanism>.<key>` applies to one SASL mechanism.
  *
  * Source: AbstractConfig.valuesWithPrefixOverride, ListenerName.configPrefix.
  */
@@ -25,7 +25,10 @@ export class ListenerConfig {
     return this.#override(this.prefix + name, name) ?? this.#source.values.get(name);
   }
 
-  /** Returns the value for one SASL mechanism of this listener; undefined if neither the mechanism nor the listener overrides it. */
+  /**
+   * Returns the value for one SASL mechanism of this listener; undefined if neither the mechanism nor the listener
+   * overrides it.
+   */
   getForMechanism<K extends keyof BrokerConfigValues & string>(
     mechanism: string,
     name: K,

@@ -1,5 +1,6 @@
 /**
- * The listeners of a node: names, security protocols, bound and advertised addresses, and which of them are for controllers.
+ * The listeners of a node: names, security protocols, bound and advertised addresses, and which of them are for
+ * controllers.
  *
  * Built once per configuration. Source: KafkaConfig's and AbstractKafkaConfig's listener methods.
  */
@@ -123,7 +124,10 @@ export class Listeners {
     return entries === null ? undefined : parseEndpoints(entries, this.securityProtocols, false);
   }
 
-  /** Returns the endpoint to advertise for a controller listener that `advertised.listeners` does not list. If the listener is bound to a wildcard host, the endpoint uses this node's address from the static voters instead. */
+  /**
+   * Returns the endpoint to advertise for a controller listener that `advertised.listeners` does not list. If the
+   * listener is bound to a wildcard host, the endpoint uses this node's address from the static voters instead.
+   */
   #advertisedFor(bound: Endpoint, isDefault: boolean): Endpoint {
     if (isDefault && (bound.host === null || bound.host === '0.0.0.0')) {
       const voters = parseQuorumVoters(this.#source.values.get('controller.quorum.voters'), true);

@@ -1,7 +1,9 @@
 /**
- * The settings of the authorizer that asks Open Policy Agent, which are not part of the broker's configuration definitions.
+ * The settings of the authorizer that asks Open Policy Agent, which are not part of the broker's configuration
+ * definitions.
  *
- * Source: org.openpolicyagent.kafka.OpaAuthorizer 1.5.1, a plugin for JVM Kafka. `opa.authorizer.token` is from other versions of it.
+ * Source: org.openpolicyagent.kafka.OpaAuthorizer 1.5.1, a plugin for JVM Kafka. `opa.authorizer.token` is from other
+ * versions of it.
  */
 import { ConfigError } from '@skarab/base';
 

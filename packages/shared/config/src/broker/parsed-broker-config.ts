@@ -1,5 +1,6 @@
 /**
- * A node's configuration with typed values and the settings derived from them, before the rules between configurations are checked.
+ * A node's configuration with typed values and the settings derived from them, before the rules between configurations
+ * are checked.
  *
  * Immutable. Outside of this package only `BrokerConfig` is used, which is validated.
  * Source: KafkaConfig, AbstractKafkaConfig.
@@ -35,7 +36,10 @@ const hourMs = 3_600_000;
 const minuteMs = 60_000;
 
 export class ParsedBrokerConfig {
-  /** The configured strings, with two additions. If only one of node.id and broker.id is set, the other gets the same value. If an object store URL is set, tiered storage is enabled. */
+  /**
+   * The configured strings, with two additions. If only one of node.id and broker.id is set, the other gets the same
+   * value. If an object store URL is set, tiered storage is enabled.
+   */
   readonly originals: ReadonlyMap<string, string>;
   readonly values: ConfigValues<BrokerConfigValues>;
   #listeners: Listeners | undefined;

@@ -1,6 +1,6 @@
 /**
- * Broker configurations that prevent the start if they have an unsupported value, because ignoring them would be dangerous: for example,
- * access would not be checked.
+ * Broker configurations that prevent the start if they have an unsupported value, because ignoring them would be
+ * dangerous: for example, access would not be checked.
  *
  * Most of them name Java classes, which cannot be loaded here.
  */
@@ -45,7 +45,8 @@ export function refusedReason(name: string): string | undefined {
 export function checkRefusedConfigs(config: ParsedBrokerConfig): void {
   const tiers = config.processRoles.has('broker') && config.get('remote.log.storage.system.enable');
   for (const [name, reason] of Object.entries(refused)) {
-    // Skip the tiered storage classes on a node without tiered storage. JVM Kafka does not load them on such a node either.
+    // Skip the tiered storage classes on a node without tiered storage. JVM Kafka does not load them on such a node
+    // either.
     if (name.startsWith('remote.log.') && !tiers) continue;
     const { type, default: allowed } = brokerConfigDef.get(name) as ConfigKey;
     const text = formatValue(config.values.raw(name), type);

@@ -1,4 +1,7 @@
-/** Rejects a properties file or a dynamic update in which a configuration that restricts access would have no effect. JVM Kafka accepts such a configuration, and the broker is then more open than its operator thinks. */
+/**
+ * Rejects a properties file or a dynamic update in which a configuration that restricts access would have no effect.
+ * JVM Kafka accepts such a configuration, and the broker is then more open than its operator thinks.
+ */
 import { ConfigError, nearest } from '@skarab/base';
 import { type ConfigProblem, catchConfigProblem } from '../config-problem.ts';
 import { misspelledName } from '../misspelled-name.ts';
@@ -51,9 +54,15 @@ const RESTRICTING = [
   'ssl.truststore.certificates',
   'ssl.truststore.location',
 ];
-/** These configurations restrict what clients may do only if they are false. Many files misspell them with the value true, which is harmless. */
+/**
+ * These configurations restrict what clients may do only if they are false. Many files misspell them with the value
+ * true, which is harmless.
+ */
 const RESTRICTING_IF_FALSE = ['auto.create.topics.enable', 'delete.topic.enable'];
-/** Common wrong names that are too different from the right name to be detected as typos. The last entry comes from Confluent's HTTP services. */
+/**
+ * Common wrong names that are too different from the right name to be detected as typos. The last entry comes from
+ * Confluent's HTTP services.
+ */
 const MISTAKEN: ReadonlyMap<string, string> = new Map([
   ['authorizer', AUTHORIZER],
   ['authorizer.class', AUTHORIZER],
@@ -64,7 +73,10 @@ const MISTAKEN: ReadonlyMap<string, string> = new Map([
 const OF_LISTENER = /^(listeners?\.names?\.)([^.]+)\.((?:plain|gssapi|oauthbearer|scram.sha.\d+)\.)?(.+)$/i;
 /** Listener-wide configurations, which have no effect with a SASL mechanism prefix. */
 const OF_WHOLE_LISTENER = /^(ssl|max|principal)\.|^sasl\.enabled\./;
-/** Matches the prefix of an environment variable that was copied into a file, such as KAFKA_AUTHORIZER_CLASS_NAME or Bitnami's KAFKA_CFG_AUTHORIZER_CLASS_NAME. */
+/**
+ * Matches the prefix of an environment variable that was copied into a file, such as KAFKA_AUTHORIZER_CLASS_NAME or
+ * Bitnami's KAFKA_CFG_AUTHORIZER_CLASS_NAME.
+ */
 const OF_VARIABLE = /^(kafka[._])?(cfg[._])?/i;
 
 /** @throws ConfigError */
@@ -83,7 +95,8 @@ export function checkRestrictions(config: ParsedBrokerConfig): void {
 }
 
 /**
- * Checks only the names that a dynamic update sets, so that a bad name stored earlier does not block other changes. `next` is the resulting configuration.
+ * Checks only the names that a dynamic update sets, so that a bad name stored earlier does not block other changes.
+ * `next` is the resulting configuration.
  *
  * @throws ConfigError
  */
@@ -91,7 +104,8 @@ export function checkAlteredRestrictions(next: ParsedBrokerConfig, names: readon
   checkNames(next, names);
   if (!perBroker) return;
 
-  // A properties file may be shared with nodes that have other listeners. The dynamic configuration of one broker is not shared, so it may name only that broker's listeners.
+  // A properties file may be shared with nodes that have other listeners. The dynamic configuration of one broker is
+  // not shared, so it may name only that broker's listeners.
   const { all, controllerNames } = next.listeners;
   const own = new Set([...all.map(({ listener }) => listener), ...controllerNames].map((one) => one.toLowerCase()));
   for (const name of names) {
@@ -101,7 +115,10 @@ export function checkAlteredRestrictions(next: ParsedBrokerConfig, names: readon
   }
 }
 
-/** Checks the names in a broker's configuration as far as a controller can. The controller does not know the broker's listeners. */
+/**
+ * Checks the names in a broker's configuration as far as a controller can. The controller does not know the broker's
+ * listeners.
+ */
 export function validateRestrictionNames(names: readonly string[]): ConfigProblem | undefined {
   return catchConfigProblem(() => {
     for (const name of names) checkSpelling(name, meantName(name, [], new Map()));
@@ -147,13 +164,17 @@ function meantName(
   const mechanism = OF_WHOLE_LISTENER.test(meant) ? '' : given;
   const nameFor = (one: string): string =>
     `listener.name.${one}.${mechanism.toLowerCase().replace(/[._](?!$)/g, '-')}${meant}`;
-  // A listener name counts as misspelled only if it is close to a known listener name. Other unknown names are allowed, because a file may configure listeners of other nodes, or listeners that are added later.
+  // A listener name counts as misspelled only if it is close to a known listener name. Other unknown names are allowed,
+  // because a file may configure listeners of other nodes, or listeners that are added later.
   const near = nearest(listener.toLowerCase(), listeners, 2);
   const isMeant = near !== undefined && !originals.has(nameFor(near));
   return nameFor(isMeant ? near : listener.toLowerCase());
 }
 
-/** Detects a misspelled configuration whose default is permissive, and returns the right spelling. For example, if `listeners` is misspelled, the node serves plaintext on all addresses. */
+/**
+ * Detects a misspelled configuration whose default is permissive, and returns the right spelling. For example, if
+ * `listeners` is misspelled, the node serves plaintext on all addresses.
+ */
 function meantDefault(config: ParsedBrokerConfig, name: string, value: string): string | undefined {
   if (isBrokerConfig(name)) return undefined;
   const names =
@@ -163,7 +184,10 @@ function meantDefault(config: ParsedBrokerConfig, name: string, value: string): 
   return unset.includes(bare) ? bare : misspelledName(bare, unset);
 }
 
-/** Repairs a listener prefix: completes `listener.external.…` and `external.…`, and removes a `listener.name.` that no listener name follows. */
+/**
+ * Repairs a listener prefix: completes `listener.external.…` and `external.…`, and removes a `listener.name.` that no
+ * listener name follows.
+ */
 function withWholePrefix(name: string, listeners: readonly string[]): string {
   if (brokerConfigDef.get(name) !== undefined) return name;
   const rest = name.replace(/^listeners?\.(names?\.)?/i, '');
@@ -173,7 +197,10 @@ function withWholePrefix(name: string, listeners: readonly string[]): string {
   return isOfListener ? `listener.name.${rest}` : name;
 }
 
-/** Repairs a listener name. A container's environment variables turn the listener SASL_SSL into `sasl.ssl`, unless its underscore is doubled. */
+/**
+ * Repairs a listener name. A container's environment variables turn the listener SASL_SSL into `sasl.ssl`, unless its
+ * underscore is doubled.
+ */
 function withWholeListener(name: string, listeners: readonly string[]): string {
   // The name is right as it is, even if another listener's name begins like it.
   if (isBrokerConfig(OF_LISTENER.exec(name)?.[4] ?? '') && listeners.includes(name.split('.')[2] ?? '')) return name;

@@ -1,13 +1,20 @@
 /**
  * How the nodes that `--nodes N` runs on one host are numbered and stored, and how others recognize them.
  *
- * Kafka's metadata has no field for a host. Such nodes have the same rack, the same advertised host name, and the same last four digits in their IDs.
+ * Kafka's metadata has no field for a host. Such nodes have the same rack, the same advertised host name, and the same
+ * last four digits in their IDs.
  */
 
-/** The distance between the node IDs of one host. The ID of a host's first node is below this number, so hosts with different first IDs have no ID in common. */
+/**
+ * The distance between the node IDs of one host. The ID of a host's first node is below this number, so hosts with
+ * different first IDs have no ID in common.
+ */
 export const NODE_ID_STEP = 10_000;
 
-/** The subdirectory, in each log directory of a host's first node, that holds the log directories of the other nodes, named by node ID. */
+/**
+ * The subdirectory, in each log directory of a host's first node, that holds the log directories of the other nodes,
+ * named by node ID.
+ */
 export const FURTHER_NODES_DIRECTORY = 'nodes';
 
 export interface BrokerPlace {
@@ -17,7 +24,10 @@ export interface BrokerPlace {
   readonly host: string;
 }
 
-/** Finds the brokers that share their host with others. The result maps each such broker ID to one broker ID that represents the host. */
+/**
+ * Finds the brokers that share their host with others. The result maps each such broker ID to one broker ID that
+ * represents the host.
+ */
 export function sharedHosts(brokers: Iterable<BrokerPlace>): Map<number, number> {
   const withRack = [...brokers].filter(({ rack }) => rack !== null);
   const hosts = Map.groupBy(withRack, ({ id, rack, host }) => `${id % NODE_ID_STEP} ${host} ${rack}`);

@@ -1,7 +1,8 @@
 /**
  * Validates a node's configuration at the start, in the same order and with the same messages as Kafka.
  *
- * Messages begin with "requirement failed: " where Kafka's code uses Scala's `require`. Source: KafkaConfig, its constructor and validateValues.
+ * Messages begin with "requirement failed: " where Kafka's code uses Scala's `require`. Source: KafkaConfig, its
+ * constructor and validateValues.
  */
 import { isValidHost } from '../host-port.ts';
 import type { ParsedBrokerConfig } from './parsed-broker-config.ts';

@@ -24,7 +24,10 @@ const isDynamic = (key: ConfigKey): boolean => key.updateMode !== 'read-only';
 /** The dynamic configurations, in the order in which Kafka checks them. */
 const dynamicKeys: readonly ConfigKey[] = [...brokerQuotaConfigKeys, ...brokerConfigKeys.filter(isDynamic)];
 
-/** Whether a configuration cannot be changed while the broker runs. Unknown names can be changed, unless they have one of `fixedPrefixes`. */
+/**
+ * Whether a configuration cannot be changed while the broker runs. Unknown names can be changed, unless they have one
+ * of `fixedPrefixes`.
+ */
 function isReadOnly(name: string, fixedPrefixes: readonly string[]): boolean {
   const key = brokerConfigDef.get(name) ?? brokerQuotaConfigDef.get(name);
   return key === undefined ? fixedPrefixes.some((prefix) => name.startsWith(prefix)) : !isDynamic(key);
@@ -75,7 +78,10 @@ export function applicableConfigs(
   return { applied, ignored };
 }
 
-/** Drops cordoned log directories that are no longer in `logDirs`, and returns a warning for each. A stale cordoned directory would keep all other dynamic configurations from being applied. */
+/**
+ * Drops cordoned log directories that are no longer in `logDirs`, and returns a warning for each. A stale cordoned
+ * directory would keep all other dynamic configurations from being applied.
+ */
 export function dropStaleCordons(configs: Map<string, string>, logDirs: readonly string[]): string[] {
   const name = 'cordoned.log.dirs';
   const paths = configs.get(name)?.split(',') ?? [];

@@ -1,5 +1,6 @@
 /**
- * Validates the configurations of the group and share coordinators: values against their bounds, and heartbeat intervals against session timeouts.
+ * Validates the configurations of the group and share coordinators: values against their bounds, and heartbeat
+ * intervals against session timeouts.
  *
  * Source: the constructors of GroupCoordinatorConfig, ShareGroupConfig and ShareCoordinatorConfig.
  */

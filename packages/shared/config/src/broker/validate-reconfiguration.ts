@@ -1,8 +1,8 @@
 /**
  * Validates the change of a running broker from one valid configuration to another.
  *
- * Source: the validateReconfiguration methods of DynamicThreadPool, DynamicLogConfig, DynamicListenerConfig, LogCleaner,
- * DataPlaneAcceptor.
+ * Source: the validateReconfiguration methods of DynamicThreadPool, DynamicLogConfig, DynamicListenerConfig,
+ * LogCleaner, DataPlaneAcceptor.
  */
 import { dynamicSecurityConfigs } from '../generated/broker-configs.ts';
 import type { BrokerConfig } from './broker-config.ts';
@@ -19,7 +19,10 @@ const threadCounts = [
   'remote.log.manager.follower.thread.pool.size',
   'remote.log.reader.threads',
 ] as const;
-/** The listener overrides that can be changed while the listener is open. Changing any other override requires a new listener. */
+/**
+ * The listener overrides that can be changed while the listener is open. Changing any other override requires a new
+ * listener.
+ */
 const changeableOfListener: ReadonlySet<string> = new Set([
   'max.connections',
   'max.connection.creation.rate',
@@ -37,7 +40,10 @@ export function reconfigurationFault(from: BrokerConfig, to: BrokerConfig): stri
   );
 }
 
-/** Returns the error message for clients. The reason stands where the value normally does, because JVM Kafka passes it to its exception that way. */
+/**
+ * Returns the error message for clients. The reason stands where the value normally does, because JVM Kafka passes it
+ * to its exception that way.
+ */
 export function reconfigurationMessage(fault: string): string {
   return `Invalid value org.apache.kafka.common.config.ConfigException: ${fault} for configuration Invalid dynamic configuration`;
 }
@@ -71,7 +77,10 @@ function localRetentionFault(to: BrokerConfig): string | undefined {
   );
 }
 
-/** Checks a local retention limit against the limit of the whole log. -1 means unlimited, and -2 means the same as the whole log. */
+/**
+ * Checks a local retention limit against the limit of the whole log. -1 means unlimited, and -2 means the same as the
+ * whole log.
+ */
 function localLimitFault(unit: 'ms' | 'bytes', local: number, all: number): string | undefined {
   if (all <= -1 || local === -2) return undefined;
   const refused = `Invalid value ${local} for configuration log.local.retention.${unit}: Value must not be`;

@@ -37,7 +37,10 @@ export interface ClientMetricsSubscription {
   /** Prefixes of metric names; `*` selects all metrics. */
   readonly metrics: readonly string[];
   readonly intervalMs: number;
-  /** Java regular expressions by client attribute, such as `client_id`. A client is selected if each expression matches the whole value of its attribute. */
+  /**
+   * Java regular expressions by client attribute, such as `client_id`. A client is selected if each expression matches
+   * the whole value of its attribute.
+   */
   readonly patterns: ReadonlyMap<string, string>;
 }
 

@@ -1,2 +1,5 @@
-/** One description of at most 140 characters per configuration, with its unit. Defaults and limits are in the definitions. */
+/**
+ * One description of at most 140 characters per configuration, with its unit. Defaults and limits are in the
+ * definitions.
+ */
 export type Documentation<Values> = Readonly<Record<keyof Values, string>>;

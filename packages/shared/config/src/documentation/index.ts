@@ -26,7 +26,10 @@ export function documentationOf(resourceType: number): ReadonlyMap<string, strin
   return texts.get(resourceType);
 }
 
-/** Keeps the documentation of only those configurations that the resource type defines. This drops the configurations that can only be set dynamically. JVM Kafka's DescribeConfigs has no documentation for them either. */
+/**
+ * Keeps the documentation of only those configurations that the resource type defines. This drops the configurations
+ * that can only be set dynamically. JVM Kafka's DescribeConfigs has no documentation for them either.
+ */
 function ofDefined(type: number, sentences: Readonly<Record<string, string>>): ReadonlyMap<string, string> {
   return new Map(Object.entries(sentences).filter(([name]) => configDefOf(type)?.has(name)));
 }

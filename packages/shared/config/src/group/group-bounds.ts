@@ -11,7 +11,10 @@ export interface GroupBounds {
   readonly name: keyof GroupConfigValues;
   readonly min: keyof BrokerConfigValues | null;
   readonly max: keyof BrokerConfigValues | null;
-  /** If set, the bounds apply only to a value that the group sets itself. A value inherited from the broker is not checked, because it can change dynamically. */
+  /**
+   * If set, the bounds apply only to a value that the group sets itself. A value inherited from the broker is not
+   * checked, because it can change dynamically.
+   */
   readonly onlyIfSet?: true;
 }
 

@@ -35,7 +35,8 @@ export interface GroupConfig {
 }
 
 /**
- * Returns the effective configuration of a group. Overrides are limited to the broker's bounds, which may have changed since they were set.
+ * Returns the effective configuration of a group. Overrides are limited to the broker's bounds, which may have changed
+ * since they were set.
  *
  * @throws ConfigError for overrides that were never valid.
  */

@@ -5,8 +5,9 @@ import { basename, dirname, isAbsolute, join, sep } from 'node:path';
 const MAX_LINKS = 40;
 
 /**
- * Resolves the symbolic links in a path. Returns the result if it is one of `allowed` or lies below one of them, and undefined otherwise. The file need not exist.
- * Links that stay within the allowed paths are accepted, because Kubernetes mounts Secrets with such links.
+ * Resolves the symbolic links in a path. Returns the result if it is one of `allowed` or lies below one of them, and
+ * undefined otherwise. The file need not exist. Links that stay within the allowed paths are accepted, because
+ * Kubernetes mounts Secrets with such links.
  */
 export function allowedPath(path: string, allowed: readonly string[]): string | undefined {
   const real = realPathOf(path);

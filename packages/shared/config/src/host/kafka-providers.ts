@@ -1,12 +1,13 @@
 /**
- * Kafka's three configuration providers: `${env:NAME}`, `${file:/path:key}` and `${directory:/path:file}` in property files of brokers and clients.
+ * Kafka's three configuration providers: `${env:NAME}`, `${file:/path:key}` and `${directory:/path:file}` in property
+ * files of brokers and clients.
  *
  *     config.providers=file
  *     config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider
  *     config.providers.file.param.allowed.paths=/etc/secrets
  *
- * Source: EnvVarConfigProvider, FileConfigProvider, DirectoryConfigProvider (KIP-297, KIP-421, KIP-632, KIP-887, KIP-993).
- * Other provider classes are not supported.
+ * Source: EnvVarConfigProvider, FileConfigProvider, DirectoryConfigProvider (KIP-297, KIP-421, KIP-632, KIP-887,
+ * KIP-993). Other provider classes are not supported.
  */
 
 import { existsSync, statSync } from 'node:fs';
@@ -101,8 +102,8 @@ function directoryProvider(allowed: (path: string) => string | undefined): Confi
 }
 
 /**
- * Returns a function that maps a path to the one to read, or to undefined if `allowed.paths` does not cover it. Without `allowed.paths`, every
- * path may be read.
+ * Returns a function that maps a path to the one to read, or to undefined if `allowed.paths` does not cover it. Without
+ * `allowed.paths`, every path may be read.
  *
  * @throws ConfigError
  */

@@ -51,7 +51,10 @@ export interface TopicConfigLayers {
   readonly brokerConfigs: Configs;
 }
 
-/** Returns the effective configurations for a CreateTopics response: as the configured strings, with their source and without synonyms. */
+/**
+ * Returns the effective configurations for a CreateTopics response: as the configured strings, with their source and
+ * without synonyms.
+ */
 export function effectiveTopicConfigs(overrides: Configs, layers: TopicConfigLayers): DescribedConfig[] {
   return topicConfigDef.keys
     .filter((key) => isShown(key, overrides))

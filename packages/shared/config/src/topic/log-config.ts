@@ -30,14 +30,20 @@ export interface LogConfig {
   readonly retentionMs: number;
   /** `remote.storage.enable`: the log may start in remote storage. */
   readonly isTiered: boolean;
-  /** True for a tiered log without `remote.log.copy.disable`. Its local segments are deleted only after they have been copied. */
+  /**
+   * True for a tiered log without `remote.log.copy.disable`. Its local segments are deleted only after they have been
+   * copied.
+   */
   readonly copiesToRemote: boolean;
   /** True if `remote.log.delete.on.disable` is set for a log that is not tiered (any more). */
   readonly deletesRemote: boolean;
   /** The limits for the local segments of a log that copies to remote storage. -1: unlimited. */
   readonly localRetentionBytes: number;
   readonly localRetentionMs: number;
-  /** True if a replica outside the ISR may become leader, which keeps the partition available but can lose committed records. */
+  /**
+   * True if a replica outside the ISR may become leader, which keeps the partition available but can lose committed
+   * records.
+   */
   readonly uncleanLeaderElectionEnable: boolean;
   readonly maxMessageBytes: number;
   readonly indexIntervalBytes: number;
@@ -46,7 +52,10 @@ export interface LogConfig {
   readonly maxCompactionLagMs: number;
   readonly fileDeleteDelayMs: number;
   readonly minCleanableDirtyRatio: number;
-  /** True if `cleanup.policy` contains `compact`. A tiered log is never compacted, even if the broker's default policy changes to `compact`. */
+  /**
+   * True if `cleanup.policy` contains `compact`. A tiered log is never compacted, even if the broker's default policy
+   * changes to `compact`.
+   */
   readonly compact: boolean;
   /** True if `cleanup.policy` contains `delete`. */
   readonly delete: boolean;

@@ -1,4 +1,7 @@
-/** Parses stored topic configurations. The metadata keeps the strings that clients sent, so rules must compare parsed values instead. */
+/**
+ * Parses stored topic configurations. The metadata keeps the strings that clients sent, so rules must compare parsed
+ * values instead.
+ */
 import { ConfigError } from '@skarab/base';
 import { type ConfigValue, parseType } from '../config-value.ts';
 import type { TopicConfigValues } from '../generated/topic-configs.ts';

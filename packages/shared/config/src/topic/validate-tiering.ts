@@ -1,4 +1,7 @@
-/** The rules between the configurations of a topic that concern tiered storage. Source: LogConfig.validateTopicLogConfigValues. */
+/**
+ * The rules between the configurations of a topic that concern tiered storage. Source:
+ * LogConfig.validateTopicLogConfigValues.
+ */
 import { ConfigError } from '@skarab/base';
 import type { BrokerConfig } from '../broker/broker-config.ts';
 import { ruleError } from '../broker/requirement.ts';
@@ -11,7 +14,10 @@ import { topicValues } from './topic-config.ts';
 /** The topic in which brokers keep the list of remote segments. */
 export const REMOTE_LOG_METADATA_TOPIC = '__remote_log_metadata';
 
-/** Special CreateTopics configurations for a topic that is rebuilt from remote storage. They are not stored. One sets the topic's former ID. The other sets the first leader epoch, which must be above the epochs of the topic's records. */
+/**
+ * Special CreateTopics configurations for a topic that is rebuilt from remote storage. They are not stored. One sets
+ * the topic's former ID. The other sets the first leader epoch, which must be above the epochs of the topic's records.
+ */
 export const RESTORE_TOPIC_ID = 'skarab.restore.topic.id';
 export const RESTORE_LEADER_EPOCH = 'skarab.restore.leader.epoch';
 

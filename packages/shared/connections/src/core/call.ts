@@ -1,4 +1,7 @@
-/** A request that a pure state machine asks its I/O layer (the host) to send. The host calls either `onResponse` or `onFailure`, exactly once. */
+/**
+ * A request that a pure state machine asks its I/O layer (the host) to send. The host calls either `onResponse` or
+ * `onFailure`, exactly once.
+ */
 import type { KafkaError } from '@skarab/base';
 import type { Api } from '@skarab/protocol';
 
@@ -22,7 +25,10 @@ export interface BrokerCall<Request = object, Response = object> extends Call<Re
 export interface MemberCall extends Call {
   /** The destination: the group coordinator, or any broker for metadata requests. */
   readonly to: 'coordinator' | 'any';
-  /** Whether the response waits for other members, as JoinGroup does. Such a request uses another connection, so that it does not block offset commits. */
+  /**
+   * Whether the response waits for other members, as JoinGroup does. Such a request uses another connection, so that it
+   * does not block offset commits.
+   */
   readonly isLongPoll?: boolean;
 }
 

@@ -1,8 +1,9 @@
 /**
- * The membership in a group with the classic protocol: all members join, their leader computes an assignment for each, and heartbeats keep them in the group.
+ * The membership in a group with the classic protocol: all members join, their leader computes an assignment for each,
+ * and heartbeats keep them in the group.
  *
- * What the members exchange is up to a `GroupProtocol`: partitions for consumers, a leader for the nodes of a schema registry. The host sends the calls that
- * `step` returns, and calls `step` again after each outcome.
+ * What the members exchange is up to a `GroupProtocol`: partitions for consumers, a leader for the nodes of a schema
+ * registry. The host sends the calls that `step` returns, and calls `step` again after each outcome.
  * Source: org.apache.kafka.clients.consumer.internals.AbstractCoordinator; KIP-345.
  */
 import { CorruptDataError, type ExponentialBackoff, type KafkaError } from '@skarab/base';
@@ -42,11 +43,20 @@ export interface MembershipSettings {
   readonly rebalanceTimeoutMs: number;
 }
 
-/** Defines the data that the members of one kind of group exchange. If `onJoined` or `onAssigned` throws `CorruptDataError`, the join counts as failed, as in the Java client. */
+/**
+ * Defines the data that the members of one kind of group exchange. If `onJoined` or `onAssigned` throws
+ * `CorruptDataError`, the join counts as failed, as in the Java client.
+ */
 export interface GroupProtocol {
-  /** Called at each step while the member needs to join. Returns true if the member is ready to join. Returns false to delay the join, for example while the member is still giving up its assignment. */
+  /**
+   * Called at each step while the member needs to join. Returns true if the member is ready to join. Returns false to
+   * delay the join, for example while the member is still giving up its assignment.
+   */
   prepareJoin(): boolean;
-  /** Returns this member's metadata for each protocol that it supports, by preference. Called once for each JoinGroup request. */
+  /**
+   * Returns this member's metadata for each protocol that it supports, by preference. Called once for each JoinGroup
+   * request.
+   */
   protocols(): JoinGroupRequest['protocols'];
   /** Called when a generation begins. The protocol must then call `sync` or `fail`, at once or later. */
   onJoined(response: JoinGroupResponse): void;
@@ -56,7 +66,10 @@ export interface GroupProtocol {
   onHeartbeat?(sentMs: number): void;
   /** Called when the group has removed this member, whose assignment may already belong to others. */
   onLost?(): void;
-  /** Called when joining has failed, or a heartbeat was refused. The member tries again if the host goes on calling `step`. */
+  /**
+   * Called when joining has failed, or a heartbeat was refused. The member tries again if the host goes on calling
+   * `step`.
+   */
   onFailure(error: KafkaError): void;
 }
 
@@ -67,11 +80,17 @@ export interface MembershipPorts {
 }
 
 const NO_GENERATION = -1;
-/** The margin that the JoinGroup timeout adds to the rebalance timeout. The coordinator responds after the rebalance timeout at the latest. */
+/**
+ * The margin that the JoinGroup timeout adds to the rebalance timeout. The coordinator responds after the rebalance
+ * timeout at the latest.
+ */
 const JOIN_MARGIN_MS = 5000;
 
 export class ClassicMembership {
-  /** The member ID that the coordinator has assigned, or '' until it has assigned one. Only this class may write this field and the fields below it. */
+  /**
+   * The member ID that the coordinator has assigned, or '' until it has assigned one. Only this class may write this
+   * field and the fields below it.
+   */
   memberId = '';
   generationId: number = NO_GENERATION;
   /** In `idle`, the member must join. It is `joining` from JoinGroup until its assignment arrives. */

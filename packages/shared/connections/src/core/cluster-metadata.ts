@@ -1,8 +1,9 @@
 /**
  * A client's view of a cluster: the addresses of its brokers, and the leaders of the partitions of the topics in use.
  *
- * Brokers learn of changes at different times, so a metadata response may be older than the previous response. A lower leader epoch therefore never replaces
- * a higher one, unless the topic was created again. An error for one topic leaves the other topics unchanged.
+ * Brokers learn of changes at different times, so a metadata response may be older than the previous response. A lower
+ * leader epoch therefore never replaces a higher one, unless the topic was created again. An error for one topic leaves
+ * the other topics unchanged.
  * This class does no I/O. Source: org.apache.kafka.clients.Metadata.
  */
 import type { Uuid } from '@skarab/base';
@@ -77,12 +78,18 @@ export class ClusterMetadata {
     this.#stale.add(leader);
   }
 
-  /** Call this when a broker has not responded to a request. It then counts as unavailable until the next metadata response. */
+  /**
+   * Call this when a broker has not responded to a request. It then counts as unavailable until the next metadata
+   * response.
+   */
   markUnavailable(nodeId: number): void {
     this.#unavailable.add(nodeId);
   }
 
-  /** Applies the new leader that a broker has named in an error response (KIP-951). `endpoints` are the broker addresses in the same response. Returns false if the leader is not newer than the known one. */
+  /**
+   * Applies the new leader that a broker has named in an error response (KIP-951). `endpoints` are the broker addresses
+   * in the same response. Returns false if the leader is not newer than the known one.
+   */
   applyLeader(topic: string, partition: number, named: NamedLeader, endpoints: readonly NodeEndpoint[]): boolean {
     const known = this.#topics.get(topic)?.leaders;
     const before = known?.get(partition);
@@ -94,7 +101,9 @@ export class ClusterMetadata {
     return true;
   }
 
-  /** Forgets the addresses of all brokers, so that requests go to the bootstrap servers. Leaders and epochs stay known. */
+  /**
+   * Forgets the addresses of all brokers, so that requests go to the bootstrap servers. Leaders and epochs stay known.
+   */
   forgetBrokers(): void {
     this.#brokers = new Map();
   }

@@ -1,7 +1,9 @@
 /**
- * The client side of an incremental fetch session: the next request names only the partitions that changed since the last one.
+ * The client side of an incremental fetch session: the next request names only the partitions that changed since the
+ * last one.
  *
- * Only one request may be in flight. `build` returns the request's contents, and the caller then reports the result with `onResponse` or `onFailure`. This class does no I/O.
+ * Only one request may be in flight. `build` returns the request's contents, and the caller then reports the result
+ * with `onResponse` or `onFailure`. This class does no I/O.
  * Source: KIP-227, org.apache.kafka.clients.FetchSessionHandler.
  */
 import {
@@ -43,7 +45,10 @@ export class FetchSessionHandler {
   /** The partitions of the session, as the broker has them. */
   #partitions = new Map<string, FetchPosition>();
 
-  /** Returns the request that fetches exactly the `wanted` partitions, which may have any unique keys. Returns undefined if the request would be empty. */
+  /**
+   * Returns the request that fetches exactly the `wanted` partitions, which may have any unique keys. Returns undefined
+   * if the request would be empty.
+   */
   build(wanted: ReadonlyMap<string, FetchPosition>): SessionRequest | undefined {
     if (this.#nextEpoch === INITIAL_EPOCH) {
       this.#partitions = new Map(wanted);
@@ -88,7 +93,10 @@ export class FetchSessionHandler {
     return true;
   }
 
-  /** Call this when a fetch got no response. The broker may or may not have seen the request, so the next request is a full fetch that replaces the session. */
+  /**
+   * Call this when a fetch got no response. The broker may or may not have seen the request, so the next request is a
+   * full fetch that replaces the session.
+   */
   onFailure(): void {
     this.#nextEpoch = INITIAL_EPOCH;
   }

@@ -1,7 +1,8 @@
 /**
  * The levels of a cluster's features, from the ApiVersions responses of its nodes.
  *
- * Nodes learn of changes at different times, so the response with the highest epoch counts. Source: org.apache.kafka.clients.ApiVersions.
+ * Nodes learn of changes at different times, so the response with the highest epoch counts. Source:
+ * org.apache.kafka.clients.ApiVersions.
  */
 import type { ApiVersionsResponse } from '@skarab/protocol';
 

@@ -1,8 +1,9 @@
 /**
  * Finds out whether anything listens at an address.
  *
- * When a process has ended, its machine refuses connections. Only a refused connection proves that the process is gone: a timeout may mean a hanging host or a broken
- * network, a reset may come from a proxy, and a name may be missing from DNS for a moment.
+ * When a process has ended, its machine refuses connections. Only a refused connection proves that the process is gone:
+ * a timeout may mean a hanging host or a broken network, a reset may come from a proxy, and a name may be missing from
+ * DNS for a moment.
  */
 import { type Clock, withDeadline } from '@skarab/base';
 import type { Address, Dialer } from '../ports.ts';

@@ -1,5 +1,6 @@
 /**
- * Retries an operation with exponential backoff. The first attempt starts immediately, and the wait before each further attempt grows with the number of failures.
+ * Retries an operation with exponential backoff. The first attempt starts immediately, and the wait before each further
+ * attempt grows with the number of failures.
  *
  * The caller reports the outcome of each attempt.
  */

@@ -1,14 +1,21 @@
 /**
- * Gathers items into one request at a time per broker: items that arrive while a request is in flight go with the next one.
+ * Gathers items into one request at a time per broker: items that arrive while a request is in flight go with the next
+ * one.
  *
- * Source: org.apache.kafka.server.transaction.AddPartitionsToTxnManager, kafka.coordinator.transaction.TransactionMarkerChannelManager.
+ * Source: org.apache.kafka.server.transaction.AddPartitionsToTxnManager,
+ * kafka.coordinator.transaction.TransactionMarkerChannelManager.
  */
 import { getOrInsert } from '@skarab/base';
 
 export interface BatchPerBrokerOptions<Item, Result> {
-  /** Returns the key of an item. Items with equal keys never share a request, because their results in the response could not be told apart. */
+  /**
+   * Returns the key of an item. Items with equal keys never share a request, because their results in the response
+   * could not be told apart.
+   */
   readonly keyOf: (item: Item) => unknown;
-  /** Sends one request and resolves with a result for each item, in order. A rejection rejects all items of the request. */
+  /**
+   * Sends one request and resolves with a result for each item, in order. A rejection rejects all items of the request.
+   */
   readonly send: (brokerId: number, items: readonly Item[]) => Promise<readonly Result[]>;
 }
 

@@ -1,5 +1,6 @@
 /**
- * The addresses through which a client first connects to a cluster: the configured ones, and then the brokers that it has seen since.
+ * The addresses through which a client first connects to a cluster: the configured ones, and then the brokers that it
+ * has seen since.
  *
  * Source: org.apache.kafka.clients.admin.internals.AdminMetadataManager, KIP-899.
  */
@@ -7,10 +8,16 @@ import { TransportError } from '@skarab/base';
 import type { Address } from '../ports.ts';
 import { type ChannelSettings, NodeChannel } from './node-channel.ts';
 
-/** The bootstrap addresses, or a function that looks them up. The function is called before the first connection, and again after a connection has failed. */
+/**
+ * The bootstrap addresses, or a function that looks them up. The function is called before the first connection, and
+ * again after a connection has failed.
+ */
 export type Bootstrap = readonly Address[] | (() => Promise<readonly Address[]>);
 
-/** The brokers of the last Metadata response. Clients of one cluster share this list, so that a new client finds the cluster even after the bootstrap servers have left it. */
+/**
+ * The brokers of the last Metadata response. Clients of one cluster share this list, so that a new client finds the
+ * cluster even after the bootstrap servers have left it.
+ */
 export interface SeenBrokers {
   addresses: readonly Address[];
 }
@@ -39,7 +46,10 @@ export class BootstrapServers {
     return [...this.#channels.values()].find(({ inFlight }) => inFlight !== undefined);
   }
 
-  /** Returns the channels in the order in which to try them. A server that accepts connections but never responds moves behind the other servers. */
+  /**
+   * Returns the channels in the order in which to try them. A server that accepts connections but never responds moves
+   * behind the other servers.
+   */
   channels(): NodeChannel[] {
     const wanted = new Map([...this.#configured, ...this.#seen.addresses].map((one) => [nameOf(one), one]));
     for (const [node, address] of wanted) {
@@ -60,7 +70,10 @@ export class BootstrapServers {
     return [...this.#channels.values()].includes(channel);
   }
 
-  /** Moves a server to the end of the order. A server that is partitioned from the cluster accepts connections, but may know no brokers, not respond, or respond with retriable errors. */
+  /**
+   * Moves a server to the end of the order. A server that is partitioned from the cluster accepts connections, but may
+   * know no brokers, not respond, or respond with retriable errors.
+   */
   moveToEnd(channel: NodeChannel): void {
     const [node] = [...this.#channels].find(([, one]) => one === channel) ?? [];
     if (node === undefined) return;

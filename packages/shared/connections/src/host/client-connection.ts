@@ -1,12 +1,14 @@
 /**
- * One client connection to a node. When it opens, it negotiates API versions and authenticates. It then sends requests, and passes each response to its caller.
+ * One client connection to a node. When it opens, it negotiates API versions and authenticates. It then sends requests,
+ * and passes each response to its caller.
  *
  * Several requests may be in flight, and their responses arrive in the same order. The connection ends in these cases:
  * - A request times out.
  * - A response matches no request.
  * - A frame cannot be decoded.
  *
- * All requests in flight then fail, and the node may or may not have processed them. This class never reconnects. `NodeChannel` does that.
+ * All requests in flight then fail, and the node may or may not have processed them. This class never reconnects.
+ * `NodeChannel` does that.
  * Source: org.apache.kafka.clients.NetworkClient, KIP-511 (client name and version).
  */
 import { Buffer } from 'node:buffer';
@@ -47,7 +49,10 @@ export interface ClientConnectionOptions {
   readonly sasl?: SaslClient;
   /** Provides the buffers for responses; by default new ones, left to the garbage collector. */
   readonly frameMemory?: FrameMemory;
-  /** Aborts the opening of the connection, which then fails with DISCONNECTED. It has no effect once `open` has resolved. */
+  /**
+   * Aborts the opening of the connection, which then fails with DISCONNECTED. It has no effect once `open` has
+   * resolved.
+   */
   readonly openingSignal?: AbortSignal;
   /** Called when the node has named its versions and features. */
   readonly onVersions?: (response: ApiVersionsResponse) => void;
@@ -62,7 +67,10 @@ interface Caller {
   readonly api: ApiInfo;
   readonly sentAtMs: number;
   readonly decode: (reader: Reader, version: number) => unknown;
-  /** Converts the response before its buffer is released for reuse. If this is undefined, the caller keeps the response itself, and the buffer is not reused. */
+  /**
+   * Converts the response before its buffer is released for reuse. If this is undefined, the caller keeps the response
+   * itself, and the buffer is not reused.
+   */
   readonly use: ((response: unknown) => unknown) | undefined;
   readonly resolve: (response: unknown) => void;
   readonly reject: (error: unknown) => void;
@@ -78,7 +86,10 @@ const versionsApi: Api<ApiVersionsRequest, ApiVersionsResponse> = {
   },
 };
 
-/** The client software name and version that are sent with ApiVersions. The version is the Kafka release whose protocol this client speaks. */
+/**
+ * The client software name and version that are sent with ApiVersions. The version is the Kafka release whose protocol
+ * this client speaks.
+ */
 const SOFTWARE = { clientSoftwareName: 'skarab', clientSoftwareVersion: '4.3.1' };
 /** The error codes for which a retry would fail in the same way. */
 const PERMANENT: ReadonlySet<string> = new Set(['UNSUPPORTED_VERSION', 'AUTHENTICATION']);
@@ -103,7 +114,9 @@ export class ClientConnection {
   /**
    * Connects, negotiates versions and authenticates.
    *
-   * @throws TransportError REFUSED (nothing listens at the address), CONNECT (other failures to connect), DISCONNECTED, TIMEOUT, UNSUPPORTED_VERSION, AUTHENTICATION (the node rejects the credentials or the certificate, or has not proved its own).
+   * @throws TransportError REFUSED (nothing listens at the address), CONNECT (other failures to connect), DISCONNECTED,
+   * TIMEOUT, UNSUPPORTED_VERSION, AUTHENTICATION (the node rejects the credentials or the certificate, or has not
+   * proved its own).
    */
   static async open(address: Address, options: ClientConnectionOptions): Promise<ClientConnection> {
     const connection = new ClientConnection(address, options);
@@ -183,10 +196,11 @@ export class ClientConnection {
   }
 
   /**
-   * Sends a request in the highest version that both sides support. Resolves with the response, even if it contains error codes. The caller owns
-   * the response and may keep views of it.
+   * Sends a request in the highest version that both sides support. Resolves with the response, even if it contains
+   * error codes. The caller owns the response and may keep views of it.
    *
-   * @throws TransportError TIMEOUT, DISCONNECTED, UNSUPPORTED_VERSION, TOO_MANY_REQUESTS, BAD_RESPONSE; all but UNSUPPORTED_VERSION are retriable.
+   * @throws TransportError TIMEOUT, DISCONNECTED, UNSUPPORTED_VERSION, TOO_MANY_REQUESTS, BAD_RESPONSE; all but
+   * UNSUPPORTED_VERSION are retriable.
    */
   async send<Request, Response>(
     api: Api<Request, Response>,
@@ -197,8 +211,8 @@ export class ClientConnection {
   }
 
   /**
-   * As `send`, but calls `use` with the response and resolves with its result. The response's buffer is reused after that, so `use` must not keep
-   * views of it.
+   * As `send`, but calls `use` with the response and resolves with its result. The response's buffer is reused after
+   * that, so `use` must not keep views of it.
    */
   async exchange<Request, Response, Result>(
     api: Api<Request, Response>,
@@ -305,7 +319,8 @@ export class ClientConnection {
         reject,
       };
       const correlationId = this.#requests.nextCorrelationId();
-      // Encode before the request is registered as in flight, because a request that cannot be encoded gets no response.
+      // Encode before the request is registered as in flight, because a request that cannot be encoded gets no
+      // response.
       const chunks = this.#encode(api, version, correlationId, request);
       this.#requests.add({ correlationId, apiKey: api.key, apiVersion: version, deadlineMs, context: caller });
       this.#socket.write(chunks);

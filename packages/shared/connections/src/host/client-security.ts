@@ -1,5 +1,6 @@
 /**
- * Encryption and authentication of a client's connections, from the properties of Kafka's clients: `security.protocol`, `ssl.*`, `sasl.*`.
+ * Encryption and authentication of a client's connections, from the properties of Kafka's clients: `security.protocol`,
+ * `ssl.*`, `sasl.*`.
  */
 import { ConfigError, silentLogger, systemClock, systemRandom } from '@skarab/base';
 import { parseSecurityConfigs, readNamedFile } from '@skarab/config';
@@ -79,7 +80,10 @@ function saslClient(properties: ReadonlyMap<string, string>): SaslClient {
   return scramClient({ mechanism, user, password, isToken, random: systemRandom });
 }
 
-/** Without the property `sasl.jaas.config`, the module comes from the file that `KAFKA_OPTS` names, as for Kafka's tools. */
+/**
+ * Without the property `sasl.jaas.config`, the module comes from the file that `KAFKA_OPTS` names, as for Kafka's
+ * tools.
+ */
 function loginModule(configured: string | undefined, mechanism: string): LoginModule {
   if (configured !== undefined) return parseJaasConfig(configured);
   const system = systemProperties(process.env);
@@ -108,8 +112,8 @@ export function oauthClient(properties: ReadonlyMap<string, string>, module?: Lo
 /**
  * Returns a GSSAPI client that uses a keytab or the tickets of kinit.
  *
- * The realm comes from krb5.conf. The file's path can be set with `java.security.krb5.conf` in `KAFKA_OPTS` or with KRB5_CONFIG, and defaults to /etc/krb5.conf.
- * If `serviceName` is null, the login module's option applies.
+ * The realm comes from krb5.conf. The file's path can be set with `java.security.krb5.conf` in `KAFKA_OPTS` or with
+ * KRB5_CONFIG, and defaults to /etc/krb5.conf. If `serviceName` is null, the login module's option applies.
  *
  * @throws ConfigError
  */

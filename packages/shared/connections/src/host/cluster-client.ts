@@ -1,9 +1,11 @@
 /**
- * Requests to the brokers of one cluster: to a given broker, to any broker, and to the leader of a partition once that is known.
+ * Requests to the brokers of one cluster: to a given broker, to any broker, and to the leader of a partition once that
+ * is known.
  *
- * The first metadata comes from a bootstrap server, later metadata from any broker. Metadata requests are shared by all callers. While responses
- * contain nothing new, the delay between requests increases.
- * The metadata itself is kept in `ClusterMetadata`. Source: org.apache.kafka.clients.NetworkClient, KIP-899 (return to the bootstrap servers).
+ * The first metadata comes from a bootstrap server, later metadata from any broker. Metadata requests are shared by all
+ * callers. While responses contain nothing new, the delay between requests increases.
+ * The metadata itself is kept in `ClusterMetadata`. Source: org.apache.kafka.clients.NetworkClient, KIP-899 (return to
+ * the bootstrap servers).
  */
 import {
   type BackoffSettings,
@@ -43,8 +45,9 @@ export interface ClusterClientSettings extends ChannelSettings {
   /** The age after which metadata is refreshed (`metadata.max.age.ms`). */
   readonly metadataMaxAgeMs: number;
   /**
-   * How long metadata requests may fail before the client starts again with the bootstrap servers (`metadata.recovery.rebootstrap.trigger.ms`).
-   * If undefined, the client never starts again, even if it can reach no known broker.
+   * How long metadata requests may fail before the client starts again with the bootstrap servers
+   * (`metadata.recovery.rebootstrap.trigger.ms`). If undefined, the client never starts again, even if it can reach no
+   * known broker.
    */
   readonly rebootstrapAfterMs: number | undefined;
 }
@@ -62,9 +65,11 @@ const SEEN_MAX_AGE_MS = 10_000;
 
 const DEFAULTS: Omit<ClusterClientSettings, 'clientId'> = {
   dialer: tcpDialer,
-  // This limit is above the number of batches that producers keep in flight, which leaves room for their metadata requests.
+  // This limit is above the number of batches that producers keep in flight, which leaves room for their metadata
+  // requests.
   maxInFlight: 100,
-  // This limit also detects a port that speaks HTTP or TLS. Read as a frame size, the first bytes of such a response exceed the limit.
+  // This limit also detects a port that speaks HTTP or TLS. Read as a frame size, the first bytes of such a response
+  // exceed the limit.
   maxResponseBytes: 256 << 20,
   setupTimeout: { initialMs: 10_000, maxMs: 30_000 },
   reconnect: { initialMs: 50, maxMs: 1000 },
@@ -92,7 +97,8 @@ export class ClusterClient {
   /** Channels that `sendToAny` has used since the metadata last changed. */
   readonly #used = new Set<NodeChannel>();
   /**
-   * Whether brokers may create the topics that metadata is requested for. Initially the setting; consumers change it with their subscription.
+   * Whether brokers may create the topics that metadata is requested for. Initially the setting; consumers change it
+   * with their subscription.
    */
   createsTopics: boolean;
   /** For how long after the last `useTopic` call a topic stays in metadata requests. Default: forever. */
@@ -139,7 +145,10 @@ export class ClusterClient {
     return this.#sendThrough(this.#brokers, nodeId, api, request, timeoutMs);
   }
 
-  /** As `send`, but over another connection, so that heartbeats, commits and lookups do not wait for fetches from the same broker. */
+  /**
+   * As `send`, but over another connection, so that heartbeats, commits and lookups do not wait for fetches from the
+   * same broker.
+   */
   sendUrgent<Request, Response>(
     nodeId: number,
     api: Api<Request, Response>,
@@ -149,7 +158,10 @@ export class ClusterClient {
     return this.#sendThrough(this.#urgent, nodeId, api, request, timeoutMs);
   }
 
-  /** Like `send`, but over a third connection, for requests such as JoinGroup whose response waits for other clients. The broker reads nothing else from that connection in the meantime. */
+  /**
+   * Like `send`, but over a third connection, for requests such as JoinGroup whose response waits for other clients.
+   * The broker reads nothing else from that connection in the meantime.
+   */
   sendLongPoll<Request, Response>(
     nodeId: number,
     api: Api<Request, Response>,
@@ -160,8 +172,8 @@ export class ClusterClient {
   }
 
   /**
-   * Sends a request to any broker that accepts connections. Successive calls use different brokers until the metadata changes, because a broker that
-   * is cut off from the cluster may return outdated responses.
+   * Sends a request to any broker that accepts connections. Successive calls use different brokers until the metadata
+   * changes, because a broker that is cut off from the cluster may return outdated responses.
    *
    * @throws the same errors as `NodeChannel.send`.
    */
@@ -193,7 +205,10 @@ export class ClusterClient {
     throw failure ?? new StateError('the client is closed');
   }
 
-  /** Refreshes the broker addresses, unless they are recent. Callers that need no other metadata use it to keep working after the bootstrap servers have left the cluster. It never rejects. */
+  /**
+   * Refreshes the broker addresses, unless they are recent. Callers that need no other metadata use it to keep working
+   * after the bootstrap servers have left the cluster. It never rejects.
+   */
   async lookForBrokers(): Promise<void> {
     const { clock, requestTimeoutMs } = this.settings;
     if (clock.monotonicMs() < this.#seenUntilMs) return;
@@ -204,7 +219,8 @@ export class ClusterClient {
   }
 
   /**
-   * Sends a request to a broker or bootstrap server that is connected already. Resolves with undefined if there is none.
+   * Sends a request to a broker or bootstrap server that is connected already. Resolves with undefined if there is
+   * none.
    *
    * @throws the same errors as `NodeChannel.send`.
    */
@@ -245,7 +261,8 @@ export class ClusterClient {
   }
 
   /**
-   * Resolves with the leader of a partition, and requests metadata until the leader is known. If the previous leader has rejected a request, call `metadata.markStale` first.
+   * Resolves with the leader of a partition, and requests metadata until the leader is known. If the previous leader
+   * has rejected a request, call `metadata.markStale` first.
    *
    * @throws after `timeoutMs` the last ApiError or TransportError; immediately an error that is not retriable.
    */
@@ -268,8 +285,8 @@ export class ClusterClient {
   }
 
   /**
-   * Requests metadata for the topics in use, unless such a request is already in flight. It backs off first if the last requests have failed or found nothing new.
-   * Resolves with the request's error, if there is one.
+   * Requests metadata for the topics in use, unless such a request is already in flight. It backs off first if the last
+   * requests have failed or found nothing new. Resolves with the request's error, if there is one.
    */
   refreshMetadata(): Promise<KafkaError | undefined> {
     this.#refreshing ??= this.#requestMetadata().finally(() => {
@@ -313,7 +330,8 @@ export class ClusterClient {
   /**
    * Returns a check that tells whether a broker has lost partition leaderships since `#watchLeader` was called.
    *
-   * The check is used to abort a connection attempt that cannot succeed. For example, the old address of a restarted pod drops all packets. Without a connection, the client has no other way to notice the restart.
+   * The check is used to abort a connection attempt that cannot succeed. For example, the old address of a restarted
+   * pod drops all packets. Without a connection, the client has no other way to notice the restart.
    */
   #watchLeader(nodeId: number): () => Promise<boolean> {
     const led = this.metadata.partitionsLedBy(nodeId);
@@ -340,7 +358,10 @@ export class ClusterClient {
     return [...this.#topics.keys()];
   }
 
-  /** Starts again with the bootstrap servers if a broker requires it, or if metadata requests have failed for long (KIP-1102). */
+  /**
+   * Starts again with the bootstrap servers if a broker requires it, or if metadata requests have failed for long
+   * (KIP-1102).
+   */
   #considerRebootstrap(error: KafkaError): void {
     const { clock, rebootstrapAfterMs } = this.settings;
     if (rebootstrapAfterMs === undefined) return;
@@ -367,7 +388,10 @@ export class ClusterClient {
     }
   }
 
-  /** Returns whichever open channel to the broker has the fewest requests in flight, because a consumer's fetches can block a channel for seconds. */
+  /**
+   * Returns whichever open channel to the broker has the fewest requests in flight, because a consumer's fetches can
+   * block a channel for seconds.
+   */
   #leastBusy(nodeId: number): NodeChannel {
     const [usual, urgent] = [this.#brokers.to(nodeId), this.#urgent.to(nodeId)];
     const { maxInFlight } = this.settings;
@@ -402,7 +426,10 @@ function isUnreachable(error: unknown): error is TransportError {
   return error instanceof TransportError && (error.code === 'REFUSED' || error.code === 'CONNECT');
 }
 
-/** Adds to a connection error where the broker's address came from. Without this hint, users would look for the address in their own settings. */
+/**
+ * Adds to a connection error where the broker's address came from. Without this hint, users would look for the address
+ * in their own settings.
+ */
 function explained(error: unknown, nodeId: number): unknown {
   if (!isUnreachable(error)) return error;
   const text = `broker ${nodeId} cannot be reached at the address that it advertises (advertised.listeners): ${error.message}`;

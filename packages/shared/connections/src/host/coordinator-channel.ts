@@ -36,7 +36,8 @@ export class CoordinatorChannel {
 
   /**
    * Sends a request to the coordinator. If the coordinator is unknown, looks it up first.
-   * Call `forget` if the response says that the broker is not the coordinator. For `isLongPoll`, see `ClusterClient.sendLongPoll`.
+   * Call `forget` if the response says that the broker is not the coordinator. For `isLongPoll`, see
+   * `ClusterClient.sendLongPoll`.
    *
    * @throws the same errors as `NodeChannel.send`.
    * @throws ApiError when no coordinator is found within `request.timeout.ms`.
@@ -70,7 +71,8 @@ export class CoordinatorChannel {
         const found = coordinators[0]!;
         if (found.errorCode === ErrorCode.NONE) return found.nodeId;
         const error = new ApiError(found.errorCode, found.errorMessage);
-        // The bootstrap server may be cut off from the cluster. As long as no other broker is known, it would get all further requests.
+        // The bootstrap server may be cut off from the cluster. As long as no other broker is known, it would get all
+        // further requests.
         if (error.retriable && this.#cluster.metadata.brokerIds.length === 0) await this.#cluster.refreshMetadata();
         throw error;
       }, this.#cluster.settings.requestTimeoutMs)

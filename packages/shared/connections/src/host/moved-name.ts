@@ -1,7 +1,9 @@
 /**
  * Aborts a connection attempt once the host name resolves to another address.
  *
- * A restarted pod has a new address, but DNS caches return the old one for a while. Packets to it are often dropped silently. Without this check, an attempt would last until its timeout of up to 30 s, long after DNS has the new address.
+ * A restarted pod has a new address, but DNS caches return the old one for a while. Packets to it are often dropped
+ * silently. Without this check, an attempt would last until its timeout of up to 30 s, long after DNS has the new
+ * address.
  */
 import { isIP, type Socket } from 'node:net';
 import type { Clock, Timer } from '@skarab/base';
@@ -9,7 +11,10 @@ import type { Clock, Timer } from '@skarab/base';
 /** Resolves with all IP addresses of a host name. Rejects if it has none. */
 export type AddressLookup = (host: string) => Promise<string[]>;
 
-/** The interval between DNS lookups during a connection attempt. On a healthy network, the connection opens before the first of these lookups. */
+/**
+ * The interval between DNS lookups during a connection attempt. On a healthy network, the connection opens before the
+ * first of these lookups.
+ */
 const CHECK_INTERVAL_MS = 1000;
 
 /** Resolves a host name in the same way as sockets do. */

@@ -1,7 +1,10 @@
 /**
- * Sends requests to one other node over a `ClientConnection`. The first request opens the connection, and a broken connection is replaced.
+ * Sends requests to one other node over a `ClientConnection`. The first request opens the connection, and a broken
+ * connection is replaced.
  *
- * While the connection is opening, new requests wait. A failed request is not repeated, because only its sender knows whether that is safe. The node's address is looked up for every connection attempt, so the channel follows a node that moves.
+ * While the connection is opening, new requests wait. A failed request is not repeated, because only its sender knows
+ * whether that is safe. The node's address is looked up for every connection attempt, so the channel follows a node
+ * that moves.
  * Source: org.apache.kafka.server.network.BrokerBlockingSender, ClusterConnectionStates.
  */
 import { type BackoffSettings, ExponentialBackoff, type Random, StateError, TransportError } from '@skarab/base';
@@ -19,8 +22,8 @@ export interface ChannelSettings
   readonly reconnect: BackoffSettings;
   readonly random: Random;
   /**
-   * The longest time for which a connection may be idle (`connections.max.idle.ms`). After that, the next request opens a new connection, because the node may be about to close the old one.
-   * Default: no limit.
+   * The longest time for which a connection may be idle (`connections.max.idle.ms`). After that, the next request opens
+   * a new connection, because the node may be about to close the old one. Default: no limit.
    */
   readonly maxIdleMs?: number;
   /** Called when a node rejects the credentials of a new connection. */
@@ -33,7 +36,10 @@ export interface NodeChannelOptions extends ChannelSettings {
   readonly node: string;
   /** Returns undefined while the address is unknown. */
   readonly address: () => Address | undefined;
-  /** Called when a connection attempt begins, and returns a check. The channel calls the check if the attempt is slow, and aborts the attempt if the check resolves with true. The check must never reject. */
+  /**
+   * Called when a connection attempt begins, and returns a check. The channel calls the check if the attempt is slow,
+   * and aborts the attempt if the check resolves with true. The check must never reject.
+   */
   readonly onAttempt?: (() => () => Promise<boolean>) | undefined;
 }
 
@@ -44,7 +50,10 @@ export class NodeChannel {
   readonly #options: NodeChannelOptions;
   readonly #setupTimeout: ExponentialBackoff;
   readonly #attempts: Attempts;
-  /** Aborts the current connection attempt. If nothing responds at the address, the attempt would otherwise last until its timeout. */
+  /**
+   * Aborts the current connection attempt. If nothing responds at the address, the attempt would otherwise last until
+   * its timeout.
+   */
   #opening: AbortController | undefined;
   #connection: ClientConnection | undefined;
   #connecting: Promise<ClientConnection> | undefined;

@@ -1,7 +1,8 @@
 /**
  * Authenticates a connection with SASL, and again before the server ends the session (KIP-368).
  *
- * While an authentication runs, no other request may be sent. Source: org.apache.kafka.common.security.authenticator.SaslClientAuthenticator.
+ * While an authentication runs, no other request may be sent. Source:
+ * org.apache.kafka.common.security.authenticator.SaslClientAuthenticator.
  */
 import { Buffer } from 'node:buffer';
 import { type Clock, TransportError, withDeadline } from '@skarab/base';
@@ -49,7 +50,8 @@ export class SaslSession {
   }
 
   /**
-   * Authenticates the connection. After an error, the connection must be closed, because this authentication may still be running.
+   * Authenticates the connection. After an error, the connection must be closed, because this authentication may still
+   * be running.
    *
    * @throws TransportError AUTHENTICATION if the server rejects the credentials, TIMEOUT, or those of `send`.
    */

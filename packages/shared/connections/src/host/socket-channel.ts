@@ -1,7 +1,8 @@
 /**
  * A client connection over a Node socket, with or without TLS.
  *
- * All connections of a process receive into one shared buffer, from which each connection's owner copies what it keeps. Most of a large frame is received directly into the frame's own buffer (`SocketEvents.space`).
+ * All connections of a process receive into one shared buffer, from which each connection's owner copies what it keeps.
+ * Most of a large frame is received directly into the frame's own buffer (`SocketEvents.space`).
  */
 import { Buffer } from 'node:buffer';
 import type { OnReadOpts, Socket } from 'node:net';
@@ -43,7 +44,8 @@ export function wrapSocket(
   });
 
   socket.on('error', (error) => {
-    // A reset before the connection is open comes from the TLS handshake, because a failed TCP connect has another error code.
+    // A reset before the connection is open comes from the TLS handshake, because a failed TCP connect has another
+    // error code.
     const isHandshake = openEvent === 'secureConnect' && !isOpen && isReset(error);
     failure = isHandshake ? 'closed during the TLS handshake: the listener may not use TLS' : error.message;
     isRefused = isConnectionRefused(error);
@@ -73,7 +75,10 @@ function isReset({ code }: NodeJS.ErrnoException): boolean {
   return code === 'ECONNRESET' || code === 'EPIPE';
 }
 
-/** Returns true for TLS errors, whose codes are ERR_SSL_… or names such as CERT_HAS_EXPIRED. System errors have codes like ECONNRESET. */
+/**
+ * Returns true for TLS errors, whose codes are ERR_SSL_… or names such as CERT_HAS_EXPIRED. System errors have codes
+ * like ECONNRESET.
+ */
 function isTlsFailure({ code }: NodeJS.ErrnoException): boolean {
   return code !== undefined && (code.startsWith('ERR_') || !code.startsWith('E'));
 }

@@ -1,5 +1,6 @@
 /**
- * Opens TLS connections. They are open once the handshake is complete and the certificate of the other side has been verified.
+ * Opens TLS connections. They are open once the handshake is complete and the certificate of the other side has been
+ * verified.
  */
 import { isIP, type OnReadOpts } from 'node:net';
 import type { ConnectionOptions, SecureContext } from 'node:tls';
@@ -15,7 +16,10 @@ export interface ClientTls {
   readonly isHostVerified: boolean;
 }
 
-/** `tls` returns the settings for the next connection. `addressOf` can bypass DNS: it returns the address to connect to for a host name. The server's certificate must still match the host name. */
+/**
+ * `tls` returns the settings for the next connection. `addressOf` can bypass DNS: it returns the address to connect to
+ * for a host name. The server's certificate must still match the host name.
+ */
 export function tlsDialer(tls: () => ClientTls, addressOf = (host: string, _port: number): string => host): Dialer {
   // Loaded on first use, because it takes megabytes of memory.
   const { connect } = process.getBuiltinModule('node:tls');

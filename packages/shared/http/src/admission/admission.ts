@@ -1,4 +1,7 @@
-/** Decides whether a request is served, before its route sees it. It authenticates the caller, and then applies the caller's limits. */
+/**
+ * Decides whether a request is served, before its route sees it. It authenticates the caller, and then applies the
+ * caller's limits.
+ */
 import type { Clock } from '@skarab/base';
 import { ANONYMOUS_CALLER, type Caller } from '../caller.ts';
 import type { Incoming } from '../http-port.ts';
@@ -7,7 +10,10 @@ import { type CallerLimits, CallerUsage } from './caller-limits.ts';
 
 export interface AdmittedRequest {
   readonly caller: Caller;
-  /** Releases the request's share of the caller's limits. Call it once, when the response is sent or the client has disconnected. */
+  /**
+   * Releases the request's share of the caller's limits. Call it once, when the response is sent or the client has
+   * disconnected.
+   */
   readonly leave: () => void;
 }
 
@@ -32,7 +38,8 @@ export class Admission {
   /**
    * Admits a request or rejects it.
    *
-   * Code path: gateway-request, step 3 — authenticates the caller, and applies the caller's limits on rate and concurrency.
+   * Code path: gateway-request, step 3 — authenticates the caller, and applies the caller's limits on rate and
+   * concurrency.
    *
    * @throws HttpError
    */

@@ -20,7 +20,10 @@ export const isHostPattern = (text: string): boolean => /^(\*|(\*\.)?[\w-]+(\.[\
 export class AllowedHosts {
   readonly #patterns: readonly string[];
 
-  /** `host` is the address that the server listens on. `patterns` are host names to allow in addition to those that are always allowed. */
+  /**
+   * `host` is the address that the server listens on. `patterns` are host names to allow in addition to those that are
+   * always allowed.
+   */
   constructor(host: string, patterns: readonly string[]) {
     this.#patterns = ['localhost', host, hostname(), ...PRIVATE_DOMAINS, ...patterns].map((one) => one.toLowerCase());
   }

@@ -57,7 +57,8 @@ export class Authentication {
   /**
    * Returns the authenticated caller.
    *
-   * @throws HttpError 401 without valid credentials, 403 if a token lacks a scope, 429 after too many attempts, 503 if too many checks are pending.
+   * @throws HttpError 401 without valid credentials, 403 if a token lacks a scope, 429 after too many attempts, 503 if
+   * too many checks are pending.
    */
   async callerOf(incoming: Incoming, address = incoming.socket.remoteAddress): Promise<Caller> {
     const { users, tokens, nodes, allowsAnonymous } = this.#options;
@@ -68,7 +69,8 @@ export class Authentication {
     if (users !== undefined && /^basic$/i.test(scheme))
       return this.#passwordCaller(users, credentials, networkOf(address));
     if (tokens !== undefined && /^bearer$/i.test(scheme)) return this.#tokenCaller(tokens, credentials);
-    // A forwarded request failed verification, perhaps because the nodes' secrets or clocks differ. Do not fall back on the client certificate, because it identifies the forwarding node and not the caller.
+    // A forwarded request failed verification, perhaps because the nodes' secrets or clocks differ. Do not fall back on
+    // the client certificate, because it identifies the forwarding node and not the caller.
     if (isOnBehalf(incoming)) throw this.#unauthorized();
     const caller = this.#certificateCaller(incoming);
     if (caller !== undefined) return caller;
@@ -77,8 +79,9 @@ export class Authentication {
   }
 
   /**
-   * Returns the headers that a forwarded request needs besides `authorization`. They let the receiving node identify the same caller.
-   * Returns undefined if the request cannot be forwarded safely, because the receiving node would take this node's certificate for the caller's.
+   * Returns the headers that a forwarded request needs besides `authorization`. They let the receiving node identify
+   * the same caller. Returns undefined if the request cannot be forwarded safely, because the receiving node would take
+   * this node's certificate for the caller's.
    */
   forwardingHeaders({ caller, method, url }: ForwardedRequest): Readonly<Record<string, string>> | undefined {
     const { nodes, certificates } = this.#options;
@@ -89,7 +92,8 @@ export class Authentication {
   async #passwordCaller(users: UserFile, credentials: string, network: string): Promise<Caller> {
     const basic = parseBasicCredentials(credentials);
     if (basic === undefined) throw this.#unauthorized();
-    // Record the user's state before checking the password, because the user file may change during the check. Later revocation checks compare against the recorded state.
+    // Record the user's state before checking the password, because the user file may change during the check. Later
+    // revocation checks compare against the recorded state.
     const isRevoked = users.revocationOf(basic.username);
     this.#passwords ??= new PasswordAuthenticator(users, this.#options.clock);
     if (!(await this.#passwords.check(network, basic))) throw this.#unauthorized();
@@ -97,7 +101,10 @@ export class Authentication {
     return { principal, credentials: { kind: 'password', ...basic }, isRevoked };
   }
 
-  /** Invalid tokens do not count as failed attempts: tokens cannot be guessed, and an expired token must not lock out other clients behind the same proxy. */
+  /**
+   * Invalid tokens do not count as failed attempts: tokens cannot be guessed, and an expired token must not lock out
+   * other clients behind the same proxy.
+   */
   async #tokenCaller(tokens: BearerCheck, token: string): Promise<Caller> {
     let running = this.#tokenChecks.get(token);
     if (running === undefined) {

@@ -1,4 +1,7 @@
-/** Rejects the requests that a malicious web page can make its visitor's browser send (CSRF and DNS rebinding). Every request passes here before it is authenticated, so a route needs no check of its own. */
+/**
+ * Rejects the requests that a malicious web page can make its visitor's browser send (CSRF and DNS rebinding). Every
+ * request passes here before it is authenticated, so a route needs no check of its own.
+ */
 import type { IncomingHttpHeaders } from 'node:http';
 import { HttpError } from '../http-error.ts';
 import type { Incoming } from '../http-port.ts';
@@ -57,7 +60,8 @@ export class BrowserGuard {
     const site = headers['sec-fetch-site'];
     if (site !== undefined) return site !== 'same-origin' && site !== 'none';
 
-    // Fall back on Origin and Referer, because browsers send Sec-Fetch-Site only over TLS and to loopback. Old browsers also submit forms without Origin.
+    // Fall back on Origin and Referer, because browsers send Sec-Fetch-Site only over TLS and to loopback. Old browsers
+    // also submit forms without Origin.
     const page = headers.origin ?? (method === 'POST' ? headers.referer : undefined);
     if (page === undefined) return false;
     const url = URL.parse(page);

@@ -1,7 +1,8 @@
 /**
  * Limits the connections of a port so that no client can lock others out.
  *
- * One client network may use all connections as long as no other network needs any, because that network may be a proxy.
+ * One client network may use all connections as long as no other network needs any, because that network may be a
+ * proxy.
  *
  * When the port is full, a new connection replaces an existing one. The candidates are, in order:
  * 1. A connection on which no request has been admitted yet.
@@ -15,7 +16,10 @@ export interface Connection {
   readonly close: () => void;
 }
 
-/** When the port is full, connections without an admitted request are closed first, but only if they exceed this share of the connection limit. A smaller number of them probably belongs to clients that are about to authenticate. */
+/**
+ * When the port is full, connections without an admitted request are closed first, but only if they exceed this share
+ * of the connection limit. A smaller number of them probably belongs to clients that are about to authenticate.
+ */
 const UNADMITTED_SHARE = 0.1;
 
 /** Connections by network, the oldest first. */

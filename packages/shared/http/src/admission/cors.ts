@@ -1,4 +1,7 @@
-/** Decides which web pages may read responses in a browser (CORS). By default, browsers hide responses from pages of other origins. */
+/**
+ * Decides which web pages may read responses in a browser (CORS). By default, browsers hide responses from pages of
+ * other origins.
+ */
 import type { IncomingHttpHeaders } from 'node:http';
 
 export interface CorsRules {

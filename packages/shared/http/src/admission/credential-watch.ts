@@ -2,7 +2,10 @@
 import type { Clock, Timer } from '@skarab/base';
 import type { Caller } from '../caller.ts';
 
-/** The interval between credential checks. A stream is closed only by the second failed check, so that its handler has time to end it with an error of its own. */
+/**
+ * The interval between credential checks. A stream is closed only by the second failed check, so that its handler has
+ * time to end it with an error of its own.
+ */
 const CHECK_INTERVAL_MS = 2500;
 
 interface Watched {
@@ -20,7 +23,9 @@ export class CredentialWatch {
     this.#clock = clock;
   }
 
-  /** Returns a function that stops watching, or undefined if the caller's credentials can neither expire nor be revoked. */
+  /**
+   * Returns a function that stops watching, or undefined if the caller's credentials can neither expire nor be revoked.
+   */
   add(caller: Caller, close: () => void): (() => void) | undefined {
     if (caller.expiresAtMs === undefined && caller.isRevoked === undefined) return undefined;
     const watched = { caller, close, hasEnded: false };

@@ -1,10 +1,12 @@
 /**
- * Lets the nodes of a service forward requests on behalf of their callers. A header names the caller, and is signed with a secret that the nodes share.
+ * Lets the nodes of a service forward requests on behalf of their callers. A header names the caller, and is signed
+ * with a secret that the nodes share.
  *
  * ```
  *  x-skarab-caller: EXPIRY_MS.SIGNATURE.NAME      SIGNATURE and NAME in Base64
  * ```
- * The signature also covers the method and the URL. It does not cover the body, so connections between nodes need TLS on any network where an attacker could change the body.
+ * The signature also covers the method and the URL. It does not cover the body, so connections between nodes need TLS
+ * on any network where an attacker could change the body.
  */
 import { Buffer } from 'node:buffer';
 import { type Clock, crypto } from '@skarab/base';
@@ -15,7 +17,9 @@ import type { Incoming } from '../http-port.ts';
 const HEADER = 'x-skarab-caller';
 const VALIDITY_MS = 60_000;
 
-/** Returns whether the request claims to come from another node on behalf of a caller. The claim is not verified here. */
+/**
+ * Returns whether the request claims to come from another node on behalf of a caller. The claim is not verified here.
+ */
 export const isOnBehalf = ({ headers }: Incoming): boolean => headers[HEADER] !== undefined;
 
 export class NodeTrust {

@@ -4,7 +4,10 @@ import { setImmediate } from 'node:timers/promises';
 import { ManualClock } from '@skarab/base/testing';
 import { PasswordAuthenticator } from './password-authenticator.ts';
 
-/** Every user has the password `right`. Plain ones are known without a slow check. Returns the result of an attempt, or its status. */
+/**
+ * Every user has the password `right`. Plain ones are known without a slow check. Returns the result of an attempt, or
+ * its status.
+ */
 function newAttempter(form: 'plain' | 'salted') {
   const users = {
     knows: (_name: string, password: string) => form === 'plain' && password === 'right',

@@ -1,11 +1,14 @@
 /**
- * Checks passwords and throttles guessing. A burst of valid requests, or many users behind one proxy, must not be mistaken for an attack.
+ * Checks passwords and throttles guessing. A burst of valid requests, or many users behind one proxy, must not be
+ * mistaken for an attack.
  *
  * - The passwords from one network are checked one at a time.
  * - After too many failures, the network is blocked, and its passwords are not checked at all.
- * - A "familiar" user has authenticated from that network before. Such a user is exempt from the block, and has a separate count of failures.
+ * - A "familiar" user has authenticated from that network before. Such a user is exempt from the block, and has a
+ *   separate count of failures.
  *
- * An attacker never gets a guess for free: a response reveals whether a password is right only if a wrong password would have counted as a failure.
+ * An attacker never gets a guess for free: a response reveals whether a password is right only if a wrong password
+ * would have counted as a failure.
  */
 import { type Clock, ConcurrencyLimit } from '@skarab/base';
 import { HttpError } from '../http-error.ts';
@@ -19,7 +22,9 @@ export interface PasswordCredentials {
 
 type Passwords = Pick<UserFile, 'knows' | 'matches'>;
 
-/** Each run of scrypt occupies a thread of Node's pool, which is also needed to verify tokens and resolve host names. */
+/**
+ * Each run of scrypt occupies a thread of Node's pool, which is also needed to verify tokens and resolve host names.
+ */
 const MAX_SLOW_CHECKS = 2;
 const MAX_PENDING_OF_NETWORK = 1000;
 const MAX_PENDING = 10_000;
@@ -66,7 +71,10 @@ export class PasswordAuthenticator {
     return checking.finally(() => this.#pending.delete(key));
   }
 
-  /** Checks the password of a familiar user with the slow hash, because the password may have changed. The attempt counts as failed until it succeeds, which limits concurrent guesses. */
+  /**
+   * Checks the password of a familiar user with the slow hash, because the password may have changed. The attempt
+   * counts as failed until it succeeds, which limits concurrent guesses.
+   */
   async #checkFamiliar(network: string, source: string, credentials: PasswordCredentials): Promise<boolean> {
     const takeBack = this.#ofFamiliar.add(source, this.#clock.monotonicMs());
     const isRight = await this.#matches(network, credentials);

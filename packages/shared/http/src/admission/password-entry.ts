@@ -20,7 +20,9 @@ export async function hashPassword(password: string): Promise<string> {
 }
 
 export class PasswordEntry {
-  /** Passwords are compared as HMACs under this random key, so that a comparison takes the same time for all passwords. */
+  /**
+   * Passwords are compared as HMACs under this random key, so that a comparison takes the same time for all passwords.
+   */
   readonly #digestKey = crypto().randomBytes(KEY_BYTES);
   readonly #salt: Buffer;
   /** The key that scrypt derives from the right password, or undefined if the file has the password in plain text. */
@@ -44,12 +46,17 @@ export class PasswordEntry {
     if (this.#key.length !== KEY_BYTES) throw invalid(user, `that is malformed: expected ${SCRYPT}:SALT:KEY in Base64`);
   }
 
-  /** Returns true if the password is known to be right without running scrypt. False does not prove that it is wrong. */
+  /**
+   * Returns true if the password is known to be right without running scrypt. False does not prove that it is wrong.
+   */
   knows(password: string): boolean {
     return this.#digest !== undefined && crypto().timingSafeEqual(this.#digest, this.#digestOf(password));
   }
 
-  /** Checks a password with scrypt, off the event loop. It takes the same time for all wrong passwords, even for an entry in plain text. */
+  /**
+   * Checks a password with scrypt, off the event loop. It takes the same time for all wrong passwords, even for an
+   * entry in plain text.
+   */
   async matches(password: string): Promise<boolean> {
     const key = await derive(password, this.#salt);
     if (this.#key === undefined) return this.knows(password);

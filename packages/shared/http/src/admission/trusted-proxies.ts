@@ -26,7 +26,8 @@ export class TrustedProxies {
 
   /**
    * Returns the client's address. Normally that is the peer's address.
-   * If the peer is a trusted proxy, it is the last hop in X-Forwarded-For that is not a trusted proxy. Earlier hops are ignored, because a client can forge them.
+   * If the peer is a trusted proxy, it is the last hop in X-Forwarded-For that is not a trusted proxy. Earlier hops are
+   * ignored, because a client can forge them.
    */
   clientOf({ socket, headers }: Incoming): string | undefined {
     let address = socket.remoteAddress && canonicalAddress(socket.remoteAddress);

@@ -18,11 +18,15 @@ const ANY_ROLE = '*';
 export class UserFile {
   readonly #allowedRoles: readonly string[];
   readonly #users: ReloadedFile<ReadonlyMap<string, User>>;
-  /** A decoy entry that is checked in place of an unknown user's password, so that the response time does not reveal which users exist. */
+  /**
+   * A decoy entry that is checked in place of an unknown user's password, so that the response time does not reveal
+   * which users exist.
+   */
   readonly #decoy = new PasswordEntry('', crypto().randomUUID());
 
   /**
-   * Only users with one of `allowedRoles` may authenticate; `*` allows all users. If `hasRoles` is false, commas are part of the passwords.
+   * Only users with one of `allowedRoles` may authenticate; `*` allows all users. If `hasRoles` is false, commas are
+   * part of the passwords.
    *
    * @throws ConfigError
    */
@@ -44,7 +48,10 @@ export class UserFile {
     return isCorrect && user !== undefined && this.#isAllowed(user);
   }
 
-  /** Returns a check for whether a user's access has been revoked since `revocationOf` was called. Access is revoked if the user is removed, gets a different password, or loses the required role. */
+  /**
+   * Returns a check for whether a user's access has been revoked since `revocationOf` was called. Access is revoked if
+   * the user is removed, gets a different password, or loses the required role.
+   */
   revocationOf(name: string): () => boolean {
     const passwordText = this.#users.current.get(name)?.passwordText;
     return () => {

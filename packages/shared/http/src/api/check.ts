@@ -1,4 +1,7 @@
-/** Checks bodies and query parameters with their schemas. A check stops at the first problem, and names the field that has it. */
+/**
+ * Checks bodies and query parameters with their schemas. A check stops at the first problem, and names the field that
+ * has it.
+ */
 import { type Clock, mapSliced } from '@skarab/base';
 import * as v from 'valibot';
 import { HttpError } from '../http-error.ts';
@@ -26,7 +29,10 @@ export type QueryOf<Entries extends v.ObjectEntries> = v.InferOutput<v.ObjectSch
 
 const badRequest: Refuse = ({ message }) => new HttpError(400, message);
 
-/** The words for valibot's types in error messages. `custom` means an object, because all other custom schemas have their own message. */
+/**
+ * The words for valibot's types in error messages. `custom` means an object, because all other custom schemas have
+ * their own message.
+ */
 const TYPES: Readonly<Record<string, string>> = {
   string: 'a string',
   number: 'a number',
@@ -69,7 +75,8 @@ export function check<Value>(schema: Schema<Value>, value: unknown, refuse = bad
 }
 
 /**
- * Checks the declared query parameters and ignores all others. A list schema gets all values of its parameter, and any other schema gets only the first value.
+ * Checks the declared query parameters and ignores all others. A list schema gets all values of its parameter, and any
+ * other schema gets only the first value.
  *
  * @throws the same errors as `check`.
  */
@@ -99,8 +106,9 @@ class UncheckedList {
 }
 
 /**
- * Returns the schema of a long list. Its items are checked after the rest of the body, and the check yields to the event loop regularly.
- * The list must be the body of a declared route, or a top-level field of that body. No transform may read the list.
+ * Returns the schema of a long list. Its items are checked after the rest of the body, and the check yields to the
+ * event loop regularly. The list must be the body of a declared route, or a top-level field of that body. No transform
+ * may read the list.
  */
 export function longList<Item>(item: Schema<Item>, maxLength = Number.MAX_SAFE_INTEGER): Schema<Item[]> {
   const deferred = v.pipe(

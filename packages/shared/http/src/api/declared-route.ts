@@ -1,4 +1,7 @@
-/** Declares a route once. The request validation, the handler's types and the OpenAPI description are all derived from the declaration. */
+/**
+ * Declares a route once. The request validation, the handler's types and the OpenAPI description are all derived from
+ * the declaration.
+ */
 import type { Clock } from '@skarab/base';
 import type * as v from 'valibot';
 import type { HttpRequest } from '../http-request.ts';
@@ -18,7 +21,10 @@ export interface RouteDetails<
   /** The request headers that the handler reads, each with its description for OpenAPI. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Body;
-  /** The schema of the response's body. The compiler checks the handler against it, so it costs nothing at run time. Default: no body. */
+  /**
+   * The schema of the response's body. The compiler checks the handler against it, so it costs nothing at run time.
+   * Default: no body.
+   */
   readonly returns?: Result;
   /** The statuses with which `returns` is sent. The first is the usual one. Default: 200, or 204 without `returns`. */
   readonly statuses?: readonly number[];
@@ -35,7 +41,11 @@ export interface ApiStyle<Context> {
   /** The prefix of all paths. Default: none. */
   readonly prefix?: string;
   readonly defaults?: Pick<RouteDetails, 'bodyTypes' | 'responseTypes'>;
-  /** Wraps the handling of each request. This function checks permissions, calls `respond`, and converts errors. The value that it passes to `respond` becomes the handler's first argument. Nothing is parsed before `respond` is called. */
+  /**
+   * Wraps the handling of each request. This function checks permissions, calls `respond`, and converts errors. The
+   * value that it passes to `respond` becomes the handler's first argument. Nothing is parsed before `respond` is
+   * called.
+   */
   readonly serve: (
     request: HttpRequest,
     respond: (context: Context) => Promise<HttpResponse>,
@@ -60,21 +70,29 @@ class WholeResponse {
   }
 }
 
-/** A handler returns this to send a response of its own, such as a stream, or one with another status or more headers. */
+/**
+ * A handler returns this to send a response of its own, such as a stream, or one with another status or more headers.
+ */
 export function asIs(response: HttpResponse): WholeResponse {
   return new WholeResponse(response);
 }
 
 interface RouteInput<Query extends v.ObjectEntries, Body> {
   readonly query: QueryOf<Query>;
-  /** Reads and validates the body. The body is not touched before this call, so a handler can check permissions first. Call it only once. */
+  /**
+   * Reads and validates the body. The body is not touched before this call, so a handler can check permissions first.
+   * Call it only once.
+   */
   readonly body: () => Promise<Body extends Schema ? v.InferOutput<Body> : never>;
 }
 
 // biome-ignore lint/suspicious/noConfusingVoidType: a handler without a result may pass on a Promise<void>.
 type Returned<Result> = WholeResponse | (Result extends Schema ? Shape<Result> : void);
 
-/** Returns a route. `call` is its method and path, such as `GET /topics/:topic`, and `summary` says in one line what it does. */
+/**
+ * Returns a route. `call` is its method and path, such as `GET /topics/:topic`, and `summary` says in one line what it
+ * does.
+ */
 export type DeclareRoute<Context> = <
   Query extends v.ObjectEntries = Record<never, never>,
   Body extends Schema | undefined = undefined,

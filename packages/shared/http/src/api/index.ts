@@ -1,4 +1,7 @@
-/** Routes that are declared with valibot schemas. They have their own entry point, so that a broker, which serves only metrics over HTTP, does not load valibot. */
+/**
+ * Routes that are declared with valibot schemas. They have their own entry point, so that a broker, which serves only
+ * metrics over HTTP, does not load valibot.
+ */
 export { check, checkQuery, longList, type QueryOf, type Refuse } from './check.ts';
 export {
   type ApiStyle,

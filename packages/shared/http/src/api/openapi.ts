@@ -31,7 +31,10 @@ export function templateOf(path: string): string {
   return path.replace(PARAMETER, '{$1}');
 }
 
-/** Returns the route `GET /openapi.json`, which describes `routes` and itself. A route without `statuses`, such as `/healthz`, is taken to return plain text. */
+/**
+ * Returns the route `GET /openapi.json`, which describes `routes` and itself. A route without `statuses`, such as
+ * `/healthz`, is taken to return plain text.
+ */
 export function openApiRoute(info: ApiInfo, routes: readonly Described[]): DeclaredRoute {
   let document: Promise<object> | undefined;
   const route: DeclaredRoute = {
@@ -122,7 +125,10 @@ function operationOf(route: Described, { error, params = {} }: ApiInfo, convert:
   };
 }
 
-/** Returns the operation ID, such as `getTopicsTopicPartitions` for `GET /topics/:topic/partitions`. Code generators use it as the name of the function. */
+/**
+ * Returns the operation ID, such as `getTopicsTopicPartitions` for `GET /topics/:topic/partitions`. Code generators use
+ * it as the name of the function.
+ */
 function nameOf(method: string, path: string): string {
   const words = path.split(/[^A-Za-z0-9]+/).filter((word) => word !== '');
   return method.toLowerCase() + words.map((word) => word[0]!.toUpperCase() + word.slice(1)).join('');

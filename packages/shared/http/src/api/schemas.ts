@@ -1,7 +1,9 @@
 /**
- * The schemas that JSON APIs need besides valibot's own. Use them for objects in requests, because valibot's object schemas accept a list as an object, and drop keys such as `constructor`.
+ * The schemas that JSON APIs need besides valibot's own. Use them for objects in requests, because valibot's object
+ * schemas accept a list as an object, and drop keys such as `constructor`.
  *
- * OpenAPI describes a valibot pipe by its last schema and the actions after that schema. So a pipe can accept more than it documents, such as `"7"` for a number.
+ * OpenAPI describes a valibot pipe by its last schema and the actions after that schema. So a pipe can accept more than
+ * it documents, such as `"7"` for a number.
  */
 import * as v from 'valibot';
 
@@ -18,7 +20,10 @@ type Fields<Entries extends v.ObjectEntries> = v.InferOutput<v.ObjectSchema<Entr
 /** TypeScript's standard library does not declare `JSON.isRawJSON` yet. */
 const { isRawJSON } = JSON as unknown as { readonly isRawJSON: (value: unknown) => boolean };
 
-/** Returns whether a value is a JSON object. A result of `JSON.rawJSON`, in which a parser keeps the digits of a long number, does not count as one. */
+/**
+ * Returns whether a value is a JSON object. A result of `JSON.rawJSON`, in which a parser keeps the digits of a long
+ * number, does not count as one.
+ */
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value) && !isRawJSON(value);
 }
@@ -35,7 +40,10 @@ export const ANY_OBJECT = describedAs(
   v.custom<Readonly<Record<string, unknown>>>(isObject),
 );
 
-/** An object that rejects unknown fields. It reports them before any other problem, because a misspelled field would also count as missing. */
+/**
+ * An object that rejects unknown fields. It reports them before any other problem, because a misspelled field would
+ * also count as missing.
+ */
 export function object<Entries extends v.ObjectEntries>(entries: Entries): Schema<Fields<Entries>> {
   const hasKnownFields = v.rawCheck<Readonly<Record<string, unknown>>>(({ dataset, addIssue }) => {
     if (!dataset.typed) return;

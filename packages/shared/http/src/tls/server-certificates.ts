@@ -1,4 +1,7 @@
-/** The keys, certificates and trusted CAs of an HTTPS port, from Kafka's `ssl.*` configurations. Changed files apply to new connections. */
+/**
+ * The keys, certificates and trusted CAs of an HTTPS port, from Kafka's `ssl.*` configurations. Changed files apply to
+ * new connections.
+ */
 import type { SecureContext, TlsOptions } from 'node:tls';
 import { type Clock, ConfigError, type Logger, type Timer } from '@skarab/base';
 import {
@@ -28,7 +31,10 @@ export class ServerCertificates {
   #clientContext: SecureContext | undefined;
   /** The state of the files when they were last loaded. */
   #loadedFiles: string;
-  /** The state of the files at the last check. Changed files are loaded only after two checks agree, because they may be written in several steps. */
+  /**
+   * The state of the files at the last check. Changed files are loaded only after two checks agree, because they may be
+   * written in several steps.
+   */
   #changedFiles = '';
   #onReplaced: (options: TlsOptions) => void = () => {};
   #timer: Timer | undefined;
@@ -44,7 +50,10 @@ export class ServerCertificates {
     return this.#tls;
   }
 
-  /** The TLS options for connections to other nodes of the same service, which trust the same CAs and may require a client certificate. */
+  /**
+   * The TLS options for connections to other nodes of the same service, which trust the same CAs and may require a
+   * client certificate.
+   */
   get clientOptions(): { readonly secureContext: SecureContext; readonly checkServerIdentity?: () => undefined } {
     const { configs } = this.#options;
     this.#clientContext ??= clientTlsContext(configs, this.#files.read, false);

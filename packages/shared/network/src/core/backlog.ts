@@ -1,4 +1,7 @@
-/** Buffers the bytes that arrive while a connection is paused. They are packed into blocks, so that many tiny pieces take no more memory than one large one. */
+/**
+ * Buffers the bytes that arrive while a connection is paused. They are packed into blocks, so that many tiny pieces
+ * take no more memory than one large one.
+ */
 import type { Buffer } from 'node:buffer';
 import type { FramePool } from './frame-pool.ts';
 

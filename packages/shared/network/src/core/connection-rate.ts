@@ -1,8 +1,9 @@
 /**
  * Delays new connections so that their rate stays within `max.connection.creation.rate`.
  *
- * The rate is measured over the last `quota.window.num` windows of `quota.window.size.seconds`. A connection above the limit waits until the average
- * rate is back within the limit, but for at most one window. This class does no I/O, and gets the time as an argument. Source: kafka.network.ConnectionQuotas, QuotaUtils.
+ * The rate is measured over the last `quota.window.num` windows of `quota.window.size.seconds`. A connection above the
+ * limit waits until the average rate is back within the limit, but for at most one window. This class does no I/O, and
+ * gets the time as an argument. Source: kafka.network.ConnectionQuotas, QuotaUtils.
  */
 import { type RateWindows, SampledRate } from './sampled-rate.ts';
 

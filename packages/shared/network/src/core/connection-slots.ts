@@ -5,8 +5,10 @@
  * - If no slot is free, the connection waits until `onFree` is called.
  * - If the connection's address has reached its limit, the connection is refused.
  *
- * If there are several listeners, the inter-broker listener is protected. It always gets a slot, and another listener closes a connection to make room.
- * Source: kafka.network.ConnectionQuotas (`max.connections`, `listener.name.….max.connections`, `max.connections.per.ip` and its overrides).
+ * If there are several listeners, the inter-broker listener is protected. It always gets a slot, and another listener
+ * closes a connection to make room.
+ * Source: kafka.network.ConnectionQuotas (`max.connections`, `listener.name.….max.connections`,
+ * `max.connections.per.ip` and its overrides).
  */
 
 /** A listener whose connections are counted. */

@@ -1,10 +1,11 @@
 /**
  * Recycles the buffers of frames, so that a steady stream of produce requests allocates nothing.
  *
- * A buffer is reused after its last release (`releaseMemory`). Small frames are parts of slabs, see `FrameSlabs`. Large frames have size classes:
- * powers of two from 16 KiB to 4 MiB, plus a sixteenth, because the size of a batch is often a power of two and its request is slightly larger.
- * The pool keeps at most `maxIdleBytes`, and drops buffers of the least recently used size first. A dropped buffer is freed immediately, because the
- * garbage collector hardly ever runs in an idle node.
+ * A buffer is reused after its last release (`releaseMemory`). Small frames are parts of slabs, see `FrameSlabs`. Large
+ * frames have size classes: powers of two from 16 KiB to 4 MiB, plus a sixteenth, because the size of a batch is often
+ * a power of two and its request is slightly larger. The pool keeps at most `maxIdleBytes`, and drops buffers of the
+ * least recently used size first. A dropped buffer is freed immediately, because the garbage collector hardly ever runs
+ * in an idle node.
  */
 import { Buffer } from 'node:buffer';
 import { ReusedMemory, releaseMemory } from '@skarab/base';
@@ -48,7 +49,10 @@ export class FramePool {
     return this.#idleBytes;
   }
 
-  /** Returns a buffer of exactly `length` bytes with arbitrary content, which the caller must release. Unwritten pages take no physical memory. */
+  /**
+   * Returns a buffer of exactly `length` bytes with arbitrary content, which the caller must release. Unwritten pages
+   * take no physical memory.
+   */
   acquire(length: number): Buffer {
     if (length <= MAX_SMALL_FRAME) return this.#slabs.acquire(length);
     const memory = this.#memoryFor(length);
@@ -90,7 +94,10 @@ export class FramePool {
     return this.#classes[index];
   }
 
-  /** Frees one buffer of the least recently used size class. If that class is `own`, the class of the caller's buffer, frees nothing and returns false. */
+  /**
+   * Frees one buffer of the least recently used size class. If that class is `own`, the class of the caller's buffer,
+   * frees nothing and returns false.
+   */
   #dropOneUsedBefore(own: SizeClass): boolean {
     let oldest = own;
     for (const each of this.#classes) if (each.idle.length > 0 && each.lastUse < oldest.lastUse) oldest = each;

@@ -1,7 +1,8 @@
 /**
  * Allocates small frames from slabs, and reuses a slab once all of its frames are released.
  *
- * A frame that is never released prevents the reuse of its slab. The frame and the slab are then garbage-collected together.
+ * A frame that is never released prevents the reuse of its slab. The frame and the slab are then garbage-collected
+ * together.
  */
 import { Buffer } from 'node:buffer';
 import { ReusedMemory } from '@skarab/base';
@@ -27,7 +28,10 @@ export class FrameSlabs {
     this.#current = this.#newSlab();
   }
 
-  /** Returns a buffer of exactly `length` bytes, at most `MAX_SMALL_FRAME`, with arbitrary content. The caller must release it. */
+  /**
+   * Returns a buffer of exactly `length` bytes, at most `MAX_SMALL_FRAME`, with arbitrary content. The caller must
+   * release it.
+   */
   acquire(length: number): Buffer {
     if (this.#used + length > SLAB_BYTES) {
       this.#current = this.#idle.pop() ?? this.#newSlab();

@@ -1,7 +1,9 @@
 /**
- * Limits the total bytes of requests that busy connections start in one turn of the event loop. However many clients flood a listener, a request from a low-volume ("small") client is then read and answered soon.
+ * Limits the total bytes of requests that busy connections start in one turn of the event loop. However many clients
+ * flood a listener, a request from a low-volume ("small") client is then read and answered soon.
  *
- * Connections that find the turn's budget used up continue in later turns, in order of arrival. The budget is low only while there are low-volume clients, because a higher budget batches more appends into one write.
+ * Connections that find the turn's budget used up continue in later turns, in order of arrival. The budget is low only
+ * while there are low-volume clients, because a higher budget batches more appends into one write.
  */
 import type { Clock } from '@skarab/base';
 
@@ -24,7 +26,10 @@ export class RequestAdmission {
     this.#clock = clock;
   }
 
-  /** Called for each request from a low-volume client, which bypasses the budget. `nowMs` is the monotonic time of its arrival. */
+  /**
+   * Called for each request from a low-volume client, which bypasses the budget. `nowMs` is the monotonic time of its
+   * arrival.
+   */
   onSmallClient(nowMs: number): void {
     this.#turnBytes = SHORT_TURN_BYTES;
     this.#shortUntilMs = nowMs + SHORT_TURNS_MS;

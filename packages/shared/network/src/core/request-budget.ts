@@ -1,15 +1,19 @@
 /**
- * Limits the number of queued requests and the memory of all requests, over all connections of a node. A queued request has not started yet.
+ * Limits the number of queued requests and the memory of all requests, over all connections of a node. A queued request
+ * has not started yet.
  *
  * A large request goes through these calls:
- * 1. `reserve`, when its first bytes arrive. If the result is false, its connection stops reading until `onFree` is called.
+ * 1. `reserve`, when its first bytes arrive. If the result is false, its connection stops reading until `onFree` is
+ *    called.
  * 2. `onArrived`, when it has been received completely.
  * 3. `onStarted`, when it starts to run.
  * 4. `release`, when it has its response.
  *
- * While the budget is used up, connections with queued requests stop reading. Other connections may always begin a request, so that no connection starves.
- * The last large request that gets memory may exceed the limit, so that even a request larger than the whole budget can be received.
- * Source: `queued.max.requests` and `queued.max.request.bytes` of kafka.network.RequestChannel, SocketServer and SimpleMemoryPool.
+ * While the budget is used up, connections with queued requests stop reading. Other connections may always begin a
+ * request, so that no connection starves. The last large request that gets memory may exceed the limit, so that even a
+ * request larger than the whole budget can be received.
+ * Source: `queued.max.requests` and `queued.max.request.bytes` of kafka.network.RequestChannel, SocketServer and
+ * SimpleMemoryPool.
  */
 export class RequestBudget {
   readonly #maxRequests: number;
@@ -40,7 +44,10 @@ export class RequestBudget {
     return this.#awaiting.size > 0;
   }
 
-  /** Reserves memory for a large request that is being received. If it returns false, `onFree` is called when the caller should try again. */
+  /**
+   * Reserves memory for a large request that is being received. If it returns false, `onFree` is called when the caller
+   * should try again.
+   */
   reserve(bytes: number, onFree: () => void): boolean {
     if (this.#bytes >= this.#maxBytes) {
       this.#awaiting.add(onFree);

@@ -1,8 +1,9 @@
 /**
  * Orders the requests of one connection: it decides which request may start next, and which response may be sent next.
  *
- * JVM Kafka runs one request of a connection at a time. In Skarab, a Produce request may also start while earlier Produce requests wait for replication (`overlaps`).
- * Clients cannot tell the difference, because the batches are staged in the order of the requests.
+ * JVM Kafka runs one request of a connection at a time. In Skarab, a Produce request may also start while earlier
+ * Produce requests wait for replication (`overlaps`). Clients cannot tell the difference, because the batches are
+ * staged in the order of the requests.
  *
  * This class does no I/O. It keeps two invariants:
  * - Responses are sent in request order.

@@ -1,8 +1,9 @@
 /**
  * Measures a rate over the last time windows, including the current window.
  *
- * Values older than all windows are dropped. The rate is always averaged over at least the length of N - 1 of the N windows, so that a first burst does not count as a high
- * rate. This class does no I/O, and gets the time as an argument. Source: org.apache.kafka.common.metrics.stats.Rate, SampledStat; org.apache.kafka.server.quota.QuotaUtils.
+ * Values older than all windows are dropped. The rate is always averaged over at least the length of N - 1 of the N
+ * windows, so that a first burst does not count as a high rate. This class does no I/O, and gets the time as an
+ * argument. Source: org.apache.kafka.common.metrics.stats.Rate, SampledStat; org.apache.kafka.server.quota.QuotaUtils.
  */
 
 /** The number and the size of the windows over which rates are measured. */
@@ -44,7 +45,10 @@ export class SampledRate {
     return (this.#samples.reduce((sum, { total }) => sum + total, 0) * 1000) / this.#spanMs(nowMs);
   }
 
-  /** Returns how many milliseconds must pass without further values until the rate is down to the limit. Returns 0 if the rate is within the limit. */
+  /**
+   * Returns how many milliseconds must pass without further values until the rate is down to the limit. Returns 0 if
+   * the rate is within the limit.
+   */
   excessMs(limitPerSecond: number, nowMs: number): number {
     const perSecond = this.perSecond(nowMs);
     if (perSecond <= limitPerSecond) return 0;

@@ -1,8 +1,8 @@
 /**
  * A listening port: accepts connections within their limits, closes idle ones, stops gracefully.
  *
- * Source: kafka.network.SocketServer (max.connections, max.connections.per.ip and its overrides, max.connection.creation.rate,
- * connection_creation_rate, connections.max.idle.ms).
+ * Source: kafka.network.SocketServer (max.connections, max.connections.per.ip and its overrides,
+ * max.connection.creation.rate, connection_creation_rate, connections.max.idle.ms).
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import { type Clock, type Logger, listenError, type Timer } from '@skarab/base';
@@ -34,7 +34,10 @@ export interface ListenerOptions {
   readonly slots?: ConnectionSlots;
   /** Counts a new connection and returns how many milliseconds it must wait. Default: 0. */
   readonly connectionDelayMs?: (nowMs: number) => number;
-  /** Returns 0 if a new connection from this address is allowed. If the address creates connections too fast, returns the delay in milliseconds after which the connection is closed. Default: always 0. */
+  /**
+   * Returns 0 if a new connection from this address is allowed. If the address creates connections too fast, returns
+   * the delay in milliseconds after which the connection is closed. Default: always 0.
+   */
   readonly ipThrottleMs?: (address: string, nowMs: number) => number;
   readonly backlog: number;
   /** The socket buffer sizes of each connection. By default, the kernel tunes them. */
@@ -73,7 +76,10 @@ export class Listener implements ServerListener {
   readonly #counted: CountedListener;
   /** The connections that were accepted before `open` was called. */
   #early: Socket[] = [];
-  /** Accepted connections that are not served yet, in order. The first one waits for the connection rate limit (`#delayTimer`), and then for a free connection slot. */
+  /**
+   * Accepted connections that are not served yet, in order. The first one waits for the connection rate limit
+   * (`#delayTimer`), and then for a free connection slot.
+   */
   #waiting: Socket[] = [];
   /** Whether `connectionDelayMs` has already counted the first waiting connection. */
   #isFirstCounted = false;
@@ -178,7 +184,10 @@ export class Listener implements ServerListener {
     this.#armReaper();
   }
 
-  /** Stops accepting, and closes each connection once its pending requests have their responses, at the latest after `graceMs`. */
+  /**
+   * Stops accepting, and closes each connection once its pending requests have their responses, at the latest after
+   * `graceMs`.
+   */
   async stop(graceMs: number): Promise<void> {
     this.#stopping = true;
     this.#reaper?.cancel();
@@ -310,7 +319,10 @@ export class Listener implements ServerListener {
     if (this.#connections.size === 0) this.#onEmpty?.();
   }
 
-  /** Periodically closes connections that are idle, that have not authenticated in time, or whose stalled requests hold memory that others need. */
+  /**
+   * Periodically closes connections that are idle, that have not authenticated in time, or whose stalled requests hold
+   * memory that others need.
+   */
   #armReaper(): void {
     const { maxIdleMs: idleMs, maxAuthenticationMs = DEFAULT_MAX_AUTHENTICATION_MS, clock } = this.#options;
     const maxIdleMs = idleMs < 0 ? Number.POSITIVE_INFINITY : idleMs;
@@ -319,7 +331,8 @@ export class Listener implements ServerListener {
       const nowMs = clock.monotonicMs();
       this.closeWhere((connection) => connection.isUnusedSince(nowMs - maxIdleMs));
       this.closeWhere((connection) => connection.isUnauthenticatedSince(nowMs - maxAuthenticationMs));
-      // Close connections whose credentials were revoked. A parked request would otherwise keep such a connection in use.
+      // Close connections whose credentials were revoked. A parked request would otherwise keep such a connection in
+      // use.
       this.closeWhere((connection) => connection.sasl?.isRevoked === true);
       this.#endStalled(intervalMs);
       // Check the waiting connections again, because the limits may have been raised.

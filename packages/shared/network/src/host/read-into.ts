@@ -1,7 +1,9 @@
 /**
- * Makes an open socket read into the caller's buffer. Node offers this only for sockets that the program creates itself.
+ * Makes an open socket read into the caller's buffer. Node offers this only for sockets that the program creates
+ * itself.
  *
- * TLS sockets otherwise allocate memory for each 16 KiB record, and the full garbage collections that free this memory take a quarter of the CPU time.
+ * TLS sockets otherwise allocate memory for each 16 KiB record, and the full garbage collections that free this memory
+ * take a quarter of the CPU time.
  */
 import type { Buffer } from 'node:buffer';
 import { Socket } from 'node:net';
@@ -13,9 +15,11 @@ interface SocketInternals {
 }
 
 /**
- * Redirects a socket's reads into `buffer`. `onRead` is called with the number of bytes read, and can stop the reading by returning false.
+ * Redirects a socket's reads into `buffer`. `onRead` is called with the number of bytes read, and can stop the reading
+ * by returning false.
  *
- * The redirection is impossible if this Node version works differently, or if bytes have already arrived. `readInto` then changes nothing and returns false.
+ * The redirection is impossible if this Node version works differently, or if bytes have already arrived. `readInto`
+ * then changes nothing and returns false.
  */
 export function readInto(buffer: Buffer, socket: Socket, onRead: (length: number) => boolean): boolean {
   const internals = socket as unknown as SocketInternals;

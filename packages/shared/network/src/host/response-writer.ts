@@ -1,8 +1,9 @@
 /**
- * Sends responses over one transport in the order given: gathered writes for bytes in memory, a streaming loop for bytes in files.
+ * Sends responses over one transport in the order given: gathered writes for bytes in memory, a streaming loop for
+ * bytes in files.
  *
- * Invariants: responses never interleave; at most one piece of a file is in memory per connection; every ByteSource is released exactly once,
- * even if the peer disconnects.
+ * Invariants: responses never interleave; at most one piece of a file is in memory per connection; every ByteSource is
+ * released exactly once, even if the peer disconnects.
  */
 import { type ByteSource, realTimers, releaseBytes } from '@skarab/base';
 import type { FramePool } from '../core/frame-pool.ts';
@@ -33,8 +34,8 @@ export class ResponseWriter {
   #streaming = false;
 
   /**
-   * `pool` provides memory for the pieces of files. `onStreamed` is called when the last queued file has been sent. If a file cannot be read, the
-   * transport is closed with an error whose code is `UNREADABLE_FILE`.
+   * `pool` provides memory for the pieces of files. `onStreamed` is called when the last queued file has been sent. If
+   * a file cannot be read, the transport is closed with an error whose code is `UNREADABLE_FILE`.
    */
   constructor(transport: Transport, pool: FramePool, probe: SendProbe, onStreamed: () => void) {
     this.#transport = transport;
@@ -119,7 +120,8 @@ export class ResponseWriter {
         if (typeof sent === 'number') {
           offset += sent;
           this.#probe.onBytesOut(sent);
-          // Yield after a large piece. Otherwise, a socket that accepts piece after piece without blocking would keep the other connections waiting.
+          // Yield after a large piece. Otherwise, a socket that accepts piece after piece without blocking would keep
+          // the other connections waiting.
           if (sent >= LONG_PIECE_BYTES) await nextSendingTurn();
           else if (offset < total) await nextTurn();
           continue;

@@ -1,9 +1,11 @@
 /**
- * The optional fast path for file bytes: `sendfile(2)` from a segment to a plain TCP socket, without a copy through this process. Linux only.
+ * The optional fast path for file bytes: `sendfile(2)` from a segment to a plain TCP socket, without a copy through
+ * this process. Linux only.
  *
- * libc is called through `node:ffi`, which is experimental and missing on some platforms. Without it, `sendFileRegion` returns `unable`, and the caller
- * reads and writes the next piece itself. It also returns `unable` for bytes outside the page cache, because the event loop must not wait for a disk.
- * `preadv2(2)` with RWF_NOWAIT detects such bytes. `sendfile` bypasses the socket's stream, so it is used only while nothing is queued in that stream.
+ * libc is called through `node:ffi`, which is experimental and missing on some platforms. Without it, `sendFileRegion`
+ * returns `unable`, and the caller reads and writes the next piece itself. It also returns `unable` for bytes outside
+ * the page cache, because the event loop must not wait for a disk. `preadv2(2)` with RWF_NOWAIT detects such bytes.
+ * `sendfile` bypasses the socket's stream, so it is used only while nothing is queued in that stream.
  */
 import type { Socket } from 'node:net';
 import { type ByteSource, loadLibc } from '@skarab/base';
@@ -58,7 +60,10 @@ export function yieldCpu(): void {
   kernel?.sched_yield();
 }
 
-/** Returns whether a range of a file is in the page cache. It checks the last byte only: pages are read ahead in order, so the earlier pages are almost always cached too. */
+/**
+ * Returns whether a range of a file is in the page cache. It checks the last byte only: pages are read ahead in order,
+ * so the earlier pages are almost always cached too.
+ */
 function isCached({ preadv2, vectorPointer }: Kernel, fd: number, position: number, count: number): boolean {
   return preadv2(fd, vectorPointer, 1, BigInt(position + count - 1), RWF_NOWAIT) === 1n;
 }

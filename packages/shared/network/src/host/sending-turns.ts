@@ -1,12 +1,18 @@
 /**
- * Schedules connections that send large amounts round-robin: one of them continues in each turn of the event loop. As a result, many consumers of old data delay small requests no more than a single such consumer does.
+ * Schedules connections that send large amounts round-robin: one of them continues in each turn of the event loop. As a
+ * result, many consumers of old data delay small requests no more than a single such consumer does.
  *
- * While other clients get short responses, the thread also yields the CPU before each turn. Otherwise it would keep the CPU for milliseconds, and clients on the same machine could not run. Without such clients, yielding would only cost throughput.
+ * While other clients get short responses, the thread also yields the CPU before each turn. Otherwise it would keep the
+ * CPU for milliseconds, and clients on the same machine could not run. Without such clients, yielding would only cost
+ * throughput.
  */
 import { realTimers } from '@skarab/base';
 import { yieldCpu } from './sendfile.ts';
 
-/** For this many turns after a short response, which last a few milliseconds, the thread yields the CPU before each turn. */
+/**
+ * For this many turns after a short response, which last a few milliseconds, the thread yields the CPU before each
+ * turn.
+ */
 const YIELDING_TURNS = 64;
 
 /** The connections that wait for their turn. `continueOne` is scheduled while the list is not empty. */

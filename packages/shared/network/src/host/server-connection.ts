@@ -1,8 +1,8 @@
 /**
  * One accepted connection: bytes in, frames to the handler, responses out in order.
  *
- * Reading stops while too many requests are queued or the peer does not read its responses. The connection depends on no particular transport, and on
- * no Kafka message: only the `FrameHandler` knows those.
+ * Reading stops while too many requests are queued or the peer does not read its responses. The connection depends on
+ * no particular transport, and on no Kafka message: only the `FrameHandler` knows those.
  */
 
 import type { Buffer } from 'node:buffer';
@@ -21,7 +21,10 @@ import { ResponseWriter, UNREADABLE_FILE } from './response-writer.ts';
 
 const MAX_RUNNING_REQUESTS = 32;
 const MAX_WAITING_REQUESTS = 16;
-/** A connection counts as busy while its pending requests exceed this size. Busy connections share a byte budget per turn of the event loop. */
+/**
+ * A connection counts as busy while its pending requests exceed this size. Busy connections share a byte budget per
+ * turn of the event loop.
+ */
 const MAX_LIGHT_BYTES = 8 * 1024;
 /** A connection that has not been busy for this long counts as a low-volume client. */
 const SMALL_AFTER_MS = 1000;
@@ -51,7 +54,10 @@ export class ServerConnection implements PeerConnection {
   readonly localPort: number;
   readonly sasl: SaslAuthenticator | undefined;
   clientSoftware: PeerConnection['clientSoftware'] = { name: 'unknown', version: 'unknown' };
-  /** The monotonic time of the last activity. Receiving a byte, sending a byte and resuming reading all count as activity. */
+  /**
+   * The monotonic time of the last activity. Receiving a byte, sending a byte and resuming reading all count as
+   * activity.
+   */
   lastActiveMs: number;
 
   readonly #openedAtMs: number;
@@ -137,7 +143,11 @@ export class ServerConnection implements PeerConnection {
     return this.#requests.running > 0 || this.#requests.waiting > 0;
   }
 
-  /** Whether the connection has been idle since this time. Waiting for a response does not count as being idle. A client that does not read its responses does count as idle, because unread responses hold memory and the files of deleted logs. */
+  /**
+   * Whether the connection has been idle since this time. Waiting for a response does not count as being idle. A client
+   * that does not read its responses does count as idle, because unread responses hold memory and the files of deleted
+   * logs.
+   */
   isUnusedSince(monotonicMs: number): boolean {
     return this.lastActiveMs < monotonicMs && (!this.#hasRequests || !this.#writer.isIdle || this.#hasEnded);
   }
@@ -311,7 +321,10 @@ export class ServerConnection implements PeerConnection {
     this.#transport.resume();
   }
 
-  /** Handles the requests that a client has sent before it closed the connection, as JVM Kafka does. A producer with acks=0 closes without waiting for its requests to be handled. */
+  /**
+   * Handles the requests that a client has sent before it closed the connection, as JVM Kafka does. A producer with
+   * acks=0 closes without waiting for its requests to be handled.
+   */
   #onEnded(): void {
     if (this.#requests.waiting === 0) {
       this.close();

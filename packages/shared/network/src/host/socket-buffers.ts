@@ -1,9 +1,13 @@
 /**
- * Sets the sizes of the kernel's buffers for a socket. Node has no call for this, so libc is called through `node:ffi`, on Linux only.
+ * Sets the sizes of the kernel's buffers for a socket. Node has no call for this, so libc is called through `node:ffi`,
+ * on Linux only.
  */
 import { loadLibc } from '@skarab/base';
 
-/** The sizes of a socket's kernel buffers. If a size is omitted, the kernel adapts that buffer to the connection. The kernel allows at most `net.core.wmem_max` and `net.core.rmem_max`. */
+/**
+ * The sizes of a socket's kernel buffers. If a size is omitted, the kernel adapts that buffer to the connection. The
+ * kernel allows at most `net.core.wmem_max` and `net.core.rmem_max`.
+ */
 export interface SocketBuffers {
   readonly sendBytes?: number | undefined;
   readonly receiveBytes?: number | undefined;
@@ -24,7 +28,10 @@ export function canSetSocketBuffers(): boolean {
   return setOption !== null;
 }
 
-/** Sets the buffer sizes of a socket, or does nothing if this platform cannot set them. Accepted sockets inherit the sizes of their listening socket. */
+/**
+ * Sets the buffer sizes of a socket, or does nothing if this platform cannot set them. Accepted sockets inherit the
+ * sizes of their listening socket.
+ */
 export function setSocketBuffers(descriptor: number | undefined, { sendBytes, receiveBytes }: SocketBuffers): void {
   const set = (option: number, bytes: number | undefined): void => {
     if (descriptor !== undefined && bytes !== undefined && canSetSocketBuffers())

@@ -3,7 +3,9 @@
  *
  * All connections of the process read through one receive buffer, so an idle connection owns none.
  *
- * Node reads from one socket until it is empty, or 32 times. A client that sends faster than its requests are handled would starve all other connections for hundreds of milliseconds. So such a connection yields to the event loop after each `MAX_BURST_BYTES`.
+ * Node reads from one socket until it is empty, or 32 times. A client that sends faster than its requests are handled
+ * would starve all other connections for hundreds of milliseconds. So such a connection yields to the event loop after
+ * each `MAX_BURST_BYTES`.
  */
 
 import { Buffer } from 'node:buffer';

@@ -38,9 +38,11 @@ class TcpTransport extends SocketTransport {
 }
 
 /**
- * Moves the handle of an accepted socket to a new socket, which reads directly into the buffer that `events.space` returns.
+ * Moves the handle of an accepted socket to a new socket, which reads directly into the buffer that `events.space`
+ * returns.
  *
- * `mayContinue` is called after each read, and stops reading by returning false. Node supports the option `onread` only for sockets that the program creates. The accepted socket must not have read anything yet.
+ * `mayContinue` is called after each read, and stops reading by returning false. Node supports the option `onread` only
+ * for sockets that the program creates. The accepted socket must not have read anything yet.
  */
 function takeOver(
   accepted: Socket,

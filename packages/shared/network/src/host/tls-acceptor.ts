@@ -7,9 +7,10 @@
  *
  * A connection is closed if its handshake fails or times out, or if too many connections are waiting.
  *
- * A handshake with an RSA key takes about a millisecond of CPU time, so only one handshake starts in each turn of the event loop. When a thousand clients
- * connect at once, the requests of other clients are delayed by about a millisecond, not by a second. The handshakes run in a `tls.Server` that never listens,
- * because Node verifies client certificates only in a `tls.Server`.
+ * A handshake with an RSA key takes about a millisecond of CPU time, so only one handshake starts in each turn of the
+ * event loop. When a thousand clients connect at once, the requests of other clients are delayed by about a
+ * millisecond, not by a second. The handshakes run in a `tls.Server` that never listens, because Node verifies client
+ * certificates only in a `tls.Server`.
  */
 import type { Socket } from 'node:net';
 import type { Server, TLSSocket } from 'node:tls';
@@ -108,7 +109,10 @@ export class TlsAcceptor implements Acceptor {
   }
 }
 
-/** Adds a connection to a handshake phase. If the phase then has too many connections, the oldest is closed, because it is the least likely to continue. */
+/**
+ * Adds a connection to a handshake phase. If the phase then has too many connections, the oldest is closed, because it
+ * is the least likely to continue.
+ */
 function addToPhase(phase: Set<TlsTransport>, transport: TlsTransport, limit: number): void {
   phase.add(transport);
   const [oldest] = phase;

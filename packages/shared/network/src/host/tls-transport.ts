@@ -113,7 +113,10 @@ export class TlsTransport extends SocketTransport {
     this.socket.destroy();
   }
 
-  /** Called when the first bytes arrive. They are left in the accepted socket, because the TLS socket reads them from there. */
+  /**
+   * Called when the first bytes arrive. They are left in the accepted socket, because the TLS socket reads them from
+   * there.
+   */
   #onReadable(): void {
     const first: Buffer | null = this.#accepted.read(1);
     if (first === null) {
@@ -139,7 +142,10 @@ export class TlsTransport extends SocketTransport {
 export interface TlsConfiguration {
   /** Keys, certificates, and whether clients need a certificate. */
   readonly options: ServerTlsOptions;
-  /** The value of `ssl.principal.mapping.rules`. If no rule applies to a client's certificate, the client is disconnected. */
+  /**
+   * The value of `ssl.principal.mapping.rules`. If no rule applies to a client's certificate, the client is
+   * disconnected.
+   */
   readonly principalRules: string;
   /** The connection is closed if its handshake takes longer than this. */
   readonly handshakeTimeoutMs: number;

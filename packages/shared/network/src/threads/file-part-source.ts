@@ -6,7 +6,10 @@ import type { FilePart } from './messages.ts';
 
 const readAsync = promisify(read);
 
-/** Returns a source for a part of a file. Bytes that may not be in the page cache are read asynchronously, so that a slow disk does not block the thread's other connections. */
+/**
+ * Returns a source for a part of a file. Bytes that may not be in the page cache are read asynchronously, so that a
+ * slow disk does not block the thread's other connections.
+ */
 export function filePartSource({ fd, position, byteLength, isRecent }: FilePart, release: () => void): ByteSource {
   return {
     byteLength,

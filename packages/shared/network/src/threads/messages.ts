@@ -44,7 +44,10 @@ export type FromConnection =
   | { readonly kind: 'secured'; readonly id: number; readonly session: TlsSession }
   /** Bytes have arrived. They are attached to the message. */
   | { readonly kind: 'received'; readonly id: number }
-  /** The operating system has accepted this connection's oldest pending writes, and `writes` is their number. If it is 0, only a part of the oldest write was accepted. */
+  /**
+   * The operating system has accepted this connection's oldest pending writes, and `writes` is their number. If it is
+   * 0, only a part of the oldest write was accepted.
+   */
   | { readonly kind: 'written'; readonly id: number; readonly writes: number }
   | { readonly kind: 'ended'; readonly id: number }
   | { readonly kind: 'closed'; readonly id: number; readonly failure: Failure | undefined }

@@ -1,4 +1,7 @@
-/** The entry point of a network thread: runs the handshakes of its connections, decrypts what they receive, and reads and encrypts what they send. */
+/**
+ * The entry point of a network thread: runs the handshakes of its connections, decrypts what they receive, and reads
+ * and encrypts what they send.
+ */
 import { systemClock } from '@skarab/base';
 import { mailboxOfThread } from '@skarab/threads';
 import { openFramePool } from '../host/open-frame-pool.ts';
@@ -18,7 +21,8 @@ const mailbox = mailboxOfThread<FromThread, ToThread>((message, bytes) => {
     acceptors.set(message.listener, acceptorOf(message.listener, message.configuration));
   else if (message.kind === 'open') {
     const { id, listener, address, socket } = message;
-    // Use the address that the main thread has sent. The kernel no longer knows it if the client has reset the connection meanwhile.
+    // Use the address that the main thread has sent. The kernel no longer knows it if the client has reset the
+    // connection meanwhile.
     Object.defineProperty(socket, 'remoteAddress', { value: address });
     relays.set(id, new Relay(id, acceptors.get(listener)!.transport(socket), settings));
   } else relays.get(message.id)?.onMessage(message, bytes);

@@ -1,9 +1,12 @@
 /**
  * The threads to which the TLS listeners of a node move their connections.
  *
- * The main thread accepts a socket and moves it to a network thread. There, a `TlsTransport` does the TLS work, and a `Relay` exchanges messages with the main thread.
+ * The main thread accepts a socket and moves it to a network thread. There, a `TlsTransport` does the TLS work, and a
+ * `Relay` exchanges messages with the main thread.
  *
- * In the main thread, a `ThreadTransport` passes the decrypted bytes to the `ServerConnection`. So framing, ordering, SASL, quotas and handlers all stay in the main thread. Responses travel the other way, and refer to files by their descriptors.
+ * In the main thread, a `ThreadTransport` passes the decrypted bytes to the `ServerConnection`. So framing, ordering,
+ * SASL, quotas and handlers all stay in the main thread. Responses travel the other way, and refer to files by their
+ * descriptors.
  *
  * A thread starts when a connection needs it. A new connection goes to the thread that has the fewest, and stays there.
  */
@@ -57,7 +60,8 @@ export class NetworkThreads {
   }
 
   /**
-   * Returns the acceptor of a listener. Each new connection goes to one of the first `threadCount()` threads, which all listeners share.
+   * Returns the acceptor of a listener. Each new connection goes to one of the first `threadCount()` threads, which all
+   * listeners share.
    *
    * @throws ConfigError if the rules for principals are invalid.
    */
@@ -104,7 +108,8 @@ export class NetworkThreads {
     const transport = new ThreadTransport(id, socket, mailbox, this.#pool);
     const handle = (socket as unknown as { readonly _handle: SocketHandle })._handle;
     mailbox.move({ kind: 'open', id, listener, address: transport.remoteAddress, socket }, socket);
-    // Moving a socket duplicates its descriptor and closes the original. If the process is out of descriptors, the move fails and the original stays open.
+    // Moving a socket duplicates its descriptor and closes the original. If the process is out of descriptors, the move
+    // fails and the original stays open.
     if (handle.fd < 0) target.transports.set(id, transport);
     else handle.close(() => transport.onLost(new Error('the process has no descriptor left to move it to a thread')));
     return transport;

@@ -1,4 +1,7 @@
-/** One connection in a network thread. It passes the bytes that its transport receives to the main thread, and sends the bytes that the main thread writes. `ThreadTransport` is the other end. */
+/**
+ * One connection in a network thread. It passes the bytes that its transport receives to the main thread, and sends the
+ * bytes that the main thread writes. `ThreadTransport` is the other end.
+ */
 import type { Buffer } from 'node:buffer';
 import { nextTurn, systemClock } from '@skarab/base';
 import { keptBytes, type Mailbox } from '@skarab/threads';
@@ -9,10 +12,16 @@ import type { Transport } from '../transport.ts';
 import { filePartSource } from './file-part-source.ts';
 import { type FromConnection, failureOf, type ToConnection, type WritePart } from './messages.ts';
 
-/** Writes are confirmed without waking the main thread until they add up to this size. This is safe because the main thread stops starting requests only when several times this size is unconfirmed. */
+/**
+ * Writes are confirmed without waking the main thread until they add up to this size. This is safe because the main
+ * thread stops starting requests only when several times this size is unconfirmed.
+ */
 const URGENT_BYTES = 128 * 1024;
 
-/** How often the main thread is told that a long response is still being sent, so that it does not treat the connection as idle. */
+/**
+ * How often the main thread is told that a long response is still being sent, so that it does not treat the connection
+ * as idle.
+ */
 const PROGRESS_MS = 100;
 
 /** What all connections of a thread share. */
@@ -124,12 +133,16 @@ export class Relay {
     this.#settings.mailbox.post({ kind: 'written', id: this.#id, writes: 0 });
   }
 
-  /** Confirms the writes once the operating system has accepted them. While a file is being sent, the writer calls this again. */
+  /**
+   * Confirms the writes once the operating system has accepted them. While a file is being sent, the writer calls this
+   * again.
+   */
   async #confirm(): Promise<void> {
     if (this.#isConfirming) return;
     this.#isConfirming = true;
     const transport = this.#transport;
-    // Wait for the next turn of the event loop. A TLS socket reports a write as complete only at the end of the turn, even if the operating system accepted it at once.
+    // Wait for the next turn of the event loop. A TLS socket reports a write as complete only at the end of the turn,
+    // even if the operating system accepted it at once.
     await nextTurn(systemClock);
     while (transport.queuedBytes > 0 && !transport.isClosed) await transport.flushed();
     this.#isConfirming = false;
@@ -158,7 +171,10 @@ export class Relay {
     this.#reportIfReleased();
   }
 
-  /** Tells the main thread when a closed connection has finished its last file read. A read may outlast the connection. Until the read ends, the main thread must not close the file's descriptor, which could be reused for another file. */
+  /**
+   * Tells the main thread when a closed connection has finished its last file read. A read may outlast the connection.
+   * Until the read ends, the main thread must not close the file's descriptor, which could be reused for another file.
+   */
   #reportIfReleased(): void {
     if (this.#isClosed && this.#openFiles === 0) this.#settings.mailbox.post({ kind: 'released', id: this.#id });
   }

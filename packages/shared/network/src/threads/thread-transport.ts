@@ -1,8 +1,8 @@
 /**
  * The transport of a connection whose socket is in a network thread. `Relay` is the other end.
  *
- * Received bytes, the end of the stream and a failure are passed on in order. What arrives during a pause waits here, limited by `ReadCredit`.
- * A file stays open until the thread has confirmed that it no longer reads from it.
+ * Received bytes, the end of the stream and a failure are passed on in order. What arrives during a pause waits here,
+ * limited by `ReadCredit`. A file stays open until the thread has confirmed that it no longer reads from it.
  */
 import type { Buffer } from 'node:buffer';
 import type { Socket } from 'node:net';
@@ -49,7 +49,10 @@ export class ThreadTransport implements Transport {
   #closure: { readonly error: Error | undefined } | undefined;
   #ownError: Error | undefined;
 
-  /** After this call, the caller moves the socket `accepted` to the network thread. `pool` provides the memory for the bytes that arrive during a pause. */
+  /**
+   * After this call, the caller moves the socket `accepted` to the network thread. `pool` provides the memory for the
+   * bytes that arrive during a pause.
+   */
   constructor(id: number, accepted: Socket, mailbox: Pick<Mailbox<ToConnection>, 'post'>, pool: FramePool) {
     this.#id = id;
     this.#mailbox = mailbox;
@@ -184,12 +187,18 @@ export class ThreadTransport implements Transport {
     this.#unconfirmedBytes = 0;
   }
 
-  /** Delivers the backlog later, not synchronously, because the caller of `resume` or `close` may itself be inside an event handler. */
+  /**
+   * Delivers the backlog later, not synchronously, because the caller of `resume` or `close` may itself be inside an
+   * event handler.
+   */
   #passBacklogSoon(): void {
     if (!this.#backlog.isEmpty || this.#closure !== undefined) realTimers.queueMicrotask(() => this.#passBacklog());
   }
 
-  /** Delivers the buffered bytes, and only then the end of the stream or a failure. The order matters because a producer with acks=0 may close the connection right after its last request. */
+  /**
+   * Delivers the buffered bytes, and only then the end of the stream or a failure. The order matters because a producer
+   * with acks=0 may close the connection right after its last request.
+   */
   #passBacklog(): void {
     while (!this.#isPaused && !this.#backlog.isEmpty) this.#backlog.shift((bytes) => this.#pass(bytes));
     if (!this.#backlog.isEmpty) return;

@@ -9,7 +9,10 @@ import type { ObjectStore } from '../object-store.ts';
 const { signal } = new AbortController();
 const parts = (...texts: string[]): Uint8Array[] => texts.map((text) => Buffer.from(text));
 
-/** Runs the tests as subtests of `t`, on an empty store. Set `isCrude` for an emulator that ignores conditional writes and rejects empty objects. */
+/**
+ * Runs the tests as subtests of `t`, on an empty store. Set `isCrude` for an emulator that ignores conditional writes
+ * and rejects empty objects.
+ */
 export async function objectStoreContract(t: TestContext, store: ObjectStore, { isCrude = false } = {}): Promise<void> {
   const textOf = async (key: string): Promise<string> => Buffer.from((await store.get(key, signal))!.bytes).toString();
 

@@ -1,4 +1,7 @@
-/** An object store in memory that is slow and fails on purpose. It uses only its clock and its random numbers, so a run can be repeated. */
+/**
+ * An object store in memory that is slow and fails on purpose. It uses only its clock and its random numbers, so a run
+ * can be repeated.
+ */
 import { type Clock, type Random, sleep } from '@skarab/base';
 import {
   type ListedObject,
@@ -19,7 +22,8 @@ export type Operation = 'put' | 'upload' | 'get' | 'read' | 'describe' | 'delete
  * - `error`: the request fails and has no effect.
  * - `slow`: the response takes `slowMs` longer.
  * - `hang`: no response comes, so the request fails at its deadline.
- * - `half`: an upload fails after its first piece and stays unfinished; a read fails after half of its bytes; others fail as with `error`.
+ * - `half`: an upload fails after its first piece and stays unfinished; a read fails after half of its bytes; others
+ *   fail as with `error`.
  * - `lostResponse`: the request takes effect, and then fails.
  * - `damage`: a read returns a wrong bit, although the object is intact. Other requests succeed.
  * - `missing`: a read finds no object, although it exists. Other requests succeed.

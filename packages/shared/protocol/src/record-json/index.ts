@@ -1,13 +1,17 @@
 /**
- * `@skarab/protocol/record-json`: records of Kafka's internal topics and of its metadata log as JSON, as Kafka's tools print them.
+ * `@skarab/protocol/record-json`: records of Kafka's internal topics and of its metadata log as JSON, as Kafka's tools
+ * print them.
  *
- * Fields have the order of the schema, and only those of the given version appear. Source: the generated classes *JsonConverter.
+ * Fields have the order of the schema, and only those of the given version appear. Source: the generated classes
+ * *JsonConverter.
  */
 import { Buffer } from 'node:buffer';
 import { doubleToText } from '@skarab/base/java';
 import { recordFields } from '../generated/record-fields.ts';
 
-/** Returns the JSON of a record, or of one of its structs. `type` is the name of its type, such as `OffsetCommitValue`. */
+/**
+ * Returns the JSON of a record, or of one of its structs. `type` is the name of its type, such as `OffsetCommitValue`.
+ */
 export function recordJson(type: string, record: object, version: number): string {
   const texts: string[] = [];
   for (const { name, min = 0, max = version, default: defaultText, struct, isDouble } of recordFields[type] ?? []) {

@@ -21,7 +21,9 @@ export interface ApiInfo {
   /** Whether the highest version is not final. It is hidden unless unstable versions are enabled. */
   readonly latestVersionUnstable: boolean;
   readonly listeners: readonly ApiListener[];
-  /** Whether the API is only for requests between brokers and controllers, which require ClusterAction on the cluster. */
+  /**
+   * Whether the API is only for requests between brokers and controllers, which require ClusterAction on the cluster.
+   */
   readonly clusterAction: boolean;
   /** Whether brokers forward the request to the active controller. */
   readonly forwardable: boolean;

@@ -1,5 +1,6 @@
 /**
- * The descriptor of an API, with its properties and codecs. Each generated message file exports one, for example `fetchApi`.
+ * The descriptor of an API, with its properties and codecs. Each generated message file exports one, for example
+ * `fetchApi`.
  */
 import type { ApiInfo, VersionRange } from './api-info.ts';
 import type { Reader } from './reader.ts';

@@ -1,5 +1,6 @@
 /**
- * The errors of the codecs: for malformed bytes (`ProtocolError`), and for messages that a version cannot represent (`ApiError`).
+ * The errors of the codecs: for malformed bytes (`ProtocolError`), and for messages that a version cannot represent
+ * (`ApiError`).
  *
  * Generated code calls the functions below, which keeps it small.
  */
@@ -7,7 +8,10 @@ import { CorruptDataError } from '@skarab/base';
 import { ApiError } from '../api-error.ts';
 import { ErrorCode } from '../generated/errors.ts';
 
-/** The bytes are malformed: truncated, a length out of bounds, or null for a non-nullable field. `position` is relative to the reader's bytes. */
+/**
+ * The bytes are malformed: truncated, a length out of bounds, or null for a non-nullable field. `position` is relative
+ * to the reader's bytes.
+ */
 export class ProtocolError extends CorruptDataError {
   constructor(message: string, position: number) {
     super(`${message} at position ${position}`, { position });

@@ -1,12 +1,14 @@
 /**
  * Splits a byte stream into Kafka frames: a 4-byte big-endian length, then that many bytes.
  *
- * Small frames, and the start of large frames, are read into a shared buffer. `push` then copies them into the frame's own buffer. The rest of a large frame is read directly into the frame's buffer (`space`, then `fill`), which avoids the copy.
+ * Small frames, and the start of large frames, are read into a shared buffer. `push` then copies them into the frame's
+ * own buffer. The rest of a large frame is read directly into the frame's buffer (`space`, then `fill`), which avoids
+ * the copy.
  *
  * This class does no I/O. It calls back with each complete frame.
  *
- * Invariant: uses no more memory than what has arrived, plus one first buffer. The buffer of a larger frame has the frame's length, and the operating
- * system provides its memory as bytes are written to it.
+ * Invariant: uses no more memory than what has arrived, plus one first buffer. The buffer of a larger frame has the
+ * frame's length, and the operating system provides its memory as bytes are written to it.
  */
 import { Buffer } from 'node:buffer';
 
@@ -16,15 +18,23 @@ export interface FrameError {
   readonly maxBytes: number;
 }
 
-/** Provides the buffers for frames. A buffer is given back if its frame needs a larger buffer, or is never completed. */
+/**
+ * Provides the buffers for frames. A buffer is given back if its frame needs a larger buffer, or is never completed.
+ */
 export interface FrameMemory {
   acquire(length: number): Buffer;
   release(frame: Buffer): void;
 }
 
-/** The most that is allocated for a frame before its bytes arrive: a producer's default `max.request.size` of 1 MiB, plus room for the rest of the request. */
+/**
+ * The most that is allocated for a frame before its bytes arrive: a producer's default `max.request.size` of 1 MiB,
+ * plus room for the rest of the request.
+ */
 const FIRST_ALLOCATION_BYTES = (1 << 20) + (1 << 16);
-/** If less than this remains of a frame, it is read through the shared buffer, so that the same read can also receive the next frame. */
+/**
+ * If less than this remains of a frame, it is read through the shared buffer, so that the same read can also receive
+ * the next frame.
+ */
 const MIN_SPACE_BYTES = 64 * 1024;
 
 export class FrameAssembler {
@@ -61,7 +71,10 @@ export class FrameAssembler {
     this.#frame = undefined;
   }
 
-  /** The buffer into which the caller should read the next bytes, before it calls `fill`. If this is undefined, the caller should pass the bytes to `push` instead. */
+  /**
+   * The buffer into which the caller should read the next bytes, before it calls `fill`. If this is undefined, the
+   * caller should pass the bytes to `push` instead.
+   */
   get space(): Buffer | undefined {
     if (this.#frame === undefined || this.#frameLength - this.#received < MIN_SPACE_BYTES) return undefined;
     return this.#roomFor(this.#received + MIN_SPACE_BYTES).subarray(this.#received);

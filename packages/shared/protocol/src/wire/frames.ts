@@ -1,8 +1,9 @@
 /**
  * Encodes and decodes whole frames: the header and body of requests and responses, for clients and servers.
  *
- * Decoding takes a frame without its four bytes of length; encoding includes them. Flexible versions have headers with tagged fields. The
- * exception is the response to ApiVersions, because its reader does not know yet which versions the server supports.
+ * Decoding takes a frame without its four bytes of length; encoding includes them. Flexible versions have headers with
+ * tagged fields. The exception is the response to ApiVersions, because its reader does not know yet which versions the
+ * server supports.
  */
 import type { Buffer } from 'node:buffer';
 import { ApiError } from '../api-error.ts';
@@ -54,11 +55,14 @@ export interface RequestFrame {
 }
 
 /**
- * The maximum number of elements in all arrays of a request together: each element needs far more memory and time than its few bytes. Ten thousand
- * partitions with all their replicas take a fifth of this limit.
+ * The maximum number of elements in all arrays of a request together: each element needs far more memory and time than
+ * its few bytes. Ten thousand partitions with all their replicas take a fifth of this limit.
  */
 const MAX_REQUEST_ELEMENTS = 250_000;
-/** The limit on array elements for requests that change named entities one by one, which costs far more than reading them. As in JVM Kafka, such a request cannot change more than 10,000 entities anyway. */
+/**
+ * The limit on array elements for requests that change named entities one by one, which costs far more than reading
+ * them. As in JVM Kafka, such a request cannot change more than 10,000 entities anyway.
+ */
 const MAX_ALTERATION_ELEMENTS = 50_000;
 const ALTERATIONS: ReadonlySet<number> = new Set([
   ApiKey.ALTER_CONFIGS,
@@ -69,7 +73,10 @@ const ALTERATIONS: ReadonlySet<number> = new Set([
   ApiKey.CREATE_ACLS,
   ApiKey.DELETE_ACLS,
 ]);
-/** The limit on array elements for requests that change entities and contain long values, such as the throttled replicas of 5,000 topics. */
+/**
+ * The limit on array elements for requests that change entities and contain long values, such as the throttled replicas
+ * of 5,000 topics.
+ */
 const MAX_LONG_ALTERATION_ELEMENTS = 15_000;
 
 function limitedReader(frame: Uint8Array): Reader {

@@ -1,8 +1,8 @@
 /**
  * Caches the views of an `ArrayBuffer` that readers need, so that they are not created for each message.
  *
- * Frames that arrive together share a receive buffer, and creating a `DataView` takes longer than reading ten fields. The views of the last buffer
- * are cached, unless it is so large that keeping it in memory would matter.
+ * Frames that arrive together share a receive buffer, and creating a `DataView` takes longer than reading ten fields.
+ * The views of the last buffer are cached, unless it is so large that keeping it in memory would matter.
  */
 import { Buffer } from 'node:buffer';
 

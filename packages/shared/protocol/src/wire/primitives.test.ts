@@ -10,7 +10,10 @@ import { NO_TAG, Writer } from './writer.ts';
 type Write = (writer: Writer) => void;
 type Read = (reader: Reader) => unknown;
 
-/** The value, its bytes in hexadecimal, and how to write and read it. The bytes were derived by hand from Kafka's protocol guide. */
+/**
+ * The value, its bytes in hexadecimal, and how to write and read it. The bytes were derived by hand from Kafka's
+ * protocol guide.
+ */
 const golden: [unknown, string, Write, Read][] = [
   [true, '01', (w) => w.bool(true), (r) => r.bool()],
   [false, '00', (w) => w.bool(false), (r) => r.bool()],

@@ -1,8 +1,8 @@
 /**
  * Reads the protocol's big-endian primitives from a frame or other bytes.
  *
- * Every length is checked against the remaining bytes before anything is allocated, so that memory use is limited by the size of the
- * frame. Byte values are views of the frame, not copies.
+ * Every length is checked against the remaining bytes before anything is allocated, so that memory use is limited by
+ * the size of the frame. Byte values are views of the frame, not copies.
  *
  * @throws ProtocolError, never RangeError.
  */
@@ -21,8 +21,8 @@ const LONG_STRING = 512;
 /** The default limit on array elements in a request that contains a long string. */
 const MAX_ELEMENTS_WITH_LONG_STRING = 5000;
 /**
- * From this length on, V8 hashes a string by its length alone. A map with thousands of such keys takes seconds to fill, because each new key is compared with
- * all other keys of the same length.
+ * From this length on, V8 hashes a string by its length alone. A map with thousands of such keys takes seconds to fill,
+ * because each new key is compared with all other keys of the same length.
  */
 const UNHASHED_STRING = 0x4000;
 /** How much a string of at least `UNHASHED_STRING` bytes is charged against the element limit. */
@@ -53,7 +53,11 @@ export class Reader {
     this.#elementsLeft = maxElements;
   }
 
-  /** Lowers the limit on array elements if the request contains a long string. Call it for bytes that come from a client. Request handlers copy and compare names for each element. That is cheap for valid names, but would block the event loop for seconds with long names. */
+  /**
+   * Lowers the limit on array elements if the request contains a long string. Call it for bytes that come from a
+   * client. Request handlers copy and compare names for each element. That is cheap for valid names, but would block
+   * the event loop for seconds with long names.
+   */
   limitLongStrings(maxElements = MAX_ELEMENTS_WITH_LONG_STRING): void {
     this.#longStringCost = Math.max(0, this.#elementsLeft - maxElements);
     this.#unhashedStringCost = UNHASHED_STRING_COST;

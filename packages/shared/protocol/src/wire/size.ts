@@ -1,5 +1,6 @@
 /**
- * The encoded sizes of variable-length values. `flexible` selects compact lengths (a varint of length + 1) instead of int16 or int32.
+ * The encoded sizes of variable-length values. `flexible` selects compact lengths (a varint of length + 1) instead of
+ * int16 or int32.
  */
 import { Buffer } from 'node:buffer';
 import type { TaggedField } from './values.ts';

@@ -1,8 +1,9 @@
 /**
  * Decodes strings and UUIDs, and encodes UUIDs.
  *
- * The same topic names, client IDs and topic IDs arrive again and again, so decoded values are cached by hash: a repeated value is neither decoded
- * nor allocated again. The cache has a fixed size, and a new value replaces the one with the same slot.
+ * The same topic names, client IDs and topic IDs arrive again and again, so decoded values are cached by hash: a
+ * repeated value is neither decoded nor allocated again. The cache has a fixed size, and a new value replaces the one
+ * with the same slot.
  */
 import type { Buffer } from 'node:buffer';
 import { AssertionError, type Uuid, ZERO_UUID } from '@skarab/base';

@@ -1,8 +1,10 @@
 /**
- * Writes the protocol's big-endian primitives to a list of chunks: small fields are collected in buffers, records are passed through.
+ * Writes the protocol's big-endian primitives to a list of chunks: small fields are collected in buffers, records are
+ * passed through.
  *
- * Writers without a capacity take their buffers from a shared slab, so that a small message needs no allocation. The bytes that
- * `chunks()` returns stay valid. Messages are written in a single pass, without determining their size first.
+ * Writers without a capacity take their buffers from a shared slab, so that a small message needs no allocation. The
+ * bytes that `chunks()` returns stay valid. Messages are written in a single pass, without determining their size
+ * first.
  */
 import { Buffer } from 'node:buffer';
 import { assert, toBytes, type Uuid } from '@skarab/base';
@@ -48,7 +50,10 @@ export class Writer {
   readonly #chunks: RecordsPayload[] = [];
   #chunksSize = 0;
 
-  /** With `capacity`, the writer gets its own buffer of that size instead of a part of the shared slab. The buffer grows if necessary. */
+  /**
+   * With `capacity`, the writer gets its own buffer of that size instead of a part of the shared slab. The buffer grows
+   * if necessary.
+   */
   constructor(capacity?: number) {
     this.#shared = capacity === undefined;
     if (capacity !== undefined) this.#slab = newSlab(Buffer.allocUnsafe(capacity));
@@ -281,7 +286,10 @@ export class Writer {
     else this.stringArray(items, flexible);
   }
 
-  /** Writes the unknown tagged fields whose tags are below `limit`, starting at index `next`. Returns the index of the first field that was not written. */
+  /**
+   * Writes the unknown tagged fields whose tags are below `limit`, starting at index `next`. Returns the index of the
+   * first field that was not written.
+   */
   unknownTaggedFields(fields: readonly TaggedField[] | undefined, next: number, limit: number): number {
     if (fields === undefined) return next;
     let index = next;
@@ -324,7 +332,10 @@ export class Writer {
     return this.#chunks;
   }
 
-  /** Returns everything written as a single piece, reading records from storage if necessary. The writer must not be used afterwards. */
+  /**
+   * Returns everything written as a single piece, reading records from storage if necessary. The writer must not be
+   * used afterwards.
+   */
   toBytes(): Uint8Array {
     const chunks = this.chunks();
     return chunks.length === 1 ? toBytes(chunks[0]!) : Buffer.concat(chunks.map(toBytes));

@@ -1,7 +1,9 @@
 /**
- * `node packages/shared/protocol/test/bench/main.ts [--rounds N]`: compares the speed of our codecs with those of kafkajs and @platformatic/kafka.
+ * `node packages/shared/protocol/test/bench/main.ts [--rounds N]`: compares the speed of our codecs with those of
+ * kafkajs and @platformatic/kafka.
  *
- * Each message has 5 topics with 10 partitions. Both codecs run alternately in many short rounds, and the best round of each is used.
+ * Each message has 5 topics with 10 partitions. Both codecs run alternately in many short rounds, and the best round of
+ * each is used.
  */
 import { strict as assert } from 'node:assert';
 import { parseArgs } from 'node:util';

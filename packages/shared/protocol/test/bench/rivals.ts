@@ -1,7 +1,8 @@
 /**
  * Loads the codecs of the other two clients from their source files, because neither client exports them.
  *
- * For Produce, both clients build record batches in their encoders, so a prepared batch is written with their writers instead.
+ * For Produce, both clients build record batches in their encoders, so a prepared batch is written with their writers
+ * instead.
  */
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';

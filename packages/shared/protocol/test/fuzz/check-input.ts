@@ -1,5 +1,6 @@
 /**
- * Checks that any bytes are either decoded to a message that can be encoded again, or rejected with a typed error, and both quickly.
+ * Checks that any bytes are either decoded to a message that can be encoded again, or rejected with a typed error, and
+ * both quickly.
  */
 import { strict as assert } from 'node:assert';
 import { Buffer } from 'node:buffer';

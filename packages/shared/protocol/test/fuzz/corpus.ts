@@ -1,8 +1,8 @@
 /**
  * The corpus: encoded messages, one per line as `Name version hex`, in `test/testdata/corpus.txt`.
  *
- * It has all schemas in their lowest, first flexible and highest version, with random, non-empty values for all fields. Kafka's own codecs have read
- * and written each line (see write-corpus.ts).
+ * It has all schemas in their lowest, first flexible and highest version, with random, non-empty values for all fields.
+ * Kafka's own codecs have read and written each line (see write-corpus.ts).
  */
 import { Buffer } from 'node:buffer';
 import { readFileSync } from 'node:fs';

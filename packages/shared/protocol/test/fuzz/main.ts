@@ -1,5 +1,6 @@
 /**
- * `node packages/shared/protocol/test/fuzz/main.ts [--seed N] [--seconds S]`: decodes damaged messages for the given time (default 30 s).
+ * `node packages/shared/protocol/test/fuzz/main.ts [--seed N] [--seconds S]`: decodes damaged messages for the given
+ * time (default 30 s).
  *
  * The exit code is 1 if the codec behaves incorrectly. The input is then printed as a line for the corpus.
  */

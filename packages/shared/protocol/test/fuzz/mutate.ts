@@ -1,5 +1,6 @@
 /**
- * Damages encoded messages in ways that typically break decoders: truncation, huge and negative lengths, wrong tags, shifted fields.
+ * Damages encoded messages in ways that typically break decoders: truncation, huge and negative lengths, wrong tags,
+ * shifted fields.
  */
 import { Buffer } from 'node:buffer';
 import type { Random } from '@skarab/base';

@@ -1,5 +1,6 @@
 /**
- * `node packages/shared/protocol/test/fuzz/write-corpus.ts`: regenerates the corpus and checks each line with Kafka's own codecs. Needs the JVM.
+ * `node packages/shared/protocol/test/fuzz/write-corpus.ts`: regenerates the corpus and checks each line with Kafka's
+ * own codecs. Needs the JVM.
  */
 import { strict as assert } from 'node:assert';
 import { Buffer } from 'node:buffer';

@@ -1,8 +1,9 @@
 /**
- * Compares how Kafka and we read damaged messages. Whatever Kafka rejects, we must reject; whatever both read must have the same bytes when
- * written again.
+ * Compares how Kafka and we read damaged messages. Whatever Kafka rejects, we must reject; whatever both read must have
+ * the same bytes when written again.
  *
- * We may reject messages that Kafka reads: those with tags out of order, values that do not fill their tagged field, or 32-bit lengths.
+ * We may reject messages that Kafka reads: those with tags out of order, values that do not fill their tagged field, or
+ * 32-bit lengths.
  */
 import { strict as assert } from 'node:assert';
 import { Buffer } from 'node:buffer';

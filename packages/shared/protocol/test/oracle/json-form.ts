@@ -10,7 +10,10 @@ import { contains } from '../../../../../tools/generate/versions.ts';
 import { defaultStruct } from './defaults.ts';
 import type { Fields } from './subjects.ts';
 
-/** With `sizes`, records fields are represented by their size, as in Kafka's output; otherwise in base64, as in its input. */
+/**
+ * With `sizes`, records fields are represented by their size, as in Kafka's output; otherwise in base64, as in its
+ * input.
+ */
 export function toJson(schema: Message, version: number, message: Fields, sizes: boolean): string {
   const object = (struct: Struct, fields: Fields): string => {
     const members: string[] = [];
@@ -58,7 +61,10 @@ export function canonicalJson(text: string): string {
   return JSON.stringify(sorted(parseExactly(text, exactNumber)));
 }
 
-/** `JSON.parse` with the third argument of the reviver, which has the text of numbers. TypeScript does not declare it yet. */
+/**
+ * `JSON.parse` with the third argument of the reviver, which has the text of numbers. TypeScript does not declare it
+ * yet.
+ */
 const parseExactly = JSON.parse as (text: string, reviver: typeof exactNumber) => unknown;
 
 function exactNumber(_key: string, parsed: unknown, context: { source?: string }): unknown {

@@ -1,8 +1,9 @@
 /**
- * `node packages/shared/protocol/test/oracle/main.ts [--full] [--seed N] [--name PART]`: compares our codecs with Kafka's, byte by byte.
+ * `node packages/shared/protocol/test/oracle/main.ts [--full] [--seed N] [--name PART]`: compares our codecs with
+ * Kafka's, byte by byte.
  *
- * Uses 3 random messages per version and 5,000 damaged ones; with `--full`, 50 and 50,000. The exit code is 1 for any difference; the seed
- * repeats a run.
+ * Uses 3 random messages per version and 5,000 damaged ones; with `--full`, 50 and 50,000. The exit code is 1 for any
+ * difference; the seed repeats a run.
  */
 import { parseArgs } from 'node:util';
 import { seededRandom } from '@skarab/base';

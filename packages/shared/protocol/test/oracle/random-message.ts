@@ -1,5 +1,6 @@
 /**
- * Generates random messages for a schema, with boundary values, empty and null values, long and non-ASCII strings, and unknown tagged fields.
+ * Generates random messages for a schema, with boundary values, empty and null values, long and non-ASCII strings, and
+ * unknown tagged fields.
  *
  * Fields that the version lacks keep their default, so that messages round-trip.
  */

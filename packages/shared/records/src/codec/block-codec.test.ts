@@ -5,7 +5,10 @@ import { decodeBlock } from './block-codec.ts';
 
 const counting = (first: number, length: number): number[] => Array.from({ length }, (_, i) => first + i);
 
-/** Returns an LZ4 block with a short sequence far from both ends, and its output. 24 bytes precede that sequence's literals. */
+/**
+ * Returns an LZ4 block with a short sequence far from both ends, and its output. 24 bytes precede that sequence's
+ * literals.
+ */
 function blockWith(literals: number, offset: number, match: number): { block: Uint8Array; output: number[] } {
   const [first, own, last] = [counting(1, 20), counting(50, literals), counting(100, 60)];
   const output = [...first, ...first.slice(0, 4), ...own];

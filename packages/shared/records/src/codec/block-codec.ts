@@ -1,8 +1,9 @@
 /**
- * Encodes and decodes LZ4 and Snappy blocks in WebAssembly, two to three times as fast as in JavaScript. The sources are in packages/shared/records/assembly.
+ * Encodes and decodes LZ4 and Snappy blocks in WebAssembly, two to three times as fast as in JavaScript. The sources
+ * are in packages/shared/records/assembly.
  *
- * A block is copied into the module's memory and the result out of it, which adds a tenth to the time. WebAssembly memory never shrinks, so a
- * module is dropped after a large block has grown its memory.
+ * A block is copied into the module's memory and the result out of it, which adds a tenth to the time. WebAssembly
+ * memory never shrinks, so a module is dropped after a large block has grown its memory.
  */
 import { Buffer } from 'node:buffer';
 import { assert, CorruptDataError, copyBytes } from '@skarab/base';
@@ -12,7 +13,9 @@ import { snappyBlockBound } from './snappy-block.ts';
 /** A module with more memory than this is not reused. */
 const RETAINED_BYTES = 8 * 1024 * 1024;
 const PAGE_SIZE = 65536;
-/** The number of bytes that the module reads and writes at a time. Only the encoders write beyond the end of a block. */
+/**
+ * The number of bytes that the module reads and writes at a time. Only the encoders write beyond the end of a block.
+ */
 const ALIGNMENT = 16;
 /** The encoders' hash table, at the start of the memory. */
 const TABLE_SIZE = 16 * 1024;
@@ -64,8 +67,9 @@ function aligned(size: number): number {
 }
 
 /**
- * Encodes `source[from, end)` with a fast search, and writes the result to `target` at `to`. Returns the position after the output.
- * The input may have at most 64 KiB, and `target` must have room for the format's worst case. The size that precedes a Snappy block is not written.
+ * Encodes `source[from, end)` with a fast search, and writes the result to `target` at `to`. Returns the position after
+ * the output. The input may have at most 64 KiB, and `target` must have room for the format's worst case. The size that
+ * precedes a Snappy block is not written.
  */
 export function encodeBlock(
   format: 'lz4' | 'snappy',
@@ -87,7 +91,8 @@ export function encodeBlock(
 }
 
 /**
- * Decodes the block `source[from, end)` to `target[to, limit)`, which a Snappy block must fill exactly. Returns the position after the output.
+ * Decodes the block `source[from, end)` to `target[to, limit)`, which a Snappy block must fill exactly. Returns the
+ * position after the output.
  *
  * @throws CorruptDataError if the block is malformed or exceeds `limit`.
  */

@@ -131,7 +131,8 @@ test('damaged input is corrupt, or its output is within the limit', () => {
 });
 
 test('reads raw snappy blocks and concatenated streams', () => {
-  // "abcdabcdabcd…": a literal of four bytes, copies with one-, two- and four-byte offsets, and a literal with an extended length.
+  // "abcdabcdabcd…": a literal of four bytes, copies with one-, two- and four-byte offsets, and a literal with an
+  // extended length.
   const block = [24, 12, 97, 98, 99, 100, 1, 4, 14, 4, 0, 15, 4, 0, 0, 0, 0xf0, 7, ...Buffer.from('ABCDEFGH')];
   assert.equal(Buffer.from(decompress('snappy', Uint8Array.from(block))).toString(), 'abcdabcdabcdabcdABCDEFGH');
   const stream = compress('snappy', Buffer.from('once'));

@@ -1,9 +1,12 @@
 /**
- * Encodes LZ4 blocks whose matches a thorough search has found; `block-codec.ts` encodes with a fast search, and decodes.
+ * Encodes LZ4 blocks whose matches a thorough search has found; `block-codec.ts` encodes with a fast search, and
+ * decodes.
  *
- * Layout: a block consists of sequences of `token | literal length… | literals | match offset uint16 LE | match length…`. The high four bits of the token are the
- * literal length, the low four the match length minus 4. A value of 15 is continued in further bytes, which are added up to and including the first
- * one below 255. The last sequence ends after its literals. Source: the LZ4 block format description.
+ * Layout: a block consists of sequences of
+ * `token | literal length… | literals | match offset uint16 LE | match length…`. The high four bits of the token are
+ * the literal length, the low four the match length minus 4. A value of 15 is continued in further bytes, which are
+ * added up to and including the first one below 255. The last sequence ends after its literals. Source: the LZ4 block
+ * format description.
  */
 import { type MatchPlan, MIN_MATCH, type Viewed } from './match-plan.ts';
 
@@ -31,7 +34,10 @@ function copyLiterals(source: Uint8Array, from: number, output: Uint8Array, to: 
   else for (let i = 0; i < length; i++) output[to + i] = source[from + i]!;
 }
 
-/** Encodes `source[from, end)` to `target` at `to`, where `lz4BlockBound` bytes must be available. Returns the position after the output. */
+/**
+ * Encodes `source[from, end)` to `target` at `to`, where `lz4BlockBound` bytes must be available. Returns the position
+ * after the output.
+ */
 export function encodeLz4Block(
   source: Viewed,
   from: number,

@@ -1,10 +1,11 @@
 /**
- * LZ4 frames as Kafka writes and reads them: with independent blocks of up to 64 KiB (when reading: 4 MiB). Frames are written without content
- * size and checksums; linked blocks are not supported.
+ * LZ4 frames as Kafka writes and reads them: with independent blocks of up to 64 KiB (when reading: 4 MiB). Frames are
+ * written without content size and checksums; linked blocks are not supported.
  *
- * Layout: `magic uint32 LE | flags | block descriptor | [content size int64] | header checksum | { block size uint32 LE (bit 31: stored) |
- * block | [block checksum] } | 0 uint32 | [content checksum]`.
- * Source: the LZ4 frame format description; org.apache.kafka.common.compress.Lz4BlockOutputStream and Lz4BlockInputStream.
+ * Layout:
+ * `magic uint32 LE | flags | block descriptor | [content size int64] | header checksum | { block size uint32 LE (bit 31: stored) | block | [block checksum] } | 0 uint32 | [content checksum]`.
+ * Source: the LZ4 frame format description; org.apache.kafka.common.compress.Lz4BlockOutputStream and
+ * Lz4BlockInputStream.
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError, copyBytes } from '@skarab/base';
@@ -138,7 +139,10 @@ export function lz4DecompressToScratch(bytes: Uint8Array, maxBytes: number, hasV
   return reader.readBlocks(maxBytes);
 }
 
-/** Decompresses a frame one block at a time. Each block is a view of scratch space, which the next codec call overwrites. */
+/**
+ * Decompresses a frame one block at a time. Each block is a view of scratch space, which the next codec call
+ * overwrites.
+ */
 export function* lz4Blocks(bytes: Uint8Array): Generator<Uint8Array> {
   const reader = new FrameReader(bytes);
   reader.readHeader(false);
@@ -153,7 +157,10 @@ function encode(input: Viewed, start: number, end: number, level: number, target
   return encodeLz4Block(input, start, end, plan, target, to);
 }
 
-/** Compresses to one frame. Level 9, the default, uses the fast search; all others use a search that gets more thorough from 1 to 17. */
+/**
+ * Compresses to one frame. Level 9, the default, uses the fast search; all others use a search that gets more thorough
+ * from 1 to 17.
+ */
 export function lz4Compress(bytes: Uint8Array, level: number): Uint8Array {
   const input = viewed(bytes);
   const blockCount = Math.ceil(bytes.length / MAX_BLOCK_SIZE);

@@ -1,6 +1,6 @@
 /**
- * The division of an LZ4 block into literals and matches: the output of the thorough search and the input of the encoder. All instances are scratch
- * space for one synchronous call at a time.
+ * The division of an LZ4 block into literals and matches: the output of the thorough search and the input of the
+ * encoder. All instances are scratch space for one synchronous call at a time.
  */
 
 /** The maximum block size: match offsets have 16 bits. */
@@ -12,7 +12,10 @@ export const MATCH_START_MARGIN = 12;
 /** No match extends into this many bytes at the end of a block. */
 export const MATCH_END_MARGIN = 5;
 
-/** The sequences of one block. Sequence i has literalLengths[i] literals, then copies matchLengths[i] bytes from a distance of offsets[i] bytes. */
+/**
+ * The sequences of one block. Sequence i has literalLengths[i] literals, then copies matchLengths[i] bytes from a
+ * distance of offsets[i] bytes.
+ */
 export class MatchPlan {
   readonly literalLengths: Int32Array = new Int32Array(MAX_BLOCK_SIZE / MIN_MATCH + 1);
   readonly matchLengths: Int32Array = new Int32Array(MAX_BLOCK_SIZE / MIN_MATCH + 1);

@@ -1,13 +1,17 @@
 /**
  * One decompressor of node:zlib that serves all batches, and writes to scratch space.
  *
- * The synchronous functions of node:zlib create a stream, a context and an output buffer for each call. With zstd, creating these objects and garbage-collecting them
- * takes longer than the decompression. Node has no public way to reuse them, so this class calls the stream's internal handle in the same way as those functions do.
+ * The synchronous functions of node:zlib create a stream, a context and an output buffer for each call. With zstd,
+ * creating these objects and garbage-collecting them takes longer than the decompression. Node has no public way to
+ * reuse them, so this class calls the stream's internal handle in the same way as those functions do.
  */
 import { tooLarge } from './node-zlib.ts';
 import { scratchOf } from './scratch.ts';
 
-/** The largest result that this class produces. For a larger result, the caller must use the functions of node:zlib. The limit also bounds the memory of the decompressor's window. */
+/**
+ * The largest result that this class produces. For a larger result, the caller must use the functions of node:zlib. The
+ * limit also bounds the memory of the decompressor's window.
+ */
 const MAX_OUTPUT_BYTES = 2 * 1024 * 1024;
 
 type Range = [bytes: Uint8Array, position: number, size: number];
@@ -34,8 +38,8 @@ export class ReusedDecompressor {
   }
 
   /**
-   * Decompresses `bytes` to scratch space. Returns null if the caller must use the functions of node:zlib: for malformed input, trailing bytes, a large
-   * result, or a version of Node that works differently.
+   * Decompresses `bytes` to scratch space. Returns null if the caller must use the functions of node:zlib: for
+   * malformed input, trailing bytes, a large result, or a version of Node that works differently.
    *
    * @throws CorruptDataError if the result exceeds `maxBytes`.
    */

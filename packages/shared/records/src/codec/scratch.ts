@@ -1,5 +1,6 @@
 /**
- * The output buffer that codecs share. It grows as needed and is reused, so that decompression for validation allocates nothing.
+ * The output buffer that codecs share. It grows as needed and is reused, so that decompression for validation allocates
+ * nothing.
  *
  * Results in this buffer are valid until the next codec call.
  */

@@ -1,8 +1,10 @@
 /**
  * Writes and reads the preamble of raw Snappy blocks; `block-codec.ts` encodes and decodes the elements.
  *
- * Layout: the uncompressed size as an unsigned varint, followed by the elements. The two low bits of an element's first byte give its type.
- * - 0: literals. The upper six bits hold the length minus one. The values 60 to 63 mean that this number follows in 1 to 4 bytes instead.
+ * Layout: the uncompressed size as an unsigned varint, followed by the elements. The two low bits of an element's first
+ * byte give its type.
+ * - 0: literals. The upper six bits hold the length minus one. The values 60 to 63 mean that this number follows in 1
+ *   to 4 bytes instead.
  * - 1: a copy of 4 to 11 bytes, with an 11-bit offset.
  * - 2: a copy of 1 to 64 bytes, with a 16-bit offset.
  * - 3: a copy of 1 to 64 bytes, with a 32-bit offset.

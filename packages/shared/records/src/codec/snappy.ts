@@ -1,9 +1,11 @@
 /**
- * Snappy as used by Kafka clients: the chunked stream of the Java clients (snappy-java, "xerial"), and the raw blocks of some other clients.
+ * Snappy as used by Kafka clients: the chunked stream of the Java clients (snappy-java, "xerial"), and the raw blocks
+ * of some other clients.
  *
- * This module reads both formats, and writes the stream. The formats cannot be confused: read as a raw block, the stream's header would begin with a copy, which is invalid.
- * Layout of the stream: `0x82 "SNAPPY" 0 | version int32 | lowest compatible version int32 | { chunk size int32 | block }`, big-endian. Streams may be
- * concatenated. Source: snappy-java's SnappyOutputStream and SnappyInputStream.
+ * This module reads both formats, and writes the stream. The formats cannot be confused: read as a raw block, the
+ * stream's header would begin with a copy, which is invalid. Layout of the stream:
+ * `0x82 "SNAPPY" 0 | version int32 | lowest compatible version int32 | { chunk size int32 | block }`, big-endian.
+ * Streams may be concatenated. Source: snappy-java's SnappyOutputStream and SnappyInputStream.
  */
 import { Buffer } from 'node:buffer';
 import { readInt32, writeInt32 } from '@skarab/base';

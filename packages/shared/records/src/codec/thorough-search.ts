@@ -6,7 +6,8 @@
  * backward  cost[i] = min(1 + cost[i + 1], sequenceCost(n) + cost[i + n]) over the lengths n that can be optimal
  * forward   takes the chosen matches
  * ```
- * More attempts never find shorter matches, so they never increase the size (except for an occasional length byte of a literal run).
+ * More attempts never find shorter matches, so they never increase the size (except for an occasional length byte of a
+ * literal run).
  */
 import {
   commonLength,
@@ -91,7 +92,9 @@ function sequenceCost(matchLength: number): number {
 /**
  * Chooses the cheapest match length for each position.
  *
- * Only two lengths need to be tried. `cost` never increases towards the end of the block, so the longest match beats all shorter ones with the same sequence cost. The only other candidate is the longest match that has the next lower sequence cost.
+ * Only two lengths need to be tried. `cost` never increases towards the end of the block, so the longest match beats
+ * all shorter ones with the same sequence cost. The only other candidate is the longest match that has the next lower
+ * sequence cost.
  */
 function choose(size: number): void {
   cost[size] = 0;

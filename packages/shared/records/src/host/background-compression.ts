@@ -1,4 +1,7 @@
-/** Compresses large input without blocking the event loop. gzip and zstd run in the threads of node:zlib. Snappy and LZ4 run in this thread, piece by piece. */
+/**
+ * Compresses large input without blocking the event loop. gzip and zstd run in the threads of node:zlib. Snappy and LZ4
+ * run in this thread, piece by piece.
+ */
 import { Buffer } from 'node:buffer';
 import { promisify } from 'node:util';
 import type { BatchBuilder } from '../batch-builder.ts';
@@ -8,10 +11,16 @@ import { zstdCompressOptions } from '../codec/zstd.ts';
 import type { CompressionType } from '../compression-type.ts';
 import { compressPieces } from './codec-pieces.ts';
 
-/** Compressing this many bytes takes up to two milliseconds. For smaller input, handing the work to a thread costs more than it saves. */
+/**
+ * Compressing this many bytes takes up to two milliseconds. For smaller input, handing the work to a thread costs more
+ * than it saves.
+ */
 const PIECE_BYTES = 64 * 1024;
 
-/** Compresses the records of a batch, so that `build` need not do it. No record may be appended afterwards. `pause` yields to the event loop. */
+/**
+ * Compresses the records of a batch, so that `build` need not do it. No record may be appended afterwards. `pause`
+ * yields to the event loop.
+ */
 export async function compressInBackground(builder: BatchBuilder, pause: () => Promise<void>): Promise<void> {
   const { compression = 'none', compressionLevel } = builder.options;
   builder.compressed = await compressed(compression, builder.recordBytes, compressionLevel, pause);

@@ -1,8 +1,9 @@
 /**
- * Validates a batch that would block the event loop for too long: one that decompresses to megabytes, must be recompressed, or has a very large
- * number of records.
+ * Validates a batch that would block the event loop for too long: one that decompresses to megabytes, must be
+ * recompressed, or has a very large number of records.
  *
- * Does the same as `append-validation.ts`, but piece by piece: a batch of 6 KB that decompresses to 200 MB needs only some hundred KB of memory.
+ * Does the same as `append-validation.ts`, but piece by piece: a batch of 6 KB that decompresses to 200 MB needs only
+ * some hundred KB of memory.
  * Source: org.apache.kafka.storage.internals.log.LogValidator.
  */
 import { CorruptDataError, freeMemory } from '@skarab/base';
@@ -22,8 +23,8 @@ export type InspectionOptions = Omit<AppendOptions, 'offsetStart' | 'leaderEpoch
 class TooLarge extends Error {}
 
 /**
- * Validates the records of the only batch in `bytes`, whose header `validateAtOnce` has accepted, and recompresses them if the topic requires it.
- * The caller must not modify or reuse the bytes until the returned promise settles.
+ * Validates the records of the only batch in `bytes`, whose header `validateAtOnce` has accepted, and recompresses them
+ * if the topic requires it. The caller must not modify or reuse the bytes until the returned promise settles.
  */
 export async function inspectBatch(
   bytes: Uint8Array,
@@ -69,7 +70,8 @@ async function inspect(
   const { errors, errorCount, maxTimestamp, isContiguous } = check.finish();
   if (errorCount > 0) return recordFailure(errors, errorCount);
   if (!isContiguous || (isRebuilt && batch.timestampType !== 'CreateTime')) {
-    // No real client sends non-consecutive offset deltas, and renumbering so many records would need all of them in memory.
+    // No real client sends non-consecutive offset deltas, and renumbering so many records would need all of them in
+    // memory.
     const message = `Offsets of a large record batch in the append to ${options.topicPartition} are not consecutive`;
     return batchFailure(ValidationErrorCode.INVALID_RECORD, message);
   }

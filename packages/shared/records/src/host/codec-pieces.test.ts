@@ -6,7 +6,8 @@ import { compress } from '../codec/codec.ts';
 import { compressionTypes } from '../compression-type.ts';
 import { decompressPieces } from './codec-pieces.ts';
 
-// When a check ends early, the threads of node:zlib continue to read their input for a moment, while the request's memory may be reused.
+// When a check ends early, the threads of node:zlib continue to read their input for a moment, while the request's
+// memory may be reused.
 const data = Buffer.from(seededRandom(1).bytes(3 << 20));
 
 test('threads do not read the memory of the batch', async () => {

@@ -1,11 +1,12 @@
 /**
  * Compresses and decompresses piece by piece, for data that as a whole would block the event loop or exceed the memory.
  *
- * gzip and zstd run in node:zlib's threads. Snappy and LZ4 run in this thread, block by block, and the caller decides when to yield to the event loop.
- * The caller owns the pieces that it receives.
+ * gzip and zstd run in node:zlib's threads. Snappy and LZ4 run in this thread, block by block, and the caller decides
+ * when to yield to the event loop. The caller owns the pieces that it receives.
  *
- * A zlib thread cannot be cancelled. If its output is abandoned, for example after the first malformed record, the thread continues to read its input. Meanwhile the
- * request is completed and its memory is freed, and reading freed memory would crash the process. Threads therefore get only copies of the input.
+ * A zlib thread cannot be cancelled. If its output is abandoned, for example after the first malformed record, the
+ * thread continues to read its input. Meanwhile the request is completed and its memory is freed, and reading freed
+ * memory would crash the process. Threads therefore get only copies of the input.
  */
 import { Buffer } from 'node:buffer';
 import { pipeline, type Transform } from 'node:stream';
@@ -99,7 +100,10 @@ function piped(pieces: AsyncIterable<Uint8Array>, transform: Transform): AsyncIt
   return pipeline(pieces, transform, () => {});
 }
 
-/** Compresses each piece separately. The blocks are independent, so together with one header and one end mark they form a single stream. */
+/**
+ * Compresses each piece separately. The blocks are independent, so together with one header and one end mark they form
+ * a single stream.
+ */
 async function* compressBlocks(
   type: 'snappy' | 'lz4',
   pieces: AsyncIterable<Uint8Array>,

@@ -1,5 +1,6 @@
 /**
- * Decompresses a batch piece by piece and passes the pieces to a `RecordOutlineDecoder`, regularly yielding to the event loop.
+ * Decompresses a batch piece by piece and passes the pieces to a `RecordOutlineDecoder`, regularly yielding to the
+ * event loop.
  */
 import { DEFAULT_MAX_DECOMPRESSED_BYTES } from '../codec/codec.ts';
 import type { RecordBatch } from '../record-batch.ts';

@@ -1,9 +1,14 @@
-/** Checks the defaults of fields as Avro for Java does: any string fits an enum or a fixed, and a value of any branch fits a union. */
+/**
+ * Checks the defaults of fields as Avro for Java does: any string fits an enum or a fixed, and a value of any branch
+ * fits a union.
+ */
 import { isJsonArray, isJsonObject, type JsonNode, JsonNumber } from '../json/json-text.ts';
 import { SchemaError } from '../schema.ts';
 import type { AvroNamedType, AvroType } from './avro-type.ts';
 
-/** The most steps that the check of defaults may take. Nested unions of records have exponentially many combinations. */
+/**
+ * The most steps that the check of defaults may take. Nested unions of records have exponentially many combinations.
+ */
 const MAX_STEPS = 1_000_000;
 
 /** @throws SchemaError if a default does not fit the type of its field, or if the check takes too many steps. */

@@ -29,7 +29,10 @@ function bodyOf(type: AvroNamedType): JsonNode {
   });
 }
 
-/** Describes a type for comparison. A named type is reduced to its name, because its own definitions are compared separately. */
+/**
+ * Describes a type for comparison. A named type is reduced to its name, because its own definitions are compared
+ * separately.
+ */
 function useOf(type: AvroType): JsonNode {
   if (isNamed(type)) return type.fullName;
   if (type.type === 'union') return type.branches.map(useOf);

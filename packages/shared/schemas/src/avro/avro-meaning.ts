@@ -22,7 +22,10 @@ const REFINED: ReadonlyMap<string, readonly AvroType['type'][]> = new Map([
   ['local-timestamp-nanos', ['long']],
 ]);
 
-/** Returns the name of the logical type; undefined if there is none, or if the specification says to ignore it because it is invalid. */
+/**
+ * Returns the name of the logical type; undefined if there is none, or if the specification says to ignore it because
+ * it is invalid.
+ */
 export function logicalNameOf(type: AvroType): string | undefined {
   const name = type.type === 'union' ? undefined : type.properties.get('logicalType');
   if (typeof name !== 'string' || REFINED.get(name)?.includes(type.type) === false) return undefined;
@@ -38,7 +41,10 @@ export function standardLogicalNameOf(type: AvroType): string | undefined {
   return name !== undefined && REFINED.has(name) ? name : undefined;
 }
 
-/** Returns a decimal's scale (digits after the point, default 0) and precision (all digits, default Infinity). An invalid attribute gives NaN. */
+/**
+ * Returns a decimal's scale (digits after the point, default 0) and precision (all digits, default Infinity). An
+ * invalid attribute gives NaN.
+ */
 export function decimalDigitsOf(type: AvroType): { readonly scale: number; readonly precision: number } {
   const properties = type.type === 'union' ? undefined : type.properties;
   return {

@@ -1,6 +1,7 @@
 /**
- * Parses the JSON of an Avro schema into types. As in Avro 1.12 for Java, a name may be used before its definition, and an identical definition may be
- * repeated. The characters of names are not checked here, because registries hold old schemas with invalid names.
+ * Parses the JSON of an Avro schema into types. As in Avro 1.12 for Java, a name may be used before its definition, and
+ * an identical definition may be repeated. The characters of names are not checked here, because registries hold old
+ * schemas with invalid names.
  *
  * Source: the Avro specification 1.12, and org.apache.avro.Schema.Parser where the specification is silent.
  */
@@ -37,11 +38,17 @@ type Definition = readonly [node: JsonObject, enclosing: string];
 
 export class AvroParser {
   readonly #names: Map<string, AvroNamedType>;
-  /** The definitions parsed so far. A forward reference parses a definition early, and the parser must reuse that type when it reaches the definition. */
+  /**
+   * The definitions parsed so far. A forward reference parses a definition early, and the parser must reuse that type
+   * when it reaches the definition.
+   */
   readonly #parsed = new Map<JsonObject, AvroNamedType>();
   readonly #repeated: AvroNamedType[] = [];
   #document: JsonNode = null;
-  /** The definitions in the current document, by full name. The parser collects them when it first meets an unknown name. */
+  /**
+   * The definitions in the current document, by full name. The parser collects them when it first meets an unknown
+   * name.
+   */
   #definitions: ReadonlyMap<string, Definition> | undefined;
   #depth = 0;
 
@@ -192,7 +199,10 @@ export class AvroParser {
     });
   }
 
-  /** Registers a named type and returns the first definition of its name. `parse` later checks that repeated definitions are identical. */
+  /**
+   * Registers a named type and returns the first definition of its name. `parse` later checks that repeated definitions
+   * are identical.
+   */
   #define(node: JsonObject, type: AvroNamedType): AvroNamedType {
     const first = this.#names.get(type.fullName) ?? type;
     if (first !== type) this.#repeated.push(type);

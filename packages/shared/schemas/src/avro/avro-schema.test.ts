@@ -3,7 +3,10 @@ import { test } from 'node:test';
 import { SchemaError } from '../schema.ts';
 import { AvroSchema } from './avro-schema.ts';
 
-/** Each entry has a schema and the result of org.apache.avro.Schema.toString in Avro 1.12.1. The result is omitted if it equals the schema. */
+/**
+ * Each entry has a schema and the result of org.apache.avro.Schema.toString in Avro 1.12.1. The result is omitted if it
+ * equals the schema.
+ */
 const asInJava: readonly (readonly [string, string?])[] = [
   ['"string"'],
   ['{"type":"string"}', '"string"'],

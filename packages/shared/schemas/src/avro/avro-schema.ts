@@ -39,7 +39,10 @@ export class AvroSchema implements ParsedSchema {
     return formatAvro(this.root, { known: this.#referenced, isNormalized: false });
   }
 
-  /** Returns the canonical text with the referenced types written out, so that the text changes when a referenced type does. */
+  /**
+   * Returns the canonical text with the referenced types written out, so that the text changes when a referenced type
+   * does.
+   */
   completeText(): string {
     return formatAvro(this.root, { known: [], isNormalized: false });
   }
@@ -48,7 +51,9 @@ export class AvroSchema implements ParsedSchema {
     return formatAvro(this.root, { known: this.#referenced, isNormalized: true });
   }
 
-  /** Like `completeText`, with sorted attributes and aliases. Schemas that Avro for Java calls equal have the same text. */
+  /**
+   * Like `completeText`, with sorted attributes and aliases. Schemas that Avro for Java calls equal have the same text.
+   */
   comparableText(isNormalized = false): string {
     return formatAvro(this.root, { known: [], isNormalized, isSorted: true });
   }

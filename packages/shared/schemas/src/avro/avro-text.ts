@@ -1,5 +1,6 @@
 /**
- * Writes Avro types as JSON, byte for byte as org.apache.avro.Schema.toString does. A type is defined where it is first used.
+ * Writes Avro types as JSON, byte for byte as org.apache.avro.Schema.toString does. A type is defined where it is first
+ * used.
  */
 import { formatJson, type JsonNode, JsonNumber } from '../json/json-text.ts';
 import { SchemaError } from '../schema.ts';

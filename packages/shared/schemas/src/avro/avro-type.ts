@@ -1,5 +1,6 @@
 /**
- * The types of an Avro schema as a graph: each use of a name refers to the same object, so recursive schemas are cyclic.
+ * The types of an Avro schema as a graph: each use of a name refers to the same object, so recursive schemas are
+ * cyclic.
  */
 import type { JsonNode } from '../json/json-text.ts';
 
@@ -84,7 +85,10 @@ export function isNamed(type: AvroType): type is AvroNamedType {
   return type.type === 'record' || type.type === 'enum' || type.type === 'fixed';
 }
 
-/** Returns the name that identifies a type within a union: the full name of a named type, or else the kind, such as `int` or `array`. */
+/**
+ * Returns the name that identifies a type within a union: the full name of a named type, or else the kind, such as
+ * `int` or `array`.
+ */
 export function avroTypeName(type: AvroType): string {
   return isNamed(type) ? type.fullName : type.type;
 }

@@ -1,7 +1,8 @@
 /**
  * Decides whether a reader's Avro schema can resolve every record that is written with a writer's schema.
  *
- * Source: "Schema Resolution" in the Avro specification 1.12; names of incompatibilities and paths as in org.apache.avro.SchemaCompatibility.
+ * Source: "Schema Resolution" in the Avro specification 1.12; names of incompatibilities and paths as in
+ * org.apache.avro.SchemaCompatibility.
  */
 import { decimalDigitsOf, standardLogicalNameOf } from '../avro/avro-meaning.ts';
 import {
@@ -29,7 +30,10 @@ const PROMOTIONS: Readonly<Record<string, readonly string[]>> = {
 export class AvroCompatibility {
   readonly #comparisons = new Comparisons();
   readonly #names: SideNames;
-  /** The places at which Avro resolves the raw values, but where the logical types of reader and writer give those values different meanings. */
+  /**
+   * The places at which Avro resolves the raw values, but where the logical types of reader and writer give those
+   * values different meanings.
+   */
   readonly changedMeanings: Incompatibility[] = [];
 
   constructor(names: SideNames) {
@@ -70,7 +74,10 @@ export class AvroCompatibility {
     this.changedMeanings.push({ type: 'LOGICAL_TYPE_CHANGED', path: path || '/', message });
   }
 
-  /** Compares the reader with a writer's union. The reader must be able to read every branch, because the writer may have chosen any of them. */
+  /**
+   * Compares the reader with a writer's union. The reader must be able to read every branch, because the writer may
+   * have chosen any of them.
+   */
   #readUnion(reader: AvroType, writer: AvroUnion, path: string): readonly Incompatibility[] {
     return writer.branches.flatMap((branch, index) => {
       const found = this.compare(reader, branch, path);
@@ -147,12 +154,18 @@ function meaningOf(type: AvroType): string | undefined {
   return name === 'decimal' ? `decimal with scale ${decimalDigitsOf(type).scale}` : name;
 }
 
-/** Returns whether the types have the same kind and name. This cheap filter avoids comparing every pair of branches of large unions. */
+/**
+ * Returns whether the types have the same kind and name. This cheap filter avoids comparing every pair of branches of
+ * large unions.
+ */
 function isSameType(reader: AvroType, writer: AvroNamedType): boolean {
   return isNamed(reader) && reader.type === writer.type && isSameName(reader, writer);
 }
 
-/** Returns whether two named types have the same name. It ignores namespaces, as Avro's resolution does. An alias of the reader's type may match too. */
+/**
+ * Returns whether two named types have the same name. It ignores namespaces, as Avro's resolution does. An alias of the
+ * reader's type may match too.
+ */
 function isSameName(reader: AvroNamedType, writer: AvroNamedType): boolean {
   return simpleName(reader.fullName) === simpleName(writer.fullName) || reader.aliases.includes(writer.fullName);
 }

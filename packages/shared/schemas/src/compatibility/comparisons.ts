@@ -1,12 +1,16 @@
 /**
  * Caches the results of comparisons, so that recursive and shared schemas are compared only once.
  *
- * A comparison that reaches itself again assumes that the recursive part is compatible, so only the other parts decide the result.
+ * A comparison that reaches itself again assumes that the recursive part is compatible, so only the other parts decide
+ * the result.
  */
 import { getOrInsert } from '@skarab/base';
 import type { Incompatibility } from './incompatibility.ts';
 
-/** The deepest nesting of comparisons on the call stack. A deeper comparison restarts from an empty stack (see `TooDeep`). */
+/**
+ * The deepest nesting of comparisons on the call stack. A deeper comparison restarts from an empty stack (see
+ * `TooDeep`).
+ */
 const MAX_DEPTH = 300;
 const MAX_COMPARISONS = 50_000;
 /** The most steps that all searches for matching types and properties may take together. */
@@ -18,7 +22,10 @@ export class TooComplexError extends Error {
   override readonly name = 'TooComplexError';
 }
 
-/** Returns whether a comparison gave up. A RangeError means that the stack overflowed, or that a call had too many arguments. */
+/**
+ * Returns whether a comparison gave up. A RangeError means that the stack overflowed, or that a call had too many
+ * arguments.
+ */
 export function isTooComplex(error: unknown): boolean {
   return error instanceof TooComplexError || error instanceof RangeError;
 }
@@ -32,7 +39,10 @@ interface Comparison {
   isAssumed: boolean;
 }
 
-/** Thrown to unwind the stack when a comparison is nested too deeply. The enclosing comparisons run again once its result is known. */
+/**
+ * Thrown to unwind the stack when a comparison is nested too deeply. The enclosing comparisons run again once its
+ * result is known.
+ */
 class TooDeep {
   readonly comparison: Comparison;
 
@@ -103,7 +113,8 @@ export class Comparisons {
     try {
       const found = [...new Set(comparison.compare())].slice(0, MAX_REPORTED);
       comparison.found = found;
-      // This comparison found an incompatibility, but a recursive use of it had assumed that there is none. Drop the cached results that may rely on that wrong assumption, so that another branch of a union does not reuse them.
+      // This comparison found an incompatibility, but a recursive use of it had assumed that there is none. Drop the
+      // cached results that may rely on that wrong assumption, so that another branch of a union does not reuse them.
       if (comparison.isAssumed && found.length > 0) this.#forgetAfter(comparison.key);
       return found;
     } finally {

@@ -9,8 +9,9 @@ import { JsonCompatibility } from './json-compatibility.ts';
 import { ProtobufCompatibility } from './protobuf-compatibility.ts';
 
 /**
- * Returns the reasons why a reader with the schema `reader` may fail to read data written with the schema `writer`. An empty list means compatible.
- * `isLenient` affects only JSON Schema: it assumes that writers write only the properties that they describe, and that readers ignore unknown properties.
+ * Returns the reasons why a reader with the schema `reader` may fail to read data written with the schema `writer`. An
+ * empty list means compatible. `isLenient` affects only JSON Schema: it assumes that writers write only the properties
+ * that they describe, and that readers ignore unknown properties.
  *
  * @throws SchemaError if a Protobuf schema uses an undefined type.
  * @example

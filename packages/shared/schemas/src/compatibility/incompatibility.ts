@@ -1,9 +1,14 @@
 /** A reason why a reader may fail to read what a writer wrote. */
 export interface Incompatibility {
-  /** The kind of incompatibility, such as `TYPE_MISMATCH`. Kinds that Confluent's Schema Registry documents have the same names here. */
+  /**
+   * The kind of incompatibility, such as `TYPE_MISMATCH`. Kinds that Confluent's Schema Registry documents have the
+   * same names here.
+   */
   readonly type: string;
   readonly message: string;
-  /** The path of the incompatible part in the reader's schema, or in the writer's schema if the reader has no such part. */
+  /**
+   * The path of the incompatible part in the reader's schema, or in the writer's schema if the reader has no such part.
+   */
   readonly path: string;
   /** Details that the message omits, such as the expected and the actual type. */
   readonly detail?: string;

@@ -1,10 +1,12 @@
 /**
  * Decides whether every document that is valid under a writer's JSON Schema is also valid under a reader's JSON Schema.
  *
- * A keyword of the reader is compatible if the writer's keywords imply it. Annotations such as `format` and `default` are ignored on both sides.
- * As in Confluent's Schema Registry, the reader's `oneOf` counts as `anyOf`: a document may satisfy several of its schemas.
+ * A keyword of the reader is compatible if the writer's keywords imply it. Annotations such as `format` and `default`
+ * are ignored on both sides. As in Confluent's Schema Registry, the reader's `oneOf` counts as `anyOf`: a document may
+ * satisfy several of its schemas.
  *
- * In this directory, `parts` are the writer's schemas as `JsonWriter.flatten` returns them. A written value satisfies all of them.
+ * In this directory, `parts` are the writer's schemas as `JsonWriter.flatten` returns them. A written value satisfies
+ * all of them.
  */
 import { JsonReferences } from '../json/json-references.ts';
 import type { JsonSchema } from '../json/json-schema.ts';
@@ -19,7 +21,10 @@ import { allowedTypes, declaredTypes, keyOfValue, valuesOf } from './json-values
 import { JsonWriter, schemasIn } from './json-writer.ts';
 import { matchesPattern } from './property-pattern.ts';
 
-/** After this many cases, the comparison stops splitting the writer's schemas into cases, so that its time stays bounded. */
+/**
+ * After this many cases, the comparison stops splitting the writer's schemas into cases, so that its time stays
+ * bounded.
+ */
 const MAX_CASES = 10_000;
 
 export class JsonCompatibility {
@@ -57,7 +62,8 @@ export class JsonCompatibility {
       if (parts === undefined) return [];
       this.#comparisons.search(parts.length);
       if (!isJsonObject(reader)) return [jsonReason('TYPE_CHANGED', path, this.#names)];
-      // A single branch of the reader's `anyOf` or `oneOf` rarely covers everything that the writer allows, so split the writer's schema into cases first.
+      // A single branch of the reader's `anyOf` or `oneOf` rarely covers everything that the writer allows, so split
+      // the writer's schema into cases first.
       const isSum = reader.has('anyOf') || reader.has('oneOf');
       const found = isSum ? undefined : this.#compareKeywords(reader, parts, path);
       if (found?.length === 0) return found;
@@ -65,7 +71,10 @@ export class JsonCompatibility {
     });
   }
 
-  /** Compares each case of the writer separately, because the reader may allow each for a different reason. Returns undefined if it compared no cases. */
+  /**
+   * Compares each case of the writer separately, because the reader may allow each for a different reason. Returns
+   * undefined if it compared no cases.
+   */
   #compareCases(
     reader: JsonObject,
     parts: readonly JsonObject[],
@@ -149,7 +158,8 @@ export class JsonCompatibility {
 
   #compareSum(schemas: JsonNode | undefined, parts: readonly JsonObject[], path: string): readonly Incompatibility[] {
     const results: (readonly Incompatibility[])[] = [];
-    // First look for a branch that is identical to the writer's schema. That avoids comparing the writer with every branch.
+    // First look for a branch that is identical to the writer's schema. That avoids comparing the writer with every
+    // branch.
     if (isJsonArray(schemas) && this.#identity.hasCommon(schemas, parts)) return [];
     for (const [index, schema] of schemasIn(schemas).entries()) {
       const found = this.#compare(schema, parts, `${path}/${index}`);
@@ -193,7 +203,10 @@ function isSameDocuments(one: JsonSchema, other: JsonSchema): boolean {
   return isSameJson(one.root, other.root) && isSameJson(one.references, other.references);
 }
 
-/** Returns every value that the schemas allow, or undefined if they are not limited to `enum`, `const`, booleans and null. */
+/**
+ * Returns every value that the schemas allow, or undefined if they are not limited to `enum`, `const`, booleans and
+ * null.
+ */
 function writtenValues(parts: readonly JsonObject[]): readonly JsonNode[] | undefined {
   const lists = parts.map(valuesOf).filter((values) => values !== undefined);
   if (lists.length > 0)

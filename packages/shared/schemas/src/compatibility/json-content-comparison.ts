@@ -1,5 +1,6 @@
 /**
- * Compares what two JSON Schemas say about properties and elements, with the names that Confluent's Schema Registry gives to the differences.
+ * Compares what two JSON Schemas say about properties and elements, with the names that Confluent's Schema Registry
+ * gives to the differences.
  */
 
 import { isJsonArray, isJsonObject, type JsonNode, type JsonObject, membersOf } from '../json/json-text.ts';
@@ -41,7 +42,8 @@ export class JsonContentComparison {
   compareProperties(reader: JsonObject, parts: readonly JsonObject[], path: string): readonly Incompatibility[] {
     const all = [reader, ...parts];
     const names = new Set(all.flatMap((schema) => [...membersOf(schema, 'properties').keys()]));
-    // Count the steps of this search in advance: each name is looked up in each schema and matched with each pattern, and each pattern is compared with the other patterns.
+    // Count the steps of this search in advance: each name is looked up in each schema and matched with each pattern,
+    // and each pattern is compared with the other patterns.
     const patterns = all.reduce((sum, schema) => sum + membersOf(schema, 'patternProperties').size, 0);
     this.#search(names.size * (all.length + patterns) + patterns * patterns);
     const required = requiredBy([reader]);
@@ -250,7 +252,10 @@ function schemasOf(rules: readonly ContentRule[]): readonly JsonNode[] {
 
 const isAny = (schema: JsonNode): boolean => schema === true || (isJsonObject(schema) && schema.size === 0);
 
-/** Returns whether the reader's closed content model excludes the property, or the writer says nothing about it. Lenient comparisons skip such properties. */
+/**
+ * Returns whether the reader's closed content model excludes the property, or the writer says nothing about it. Lenient
+ * comparisons skip such properties.
+ */
 function isOneSided(rule: ContentRule, given: readonly ContentRule[]): boolean {
   const isUnread = !rule.isDeclared && rule.schema === false;
   return isUnread || given.every(({ isDeclared, schema }) => !isDeclared && isAny(schema));

@@ -1,7 +1,8 @@
 /**
  * What a JSON Schema says about the members of objects and the elements of arrays.
  *
- * The content model is open if a schema allows members that it does not declare, closed if it forbids them, and partially open if they need a type.
+ * The content model is open if a schema allows members that it does not declare, closed if it forbids them, and
+ * partially open if they need a type.
  */
 import { isJsonArray, type JsonNode, type JsonObject, membersOf } from '../json/json-text.ts';
 import { matchesPattern } from './property-pattern.ts';
@@ -13,7 +14,10 @@ export interface ContentRule {
   readonly isDeclared: boolean;
 }
 
-/** Returns the rules that apply to a property. If a pattern is too costly to evaluate, its rule is included only if `isStrict` is true. */
+/**
+ * Returns the rules that apply to a property. If a pattern is too costly to evaluate, its rule is included only if
+ * `isStrict` is true.
+ */
 export function rulesOfProperty(schema: JsonObject, name: string, isStrict: boolean): readonly ContentRule[] {
   const rules: ContentRule[] = [];
   const declared = membersOf(schema, 'properties').get(name);
@@ -29,7 +33,10 @@ export function rulesOfProperty(schema: JsonObject, name: string, isStrict: bool
   return rules;
 }
 
-/** Returns the rule for the element at `index`. Beyond the tuple, this is the rule for all remaining elements, if the schema has one. */
+/**
+ * Returns the rule for the element at `index`. Beyond the tuple, this is the rule for all remaining elements, if the
+ * schema has one.
+ */
 export function ruleOfElement(schema: JsonObject, index: number): ContentRule | undefined {
   const { keyword, elements, restKeyword } = tupleOf(schema);
   const declared = elements[index];
@@ -44,7 +51,10 @@ export function tupleLength(schema: JsonObject): number {
   return tupleOf(schema).elements.length;
 }
 
-/** Drafts up to 2019-09 describe a tuple with `items` and `additionalItems`. Draft 2020-12 uses `prefixItems` and `items`. */
+/**
+ * Drafts up to 2019-09 describe a tuple with `items` and `additionalItems`. Draft 2020-12 uses `prefixItems` and
+ * `items`.
+ */
 function tupleOf(schema: JsonObject): {
   readonly keyword: string;
   readonly elements: readonly JsonNode[];

@@ -8,7 +8,10 @@ import { keyOfValue } from './json-values.ts';
 
 /** A schema that is nested deeper than this gets a unique, uncertain ID. */
 const MAX_DEPTH = 100;
-/** The most steps that all traversals of recursive schemas may take together. After that, only schemas with the same ID count as equal. */
+/**
+ * The most steps that all traversals of recursive schemas may take together. After that, only schemas with the same ID
+ * count as equal.
+ */
 const MAX_STEPS = 200_000;
 
 type Pair = readonly [JsonNode | undefined, JsonNode | undefined];
@@ -21,7 +24,10 @@ export class JsonIdentity {
   /** The schemas whose IDs are being computed. Meeting one of them again reveals a cycle. */
   readonly #open = new Set<JsonNode>();
   readonly #lists = new Map<readonly JsonNode[], ReadonlySet<number>>();
-  /** The uncertain IDs: those of schemas that are recursive or too deep, and of the schemas that contain such schemas. Equal schemas of this kind may have different IDs. */
+  /**
+   * The uncertain IDs: those of schemas that are recursive or too deep, and of the schemas that contain such schemas.
+   * Equal schemas of this kind may have different IDs.
+   */
   readonly #uncertain = new Set<number>();
   /** Caches whether two schemas with uncertain IDs are equal. The key is the pair of IDs. */
   readonly #verdicts = new Map<string, boolean>();

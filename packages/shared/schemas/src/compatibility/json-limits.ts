@@ -34,7 +34,10 @@ export interface StricterLimit {
   readonly keyword: string;
 }
 
-/** Returns the reader's limits that the writer's schemas do not imply. `types` are the JSON types that the writer allows. */
+/**
+ * Returns the reader's limits that the writer's schemas do not imply. `types` are the JSON types that the writer
+ * allows.
+ */
 export function compareLimits(
   reader: JsonObject,
   parts: readonly JsonObject[],
@@ -118,7 +121,10 @@ function declaredLimits(schema: JsonObject, { keyword, exclusive = '' }: LimitKe
   return limits;
 }
 
-/** Returns the limits that follow from `enum` and `const`, from required properties, and from objects that forbid additional properties. */
+/**
+ * Returns the limits that follow from `enum` and `const`, from required properties, and from objects that forbid
+ * additional properties.
+ */
 function impliedLimits(schema: JsonObject, { keyword, isUpper }: LimitKeyword): readonly Limit[] {
   const sizes = valuesOf(schema)
     ?.map((value) => measure(value, keyword))

@@ -1,5 +1,6 @@
 /**
- * The sentences with which Confluent's Schema Registry describes why JSON Schemas are incompatible. One sentence serves several types.
+ * The sentences with which Confluent's Schema Registry describes why JSON Schemas are incompatible. One sentence serves
+ * several types.
  */
 import type { Incompatibility, SideNames } from './incompatibility.ts';
 

@@ -28,7 +28,9 @@ export function allowedTypes(schemas: readonly JsonObject[]): ReadonlySet<JsonTy
   return types;
 }
 
-/** Returns the values of the keyword `type` that cover `types`. `fraction` becomes `number`, which includes `integer`. */
+/**
+ * Returns the values of the keyword `type` that cover `types`. `fraction` becomes `number`, which includes `integer`.
+ */
 export function typeNames(types: ReadonlySet<JsonType>): readonly string[] {
   if (!types.has('fraction')) return [...types];
   return [...types].filter((type) => type !== 'integer').map((type) => (type === 'fraction' ? 'number' : type));

@@ -1,4 +1,7 @@
-/** Works out what a writer's JSON Schema guarantees. It flattens the schema into parts that all apply, and splits alternatives into cases. */
+/**
+ * Works out what a writer's JSON Schema guarantees. It flattens the schema into parts that all apply, and splits
+ * alternatives into cases.
+ */
 import { getOrInsert } from '@skarab/base';
 import type { JsonReferences } from '../json/json-references.ts';
 import { isJsonArray, isJsonObject, type JsonNode, type JsonObject, membersOf } from '../json/json-text.ts';
@@ -12,7 +15,10 @@ const APPLICATORS = ['allOf', 'anyOf', 'oneOf', 'if', 'then', 'else', 'dependent
 /** Keywords that evaluate properties without naming them. */
 const OPENING = ['additionalProperties', 'unevaluatedProperties', 'patternProperties'];
 
-/** If the keywords in `SUMS` give more combinations than this, `casesOf` splits by each keyword alone instead of combining them. */
+/**
+ * If the keywords in `SUMS` give more combinations than this, `casesOf` splits by each keyword alone instead of
+ * combining them.
+ */
 const MAX_COMBINATIONS = 64;
 
 /** Keywords that offer alternatives, of which at least one applies to each value. */
@@ -22,7 +28,10 @@ type Cases = readonly (readonly JsonNode[])[];
 
 export class JsonWriter {
   readonly #references: JsonReferences;
-  /** Caches the schemas derived from other schemas. `Comparisons` recognizes schemas by identity, so the same derivation must return the same object. */
+  /**
+   * Caches the schemas derived from other schemas. `Comparisons` recognizes schemas by identity, so the same derivation
+   * must return the same object.
+   */
   readonly #made = new Map<JsonObject, Map<string, JsonObject>>();
   readonly #single = new Map<string, JsonObject>();
 
@@ -30,7 +39,9 @@ export class JsonWriter {
     this.#references = references;
   }
 
-  /** Expands `$ref` and `allOf` into a list of schemas that all apply. Returns undefined if the schemas allow no value. */
+  /**
+   * Expands `$ref` and `allOf` into a list of schemas that all apply. Returns undefined if the schemas allow no value.
+   */
   flatten(schemas: readonly JsonNode[]): readonly JsonObject[] | undefined {
     const parts = new Set<JsonObject>();
     const seen = new Set<JsonNode>();
@@ -61,8 +72,9 @@ export class JsonWriter {
   }
 
   /**
-   * Returns the ways to split the allowed values into cases. Each way is a list of cases that together cover every value.
-   * Each case is a list of schemas that all apply. With `canListTypes`, schemas without alternatives are split by value or by type.
+   * Returns the ways to split the allowed values into cases. Each way is a list of cases that together cover every
+   * value. Each case is a list of schemas that all apply. With `canListTypes`, schemas without alternatives are split
+   * by value or by type.
    */
   casesOf(parts: readonly JsonObject[], canListTypes: boolean): readonly Cases[] {
     const sums = parts.flatMap((part) =>
@@ -94,7 +106,11 @@ export class JsonWriter {
     return getOrInsert(this.#single, `${keyword} ${keyOfValue(value)}`, () => new Map([[keyword, value]]));
   }
 
-  /** Rewrites `unevaluatedProperties` as `additionalProperties`. The two keywords differ in one way: the first also exempts properties that subschemas evaluate. So the result declares those properties itself. They come from the target of the `$ref`, and from the subschemas under `applicators`. */
+  /**
+   * Rewrites `unevaluatedProperties` as `additionalProperties`. The two keywords differ in one way: the first also
+   * exempts properties that subschemas evaluate. So the result declares those properties itself. They come from the
+   * target of the `$ref`, and from the subschemas under `applicators`.
+   */
   withEvaluated(schema: JsonObject, applicators: readonly string[]): JsonObject {
     const rest = schema.get('unevaluatedProperties');
     if (rest === undefined || schema.has('additionalProperties')) return schema;

@@ -4,7 +4,10 @@ import { compilePattern } from '../json/json-pattern.ts';
 const MAX_PATTERN_LENGTH = 200;
 const MAX_TEXT_LENGTH = 100;
 
-/** Detects costly patterns. A quantified group or a backreference can take exponential time, and each quantifier multiplies the time by the string's length. */
+/**
+ * Detects costly patterns. A quantified group or a backreference can take exponential time, and each quantifier
+ * multiplies the time by the string's length.
+ */
 const IS_COSTLY = /\)[*+?{]|\\[1-9k]|(?:[*+}].*){3}/;
 
 /** Returns whether the string matches the regular expression, or undefined if finding out could take too long. */

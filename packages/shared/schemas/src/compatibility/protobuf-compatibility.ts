@@ -1,11 +1,11 @@
 /**
  * Decides whether a reader's Protobuf schema can read every message that a writer's schema allows.
  *
- * Fields are compared by number, because the wire format has no names. Reserved numbers are ignored: to find out whether an older writer used a number, compare
- * with that writer.
+ * Fields are compared by number, because the wire format has no names. Reserved numbers are ignored: to find out
+ * whether an older writer used a number, compare with that writer.
  *
- * Source: "Updating A Message Type" in the Protobuf language guide. As in Confluent's Schema Registry, it is also incompatible to change the package, or to
- * remove a message, a required field or a field of a oneof.
+ * Source: "Updating A Message Type" in the Protobuf language guide. As in Confluent's Schema Registry, it is also
+ * incompatible to change the package, or to remove a message, a required field or a field of a oneof.
  */
 import type { DescEnum, DescMessage } from '@bufbuild/protobuf';
 import type { DescriptorProto } from '@bufbuild/protobuf/wkt';
@@ -39,7 +39,10 @@ export class ProtobufCompatibility {
     return this.#found;
   }
 
-  /** Pairs every message that the writer declares with the reader's counterpart, because a record may use any message in the file. */
+  /**
+   * Pairs every message that the writer declares with the reader's counterpart, because a record may use any message in
+   * the file.
+   */
   #pairDeclared(reader: ProtobufSchema, writer: ProtobufSchema, declared: readonly DescriptorProto[], scope: string) {
     for (const { name, options, nestedType } of declared) {
       if (options?.mapEntry) continue;
@@ -70,7 +73,10 @@ export class ProtobufCompatibility {
     this.#compareOneofs(reader, writer, path);
   }
 
-  /** Compares the oneofs of two messages. A reader keeps only the last field of a oneof, so the writer must not be able to set two fields that are in the same oneof of the reader. */
+  /**
+   * Compares the oneofs of two messages. A reader keeps only the last field of a oneof, so the writer must not be able
+   * to set two fields that are in the same oneof of the reader.
+   */
   #compareOneofs(reader: DescMessage, writer: DescMessage, path: string): void {
     const fields = new Map(writer.fields.map((field) => [field.number, field]));
     for (const { name, fields: choices } of reader.oneofs) {

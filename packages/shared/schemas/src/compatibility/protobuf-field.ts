@@ -35,7 +35,10 @@ export function wireGroupOf(kind: string): string {
   return WIRE_GROUPS.find((group) => group.includes(kind))?.[0] ?? kind;
 }
 
-/** Returns the name of a type without its package. The wire format has no packages, so a field's type may move to another package. */
+/**
+ * Returns the name of a type without its package. The wire format has no packages, so a field's type may move to
+ * another package.
+ */
 export function localNameOf({ typeName, file }: DescMessage | DescEnum): string {
   const { package: scope } = file.proto;
   return scope === '' ? typeName : typeName.slice(scope.length + 1);

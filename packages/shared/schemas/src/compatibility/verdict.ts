@@ -13,12 +13,16 @@ import type { Incompatibility, SideNames } from './incompatibility.ts';
 export interface Verdict {
   /** The reasons why the reader may fail. The list is empty if Confluent's registry accepts the change. */
   readonly errors: readonly Incompatibility[];
-  /** The reasons why the reader may fail or see different values, although Confluent's registry does not refuse the change for them. */
+  /**
+   * The reasons why the reader may fail or see different values, although Confluent's registry does not refuse the
+   * change for them.
+   */
   readonly warnings: readonly Incompatibility[];
 }
 
 /**
- * Like `incompatibilities`, but reports only warnings for a change that Confluent's registry accepts. `isLenient` selects Confluent's policy LENIENT.
+ * Like `incompatibilities`, but reports only warnings for a change that Confluent's registry accepts. `isLenient`
+ * selects Confluent's policy LENIENT.
  *
  * @throws SchemaError if a Protobuf schema uses an undefined type.
  */
@@ -40,7 +44,10 @@ export function verdictOn(
   return isAccepted ? { errors: [], warnings: found } : { errors: found, warnings: [] };
 }
 
-/** Applies Confluent's rules for JSON Schema and Protobuf. Returns false for Avro, and for schemas that are too complex to compare. */
+/**
+ * Applies Confluent's rules for JSON Schema and Protobuf. Returns false for Avro, and for schemas that are too complex
+ * to compare.
+ */
 export function isAcceptedByConfluent(reader: ParsedSchema, writer: ParsedSchema, isLenient = false): boolean {
   try {
     if (reader instanceof JsonSchema && writer instanceof JsonSchema) {

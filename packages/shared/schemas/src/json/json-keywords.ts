@@ -1,6 +1,7 @@
 /**
- * Finds the mistakes that would keep any validator from loading a JSON Schema: unknown types, malformed keywords, invalid patterns, and a `$ref` without a
- * target. Unused definitions are not checked. A `$ref` to an absolute URI may lack its target, because nothing is downloaded.
+ * Finds the mistakes that would keep any validator from loading a JSON Schema: unknown types, malformed keywords,
+ * invalid patterns, and a `$ref` without a target. Unused definitions are not checked. A `$ref` to an absolute URI may
+ * lack its target, because nothing is downloaded.
  */
 import { SchemaError } from '../schema.ts';
 import { compilePattern } from './json-pattern.ts';
@@ -13,7 +14,10 @@ const MAPS = ['properties', 'patternProperties'];
 const SCHEMA_LISTS = ['allOf', 'anyOf', 'oneOf', 'prefixItems'];
 /** Keywords with one schema. `items` may also have a list. */
 const SINGLES = ['items', 'additionalItems', 'additionalProperties', 'not'];
-/** Keywords with one schema that older drafts lack. An old schema may use them for something else, so values other than objects are ignored. */
+/**
+ * Keywords with one schema that older drafts lack. An old schema may use them for something else, so values other than
+ * objects are ignored.
+ */
 const NEWER_SINGLES = ['contains', 'propertyNames', 'if', 'then', 'else', 'unevaluatedItems', 'unevaluatedProperties'];
 const DEPENDENCIES = ['dependencies', 'dependentSchemas'];
 

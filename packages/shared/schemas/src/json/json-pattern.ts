@@ -11,9 +11,15 @@ export interface JsonPattern {
   toString(): string;
 }
 
-/** Matches constructs that are valid in both dialects, but were certainly meant as in Java: class intersections and POSIX class names. */
+/**
+ * Matches constructs that are valid in both dialects, but were certainly meant as in Java: class intersections and
+ * POSIX class names.
+ */
 const JAVA_MEANING = /&&|\\[pP]\{(?:Alpha|Lower|Upper)\}/;
-/** Matches the Java escapes and nested classes that JavaScript misreads when the flag `u` is not set. For other patterns it is useful to omit the flag, because JavaScript then accepts `\-`, `[\w-.]` and a lone `{`. */
+/**
+ * Matches the Java escapes and nested classes that JavaScript misreads when the flag `u` is not set. For other patterns
+ * it is useful to omit the flag, because JavaScript then accepts `\-`, `[\w-.]` and a lone `{`.
+ */
 const MISREAD = /\\[^dDwWsSbBnrtf\W_]|\[(?:\\.|[^\]\\])*\[/;
 
 /**

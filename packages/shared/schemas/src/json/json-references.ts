@@ -1,10 +1,16 @@
-/** Finds the target of a `$ref`: in the same document, in a referenced document, or in an embedded schema with an `$id`. Nothing is downloaded. */
+/**
+ * Finds the target of a `$ref`: in the same document, in a referenced document, or in an embedded schema with an `$id`.
+ * Nothing is downloaded.
+ */
 import { isJsonArray, isJsonObject, type JsonNode, type JsonObject } from './json-text.ts';
 
 /** The base URI of documents that have no `$id`. */
 export const ROOT = 'schema://documents/';
 
-/** In these drafts, the keywords beside a `$ref` apply too. In older drafts, the `$ref` replaces the schema that contains it. */
+/**
+ * In these drafts, the keywords beside a `$ref` apply too. In older drafts, the `$ref` replaces the schema that
+ * contains it.
+ */
 const DRAFTS_WITH_SIBLINGS = /\/draft\/(?:2019-09|2020-12)\//;
 
 const REFERRING = ['$ref', '$dynamicRef', '$recursiveRef'] as const;
@@ -36,7 +42,10 @@ export interface JsonReferenceTarget {
   readonly hasSiblings: boolean;
 }
 
-/** Resolves `$ref`, `$dynamicRef` and `$recursiveRef`. Pass each schema to `add` before you call `targetOf` for its parts. */
+/**
+ * Resolves `$ref`, `$dynamicRef` and `$recursiveRef`. Pass each schema to `add` before you call `targetOf` for its
+ * parts.
+ */
 export class JsonReferences {
   /** For each schema with a reference keyword, the context in which the reference is resolved. */
   readonly #places = new Map<JsonObject, Place>();
@@ -89,14 +98,18 @@ export class JsonReferences {
     }
   }
 
-  /** Resolves a reference. Returns undefined if the schema lacks `keyword`. For a dynamic reference, it returns the target at which the search starts. */
+  /**
+   * Resolves a reference. Returns undefined if the schema lacks `keyword`. For a dynamic reference, it returns the
+   * target at which the search starts.
+   */
   targetOf(schema: JsonObject, keyword: (typeof REFERRING)[number] = '$ref'): JsonReferenceTarget | undefined {
     const place = this.#places.get(schema);
     const text = schema.get(keyword);
     if (place === undefined || typeof text !== 'string') return undefined;
     const { base, resource, document, targets, hasSiblings } = place;
     const uri = resolveUri(text, base);
-    // Authors often ignore that an `$id` changes the base URI. So fall back on the whole document, or on the reference's name as written.
+    // Authors often ignore that an `$id` changes the base URI. So fall back on the whole document, or on the
+    // reference's name as written.
     const target = /^(#|#\/.*|)$/s.test(text)
       ? (partOf(resource, text.slice(1)) ?? partOf(document, text.slice(1)))
       : (find(uri, targets) ?? find(resolveUri(text, ROOT), targets));

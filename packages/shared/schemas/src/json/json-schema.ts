@@ -24,7 +24,10 @@ export class JsonSchema implements ParsedSchema {
     return this.#text('$schema')?.replace(/#$/, '');
   }
 
-  /** The draft as a number that orders the drafts: 4, 6, 7, 2019 or 2020. As in Confluent's registry, an unknown draft counts as 7. */
+  /**
+   * The draft as a number that orders the drafts: 4, 6, 7, 2019 or 2020. As in Confluent's registry, an unknown draft
+   * counts as 7.
+   */
   get draftNumber(): number {
     const [, older, newer] = /draft-0([46])\b|draft\/(2019|2020)-/.exec(this.draft ?? '') ?? [];
     return Number(older ?? newer ?? 7);

@@ -1,7 +1,8 @@
 /**
  * Reads and writes JSON without changing it: members keep their order, and numbers their kind (`1.0` is not `1`).
  *
- * `JSON.parse` moves members with numeric names to the front and drops the fraction of `1.0`, either of which changes the identity of a schema.
+ * `JSON.parse` moves members with numeric names to the front and drops the fraction of `1.0`, either of which changes
+ * the identity of a schema.
  */
 
 import { bigDecimalToText, doubleToText } from '@skarab/base/java';
@@ -67,7 +68,8 @@ function syntaxError(expected: string, position: number, text: string): SchemaEr
 
 /**
  * Writes JSON without white space. `isSorted` sorts the members of objects by name.
- * Numbers other than integers are written as Jackson writes doubles, or with `isExact` as it writes decimals, which keep all their digits.
+ * Numbers other than integers are written as Jackson writes doubles, or with `isExact` as it writes decimals, which
+ * keep all their digits.
  */
 export function formatJson(
   node: JsonNode,
@@ -90,7 +92,10 @@ function decimalText(text: string): string {
   return bigDecimalToText(BigInt(minus + whole + fraction), BigInt(fraction.length) - BigInt(power));
 }
 
-/** Returns whether `formatJson` with `isSorted` would write the same text for both values. Stops at the first difference. */
+/**
+ * Returns whether `formatJson` with `isSorted` would write the same text for both values. Stops at the first
+ * difference.
+ */
 export function isSameJson(one: JsonNode, other: JsonNode | undefined): boolean {
   if (one instanceof JsonNumber)
     return other instanceof JsonNumber && (one.text === other.text || formatJson(one) === formatJson(other));

@@ -1,5 +1,6 @@
 /**
- * The files, besides google/protobuf, that Confluent's Schema Registry lets every schema import without a reference. Comments and options are omitted.
+ * The files, besides google/protobuf, that Confluent's Schema Registry lets every schema import without a reference.
+ * Comments and options are omitted.
  *
  * Source: googleapis-common-protos 1.76.0 (Apache-2.0), confluent-kafka 2.16.1 (Apache-2.0).
  */

@@ -1,4 +1,7 @@
-/** Adds and removes the JSON names of fields. @bufbuild/protobuf expects every field of a descriptor to have a JSON name, but protoc writes only the names that differ from the default. */
+/**
+ * Adds and removes the JSON names of fields. @bufbuild/protobuf expects every field of a descriptor to have a JSON
+ * name, but protoc writes only the names that differ from the default.
+ */
 import type { DescriptorProto, FieldDescriptorProto, FileDescriptorProto } from '@bufbuild/protobuf/wkt';
 import { shallowCopy } from './descriptor-copy.ts';
 import { camelCase } from './proto-parser.ts';

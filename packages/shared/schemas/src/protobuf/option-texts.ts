@@ -1,4 +1,7 @@
-/** Formats the options of a descriptor as strings such as `(acme.label).text = "x"`, whether or not the linker has interpreted them. */
+/**
+ * Formats the options of a descriptor as strings such as `(acme.label).text = "x"`, whether or not the linker has
+ * interpreted them.
+ */
 import type { Message, Registry } from '@bufbuild/protobuf';
 import type { UninterpretedOption } from '@bufbuild/protobuf/wkt';
 import { SchemaError } from '../schema.ts';
@@ -31,7 +34,10 @@ export class OptionTexts {
   readonly #style: OptionStyle;
   /** Extension names that could resolve to a different extension in some scope. They are written with a leading dot. */
   readonly #ambiguous = new Set<string>();
-  /** The parts of the package name after the first. protoc resolves a name that starts with such a part only within the package. */
+  /**
+   * The parts of the package name after the first. protoc resolves a name that starts with such a part only within the
+   * package.
+   */
   readonly #packageParts: readonly string[];
 
   readonly #prepared = new Map<Options, string[]>();
@@ -93,7 +99,10 @@ export class OptionTexts {
   }
 }
 
-/** Returns the name of the `confluent.*_meta` extension that the option sets in whole or in part, or undefined for any other option. */
+/**
+ * Returns the name of the `confluent.*_meta` extension that the option sets in whole or in part, or undefined for any
+ * other option.
+ */
 export function metaNameOf({ name: [first] }: UninterpretedOption): string | undefined {
   return first?.isExtension ? META.exec(first.namePart)?.[1] : undefined;
 }
@@ -104,7 +113,10 @@ export function assignMeta(options: OptionMessage, option: UninterpretedOption):
   assign(options, [`[${metaNameOf(option)}]`, ...parts], valueIn(option));
 }
 
-/** Sorts assignments by option name. Assignments to the same option keep their order, because it is the order of the option's values. */
+/**
+ * Sorts assignments by option name. Assignments to the same option keep their order, because it is the order of the
+ * option's values.
+ */
 export function sortedOptions(texts: readonly string[]): string[] {
   const byName = Map.groupBy(texts, (text) => /^\(\.?([^)]*)|^\w*/.exec(text)!.findLast(Boolean) ?? '');
   return [...byName.keys()].sort().flatMap((name) => byName.get(name)!);

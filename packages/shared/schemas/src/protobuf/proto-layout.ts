@@ -1,4 +1,7 @@
-/** Details of a .proto text that its descriptor loses. Confluent's registry keeps them in the canonical text, so they affect the GUID. */
+/**
+ * Details of a .proto text that its descriptor loses. Confluent's registry keeps them in the canonical text, so they
+ * affect the GUID.
+ */
 import type {
   DescriptorProto,
   DescriptorProto_ExtensionRange,

@@ -1,4 +1,7 @@
-/** Limits that apply to parsed and serialized descriptors alike. Depth is limited because looking up a name searches every enclosing scope. */
+/**
+ * Limits that apply to parsed and serialized descriptors alike. Depth is limited because looking up a name searches
+ * every enclosing scope.
+ */
 import type { DescriptorProto, FileDescriptorProto } from '@bufbuild/protobuf/wkt';
 import { boundedName, SchemaError } from '../schema.ts';
 

@@ -1,8 +1,10 @@
 /**
- * Resolves the names in a parsed .proto file: the types of fields and methods, and options. The result is the descriptor that protoc returns.
+ * Resolves the names in a parsed .proto file: the types of fields and methods, and options. The result is the
+ * descriptor that protoc returns.
  *
- * The linker also accepts files that Confluent's registry stores and protoc refuses, as long as they can be used to read records. Unknown or invalid options
- * stay uninterpreted, a missing import is dropped, and a type may come from a file that is available but not imported.
+ * The linker also accepts files that Confluent's registry stores and protoc refuses, as long as they can be used to
+ * read records. Unknown or invalid options stay uninterpreted, a missing import is dropped, and a type may come from a
+ * file that is available but not imported.
  */
 
 import type { DescFile, DescMessage, FileRegistry } from '@bufbuild/protobuf';
@@ -24,7 +26,10 @@ import { protobufRuntime, type Runtime } from './runtime.ts';
 
 type SymbolKind = 'message' | 'enum' | 'extension';
 
-/** The most options that one declaration may have. The limit is needed because setting an option takes longer the more options are already set. */
+/**
+ * The most options that one declaration may have. The limit is needed because setting an option takes longer the more
+ * options are already set.
+ */
 const MAX_OPTIONS = 200;
 export const OPTIONS_PER_TURN = 1000;
 
@@ -33,7 +38,10 @@ export type Imports = (path: string) => DescFile | undefined;
 
 export interface LinkedProto {
   readonly file: FileDescriptorProto;
-  /** `file` with corrected imports: missing files are dropped, and files whose types are used without an import are added. */
+  /**
+   * `file` with corrected imports: missing files are dropped, and files whose types are used without an import are
+   * added.
+   */
   readonly usable: FileDescriptorProto;
   /** The types of the file and of its imports. */
   readonly registry: FileRegistry;
@@ -46,7 +54,10 @@ export function linkProto(parsed: FileDescriptorProto, imports: Imports): Linked
   return finishNow(linkInSteps(parsed, imports));
 }
 
-/** Like `linkProto`. Yields between its phases. `available` returns the paths of the files to search for a type that no import has. */
+/**
+ * Like `linkProto`. Yields between its phases. `available` returns the paths of the files to search for a type that no
+ * import has.
+ */
 export function* linkInSteps(
   parsed: FileDescriptorProto,
   imports: Imports,
@@ -78,7 +89,10 @@ class ProtoLinker {
   readonly #available: () => readonly string[];
   /** Paths of files whose types are used without an import. */
   readonly #implied = new Set<string>();
-  /** Maps the full name of each type in the available files to the path of its file. It is built when a type is first missing. */
+  /**
+   * Maps the full name of each type in the available files to the path of its file. It is built when a type is first
+   * missing.
+   */
   #elsewhere: Map<string, string> | undefined;
   readonly #symbols = new Map<string, SymbolKind>();
   /** The options of each declaration that has any, with the scope in which their names are resolved. */
@@ -241,14 +255,18 @@ class ProtoLinker {
     }
     if (values.size > MAX_OPTIONS) throw new SchemaError(`A declaration has more than ${MAX_OPTIONS} options`);
 
-    // Set each option only once, with all its values: setting an extension decodes and encodes everything that it already holds.
+    // Set each option only once, with all its values: setting an extension decodes and encodes everything that it
+    // already holds.
     const failed = new Set<string>();
     for (const [name, value] of values)
       if (!this.#set(options, name, value) && !this.#set(options, name, withoutQuotes(value))) failed.add(name);
     for (const [name, option] of written) if (failed.has(name)) options.uninterpretedOption.push(option);
   }
 
-  /** Sets an option by way of Protobuf's text format. Returns false if the option is unknown or the value does not fit it. */
+  /**
+   * Sets an option by way of Protobuf's text format. Returns false if the option is unknown or the value does not fit
+   * it.
+   */
   #set(options: Options, name: string, value: OptionValue): boolean {
     const { createFileRegistry, mergeFromText } = this.#runtime;
     const text = `${name}: ${formatOptionValue(value)}`;

@@ -1,6 +1,7 @@
 /**
- * Parses the text of a .proto file into a descriptor, as protoc's parser does: the names of types and options stay unresolved.
- * The messages of map fields come after the declared nested messages, so that positions in `nestedType` equal the message indexes in records.
+ * Parses the text of a .proto file into a descriptor, as protoc's parser does: the names of types and options stay
+ * unresolved. The messages of map fields come after the declared nested messages, so that positions in `nestedType`
+ * equal the message indexes in records.
  */
 import type { DescMessage } from '@bufbuild/protobuf';
 import type {
@@ -22,13 +23,18 @@ import { escapeBytes, ProtoTokens } from './proto-tokens.ts';
 import { protobufRuntime, type Runtime } from './runtime.ts';
 import { fieldTypeOf, MAP_KEYS } from './scalar-types.ts';
 
-/** An `extensions` statement copies its options to each of its ranges. This limits the characters that a file copies in total. */
+/**
+ * An `extensions` statement copies its options to each of its ranges. This limits the characters that a file copies in
+ * total.
+ */
 const MAX_COPIED_LENGTH = 100_000;
 /** One more than the largest field number. */
 const END_OF_FIELDS = 2 ** 29;
 const MAX_ENUM_NUMBER = 2 ** 31 - 1;
 
-/** The place in which a field is declared. `extendee` is set within an `extend` block, and `oneofIndex` within a oneof. */
+/**
+ * The place in which a field is declared. `extendee` is set within an `extend` block, and `oneofIndex` within a oneof.
+ */
 interface FieldScope {
   readonly fields: FieldDescriptorProto[];
   /** The list to which the parser adds the message type of each proto2 group. */

@@ -1,11 +1,13 @@
 /**
- * Writes a descriptor as the text of a .proto file, in the layout of Confluent's Schema Registry, because the GUID of a schema depends on its text.
+ * Writes a descriptor as the text of a .proto file, in the layout of Confluent's Schema Registry, because the GUID of a
+ * schema depends on its text.
  *
  * A file is written in this order: syntax, package, imports, options, messages, enums, extensions, services.
  * A message is written in this order: reserved, options, fields, oneofs, ranges, extensions, messages, enums.
  *
- * Invariant: the text declares messages in the order of the descriptor, because records refer to messages by position. So a group is written at the position of its
- * message, together with its oneof. A map's entry message is written out explicitly if ordinary messages follow it, because the parser puts the entry messages of `map<…>` fields last.
+ * Invariant: the text declares messages in the order of the descriptor, because records refer to messages by position.
+ * So a group is written at the position of its message, together with its oneof. A map's entry message is written out
+ * explicitly if ordinary messages follow it, because the parser puts the entry messages of `map<…>` fields last.
  */
 import type {
   DescriptorProto,
@@ -56,7 +58,9 @@ export function formatProto(file: FileDescriptorProto, options: ProtoTextOptions
   return new ProtoWriter(file, options).text();
 }
 
-/** Returns the normalized text. It yields while it formats options, because decoding each interpreted option is slow. */
+/**
+ * Returns the normalized text. It yields while it formats options, because decoding each interpreted option is slow.
+ */
 export function* formatNormalized({ file, registry, options }: LinkedProto): Steps<string> {
   const writer = new ProtoWriter(file, { registry, isNormalized: true });
   yield* writer.prepare(options);
@@ -172,7 +176,10 @@ class ProtoWriter {
     );
   }
 
-  /** Only messages at the end of the list can be written as `map<…>`, because the parser puts the messages of maps there. */
+  /**
+   * Only messages at the end of the list can be written as `map<…>`, because the parser puts the messages of maps
+   * there.
+   */
   #mapEntriesOf(
     fields: readonly FieldDescriptorProto[],
     messages: readonly DescriptorProto[],
@@ -197,7 +204,10 @@ class ProtoWriter {
     return entries;
   }
 
-  /** Returns the declaration of each message. The declaration of a group's message is the group, within its oneof or `extend` block. */
+  /**
+   * Returns the declaration of each message. The declaration of a group's message is the group, within its oneof or
+   * `extend` block.
+   */
   #messages(members: Members): string[][] {
     const { messages, scope, mapEntries } = members;
     const groups = new Map([...members.groups].map(([field, message]) => [message, field]));
@@ -255,7 +265,10 @@ class ProtoWriter {
     return this.#isNormalized ? fields.toSorted((a, b) => a.number - b.number) : fields;
   }
 
-  /** Returns the index of the field's oneof. An `optional` field of proto3 has none in the text, although the descriptor gives it a oneof. */
+  /**
+   * Returns the index of the field's oneof. An `optional` field of proto3 has none in the text, although the descriptor
+   * gives it a oneof.
+   */
   #oneofOf(field: FieldDescriptorProto): number | undefined {
     const { isFieldSet, FieldDescriptorProtoSchema } = this.#runtime;
     const isMember = !field.proto3Optional && isFieldSet(field, FieldDescriptorProtoSchema.field.oneofIndex);

@@ -16,7 +16,10 @@ import { protobufRuntime } from './runtime.ts';
 /** Recognizes a serialized descriptor. Every declaration in a .proto text has punctuation that base64 lacks. */
 const BASE64 = /^[A-Za-z\d+/=\s]+$/;
 
-/** A parsed .proto file. The source is either its text or a serialized FileDescriptorProto in base64, which is what most clients register. */
+/**
+ * A parsed .proto file. The source is either its text or a serialized FileDescriptorProto in base64, which is what most
+ * clients register.
+ */
 export class ProtobufSchema implements ParsedSchema {
   readonly type = 'PROTOBUF';
   /** The descriptor as it was given. The names in it are not resolved. */
@@ -57,7 +60,10 @@ export class ProtobufSchema implements ParsedSchema {
     return this.#layout === undefined;
   }
 
-  /** Links the schema in steps, so that later calls do not block the event loop for long. If linking fails, those calls throw the SchemaError. */
+  /**
+   * Links the schema in steps, so that later calls do not block the event loop for long. If linking fails, those calls
+   * throw the SchemaError.
+   */
   *prepare(): Steps<void> {
     try {
       this.#linked ??= yield* this.#linkWithReferences();

@@ -1,4 +1,7 @@
-/** Loads @bufbuild/protobuf when the first Protobuf schema is used, because it takes longer to load than all the rest of this package. */
+/**
+ * Loads @bufbuild/protobuf when the first Protobuf schema is used, because it takes longer to load than all the rest of
+ * this package.
+ */
 import { createRequire } from 'node:module';
 
 export type Runtime = typeof import('@bufbuild/protobuf') &
@@ -7,7 +10,10 @@ export type Runtime = typeof import('@bufbuild/protobuf') &
 
 let loaded: Runtime | undefined;
 
-/** Returns the exports of @bufbuild/protobuf and of its modules `txtpb` and `wkt`. The first call loads them synchronously. */
+/**
+ * Returns the exports of @bufbuild/protobuf and of its modules `txtpb` and `wkt`. The first call loads them
+ * synchronously.
+ */
 export function protobufRuntime(): Runtime {
   if (loaded !== undefined) return loaded;
   const require = createRequire(import.meta.url);

@@ -1,4 +1,7 @@
-/** Tags in Avro schemas. The path of a record is its full name, and the path of a field adds the field's name: `com.acme.Order.id`. The namespace is optional. */
+/**
+ * Tags in Avro schemas. The path of a record is its full name, and the path of a field adds the field's name:
+ * `com.acme.Order.id`. The namespace is optional.
+ */
 import { formatJson, isJsonArray, isJsonObject, type JsonNode, parseJson } from '../json/json-text.ts';
 import { type TaggedDocument, type TagPlace, tagsInJson } from './tag-place.ts';
 

@@ -1,18 +1,25 @@
 /**
- * In JSON Schema, a path lists the kind of each enclosing schema and the name of each property: `object.lines.array.object.price`, `oneof.1.object.id`,
- * `object.definitions.Line.object.price`. A `$ref` is not followed.
+ * In JSON Schema, a path lists the kind of each enclosing schema and the name of each property:
+ * `object.lines.array.object.price`, `oneof.1.object.id`, `object.definitions.Line.object.price`. A `$ref` is not
+ * followed.
  */
 import { formatJson, isJsonArray, isJsonObject, type JsonNode, type JsonObject, parseJson } from '../json/json-text.ts';
 import { type EntityType, type TaggedDocument, type TagPlace, tagsInJson } from './tag-place.ts';
 
-/** Removes steps such as `oneof.1` from a path. Confluent's registry numbers branches differently: it sorts them, and adds some for a list of types. */
+/**
+ * Removes steps such as `oneof.1` from a path. Confluent's registry numbers branches differently: it sorts them, and
+ * adds some for a list of types.
+ */
 export const withoutBranches = (path: string): string => path.replaceAll(/(?<=^|\.)(?:all|any|one)of\.\d+\./g, '');
 
 export function jsonDocument(text: string): TaggedDocument {
   const root = parseJson(text);
   const places: TagPlace[] = [];
 
-  /** Visits a schema and its subschemas. `prefix` is the schema's path, and `loose` is that path without branch steps such as `oneof.1`. `isField` is true for the schema of a property, whose tags count as the tags of that field. */
+  /**
+   * Visits a schema and its subschemas. `prefix` is the schema's path, and `loose` is that path without branch steps
+   * such as `oneof.1`. `isField` is true for the schema of a property, whose tags count as the tags of that field.
+   */
   function visit(node: JsonNode | undefined, prefix: string, loose: string, isField = false): void {
     if (!isJsonObject(node)) return;
 

@@ -1,6 +1,6 @@
 /**
- * Paths in Protobuf are the names of messages and of a field, without the package: `Order.Line.price`. The name of a oneof may precede that of its field.
- * Tags are in the options `confluent.message_meta` and `confluent.field_meta`.
+ * Paths in Protobuf are the names of messages and of a field, without the package: `Order.Line.price`. The name of a
+ * oneof may precede that of its field. Tags are in the options `confluent.message_meta` and `confluent.field_meta`.
  */
 import type { DescriptorProto, UninterpretedOption } from '@bufbuild/protobuf/wkt';
 import { assignMeta, metaNameOf } from '../protobuf/option-texts.ts';
@@ -64,7 +64,8 @@ function tagsIn(options: { uninterpretedOption: UninterpretedOption[] }, name: s
       else value.set('tags', tags.map(quote));
       const own = value.size === 0 ? [] : [optionOf(name, value)];
       const others = options.uninterpretedOption.filter((option) => metaNameOf(option) !== name);
-      // Confluent's registry writes the tags option before `deprecated` on a field, and after `deprecated` on a message.
+      // Confluent's registry writes the tags option before `deprecated` on a field, and after `deprecated` on a
+      // message.
       options.uninterpretedOption = name === FIELD_META ? [...own, ...others] : [...others, ...own];
     },
   };

@@ -1,4 +1,7 @@
-/** Tests the handling of tags where it differs from Confluent's registry. The tests of @skarab/schema-registry compare everything else with that registry. */
+/**
+ * Tests the handling of tags where it differs from Confluent's registry. The tests of @skarab/schema-registry compare
+ * everything else with that registry.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseSchema } from '../parse-schema.ts';

@@ -1,4 +1,7 @@
-/** Reads and changes the tags in a schema, such as `PII` on a field. Data contract rules select fields by their tags. Paths follow Confluent's registry. */
+/**
+ * Reads and changes the tags in a schema, such as `PII` on a field. Data contract rules select fields by their tags.
+ * Paths follow Confluent's registry.
+ */
 import { AvroSchema } from '../avro/avro-schema.ts';
 import { type ParsedSchema, SchemaError } from '../schema.ts';
 import { avroDocument } from './avro-tags.ts';

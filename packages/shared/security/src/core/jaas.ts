@@ -5,7 +5,8 @@
  *  org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" user_alice="secret";
  *  KafkaServer { … required …; };
  * ```
- * Source: org.apache.kafka.common.security.JaasConfig, sun.security.provider.ConfigFile. Both read tokens with java.io.StreamTokenizer.
+ * Source: org.apache.kafka.common.security.JaasConfig, sun.security.provider.ConfigFile. Both read tokens with
+ * java.io.StreamTokenizer.
  */
 import { StateError } from '@skarab/base';
 
@@ -15,7 +16,10 @@ export interface LoginModule {
   readonly options: ReadonlyMap<string, string>;
 }
 
-/** A JAAS token: a word, a quoted string, a number, or a single other character. A number counts as neither a word nor a string. */
+/**
+ * A JAAS token: a word, a quoted string, a number, or a single other character. A number counts as neither a word nor a
+ * string.
+ */
 interface Token {
   readonly kind: 'text' | 'number' | 'symbol';
   readonly text: string;
@@ -29,7 +33,10 @@ const MODULES: Readonly<Record<string, string>> = {
 };
 const SCRAM_MODULE = 'ScramLoginModule';
 const CONTROL_FLAGS: ReadonlySet<string> = new Set(['REQUIRED', 'REQUISITE', 'SUFFICIENT', 'OPTIONAL']);
-/** Matches one token. The capture groups are: double-quoted string, single-quoted string, word, number, symbol. A slash begins a comment. */
+/**
+ * Matches one token. The capture groups are: double-quoted string, single-quoted string, word, number, symbol. A slash
+ * begins a comment.
+ */
 const TOKEN =
   /\s+|\/\*[\s\S]*?(?:\*\/|$)|\/[^\n]*|"((?:\\.|[^"\\\n])*)"?|'((?:\\.|[^'\\\n])*)'?|([A-Za-z_$\u00a0-\uffff][\w$.\u00a0-\uffff-]*)|(-?[\d.]+)|([\s\S])/gu;
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -103,7 +110,8 @@ function parseModule(tokens: Tokens): LoginModule {
     const key = tokens.next()!.text;
     const value = tokens.next()?.text === '=' ? tokens.next() : undefined;
     if (value?.kind !== 'text') {
-      // After an unescaped quote, the rest of a password is parsed as a key, so the error message must not quote the key.
+      // After an unescaped quote, the rest of a password is parsed as a key, so the error message must not quote the
+      // key.
       const what = options.keys().some((name) => /password|secret|^user_/i.test(name)) ? HIDDEN_KEY : key;
       throw new StateError(`Value not specified for key '${what}' in JAAS config`);
     }

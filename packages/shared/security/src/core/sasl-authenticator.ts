@@ -8,7 +8,8 @@
  *
  * Before its session expires, the client repeats steps 2 and 3 (KIP-368).
  * Any other order closes the connection. Unlike in Kafka, a session also ends when its credentials are revoked.
- * Source: org.apache.kafka.common.security.authenticator.SaslServerAuthenticator, KafkaChannel.maybeBeginServerReauthentication.
+ * Source: org.apache.kafka.common.security.authenticator.SaslServerAuthenticator,
+ * KafkaChannel.maybeBeginServerReauthentication.
  */
 import type { Buffer } from 'node:buffer';
 import {
@@ -33,7 +34,10 @@ export interface SaslSettings {
   readonly failureDelayMs: number;
 }
 
-/** What to do with a frame. `serve`: handle it as a request. `authenticate`: pass it to `SaslAuthenticator.authenticate`. Any other value: close the connection. */
+/**
+ * What to do with a frame. `serve`: handle it as a request. `authenticate`: pass it to
+ * `SaslAuthenticator.authenticate`. Any other value: close the connection.
+ */
 export type Admission = 'serve' | 'authenticate' | 'unauthenticated' | 'expired' | 'revoked';
 
 export interface AuthenticationResult {
@@ -41,7 +45,10 @@ export interface AuthenticationResult {
   readonly response: readonly Uint8Array[] | null;
   /** Why the connection must be closed after the response; undefined if it stays open. */
   readonly failure?: string;
-  /** True for a request of another API in the middle of the authentication. The caller responds with ILLEGAL_SASL_STATE in the format of that API. */
+  /**
+   * True for a request of another API in the middle of the authentication. The caller responds with ILLEGAL_SASL_STATE
+   * in the format of that API.
+   */
   readonly isOutOfOrder?: true;
 }
 
@@ -72,7 +79,10 @@ export class SaslAuthenticator {
   #exchange: Exchange | undefined;
   #session: Session | undefined;
   #reauthenticationMs = Number.NEGATIVE_INFINITY;
-  /** After a failure, all further requests are rejected until the connection is closed. Otherwise a client could pipeline many password guesses. */
+  /**
+   * After a failure, all further requests are rejected until the connection is closed. Otherwise a client could
+   * pipeline many password guesses.
+   */
   #hasFailed = false;
 
   constructor(settings: SaslSettings) {
@@ -114,7 +124,10 @@ export class SaslAuthenticator {
     return this.#settings.failureDelayMs;
   }
 
-  /** Decides whether the next frame is served, is part of the authentication, or closes the connection. `nowMs` is monotonic time. */
+  /**
+   * Decides whether the next frame is served, is part of the authentication, or closes the connection. `nowMs` is
+   * monotonic time.
+   */
   admit(frame: Buffer, nowMs: number): Admission {
     if (this.#hasFailed) return 'unauthenticated';
     if (this.#exchange !== undefined) return 'authenticate';
@@ -122,7 +135,8 @@ export class SaslAuthenticator {
     if (this.#session !== undefined) return this.#admitAuthenticated(this.#session, apiKey, nowMs);
     if (apiKey === ApiKey.SASL_HANDSHAKE) return 'authenticate';
     if (apiKey !== ApiKey.API_VERSIONS || this.#knowsVersions) return 'unauthenticated';
-    // A client repeats ApiVersions if the server does not support the version of its first request, so the repetition must be allowed.
+    // A client repeats ApiVersions if the server does not support the version of its first request, so the repetition
+    // must be allowed.
     this.#knowsVersions = isKnownVersion(apiKey, frame.readInt16BE(2));
     return 'serve';
   }

@@ -1,5 +1,6 @@
 /**
- * A SASL token from a client, and the responses to it. Tokens are in SaslAuthenticate requests (KIP-152), or are frames of their own.
+ * A SASL token from a client, and the responses to it. Tokens are in SaslAuthenticate requests (KIP-152), or are frames
+ * of their own.
  */
 import { Buffer } from 'node:buffer';
 import {
@@ -17,7 +18,10 @@ export interface ReceivedToken {
   readonly bytes: Uint8Array;
   /** Returns the response with the server's token; `lifetimeMs` is 0 unless the client must authenticate again. */
   accept(token: Uint8Array, lifetimeMs: number): readonly Uint8Array[];
-  /** Returns the response that reports a failure; null if the token was a frame of its own, whose response cannot contain an error. */
+  /**
+   * Returns the response that reports a failure; null if the token was a frame of its own, whose response cannot
+   * contain an error.
+   */
   reject(message: string): readonly Uint8Array[] | null;
 }
 

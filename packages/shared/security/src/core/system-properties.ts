@@ -1,5 +1,6 @@
 /**
- * Reads Java system properties from `KAFKA_OPTS`, so that the security-related ones also apply to Skarab's nodes, tools and clients.
+ * Reads Java system properties from `KAFKA_OPTS`, so that the security-related ones also apply to Skarab's nodes, tools
+ * and clients.
  *
  * Like Kafka's scripts, it splits the value at white space and does not interpret quotes.
  */

@@ -1,4 +1,7 @@
-/** Derives a salted password in the thread pool, because thousands of iterations would block the event loop. Source: RFC 5802, `Hi`. */
+/**
+ * Derives a salted password in the thread pool, because thousands of iterations would block the event loop. Source: RFC
+ * 5802, `Hi`.
+ */
 import { promisify } from 'node:util';
 import { crypto } from '@skarab/base';
 import type { ScramMechanism } from '../core/scram/scram-mechanism.ts';

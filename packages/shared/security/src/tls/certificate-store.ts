@@ -24,7 +24,10 @@ export interface CertificateStore {
   readonly trusted: readonly X509Certificate[];
 }
 
-/** Returns the certificates to trust. As in Java, these include the certificates of the store's private keys, but not their issuers. */
+/**
+ * Returns the certificates to trust. As in Java, these include the certificates of the store's private keys, but not
+ * their issuers.
+ */
 export function trustedCertificates({ keys, trusted }: CertificateStore): X509Certificate[] {
   return [...trusted, ...keys.flatMap(({ chain }) => chain.slice(0, 1))];
 }

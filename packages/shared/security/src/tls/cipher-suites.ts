@@ -2,7 +2,10 @@
  * The names of cipher suites: Java's, which are IANA's, and OpenSSL's.
  */
 
-/** Returns OpenSSL's name of a cipher suite, such as ECDHE-RSA-AES128-GCM-SHA256 for TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256. The suites of TLS 1.3 have the same name in Java and OpenSSL. */
+/**
+ * Returns OpenSSL's name of a cipher suite, such as ECDHE-RSA-AES128-GCM-SHA256 for
+ * TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256. The suites of TLS 1.3 have the same name in Java and OpenSSL.
+ */
 export function toOpenSslName(suite: string): string {
   if (!suite.includes('_WITH_')) return suite;
   return suite

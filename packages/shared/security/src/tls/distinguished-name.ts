@@ -1,12 +1,16 @@
 /**
- * The subject of a certificate as Java writes it, which is the name of a client's principal: `CN=alice,OU=Payments,O=Example`.
+ * The subject of a certificate as Java writes it, which is the name of a client's principal:
+ * `CN=alice,OU=Payments,O=Example`.
  *
  * Source: X500Principal.getName(), RFC 2253.
  */
 import type { X509Certificate } from 'node:crypto';
 import { DerTag, type DerValue, readDer, readElements, readObjectId } from '../core/der/reader.ts';
 
-/** The attributes that Java writes with a keyword, such as `CN`. It writes all other attributes by their object identifiers, with their values in hexadecimal. */
+/**
+ * The attributes that Java writes with a keyword, such as `CN`. It writes all other attributes by their object
+ * identifiers, with their values in hexadecimal.
+ */
 const keywords: Readonly<Record<string, string>> = {
   '2.5.4.3': 'CN',
   '2.5.4.6': 'C',

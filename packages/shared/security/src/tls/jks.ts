@@ -64,7 +64,10 @@ function checkDigest(bytes: Buffer, password: string): void {
   if (!digest.digest().equals(bytes.subarray(-DIGEST_BYTES))) throw new StorePasswordError();
 }
 
-/** Decrypts a JKS key by XOR with a stream of digests. Each digest covers the password and the previous digest. Source: sun.security.provider.KeyProtector. */
+/**
+ * Decrypts a JKS key by XOR with a stream of digests. Each digest covers the password and the previous digest. Source:
+ * sun.security.provider.KeyProtector.
+ */
 function decryptKey(protectedKey: Buffer, password: string): Buffer {
   const content = readOctets(readElements(readDer(protectedKey))[1]);
   const secret = utf16PasswordOf(password);

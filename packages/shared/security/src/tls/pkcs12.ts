@@ -1,5 +1,6 @@
 /**
- * Reads PKCS #12 stores as Java does: a key's chain is found by the issuers' names, and only certificates that Java has marked are trusted.
+ * Reads PKCS #12 stores as Java does: a key's chain is found by the issuers' names, and only certificates that Java has
+ * marked are trusted.
  *
  * Source: RFC 7292, sun.security.pkcs12.PKCS12KeyStore.
  */

@@ -1,5 +1,6 @@
 /**
- * `ssl.principal.mapping.rules`: short names for the subjects of client certificates. The first rule that matches the whole subject applies.
+ * `ssl.principal.mapping.rules`: short names for the subjects of client certificates. The first rule that matches the
+ * whole subject applies.
  *
  * Source: org.apache.kafka.common.security.ssl.SslPrincipalMapper, KIP-371.
  */
@@ -26,7 +27,8 @@ export function parsePrincipalMapper(text: string): PrincipalMapper {
         .map((rule) => rule(name))
         .find((mapped) => mapped !== undefined);
     } catch {
-      // The name is too costly to match, or the replacement is invalid. Return no name, because a later rule must not apply in place of this rule.
+      // The name is too costly to match, or the replacement is invalid. Return no name, because a later rule must not
+      // apply in place of this rule.
       return undefined;
     }
   };
@@ -63,7 +65,10 @@ function newRule(source: string, given: string, letterCase: string): PrincipalMa
   };
 }
 
-/** Escapes the references to groups that the pattern lacks. JVM Kafka leaves such references in the result as they are, although Java's regex replacement would reject them. */
+/**
+ * Escapes the references to groups that the pattern lacks. JVM Kafka leaves such references in the result as they are,
+ * although Java's regex replacement would reject them.
+ */
 function withLiteralReferences(replacement: string, groupCount: number): string {
   return replacement.replace(/\\.|\$(\d)/gs, (found, digit?: string) =>
     Number(digit) > groupCount ? `\\${found}` : found,

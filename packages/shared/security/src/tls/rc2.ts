@@ -1,6 +1,6 @@
 /**
- * Decrypts RC2 in CBC mode, which protects the certificates in PKCS #12 stores written by OpenSSL 1 and by Java before 11.0.12. The OpenSSL inside
- * Node.js no longer has it. Source: RFC 2268.
+ * Decrypts RC2 in CBC mode, which protects the certificates in PKCS #12 stores written by OpenSSL 1 and by Java before
+ * 11.0.12. The OpenSSL inside Node.js no longer has it. Source: RFC 2268.
  */
 import { Buffer } from 'node:buffer';
 
@@ -19,7 +19,10 @@ const PI = [
   13,56,52,27,171,51,255,176,187,72,12,95,185,177,205,46,197,243,219,71,229,165,156,119,10,166,32,104,254,127,193,173,
 ];
 
-/** Returns the plaintext without its padding, or undefined if the padding is invalid, which means that the key is wrong. The effective key size is the key's length. */
+/**
+ * Returns the plaintext without its padding, or undefined if the padding is invalid, which means that the key is wrong.
+ * The effective key size is the key's length.
+ */
 export function decryptRc2Cbc(key: Buffer, iv: Buffer, encrypted: Buffer): Buffer | undefined {
   const words = expandKey(key);
   const plain = Buffer.alloc(encrypted.length);

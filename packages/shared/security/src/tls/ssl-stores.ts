@@ -1,5 +1,6 @@
 /**
- * Loads the key store and the trust store that `ssl.*` configurations name. Source: org.apache.kafka.common.security.ssl.DefaultSslEngineFactory.
+ * Loads the key store and the trust store that `ssl.*` configurations name. Source:
+ * org.apache.kafka.common.security.ssl.DefaultSslEngineFactory.
  */
 import type { Buffer } from 'node:buffer';
 import type { X509Certificate } from 'node:crypto';
@@ -31,7 +32,10 @@ const PASSWORD_FAULTS: Readonly<Record<string, string>> = {
   ERR_OSSL_BAD_DECRYPT: 'ssl.key.password is wrong',
 };
 
-/** A cache of decrypted stores, keyed by the file's buffer and then by purpose and passwords. Decryption takes tens of milliseconds, which callers avoid by passing the same buffer again. */
+/**
+ * A cache of decrypted stores, keyed by the file's buffer and then by purpose and passwords. Decryption takes tens of
+ * milliseconds, which callers avoid by passing the same buffer again.
+ */
 const decryptedStores = new WeakMap<Buffer, Map<string, CertificateStore>>();
 
 /**
@@ -88,7 +92,8 @@ export function loadKeyStore(configs: SslConfigs, readFile: FileReader): Certifi
 }
 
 /**
- * Returns the trusted certificates, or undefined if no trust store is configured, in which case the platform's CAs apply.
+ * Returns the trusted certificates, or undefined if no trust store is configured, in which case the platform's CAs
+ * apply.
  *
  * @throws ConfigError
  */

@@ -44,7 +44,10 @@ const digests: Readonly<Record<string, string>> = {
   '2.16.840.1.101.3.4.2.3': 'sha512',
   '2.16.840.1.101.3.4.2.4': 'sha224',
 };
-/** Limits the key derivation, which would otherwise block the event loop for seconds. Java writes stores with 10,000 iterations. */
+/**
+ * Limits the key derivation, which would otherwise block the event loop for seconds. Java writes stores with 10,000
+ * iterations.
+ */
 const MAX_ITERATIONS = 5_000_000;
 
 /**

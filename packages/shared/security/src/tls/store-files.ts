@@ -1,4 +1,7 @@
-/** Reads key store and trust store files, and returns the same buffer until a file changes. The listeners of a node often share a store, and its slow decryption happens only once per buffer. */
+/**
+ * Reads key store and trust store files, and returns the same buffer until a file changes. The listeners of a node
+ * often share a store, and its slow decryption happens only once per buffer.
+ */
 import type { Buffer } from 'node:buffer';
 import { statSync } from 'node:fs';
 import { readNamedFile } from '@skarab/config';

@@ -1,5 +1,6 @@
 /**
- * Checks whether a key store may replace another one while its listener is open: the new certificate must be for the same node.
+ * Checks whether a key store may replace another one while its listener is open: the new certificate must be for the
+ * same node.
  *
  * Source: org.apache.kafka.common.security.ssl.SslFactory.CertificateEntries.
  */

@@ -1,7 +1,9 @@
 /**
  * Node's TLS options for Kafka's `ssl.*` configurations.
  *
- * As in Java, any certificate in the trust store is a trust anchor, even if it is not a CA certificate. If a key store has several certificates, clients that name a host (SNI) get the one for it, as with `ssl.keymanager.algorithm=PKIX` in Java.
+ * As in Java, any certificate in the trust store is a trust anchor, even if it is not a CA certificate. If a key store
+ * has several certificates, clients that name a host (SNI) get the one for it, as with `ssl.keymanager.algorithm=PKIX`
+ * in Java.
  */
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import type { SecureContext, SecureContextOptions, SecureVersion, TlsOptions } from 'node:tls';
@@ -42,7 +44,8 @@ export function serverTlsOptions(configs: SslConfigs, clientAuth: ClientAuth, re
   }
 
   const isRequested = clientAuth !== 'none';
-  // If no client certificates are requested, pass an empty list of CAs. Without a list, Node would load all of the platform's CAs.
+  // If no client certificates are requested, pass an empty list of CAs. Without a list, Node would load all of the
+  // platform's CAs.
   const trusted = isRequested ? loadTrustStore(configs, readFile) : [];
   const options = contextOptions(configs, keyStore.keys, trusted);
   const standard = firstOfEachType(keyStore.keys);
@@ -64,7 +67,8 @@ export function serverTlsOptions(configs: SslConfigs, clientAuth: ClientAuth, re
 }
 
 /**
- * Returns the TLS context for connections to other nodes. With `mustTrustItself`, it also checks that two nodes with this configuration can connect to each other.
+ * Returns the TLS context for connections to other nodes. With `mustTrustItself`, it also checks that two nodes with
+ * this configuration can connect to each other.
  *
  * @throws ConfigError
  */
@@ -133,7 +137,10 @@ function hostsOf({ cert = [] }: SecureContextOptions): (host: string) => boolean
   return (host) => certificates.some((certificate) => certificate.checkHost(host) !== undefined);
 }
 
-/** Returns the first key of each key type. A store can have an RSA key and an EC key, and the client's cipher suites determine which key is used. */
+/**
+ * Returns the first key of each key type. A store can have an RSA key and an EC key, and the client's cipher suites
+ * determine which key is used.
+ */
 function firstOfEachType(keys: readonly KeyEntry[]): KeyEntry[] {
   const complete = keys.filter(({ chain }) => chain.length > 0);
   return [...Map.groupBy(complete, ({ chain }) => chain[0]!.publicKey.asymmetricKeyType).values()].flatMap((same) =>
@@ -156,7 +163,10 @@ function protocolRange(configs: SslConfigs): Pick<SecureContextOptions, 'minVers
   throw new ConfigError('ssl.enabled.protocols', enabled.join(','), `must include one of ${versions.join(', ')}`);
 }
 
-/** Returns Node's option for the configured cipher suites. Suites that OpenSSL does not have are left out, as long as at least one suite remains. */
+/**
+ * Returns Node's option for the configured cipher suites. Suites that OpenSSL does not have are left out, as long as at
+ * least one suite remains.
+ */
 function cipherOption(configs: SslConfigs): Pick<SecureContextOptions, 'ciphers'> {
   const suites = configs.get('ssl.cipher.suites');
   if (suites.length === 0) return {};

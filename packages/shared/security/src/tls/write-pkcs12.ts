@@ -1,4 +1,7 @@
-/** Writes PKCS #12 stores that Java and OpenSSL read: the key is encrypted with AES-256, and the store is signed with HMAC-SHA-256. Source: RFC 7292. */
+/**
+ * Writes PKCS #12 stores that Java and OpenSSL read: the key is encrypted with AES-256, and the store is signed with
+ * HMAC-SHA-256. Source: RFC 7292.
+ */
 import { Buffer } from 'node:buffer';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { crypto } from '@skarab/base';

@@ -1,4 +1,7 @@
-/** Measures how long this thread was runnable but had to wait for a CPU. Source: Documentation/scheduler/sched-stats.rst of Linux. */
+/**
+ * Measures how long this thread was runnable but had to wait for a CPU. Source: Documentation/scheduler/sched-stats.rst
+ * of Linux.
+ */
 import { Buffer } from 'node:buffer';
 import { openSync, readSync } from 'node:fs';
 

@@ -1,7 +1,8 @@
 /**
  * Limits the number of open file descriptors, because ten thousand partitions have thirty thousand files.
  *
- * It closes the least recently used descriptors first. It never closes a retained descriptor, so files that are being sent can exceed the limit.
+ * It closes the least recently used descriptors first. It never closes a retained descriptor, so files that are being
+ * sent can exceed the limit.
  */
 import { isWithin } from '../paths.ts';
 
@@ -97,7 +98,10 @@ export class DescriptorCache {
     }
   }
 
-  /** Closes the descriptors of a removed file, or of the files in a removed directory, so that the disk gets their space back. */
+  /**
+   * Closes the descriptors of a removed file, or of the files in a removed directory, so that the disk gets their space
+   * back.
+   */
   closeWithin(path: string): void {
     for (const owner of this.#owners) if (isWithin(owner.path, path)) owner.close();
   }

@@ -1,9 +1,11 @@
 /**
  * Prevents two processes, including JVM brokers, from using the same directory.
  *
- * JVM Kafka takes a POSIX record lock on `.lock`. If the runtime has `node:ffi`, this module takes the same kind of lock with `lockf(3)`. Both Skarab and JVM Kafka see that lock,
- * and it ends with its process. Without `node:ffi`, the file contains the owner's process ID, and the lock of a dead owner is ignored. POSIX locks do
- * not exclude a second owner in the same process, so `heldHere` tracks the locks of this process. Source: org.apache.kafka.server.util.FileLock.
+ * JVM Kafka takes a POSIX record lock on `.lock`. If the runtime has `node:ffi`, this module takes the same kind of
+ * lock with `lockf(3)`. Both Skarab and JVM Kafka see that lock, and it ends with its process. Without `node:ffi`, the
+ * file contains the owner's process ID, and the lock of a dead owner is ignored. POSIX locks do not exclude a second
+ * owner in the same process, so `heldHere` tracks the locks of this process. Source:
+ * org.apache.kafka.server.util.FileLock.
  */
 
 import { closeSync, openSync, readFileSync, realpathSync, unlinkSync, writeSync } from 'node:fs';
@@ -18,7 +20,9 @@ type LockRange = (fd: number, command: number, length: bigint) => number;
 const heldHere = new Set<string>();
 let lockRange: LockRange | null | undefined;
 
-/** Locks `directory` by its file `name`; returns the function that releases it, or null if another owner holds the lock. */
+/**
+ * Locks `directory` by its file `name`; returns the function that releases it, or null if another owner holds the lock.
+ */
 export function lockDirectory(directory: string, name: string): (() => void) | null {
   const path = join(
     onDisk('lock', directory, () => realpathSync(directory)),

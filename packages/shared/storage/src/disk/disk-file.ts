@@ -1,7 +1,8 @@
 /**
  * A file on disk. Its descriptor is opened on demand and can be closed by the descriptor cache.
  *
- * A descriptor survives renames and deletion of its file. The file is retained while an asynchronous call uses the descriptor.
+ * A descriptor survives renames and deletion of its file. The file is retained while an asynchronous call uses the
+ * descriptor.
  */
 
 import {
@@ -199,7 +200,10 @@ export class DiskFile implements StorageFile, DescriptorOwner {
     onDisk('close', this.#path, () => closeSync(fd));
   }
 
-  /** Closes the descriptor in the thread pool, because closing the last descriptor of a deleted file frees its disk space, which takes time. Errors are ignored, because the data was synced before. */
+  /**
+   * Closes the descriptor in the thread pool, because closing the last descriptor of a deleted file frees its disk
+   * space, which takes time. Errors are ignored, because the data was synced before.
+   */
   #closeInBackground(): void {
     this.#isClosing = false;
     if (this.#fd < 0) return;
@@ -218,7 +222,10 @@ export class DiskFile implements StorageFile, DescriptorOwner {
     return this.#fd;
   }
 
-  /** Opens the descriptor. For writing, this creates the file if it is missing. For reading, it also accepts a read-only file, such as a metadata snapshot of JVM Kafka. */
+  /**
+   * Opens the descriptor. For writing, this creates the file if it is missing. For reading, it also accepts a read-only
+   * file, such as a metadata snapshot of JVM Kafka.
+   */
   #open(isWriting: boolean): number {
     this.#writeOpenError = undefined;
     try {

@@ -1,7 +1,8 @@
 /**
  * Implements `Storage` on the platform's file system.
  *
- * A durable replacement writes and syncs a temporary file, renames it over the old one and syncs the directory, so that a crash at any point leaves the old or the new file.
+ * A durable replacement writes and syncs a temporary file, renames it over the old one and syncs the directory, so that
+ * a crash at any point leaves the old or the new file.
  */
 
 import {
@@ -132,7 +133,11 @@ export class DiskStorage implements Storage {
     await this.syncDirectory(parentOf(path));
   }
 
-  /** Renames a file over another one. A busy disk may take tens of milliseconds to free the space of the replaced file. So the replaced file is kept open during the rename, and its space is freed when that descriptor is closed in the thread pool. */
+  /**
+   * Renames a file over another one. A busy disk may take tens of milliseconds to free the space of the replaced file.
+   * So the replaced file is kept open during the rename, and its space is freed when that descriptor is closed in the
+   * thread pool.
+   */
   #renameOver(from: string, to: string): void {
     let replaced = -1;
     try {
@@ -194,7 +199,8 @@ export class DiskStorage implements Storage {
 /**
  * Creates a directory and its parents; returns false if it exists already.
  *
- * Tries each level at most twice. Node's recursive mkdir loops forever if a file system returns ENOENT below an existing directory, as /proc does.
+ * Tries each level at most twice. Node's recursive mkdir loops forever if a file system returns ENOENT below an
+ * existing directory, as /proc does.
  */
 function makeWithParents(directory: string): boolean {
   try {

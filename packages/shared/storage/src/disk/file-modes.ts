@@ -1,6 +1,7 @@
 /**
- * The permissions of new files and directories. Cluster metadata contains SCRAM credentials, delegation tokens and the passwords among dynamic
- * configurations, so only its owner may read it. Everything else has the permissions that Kafka gives it.
+ * The permissions of new files and directories. Cluster metadata contains SCRAM credentials, delegation tokens and the
+ * passwords among dynamic configurations, so only its owner may read it. Everything else has the permissions that Kafka
+ * gives it.
  */
 import { chmodSync } from 'node:fs';
 
@@ -11,12 +12,16 @@ export function fileModeOf(path: string): number {
   return WITH_CREDENTIALS.test(path) ? 0o600 : 0o644;
 }
 
-/** Makes a directory with credentials inaccessible to other users. That also protects the files that JVM Kafka has created in it. */
+/**
+ * Makes a directory with credentials inaccessible to other users. That also protects the files that JVM Kafka has
+ * created in it.
+ */
 export function protectDirectory(directory: string): void {
   if (!WITH_CREDENTIALS.test(directory)) return;
   try {
     chmodSync(directory, 0o700);
   } catch {
-    // Ignore the error. The directory belongs to another user, or its file system has no permissions, and either is the operator's choice.
+    // Ignore the error. The directory belongs to another user, or its file system has no permissions, and either is the
+    // operator's choice.
   }
 }

@@ -6,23 +6,37 @@
  *
  * Both kinds of stall affect the files that grow fast, and those files are written in large pieces.
  *
- * A write also takes long if its thread is preempted, which is common on a busy host. Time spent waiting for a CPU does not count as a stall.
+ * A write also takes long if its thread is preempted, which is common on a busy host. Time spent waiting for a CPU does
+ * not count as a stall.
  */
 
-/** A synchronous write that takes this long counts as a stall. Without a stall, writing a megabyte takes less than 1 ms. */
+/**
+ * A synchronous write that takes this long counts as a stall. Without a stall, writing a megabyte takes less than 1 ms.
+ */
 const STALL_MS = 10;
-/** An asynchronous write that takes this long counts as a stall. The threshold is higher than for a synchronous write, because the time includes waiting for the thread pool. */
+/**
+ * An asynchronous write that takes this long counts as a stall. The threshold is higher than for a synchronous write,
+ * because the time includes waiting for the thread pool.
+ */
 const ASYNC_STALL_MS = 25;
 /**
  * A stall is remembered for this many times its duration. During that time, large writes go to the thread pool.
  *
- * Afterwards, the next stall may block the event loop again. With this factor, stalls still take less than 1% of the event loop's time. A higher factor would be wasteful, because background writes take at least a quarter more CPU time.
+ * Afterwards, the next stall may block the event loop again. With this factor, stalls still take less than 1% of the
+ * event loop's time. A higher factor would be wasteful, because background writes take at least a quarter more CPU
+ * time.
  */
 const MEMORY_FACTOR = 300;
 const MAX_MEMORY_MS = 30_000;
-/** The size from which a write counts as large. It is half of a producer's default `batch.size`, so that a full batch is large. */
+/**
+ * The size from which a write counts as large. It is half of a producer's default `batch.size`, so that a full batch is
+ * large.
+ */
 const LARGE_WRITE_BYTES = 8 * 1024;
-/** The CPU wait time is read at most once in this interval. As a result, a stall may appear shorter than it was by up to this interval. */
+/**
+ * The CPU wait time is read at most once in this interval. As a result, a stall may appear shorter than it was by up to
+ * this interval.
+ */
 const READING_INTERVAL_MS = 2;
 
 export class WriteStalls {

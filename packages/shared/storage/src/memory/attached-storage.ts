@@ -1,5 +1,6 @@
 /**
- * One simulated process's view of a storage in memory. Its calls fail once the process is dead, while the storage keeps its content.
+ * One simulated process's view of a storage in memory. Its calls fail once the process is dead, while the storage keeps
+ * its content.
  */
 
 import { ForwardingStorage } from '../forwarding-storage.ts';

@@ -1,7 +1,8 @@
 /**
  * Implements `Storage` in memory, for brokers without a disk and as the base of `FaultyStorage`.
  *
- * Reads return views of the stored bytes without a copy. A `StorageObserver` is called before every change and can make it fail.
+ * Reads return views of the stored bytes without a copy. A `StorageObserver` is called before every change and can make
+ * it fail.
  */
 import { realTimers, StorageError } from '@skarab/base';
 import { baseName, parentOf } from '../paths.ts';
@@ -15,7 +16,9 @@ export type StorageOperation = 'write' | 'read' | 'truncate' | 'sync' | 'rename'
 export interface StorageObserver {
   /** Called before an operation; throws to make it fail. */
   before(operation: StorageOperation, path: string): void;
-  /** Called before bytes are written; returns how many of them are stored. If not all are, the write fails afterwards. */
+  /**
+   * Called before bytes are written; returns how many of them are stored. If not all are, the write fails afterwards.
+   */
   onWrite(path: string, node: MemoryNode, bytes: Uint8Array, position: number): number;
   onTruncate(node: MemoryNode, size: number): void;
   onSync(node: MemoryNode): void;
@@ -43,8 +46,8 @@ export class MemoryStorage implements Storage, MemoryFileSystem {
   }
 
   /**
-   * Returns the storage as one simulated process sees it. After the next `detach` all its calls fail with EBADF, so that pending work of a
-   * dead process has no effect. Calls on this object itself always work.
+   * Returns the storage as one simulated process sees it. After the next `detach` all its calls fail with EBADF, so
+   * that pending work of a dead process has no effect. Calls on this object itself always work.
    */
   openForProcess(): Storage {
     const generation = this.#generation;
@@ -53,13 +56,18 @@ export class MemoryStorage implements Storage, MemoryFileSystem {
     });
   }
 
-  /** Kills the processes that use the storage: their writes stay, their further calls fail, and their locks are released. */
+  /**
+   * Kills the processes that use the storage: their writes stay, their further calls fail, and their locks are
+   * released.
+   */
   detach(): void {
     this.#generation++;
     this.#locks.clear();
   }
 
-  /** Returns a storage with the same content and without locks. Content is copied only when one of the two changes it. */
+  /**
+   * Returns a storage with the same content and without locks. Content is copied only when one of the two changes it.
+   */
   copy(): MemoryStorage {
     const copy = new MemoryStorage({ nowMs: this.#nowMs });
     copy.#root = this.#root.copy();

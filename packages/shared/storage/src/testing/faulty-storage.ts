@@ -3,7 +3,8 @@
  *
  * `crash` simulates a power loss:
  * - Each file keeps its synced content, and a random prefix of the later writes. The last of those writes may be torn.
- * - Directory changes are creations, renames and deletions. They survive up to the last directory sync, plus a random prefix of the later changes, as on journaling file systems.
+ * - Directory changes are creations, renames and deletions. They survive up to the last directory sync, plus a random
+ *   prefix of the later changes, as on journaling file systems.
  * - A truncation survives only together with all earlier directory changes.
  */
 import { getOrInsert, type Random } from '@skarab/base';

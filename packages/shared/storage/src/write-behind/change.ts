@@ -3,7 +3,10 @@ import { getOrInsert } from '@skarab/base';
 import { isWithin } from '../paths.ts';
 import type { Storage, StorageFile } from '../ports.ts';
 
-/** A change of the content or the time of an existing file. Applying a list of patches twice gives the same result as applying it once. */
+/**
+ * A change of the content or the time of an existing file. Applying a list of patches twice gives the same result as
+ * applying it once.
+ */
 export type Patch =
   | { readonly kind: 'write'; readonly path: string; readonly position: number; readonly bytes: Uint8Array }
   | { readonly kind: 'truncate'; readonly path: string; readonly size: number }
@@ -15,7 +18,10 @@ export type Change =
   | { readonly kind: 'replace'; readonly path: string; readonly bytes: Uint8Array }
   | { readonly kind: 'rename'; readonly path: string; readonly target: string };
 
-/** Applies lists of changes to a directory without blocking the event loop. It gets the next list only after the previous one has ended. */
+/**
+ * Applies lists of changes to a directory without blocking the event loop. It gets the next list only after the
+ * previous one has ended.
+ */
 export interface ChangeWriter {
   /**
    * Applies the changes in order.

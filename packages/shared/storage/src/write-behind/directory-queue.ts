@@ -1,8 +1,8 @@
 /**
  * The queue of one directory's changes. It hands them to the directory's writer in lists, one list at a time.
  *
- * A list ends after a rename, so that a reader has to try at most two paths for a file. After a change has failed, no further change is applied, and every
- * call throws the error of the failed change.
+ * A list ends after a rename, so that a reader has to try at most two paths for a file. After a change has failed, no
+ * further change is applied, and every call throws the error of the failed change.
  */
 import { type Clock, ConcurrencyLimit, StorageError } from '@skarab/base';
 import type { WriteBacklog } from '../ports.ts';
@@ -11,7 +11,10 @@ import { type LookUp, type Numbered, PendingChanges } from './pending-changes.ts
 
 /** How many threads of Node's pool a directory may occupy with syncs, reads and removals. */
 export const POOL_THREADS_PER_DIRECTORY = 4;
-/** The size that each change is charged in addition to its bytes, so that a limit on bytes also limits the number of changes. */
+/**
+ * The size that each change is charged in addition to its bytes, so that a limit on bytes also limits the number of
+ * changes.
+ */
 const CHANGE_OVERHEAD_BYTES = 1024;
 
 interface Queued extends Numbered {
@@ -69,7 +72,8 @@ export class DirectoryQueue {
     this.#bytes += costOf(change);
     if (this.#queued.push(queued) === 1) {
       this.#busySinceMs = this.#clock.monotonicMs();
-      // Start in a microtask, so that all changes of the current caller, such as the writes of all logs, go into one list.
+      // Start in a microtask, so that all changes of the current caller, such as the writes of all logs, go into one
+      // list.
       void Promise.resolve().then(() => this.#run());
     }
     return queued;
@@ -81,7 +85,10 @@ export class DirectoryQueue {
     return this.#pending.lookUp(path, this.#startedNumber);
   }
 
-  /** Calls `action` at the moment when the disk has all changes queued so far, and none of the changes queued later. At least one change must be pending. */
+  /**
+   * Calls `action` at the moment when the disk has all changes queued so far, and none of the changes queued later. At
+   * least one change must be pending.
+   */
   atThisPoint(action: () => void): void {
     this.#queued.at(-1)!.actions.push(action);
   }

@@ -21,8 +21,8 @@ export function patchedSize(initialSize: number, patches: readonly Patch[]): num
 }
 
 /**
- * Applies the patches to `target`, which holds `count` bytes of the file from `position` on. Returns the number of valid bytes in `target` afterwards.
- * That is the size of `target`, or less at the end of the file.
+ * Applies the patches to `target`, which holds `count` bytes of the file from `position` on. Returns the number of
+ * valid bytes in `target` afterwards. That is the size of `target`, or less at the end of the file.
  */
 export function patchBytes(target: Uint8Array, count: number, position: number, patches: readonly Patch[]): number {
   if (patches.length === 0) return count;

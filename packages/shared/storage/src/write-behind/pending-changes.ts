@@ -1,9 +1,10 @@
 /**
  * The changes of a directory that are not applied yet, and what they mean for a path.
  *
- * `lookUp` follows a path back through the changes, from the newest to the oldest. It ends at the change that has created or removed the path, or
- * else at the path that the file still has on the disk. Changes are grouped by the directory entry that they affect, such as one partition's directory, so
- * that a lookup does not have to scan the changes of other entries.
+ * `lookUp` follows a path back through the changes, from the newest to the oldest. It ends at the change that has
+ * created or removed the path, or else at the path that the file still has on the disk. Changes are grouped by the
+ * directory entry that they affect, such as one partition's directory, so that a lookup does not have to scan the
+ * changes of other entries.
  */
 import { getOrInsert } from '@skarab/base';
 import { baseName, isWithin, parentOf } from '../paths.ts';
@@ -52,7 +53,8 @@ export class PendingChanges {
   /**
    * Returns the state that the path `wanted` will have once all pending changes are applied.
    *
-   * The writer may already have applied the pending changes up to number `startedNumber`. At most one of those changes may be a rename.
+   * The writer may already have applied the pending changes up to number `startedNumber`. At most one of those changes
+   * may be a rename.
    */
   lookUp(wanted: string, startedNumber: number): LookUp {
     const patches: Numbered<Patch>[] = [];

@@ -5,12 +5,15 @@ import { POOL_THREADS_PER_DIRECTORY } from './directory-queue.ts';
 import { ThreadWriter } from './thread-writer.ts';
 import { WriteBehindStorage } from './write-behind-storage.ts';
 
-/** The default size of Node's thread pool. This many threads stay free for DNS lookups, compression and password hashing. */
+/**
+ * The default size of Node's thread pool. This many threads stay free for DNS lookups, compression and password
+ * hashing.
+ */
 const DEFAULT_POOL_THREADS = 4;
 
 /**
- * Returns a storage in which each directory has its own writer thread and its own share of Node's thread pool. Call it before anything uses that
- * pool, because Node reads its size only once.
+ * Returns a storage in which each directory has its own writer thread and its own share of Node's thread pool. Call it
+ * before anything uses that pool, because Node reads its size only once.
  */
 export function separateDisks(directories: readonly string[]): WriteBehindStorage {
   const needed = DEFAULT_POOL_THREADS + POOL_THREADS_PER_DIRECTORY * directories.length;

@@ -23,7 +23,10 @@ export class ThreadWriter implements ChangeWriter {
     return this.#thread.call('apply', shared);
   }
 
-  /** Ends the writer thread. Its files need not be closed first, because Node closes the descriptors of a thread when the thread ends. */
+  /**
+   * Ends the writer thread. Its files need not be closed first, because Node closes the descriptors of a thread when
+   * the thread ends.
+   */
   close(): Promise<void> {
     return this.#thread.terminate(new Error('the node is stopping, and nothing is wrong with the disk'));
   }

@@ -1,4 +1,7 @@
-/** One directory as its users see it: the content of the disk with the pending changes on top. Errors of all methods: `StorageError`. */
+/**
+ * One directory as its users see it: the content of the disk with the pending changes on top. Errors of all methods:
+ * `StorageError`.
+ */
 import { type Clock, StorageError } from '@skarab/base';
 import { isMissing } from '../disk/storage-errors.ts';
 import { parentOf } from '../paths.ts';
@@ -56,7 +59,8 @@ export class WriteBehindDirectory {
 
   makeDirectory(path: string): boolean {
     const status = this.status(path);
-    // Call the disk storage even for a directory that exists, because that call also corrects the directory's permissions.
+    // Call the disk storage even for a directory that exists, because that call also corrects the directory's
+    // permissions.
     if (path === this.queue.root || (status !== null && this.#isUnchanged(path))) return this.disk.makeDirectory(path);
     if (status?.isDirectory === false) throw new StorageError(path, 'EEXIST', `Cannot create ${path}: it is a file`);
     if (status !== null) return false;

@@ -1,8 +1,9 @@
 /**
  * A file whose changes wait in the queue of its directory.
  *
- * Every read retains the file. While the file is retained, it holds a descriptor and its own pending patches, so it stays readable even if its
- * path is renamed or deleted. A file that is not on the disk yet consists of its patches only, and gets its descriptor as soon as the writer has created it.
+ * Every read retains the file. While the file is retained, it holds a descriptor and its own pending patches, so it
+ * stays readable even if its path is renamed or deleted. A file that is not on the disk yet consists of its patches
+ * only, and gets its descriptor as soon as the writer has created it.
  */
 import { Buffer } from 'node:buffer';
 import type { FileRegion } from '@skarab/base';

@@ -1,10 +1,12 @@
 /**
  * A storage for several disks, one of which may be slow or hang without stopping the others.
  *
- * Each directory has a queue and a writer thread. Changes such as writes, renames and deletions go into the queue, and the writer applies them to the disk. Reads combine the disk's content with the changes that are still pending.
+ * Each directory has a queue and a writer thread. Changes such as writes, renames and deletions go into the queue, and
+ * the writer applies them to the disk. Reads combine the disk's content with the changes that are still pending.
  *
- * Callers see their changes at once, as with any storage. The disk gets the changes in the same order, so a crash leaves the disk in a state that the callers
- * saw at some earlier time. Before a caller promises that something is written, it must wait for `whenWritten`.
+ * Callers see their changes at once, as with any storage. The disk gets the changes in the same order, so a crash
+ * leaves the disk in a state that the callers saw at some earlier time. Before a caller promises that something is
+ * written, it must wait for `whenWritten`.
  */
 import { assert, type Clock } from '@skarab/base';
 import { isWithin, parentOf } from '../paths.ts';

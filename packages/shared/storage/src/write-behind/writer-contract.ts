@@ -1,4 +1,6 @@
-/** What a `ThreadWriter` calls in its thread. The bytes of writes pass through shared memory, which saves two copies. */
+/**
+ * What a `ThreadWriter` calls in its thread. The bytes of writes pass through shared memory, which saves two copies.
+ */
 import type { Change } from './change.ts';
 
 /** A write whose bytes lie in the shared memory, from `start` up to `end`. */

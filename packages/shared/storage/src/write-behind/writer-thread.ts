@@ -1,4 +1,7 @@
-/** The entry point of a directory's writer thread: applies each list of changes with blocking calls, and reports the outcome. */
+/**
+ * The entry point of a directory's writer thread: applies each list of changes with blocking calls, and reports the
+ * outcome.
+ */
 import { workerData } from 'node:worker_threads';
 import { serveCalls } from '@skarab/threads/calls';
 import { DiskStorage } from '../disk/disk-storage.ts';

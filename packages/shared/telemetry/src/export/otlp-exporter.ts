@@ -3,8 +3,10 @@
  *
  * One request is in flight at a time and carries all messages that have arrived in the meantime.
  *
- * - If the collector is unreachable or overloaded, the request is repeated. The oldest waiting messages are dropped once the queue exceeds `MAX_QUEUED_BYTES`.
- * - If the collector rejects a request with several messages, they are sent again one by one. That way one client's malformed metrics do not affect the metrics of other clients.
+ * - If the collector is unreachable or overloaded, the request is repeated. The oldest waiting messages are dropped
+ *   once the queue exceeds `MAX_QUEUED_BYTES`.
+ * - If the collector rejects a request with several messages, they are sent again one by one. That way one client's
+ *   malformed metrics do not affect the metrics of other clients.
  */
 import { unescape as decodePercents } from 'node:querystring';
 import { backoffMs, type Clock, type Logger, sleep } from '@skarab/base';

@@ -1,6 +1,6 @@
 /**
- * Creates spans and carries their context through asynchronous calls: the part of `@opentelemetry/api` that our HTTP server and client use, for programs
- * that export traces without OpenTelemetry's SDK.
+ * Creates spans and carries their context through asynchronous calls: the part of `@opentelemetry/api` that our HTTP
+ * server and client use, for programs that export traces without OpenTelemetry's SDK.
  *
  * Only traces that a client has begun and sampled are continued.
  * Source: https://www.w3.org/TR/trace-context/, SpanKind and SpanStatusCode of @opentelemetry/api.

@@ -50,7 +50,9 @@ export class CallableThread<Remote extends Methods<Remote>> extends ThreadCalls<
   }
 }
 
-/** Serves the main thread's calls in the entry point of a `CallableThread`. Returns the means to call the main thread. */
+/**
+ * Serves the main thread's calls in the entry point of a `CallableThread`. Returns the means to call the main thread.
+ */
 export function serveCalls<Remote extends Methods<Remote>>(methods: object, errors?: ErrorCodec): ThreadCalls<Remote> {
   const { parentPort } = process.getBuiltinModule('node:worker_threads');
   return new ThreadCalls(parentPort!, errors === undefined ? { methods } : { methods, errors });

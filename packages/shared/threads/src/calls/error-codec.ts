@@ -12,7 +12,10 @@ type EncodedError = { readonly message: string } & (
   | { readonly kind: 'other'; readonly stack: string }
 );
 
-/** Keeps the classes `StorageError` and `CorruptDataError`. Any other error becomes an `Error` with the same message and stack. */
+/**
+ * Keeps the classes `StorageError` and `CorruptDataError`. Any other error becomes an `Error` with the same message and
+ * stack.
+ */
 export const defaultErrorCodec: ErrorCodec<EncodedError> = {
   encode(error) {
     const message = error instanceof Error ? error.message : String(error);

@@ -5,8 +5,9 @@
  *  [ the sender's │ the receiver's, oldest first │ the sender's ]
  *                 └ released                      └ head
  * ```
- * Each byte has one owner at a time. The sender owns the bytes that are not allocated. The receiver owns each allocated range until it releases that range, in the
- * order of allocation. The ring never wakes a thread and never waits: the position of a range travels in a message, and a full ring refuses to allocate.
+ * Each byte has one owner at a time. The sender owns the bytes that are not allocated. The receiver owns each allocated
+ * range until it releases that range, in the order of allocation. The ring never wakes a thread and never waits: the
+ * position of a range travels in a message, and a full ring refuses to allocate.
  */
 import { Buffer } from 'node:buffer';
 

@@ -1,5 +1,6 @@
 /**
- * A partition that this consumer reads: its position, its fetched records, and the records that the application is working on.
+ * A partition that this consumer reads: its position, its fetched records, and the records that the application is
+ * working on.
  *
  * An offset is done once the application has asked for the records after it. Only done offsets are committed.
  * Source: org.apache.kafka.clients.consumer.internals.SubscriptionState.
@@ -11,7 +12,10 @@ import { Lifetime } from './lifetime.ts';
 
 export type AnyRecord = ConsumerRecord<unknown, unknown>;
 
-/** How to find the position of a partition: from its committed offset, or by a timestamp in milliseconds. The timestamp -1 means latest, and -2 means earliest. */
+/**
+ * How to find the position of a partition: from its committed offset, or by a timestamp in milliseconds. The timestamp
+ * -1 means latest, and -2 means earliest.
+ */
 export interface Start {
   readonly from: 'committed' | number;
 }
@@ -25,7 +29,10 @@ export interface Delivery {
   done: number;
   /** Which records are finished, by index. Used only if the application works on several records at a time. */
   readonly finished: boolean[];
-  /** The value of `done` when `ConsumerWatch` last checked this delivery. It is set to -1 when the application makes progress that `done` does not show. `sinceMs` is when `ConsumerWatch` last saw progress. */
+  /**
+   * The value of `done` when `ConsumerWatch` last checked this delivery. It is set to -1 when the application makes
+   * progress that `done` does not show. `sinceMs` is when `ConsumerWatch` last saw progress.
+   */
   checkedDone: number;
   sinceMs: number;
 }
@@ -54,7 +61,10 @@ export class AssignedPartition {
   /** The high watermark, or the last stable offset with read_committed. -1 until the first fetch. */
   endOffset = -1;
   logStartOffset = -1;
-  /** When a broker last responded to a fetch for this partition. Unless the response had an error, `endOffset` was up to date at that time. */
+  /**
+   * When a broker last responded to a fetch for this partition. Unless the response had an error, `endOffset` was up to
+   * date at that time.
+   */
   respondedAtMs: number = Number.NEGATIVE_INFINITY;
   /** The follower in the same rack to fetch from (KIP-392), and when to ask the leader again. */
   replica: { readonly nodeId: number; readonly untilMs: number } | undefined;
@@ -71,11 +81,16 @@ export class AssignedPartition {
   readonly #onSkipped: ((skipped: SkippedOffsets) => void) | undefined;
   #seeks = 0;
   #position: Position = { offset: -1, epoch: -1 };
-  /** The leader epoch of the last record that is done. Done records in the current `delivery` may have a later epoch. */
+  /**
+   * The leader epoch of the last record that is done. Done records in the current `delivery` may have a later epoch.
+   */
   #doneEpoch = -1;
   /** The response that contains the records of `delivery`. */
   #delivered: FetchedRecords | undefined;
-  /** The offsets of finished records that lie after the first unfinished record. They occur when the application works on several records at a time. */
+  /**
+   * The offsets of finished records that lie after the first unfinished record. They occur when the application works
+   * on several records at a time.
+   */
   readonly #finishedAhead = new Set<number>();
   readonly #fetched: FetchedRecords[] = [];
 
@@ -101,7 +116,10 @@ export class AssignedPartition {
     return this.start === undefined ? this.#position : undefined;
   }
 
-  /** The position to commit, which is that of the first record that is not done. Undefined while the position is unknown. */
+  /**
+   * The position to commit, which is that of the first record that is not done. Undefined while the position is
+   * unknown.
+   */
   get done(): Position | undefined {
     if (this.start !== undefined) return undefined;
     const { delivery } = this;
@@ -130,7 +148,9 @@ export class AssignedPartition {
     return this.delivery === undefined && !this.hasRecords;
   }
 
-  /** Continues at an offset. Discards the unread records, and forgets the delivery that the application is working on. */
+  /**
+   * Continues at an offset. Discards the unread records, and forgets the delivery that the application is working on.
+   */
   seek(position: Position): void {
     this.#drop();
     this.#position = position;
@@ -145,9 +165,11 @@ export class AssignedPartition {
   }
 
   /**
-   * Call this before committing a position. When the commit has ended, call the returned function and say whether the commit succeeded.
+   * Call this before committing a position. When the commit has ended, call the returned function and say whether the
+   * commit succeeded.
    *
-   * If a seek has happened during the commit, the returned function leaves `committedOffset` unchanged. The reason is that offsets after a seek may be smaller than the committed offset.
+   * If a seek has happened during the commit, the returned function leaves `committedOffset` unchanged. The reason is
+   * that offsets after a seek may be smaller than the committed offset.
    */
   committing(position: Position): (isStored: boolean) => void {
     const seeks = this.#seeks;
@@ -158,7 +180,10 @@ export class AssignedPartition {
     };
   }
 
-  /** The position for an automatic commit. It is normally `done`. If a commit in flight is further ahead, it is the position of that commit. Undefined if there is nothing new to commit. */
+  /**
+   * The position for an automatic commit. It is normally `done`. If a commit in flight is further ahead, it is the
+   * position of that commit. Undefined if there is nothing new to commit.
+   */
   get uncommitted(): Position | undefined {
     const { done } = this;
     if (done === undefined || done.offset <= this.committedOffset) return undefined;
@@ -184,7 +209,8 @@ export class AssignedPartition {
       fetched.take(max, records);
       this.#position = fetched.next;
 
-      // If the application has modified the fetched bytes, they cannot be decoded again. Drop all responses. The records are then fetched again, starting at the position.
+      // If the application has modified the fetched bytes, they cannot be decoded again. Drop all responses. The
+      // records are then fetched again, starting at the position.
       if (fetched.isChanged) this.#fetched.length = 0;
       else if (fetched.isDone) this.#fetched.shift();
 
@@ -217,7 +243,10 @@ export class AssignedPartition {
     return fetched;
   }
 
-  /** Ends a delivery. Its unfinished records will be decoded and handed out again, without any changes that the application made to them. */
+  /**
+   * Ends a delivery. Its unfinished records will be decoded and handed out again, without any changes that the
+   * application made to them.
+   */
   finish(delivery: Delivery): void {
     if (this.delivery !== delivery) return;
     const { records, done, finished } = delivery;
@@ -232,7 +261,8 @@ export class AssignedPartition {
       if (finished[index] === true) this.#finishedAhead.add(records[index]!.offset);
     fetched.rewind(position);
     this.#position = position;
-    // If the application has modified the fetched bytes, they must be fetched again. Drop the later responses too, because they may have been requested from the old position.
+    // If the application has modified the fetched bytes, they must be fetched again. Drop the later responses too,
+    // because they may have been requested from the old position.
     if (fetched.isChanged) this.#fetched.length = 0;
     else if (this.#fetched[0] !== fetched) this.#fetched.unshift(fetched);
   }

@@ -58,7 +58,10 @@ export class Assignment {
     partition.lifetime.end();
   }
 
-  /** Whether this very object is still assigned. After `remove` it is not, even if the same partition has been assigned again. */
+  /**
+   * Whether this very object is still assigned. After `remove` it is not, even if the same partition has been assigned
+   * again.
+   */
   has(partition: AssignedPartition): boolean {
     return this.get(partition) === partition;
   }
@@ -69,7 +72,8 @@ export class Assignment {
   }
 
   /**
-   * Hands out the records of the next partition that has unread records. Partitions that the application is working on are skipped.
+   * Hands out the records of the next partition that has unread records. Partitions that the application is working on
+   * are skipped.
    *
    * @throws CorruptDataError
    */

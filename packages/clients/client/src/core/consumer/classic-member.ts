@@ -1,8 +1,10 @@
 /**
- * A consumer in a group with the protocol `classic`. The members exchange subscriptions, and their leader assigns the partitions.
+ * A consumer in a group with the protocol `classic`. The members exchange subscriptions, and their leader assigns the
+ * partitions.
  *
  * - With an eager assignor, members give all partitions back before they join.
- * - With a cooperative assignor, members keep reading. They give up only the partitions that move, and then join once more.
+ * - With a cooperative assignor, members keep reading. They give up only the partitions that move, and then join once
+ *   more.
  *
  * Source: org.apache.kafka.clients.consumer.internals.ConsumerCoordinator; KIP-429.
  */
@@ -69,7 +71,10 @@ export class ClassicMember implements GroupMember, GroupProtocol {
   #owned: readonly TopicPartition[] = [];
   /** The request for the partition counts that the leader needs before it assigns. */
   #next: MemberCall | undefined;
-  /** The partition count of each topic of the group, at the last assignment. Undefined unless this member leads the group. */
+  /**
+   * The partition count of each topic of the group, at the last assignment. Undefined unless this member leads the
+   * group.
+   */
   #counts: ReadonlyMap<string, number> | undefined;
   #refreshAtMs = 0;
   #isRefreshing = false;
@@ -169,7 +174,10 @@ export class ClassicMember implements GroupMember, GroupProtocol {
     this.error = clientError(`cannot join the group ${this.#settings.groupId}`, error, { fatal: true });
   }
 
-  /** Assigns the partitions of all members. A static leader that rejoins skips the assignment, but must still watch the group's topics (KIP-814). */
+  /**
+   * Assigns the partitions of all members. A static leader that rejoins skips the assignment, but must still watch the
+   * group's topics (KIP-814).
+   */
   #lead(assignorName: string, members: JoinGroupResponse['members'], skipsAssignment: boolean): void {
     const subscriptions = members.map(({ memberId, groupInstanceId: instanceId, metadata }) => {
       return { memberId, instanceId, ...decodeSubscription(metadata) };

@@ -1,8 +1,10 @@
 /**
- * A member of a group with the protocol `consumer`. The coordinator assigns the partitions, and the member joins, receives assignments and leaves through heartbeats.
+ * A member of a group with the protocol `consumer`. The coordinator assigns the partitions, and the member joins,
+ * receives assignments and leaves through heartbeats.
  *
- * Rebalances are carried out one at a time, and a newer assignment waits until the current rebalance is complete. Each completed rebalance is acknowledged with an immediate heartbeat. After joining
- * and after errors, a heartbeat contains all fields, so that the coordinator repeats the assignment.
+ * Rebalances are carried out one at a time, and a newer assignment waits until the current rebalance is complete. Each
+ * completed rebalance is acknowledged with an immediate heartbeat. After joining and after errors, a heartbeat contains
+ * all fields, so that the coordinator repeats the assignment.
  * Source: KIP-848, org.apache.kafka.clients.consumer.internals.ConsumerMembershipManager.
  */
 
@@ -58,7 +60,10 @@ export class ConsumerGroupMember implements GroupMember {
   readonly #ports: MemberPorts;
   readonly #memberId: string;
   #topics: readonly string[] | RegExp | FilteredTopics = [];
-  /** The topic pattern that heartbeats send if the subscription has no pattern. Two values are needed: only '' clears an earlier pattern, but brokers without support for patterns accept only null. */
+  /**
+   * The topic pattern that heartbeats send if the subscription has no pattern. Two values are needed: only '' clears an
+   * earlier pattern, but brokers without support for patterns accept only null.
+   */
   #noPattern: '' | null = null;
   /** The member epoch, which is 0 while the member is joining. */
   #epoch = 0;
@@ -73,7 +78,11 @@ export class ConsumerGroupMember implements GroupMember {
   #failures = 0;
   /** When the coordinator first reported that another member holds this member's instance ID. */
   #occupiedSinceMs: number | undefined;
-  /** The time until the next heartbeat while a new member has no partitions. Coordinators assign the first partitions with a delay, of one second by default. The member learns of its partitions only from a heartbeat response, so this time is short. */
+  /**
+   * The time until the next heartbeat while a new member has no partitions. Coordinators assign the first partitions
+   * with a delay, of one second by default. The member learns of its partitions only from a heartbeat response, so this
+   * time is short.
+   */
   #firstPauseMs = FIRST_PAUSE_MS;
   /** Which optional fields the next heartbeat contains. */
   #sends: 'all' | 'owned' | 'nothing' = 'all';
@@ -221,7 +230,10 @@ export class ConsumerGroupMember implements GroupMember {
       this.error = clientError(`cannot join the group ${this.#settings.groupId}`, error, { fatal: true });
   }
 
-  /** Handles UNRELEASED_INSTANCE_ID by retrying for one session timeout, because a crashed process holds its instance ID that long. Java's consumers give up at once. */
+  /**
+   * Handles UNRELEASED_INSTANCE_ID by retrying for one session timeout, because a crashed process holds its instance ID
+   * that long. Java's consumers give up at once.
+   */
   #onOccupied(errorMessage: string | null, nowMs: number): void {
     this.#occupiedSinceMs ??= nowMs;
     const mayEnd = nowMs - this.#occupiedSinceMs < this.#settings.sessionTimeoutMs + SESSION_MARGIN_MS;

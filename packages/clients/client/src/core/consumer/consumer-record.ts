@@ -15,7 +15,10 @@ export interface RecordSource {
   readonly valueContext: SerdeContext;
   /** The timestamp type of the records. Default: CreateTime. */
   readonly timestampType?: TimestampType;
-  /** The consumer's ownership of the partition. It ends when the consumer loses the partition. By default, it never ends. */
+  /**
+   * The consumer's ownership of the partition. It ends when the consumer loses the partition. By default, it never
+   * ends.
+   */
   readonly lifetime?: Lifetime;
 }
 
@@ -34,8 +37,8 @@ const ENDLESS = new Lifetime();
 /**
  * A record that a consumer has read. Its key and value are deserialized when they are first accessed.
  *
- * The record refers to the fetch response that contained it. To keep a single record for long, keep its `copy()`, so that the rest of the response can be
- * freed.
+ * The record refers to the fetch response that contained it. To keep a single record for long, keep its `copy()`, so
+ * that the rest of the response can be freed.
  */
 export class ConsumerRecord<Key = Buffer, Value = Buffer> {
   /** The record's place in its partition. Offsets grow, but compaction and transactions leave gaps. */
@@ -85,7 +88,10 @@ export class ConsumerRecord<Key = Buffer, Value = Buffer> {
     return this.#source.timestampType ?? 'CreateTime';
   }
 
-  /** Aborts when the partition goes to another member of the group, or the consumer is closed. Use it to cancel slow handlers. */
+  /**
+   * Aborts when the partition goes to another member of the group, or the consumer is closed. Use it to cancel slow
+   * handlers.
+   */
   get signal(): AbortSignal {
     return this.lifetime.signal;
   }

@@ -1,7 +1,9 @@
 /**
- * Encodes and decodes the subscriptions and assignments that members of the classic protocol exchange through the coordinator.
+ * Encodes and decodes the subscriptions and assignments that members of the classic protocol exchange through the
+ * coordinator.
  *
- * The bytes come from other clients and are untrusted, so the number of long names is limited. Decoding throws CorruptDataError.
+ * The bytes come from other clients and are untrusted, so the number of long names is limited. Decoding throws
+ * CorruptDataError.
  * Source: org.apache.kafka.clients.consumer.internals.ConsumerProtocol.
  */
 import {

@@ -52,7 +52,10 @@ export class FetchedRecords {
   #checkpoint: Checkpoint = { at: 0, abortedCount: 0, abortedProducers: [] };
   /** The byte position up to which the application may have seen the batches. */
   #seenAt = 0;
-  /** Whether the application has modified fetched bytes that must be decoded again. If so, no further records can be taken. */
+  /**
+   * Whether the application has modified fetched bytes that must be decoded again. If so, no further records can be
+   * taken.
+   */
   isChanged = false;
   #next: Position;
   /** The byte position after the batches that have been opened. */
@@ -83,8 +86,9 @@ export class FetchedRecords {
   }
 
   /**
-   * Merges the small, unread responses at the start of a partition's queue into one response. A consumer at the end of a log gets few records in each response.
-   * Without merging, an application that has a fixed cost for each batch would fall further and further behind.
+   * Merges the small, unread responses at the start of a partition's queue into one response. A consumer at the end of
+   * a log gets few records in each response. Without merging, an application that has a fixed cost for each batch would
+   * fall further and further behind.
    */
   static joinFirst(queue: FetchedRecords[]): void {
     const other = queue.findIndex((one) => one.sizeInBytes >= JOINED_BELOW_BYTES || one.#at > 0 || one.#seenAt > 0);
@@ -110,7 +114,8 @@ export class FetchedRecords {
   /**
    * Adds up to `max` records to `target`, which is empty.
    *
-   * Code path: client-consume, step 6 — verifies checksums, skips markers and aborted records, and creates the record objects.
+   * Code path: client-consume, step 6 — verifies checksums, skips markers and aborted records, and creates the record
+   * objects.
    *
    * @throws CorruptDataError at damaged records, once those before them have been taken.
    */
@@ -132,7 +137,10 @@ export class FetchedRecords {
     }
   }
 
-  /** Goes back to a record of the last `take`. The records from there on are decoded again, because the application may have changed their objects. */
+  /**
+   * Goes back to a record of the last `take`. The records from there on are decoded again, because the application may
+   * have changed their objects.
+   */
   rewind(position: Position): void {
     const { at, abortedCount, abortedProducers } = this.#checkpoint;
     this.#at = at;

@@ -1,16 +1,23 @@
 /**
- * Fetches records ahead of the application, with one request at a time per broker. This class does no I/O, and gets the time as an argument.
+ * Fetches records ahead of the application, with one request at a time per broker. This class does no I/O, and gets the
+ * time as an argument.
  *
- * A partition counts as full when its unread records take half of `maxPartitionFetchBytes`. While the application is reading a full partition, the next request to its broker waits, so that the request can include that partition. If the partition stays full, the broker's other partitions are fetched without it.
+ * A partition counts as full when its unread records take half of `maxPartitionFetchBytes`. While the application is
+ * reading a full partition, the next request to its broker waits, so that the request can include that partition. If
+ * the partition stays full, the broker's other partitions are fetched without it.
  *
- * Each request contains the leader epoch of the last record. From this epoch, the broker can tell whether the log has been truncated. Java's consumers instead check for truncation with OffsetForLeaderEpoch, before they fetch from a new leader.
+ * Each request contains the leader epoch of the last record. From this epoch, the broker can tell whether the log has
+ * been truncated. Java's consumers instead check for truncation with OffsetForLeaderEpoch, before they fetch from a new
+ * leader.
  *
  * A position is reset in two cases:
  *
  * - The position is no longer in the log.
- * - The topic was deleted and created again, so its offsets start from 0. Java's consumers keep their position in this case, and skip as many records as they had read before.
+ * - The topic was deleted and created again, so its offsets start from 0. Java's consumers keep their position in this
+ *   case, and skip as many records as they had read before.
  *
- * The reset waits until the application has processed the records that are already fetched. Otherwise, those records would be skipped.
+ * The reset waits until the application has processed the records that are already fetched. Otherwise, those records
+ * would be skipped.
  *
  * Source: org.apache.kafka.clients.consumer.internals.AbstractFetch, KIP-227, KIP-320, KIP-392.
  */
@@ -90,7 +97,10 @@ interface Broker {
 
 /** The versions of Fetch that identify topics by name instead of by ID. */
 const withNames = withVersions(fetchApi, { max: 12 });
-/** How long a fetch request waits for the application to read a full partition, so that the request can include the partition. A partition is full if it has too many unread records. */
+/**
+ * How long a fetch request waits for the application to read a full partition, so that the request can include the
+ * partition. A partition is full if it has too many unread records.
+ */
 const FULL_WAIT_MS = 50;
 
 export class Fetcher {
@@ -118,7 +128,10 @@ export class Fetcher {
     this.#backoff = new ExponentialBackoff({ initialMs, maxMs }, random);
   }
 
-  /** Code path: client-consume, step 3 — builds one Fetch request per idle broker, for the partitions that have room for more records. */
+  /**
+   * Code path: client-consume, step 3 — builds one Fetch request per idle broker, for the partitions that have room for
+   * more records.
+   */
   step(nowMs: number): FetchStep {
     let needsMetadata = false;
     let wakeAtMs = Number.POSITIVE_INFINITY;
@@ -184,9 +197,11 @@ export class Fetcher {
   }
 
   /**
-   * Builds a Fetch call. `fullForMs` is how long a partition of this broker has been full of unread records, or -1 if no partition is full.
+   * Builds a Fetch call. `fullForMs` is how long a partition of this broker has been full of unread records, or -1 if
+   * no partition is full.
    *
-   * `fullForMs` limits how long the broker may wait before it responds. A full partition is therefore fetched again soon after the application has read it.
+   * `fullForMs` limits how long the broker may wait before it responds. A full partition is therefore fetched again
+   * soon after the application has read it.
    */
   #fetch(broker: Broker, ready: readonly Requested[], fullForMs: number): BrokerCall<FetchRequest, FetchResponse> {
     const { fetchMaxWaitMs, fetchMinBytes, fetchMaxBytes, isolation, rack } = this.#settings;
@@ -255,7 +270,8 @@ export class Fetcher {
 
     broker.failures = 0;
     this.waitingSinceMs = nowMs;
-    // The response counts for all requested partitions, because an incremental fetch response omits those that have not changed.
+    // The response counts for all requested partitions, because an incremental fetch response omits those that have not
+    // changed.
     for (const { partition } of requested.values()) partition.respondedAtMs = nowMs;
     for (const { topic, topicId, partitions } of response.responses) {
       for (const data of partitions) {
@@ -318,7 +334,10 @@ export class Fetcher {
     this.#metadata.applyLeader(partition.topic, partition.partition, data.currentLeader, nodeEndpoints);
   }
 
-  /** Code path: client-consume, step 4 — checks for log truncation, and stores the fetched bytes undecoded in their partition. */
+  /**
+   * Code path: client-consume, step 4 — checks for log truncation, and stores the fetched bytes undecoded in their
+   * partition.
+   */
   #onRecords(partition: AssignedPartition, position: Position, data: FetchResponsePartitionData, nowMs: number): void {
     const { isolation, metadataMaxAgeMs, checkCrcs } = this.#settings;
     const { divergingEpoch, preferredReadReplica, records, abortedTransactions } = data;
@@ -328,7 +347,8 @@ export class Fetcher {
         return;
       }
       const to = { offset: Math.min(Number(divergingEpoch.endOffset), position.offset), epoch: divergingEpoch.epoch };
-      // The position's epoch may come from an offset lookup or a commit, and can then be newer than the epochs of all records. If the truncation offset equals the position, no record was lost.
+      // The position's epoch may come from an offset lookup or a commit, and can then be newer than the epochs of all
+      // records. If the truncation offset equals the position, no record was lost.
       if (to.offset === position.offset) partition.seek(to);
       else this.#events.onTruncated(partition, to);
       return;
@@ -339,7 +359,8 @@ export class Fetcher {
     partition.logStartOffset = Number(data.logStartOffset);
     if (preferredReadReplica >= 0) {
       partition.replica = { nodeId: preferredReadReplica, untilMs: nowMs + metadataMaxAgeMs };
-      // Back off, because the preferred replica that the leader names may be the follower that has just rejected this offset.
+      // Back off, because the preferred replica that the leader names may be the follower that has just rejected this
+      // offset.
       if (partition.failures > 0) this.#retryLater(partition, nowMs);
       return;
     }

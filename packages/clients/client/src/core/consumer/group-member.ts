@@ -1,7 +1,8 @@
 /**
  * The membership of a consumer in its group, whichever protocol the group uses.
  *
- * A member does no I/O, and gets the time as an argument. Its caller sends the requests that `step` returns. The caller also carries out each `rebalance`, and then calls `onRebalanced`.
+ * A member does no I/O, and gets the time as an argument. Its caller sends the requests that `step` returns. The caller
+ * also carries out each `rebalance`, and then calls `onRebalanced`.
  */
 
 import type { Random } from '@skarab/base';
@@ -25,7 +26,10 @@ export interface MemberIdentity {
 export interface Rebalance {
   /** All partitions that the consumer has afterwards. */
   readonly partitions: readonly TopicPartition[];
-  /** Whether the partitions that the consumer gives up already belong to another member. Their offsets must not be committed then. */
+  /**
+   * Whether the partitions that the consumer gives up already belong to another member. Their offsets must not be
+   * committed then.
+   */
   readonly isLost: boolean;
 }
 
@@ -40,13 +44,16 @@ export interface GroupMember {
   /** The current generation. Undefined before the member has joined, and with the protocol `consumer`. */
   readonly generation?: ClassicGeneration | undefined;
   step(nowMs: number): MemberStep;
-  /** Call this once the consumer has the partitions of `rebalance`. `hasRevoked` says whether it gave up any partitions. */
+  /**
+   * Call this once the consumer has the partitions of `rebalance`. `hasRevoked` says whether it gave up any partitions.
+   */
   onRebalanced(rebalance: Rebalance, hasRevoked: boolean): void;
   subscribe(topics: Topics): void;
   /**
    * Returns the call that ends the membership, or undefined if no call is needed.
    *
-   * `hasCoordinator` says whether a pending join may have reached the coordinator. If so, the member must leave explicitly. Otherwise, the coordinator would keep partitions for a member that is gone.
+   * `hasCoordinator` says whether a pending join may have reached the coordinator. If so, the member must leave
+   * explicitly. Otherwise, the coordinator would keep partitions for a member that is gone.
    */
   leave(hasCoordinator: boolean): MemberCall | undefined;
 }
@@ -64,7 +71,10 @@ export interface MemberPorts extends MembershipPorts {
   readonly random: Random;
 }
 
-/** Converts a pattern to the syntax of RE2. It adds `.*` on both sides, because brokers match whole names, while JavaScript matches any part. */
+/**
+ * Converts a pattern to the syntax of RE2. It adds `.*` on both sides, because brokers match whole names, while
+ * JavaScript matches any part.
+ */
 export function expressionOf({ source, flags }: RegExp): string {
   return `${flags.includes('i') ? '(?i)' : ''}.*(?:${source}).*`;
 }

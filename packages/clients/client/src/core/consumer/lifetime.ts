@@ -1,5 +1,6 @@
 /**
- * The period during which this client may work on a partition, or on a single record. It ends when the partition or the record goes to another consumer.
+ * The period during which this client may work on a partition, or on a single record. It ends when the partition or the
+ * record goes to another consumer.
  *
  * The `AbortSignal` is created when it is first used, because most handlers need none.
  */

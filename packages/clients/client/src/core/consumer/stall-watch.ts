@@ -1,5 +1,6 @@
 /**
- * Notices when a consumer has stalled. Either the application works on the same records for too long, or heartbeats or fetches get no response.
+ * Notices when a consumer has stalled. Either the application works on the same records for too long, or heartbeats or
+ * fetches get no response.
  *
  * This class does no I/O, and gets the time as an argument.
  */
@@ -7,7 +8,10 @@ import type { TopicPartition } from './assignment.ts';
 
 /** A report that a consumer has made no progress for `forMs` milliseconds. */
 export interface Stall {
-  /** What has stalled. With `handler`, the application is not asking for the next record. With `heartbeat` and `fetch`, the brokers are not responding. */
+  /**
+   * What has stalled. With `handler`, the application is not asking for the next record. With `heartbeat` and `fetch`,
+   * the brokers are not responding.
+   */
   readonly what: 'handler' | 'heartbeat' | 'fetch';
   /** How long there has been no progress. */
   readonly forMs: number;

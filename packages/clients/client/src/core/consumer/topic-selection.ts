@@ -1,5 +1,6 @@
 /**
- * The topics of a subscription: names, a regular expression, or a filter that the client applies to the names of all topics.
+ * The topics of a subscription: names, a regular expression, or a filter that the client applies to the names of all
+ * topics.
  */
 import type { ExponentialBackoff } from '@skarab/base';
 import type { Call, MemberStep } from '@skarab/connections';
@@ -30,7 +31,10 @@ export function selectTopics(names: Iterable<string>, selection: RegExp | TopicF
   }
 }
 
-/** Periodically lists all topics and applies the subscription's filter function to them, because brokers cannot evaluate a JavaScript function. */
+/**
+ * Periodically lists all topics and applies the subscription's filter function to them, because brokers cannot evaluate
+ * a JavaScript function.
+ */
 export class FilteredTopics {
   /** The names of the topics that pass the filter. Undefined until the first metadata response. */
   names: readonly string[] | undefined;

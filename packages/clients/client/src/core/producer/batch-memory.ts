@@ -1,5 +1,6 @@
 /**
- * Buffers for batches, which are reused after the response. Allocating 16 KiB for each batch would cost more than encoding its records.
+ * Buffers for batches, which are reused after the response. Allocating 16 KiB for each batch would cost more than
+ * encoding its records.
  */
 import { Buffer } from 'node:buffer';
 

@@ -1,14 +1,19 @@
 /**
- * The batches of one partition that have no outcome yet, in order. The queue also gives them the sequence numbers by which the broker recognizes them.
+ * The batches of one partition that have no outcome yet, in order. The queue also gives them the sequence numbers by
+ * which the broker recognizes them.
  *
  * These rules make sure that every record is written exactly once and in order:
  * 1. A batch gets its sequence numbers when it is first sent, and keeps them when it is retried.
  * 2. Only the oldest batch without an outcome is retried. New batches wait until it has been sent again.
- * 3. A broker may refuse the oldest batch as out of order. This means that the broker lacks an earlier batch, which the producer has given up. The producer waits until no request is in flight, and then numbers all batches again under the next epoch. If the abandoned batch still arrives, the broker refuses its old epoch.
- * 4. Only one batch is in flight while the broker may not know the producer. This is so until the topic has acknowledged a batch of this producer ID, and again after the producer was idle. Brokers accept any first sequence number from an unknown producer, so they could otherwise refuse the first batch and write a later one.
+ * 3. A broker may refuse the oldest batch as out of order. This means that the broker lacks an earlier batch, which the
+ *    producer has given up. The producer waits until no request is in flight, and then numbers all batches again under
+ *    the next epoch. If the abandoned batch still arrives, the broker refuses its old epoch.
+ * 4. Only one batch is in flight while the broker may not know the producer. This is so until the topic has
+ *    acknowledged a batch of this producer ID, and again after the producer was idle. Brokers accept any first sequence
+ *    number from an unknown producer, so they could otherwise refuse the first batch and write a later one.
  *
- * Source: org.apache.kafka.clients.producer.internals.TransactionManager, TxnPartitionMap. In contrast to Java's producer, each partition has its own
- * epoch, because brokers compare epochs by partition.
+ * Source: org.apache.kafka.clients.producer.internals.TransactionManager, TxnPartitionMap. In contrast to Java's
+ * producer, each partition has its own epoch, because brokers compare epochs by partition.
  */
 import type { Uuid } from '@skarab/base';
 import { incrementSequence } from '@skarab/records';
@@ -17,7 +22,10 @@ import { MAX_PRODUCER_EPOCH, NO_IDENTITY, type ProducerIdentity } from './produc
 
 /** Brokers remember this many batches of a producer to detect duplicates. */
 const MAX_SENT = 5;
-/** Brokers may have forgotten a producer that was idle for this long. Their setting `producer.id.expiration.ms` is a day by default. */
+/**
+ * Brokers may have forgotten a producer that was idle for this long. Their setting `producer.id.expiration.ms` is a day
+ * by default.
+ */
 const MAX_IDLE_MS = 60_000;
 
 export class PartitionQueue {
@@ -87,7 +95,10 @@ export class PartitionQueue {
     return this.#unsent[0];
   }
 
-  /** Returns whether the batch from `next` must wait, because a batch is in flight and the broker may not know this producer (rule 4 at the top of this file). */
+  /**
+   * Returns whether the batch from `next` must wait, because a batch is in flight and the broker may not know this
+   * producer (rule 4 at the top of this file).
+   */
   awaitsFirst(topicId: Uuid, nowMs: number): boolean {
     const { producerId } = this.#identity;
     const isRecent = nowMs - this.#acknowledgedAtMs < MAX_IDLE_MS;
@@ -105,7 +116,8 @@ export class PartitionQueue {
   /**
    * Numbers the batch that `next` has returned, unless it has numbers already, and marks it as in flight.
    *
-   * Code path: client-produce, step 7 — assigns the producer ID, epoch and sequence numbers when the batch is first sent.
+   * Code path: client-produce, step 7 — assigns the producer ID, epoch and sequence numbers when the batch is first
+   * sent.
    */
   begin(batch: ProducerBatch, identity: ProducerIdentity): void {
     if (this.#mustRestart || (this.#sent.length === 0 && identity !== this.#identity)) this.#restart(identity);
@@ -119,14 +131,20 @@ export class PartitionQueue {
     batch.isInFlight = true;
   }
 
-  /** Requests new sequence numbers for all batches. They are assigned once no batch is in flight (rule 3 at the top of this file). */
+  /**
+   * Requests new sequence numbers for all batches. They are assigned once no batch is in flight (rule 3 at the top of
+   * this file).
+   */
   restart(): void {
     this.#mustRestart = true;
     // The broker may have forgotten the producer.
     this.#knownTopicId = undefined;
   }
 
-  /** Returns whether the partition needs a new producer ID, because the epoch of the current producer ID cannot be raised any more. */
+  /**
+   * Returns whether the partition needs a new producer ID, because the epoch of the current producer ID cannot be
+   * raised any more.
+   */
   exhausts(identity: ProducerIdentity | undefined): boolean {
     return this.#mustRestart && this.#epoch === MAX_PRODUCER_EPOCH && identity === this.#identity;
   }

@@ -58,7 +58,10 @@ export function buildProduceRequest(
 
 type ResultOf = (topic: string, topicId: Uuid, partition: number) => PartitionProduceResponse | undefined;
 
-/** Returns a function that finds the result of a partition. Topics have either a name or an ID, depending on the version. */
+/**
+ * Returns a function that finds the result of a partition. Topics have either a name or an ID, depending on the
+ * version.
+ */
 export function responsesByPartition({ responses }: ProduceResponse): ResultOf {
   const topics = new Map<string, Map<number, PartitionProduceResponse>>();
   for (const { name, topicId, partitionResponses } of responses) {

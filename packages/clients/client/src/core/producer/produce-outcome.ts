@@ -5,7 +5,10 @@
  */
 import { ErrorCode, isRetriable } from '@skarab/protocol';
 
-/** What to do with a batch. `restart` means that the broker lacks an earlier batch, so the partition needs new sequence numbers. */
+/**
+ * What to do with a batch. `restart` means that the broker lacks an earlier batch, so the partition needs new sequence
+ * numbers.
+ */
 export type ProduceOutcome = 'written' | 'failed' | 'split' | 'retry' | 'restart';
 
 /** The errors after which the partition may have another leader. */
@@ -40,7 +43,8 @@ export function outcomeOf(errorCode: ErrorCode, context: OutcomeContext): Produc
 
   switch (errorCode) {
     case ErrorCode.NONE:
-    // An earlier attempt has written the batch. That was so long ago that the broker no longer remembers the batch's offset.
+    // An earlier attempt has written the batch. That was so long ago that the broker no longer remembers the batch's
+    // offset.
     case ErrorCode.DUPLICATE_SEQUENCE_NUMBER:
       return 'written';
     case ErrorCode.MESSAGE_TOO_LARGE:
@@ -51,7 +55,8 @@ export function outcomeOf(errorCode: ErrorCode, context: OutcomeContext): Produc
     case ErrorCode.UNKNOWN_PRODUCER_ID:
       if (!isIdempotent) return 'failed';
       if (!isOldest) return 'retry';
-      // A transactional producer normally cannot restart its sequence numbers under a new epoch. It can do so only if the broker has merely forgotten the producer, and no batch is missing.
+      // A transactional producer normally cannot restart its sequence numbers under a new epoch. It can do so only if
+      // the broker has merely forgotten the producer, and no batch is missing.
       return isTransactional && !(errorCode === ErrorCode.UNKNOWN_PRODUCER_ID && isForgotten) ? 'failed' : 'restart';
     case ErrorCode.INVALID_PRODUCER_EPOCH:
       return isTransactional || !isIdempotent ? 'failed' : 'restart';

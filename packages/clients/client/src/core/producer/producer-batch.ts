@@ -1,7 +1,8 @@
 /**
  * Records for one partition that are sent together, from the first record to the outcome.
  *
- * Records are encoded when they are appended, so that a batch holds bytes and no objects. A retry sends the same bytes again.
+ * Records are encoded when they are appended, so that a batch holds bytes and no objects. A retry sends the same bytes
+ * again.
  * Source: org.apache.kafka.clients.producer.internals.ProducerBatch.
  */
 import { Buffer } from 'node:buffer';
@@ -14,7 +15,10 @@ import { NO_IDENTITY, type ProducerIdentity } from './producer-identity.ts';
 export interface Delivery {
   /** The index of the record in its batch. */
   index: number;
-  /** Whether the record must stay in the same batch as the record before it, so that either both are written or neither is. */
+  /**
+   * Whether the record must stay in the same batch as the record before it, so that either both are written or neither
+   * is.
+   */
   readonly isTied?: boolean;
   /** How long the broker may wait for replicas. Default: `requestTimeoutMs`. */
   readonly timeoutMs?: number | undefined;
@@ -58,9 +62,15 @@ export class ProducerBatch {
   timeoutMs: number | undefined;
   attempts = 0;
   isInFlight = false;
-  /** False if the batch's record was rejected before its serializers had finished. The record's key and value are then null. */
+  /**
+   * False if the batch's record was rejected before its serializers had finished. The record's key and value are then
+   * null.
+   */
   isSerialized = true;
-  /** Whether the callers have been notified of the outcome. A request with this batch may still be in flight. Its response then only tells the producer which sequence numbers the broker has. */
+  /**
+   * Whether the callers have been notified of the outcome. A request with this batch may still be in flight. Its
+   * response then only tells the producer which sequence numbers the broker has.
+   */
   isSettled = false;
   retryAtMs = 0;
   /** Why the last attempt has failed. */
@@ -108,7 +118,10 @@ export class ProducerBatch {
     this.#recordCount++;
   }
 
-  /** Takes records that are already encoded, instead of `append`. Only the producer ID, epoch and sequence in the batch header change afterwards. */
+  /**
+   * Takes records that are already encoded, instead of `append`. Only the producer ID, epoch and sequence in the batch
+   * header change afterwards.
+   */
   protected adopt(bytes: Uint8Array, recordCount: number): void {
     this.#builder = undefined;
     this.#bytes = bytes;
@@ -139,8 +152,8 @@ export class ProducerBatch {
   }
 
   /**
-   * Divides a batch that is too large for the broker into two halves, which still need sequence numbers. Returns undefined if the batch has a single record, or
-   * if all its records must stay together (`Delivery.isTied`).
+   * Divides a batch that is too large for the broker into two halves, which still need sequence numbers. Returns
+   * undefined if the batch has a single record, or if all its records must stay together (`Delivery.isTied`).
    */
   split(): BatchHalves | undefined {
     const middle = this.#recordCount / 2;
@@ -151,7 +164,8 @@ export class ProducerBatch {
   }
 
   /**
-   * Divides a batch into two parts. One part has the records that the broker has refused, and the records that are tied to them. The other part has the records that may still be written.
+   * Divides a batch into two parts. One part has the records that the broker has refused, and the records that are tied
+   * to them. The other part has the records that may still be written.
    *
    * `refused` contains indexes of records in this batch. Returns undefined if a part would be empty.
    */
@@ -162,7 +176,10 @@ export class ProducerBatch {
     return isKept.includes(true) && isKept.includes(false) ? this.#divide((index) => isKept[index]!) : undefined;
   }
 
-  /** Tied records (`Delivery.isTied`) form groups that must stay together. For each record, this returns the index at which its group starts. A record outside any group gets its own index. */
+  /**
+   * Tied records (`Delivery.isTied`) form groups that must stay together. For each record, this returns the index at
+   * which its group starts. A record outside any group gets its own index.
+   */
   #firstOfTied(): number[] {
     const firsts = Array.from({ length: this.#recordCount }, (_, index) => index);
     for (const { index, isTied } of this.deliveries)

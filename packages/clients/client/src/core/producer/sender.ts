@@ -1,7 +1,8 @@
 /**
  * Decides which batches are sent when and to which broker, and what each response means for its batches.
  *
- * This class does no I/O, and gets the time as an argument. The caller calls `step` after every change, and again at `wakeAtMs`. It sends the requests that `step` returns. Batches that were written or have failed appear in `settled`.
+ * This class does no I/O, and gets the time as an argument. The caller calls `step` after every change, and again at
+ * `wakeAtMs`. It sends the requests that `step` returns. Batches that were written or have failed appear in `settled`.
  * Source: org.apache.kafka.clients.producer.internals.Sender, RecordAccumulator.
  */
 import { ExponentialBackoff, type KafkaError, type Random, TransportError } from '@skarab/base';
@@ -91,7 +92,10 @@ export class Sender {
   identityError: KafkaError | undefined;
   /** While true, incomplete batches are sent immediately. */
   isFlushing = false;
-  /** Whether the producer uses transactions of version 2 (KIP-890). Transactions of version 1 cannot use the newest versions of Produce. */
+  /**
+   * Whether the producer uses transactions of version 2 (KIP-890). Transactions of version 1 cannot use the newest
+   * versions of Produce.
+   */
   usesTransactionV2 = true;
   gate: WriteGate = () => true;
   /** The batches that have an outcome. The host notifies their callers and removes them from this list. */
@@ -131,7 +135,10 @@ export class Sender {
     this.#active.add(queue);
   }
 
-  /** Code path: client-produce, step 6 — expires overdue batches, and groups the batches that are due into one request per leader. */
+  /**
+   * Code path: client-produce, step 6 — expires overdue batches, and groups the batches that are due into one request
+   * per leader.
+   */
   step(nowMs: number): Step {
     this.#wakeAtMs = Number.POSITIVE_INFINITY;
     this.#needsMetadata = false;
@@ -182,7 +189,8 @@ export class Sender {
   onFailure(call: ProduceCall, error: KafkaError, nowMs: number): void {
     this.#endRequest(call);
     for (const sent of call.batches) {
-      // On a retry, even an error such as failed authentication does not prove that the batch was not written: an earlier response may have been lost.
+      // On a retry, even an error such as failed authentication does not prove that the batch was not written: an
+      // earlier response may have been lost.
       if (error.retriable || sent.batch.attempts > 1) this.#retry(sent, error, nowMs);
       else this.#fail(sent, error);
     }
@@ -199,7 +207,9 @@ export class Sender {
     this.#notify(rejected, error);
   }
 
-  /** Fails all batches. Batches in flight stay in their queues until the response, because they hold sequence numbers. */
+  /**
+   * Fails all batches. Batches in flight stay in their queues until the response, because they hold sequence numbers.
+   */
   failAll(error: KafkaError): void {
     for (const queue of this.#active) for (const batch of queue.all()) this.#giveUp({ queue, batch }, error);
   }
@@ -292,7 +302,10 @@ export class Sender {
     return broker;
   }
 
-  /** Code path: client-produce, step 9 — settles, retries, splits or fails the batch, depending on the error code of its partition. */
+  /**
+   * Code path: client-produce, step 9 — settles, retries, splits or fails the batch, depending on the error code of its
+   * partition.
+   */
   #onResult(sent: SentBatch, result: PartitionProduceResponse, nowMs: number): void {
     const { queue, batch } = sent;
     const { errorCode, errorMessage, recordErrors } = result;
@@ -322,10 +335,14 @@ export class Sender {
     }
   }
 
-  /** Fails a rejected batch. If the broker names the invalid records, only those fail, and the remaining records are sent again, because they belong to other callers. */
+  /**
+   * Fails a rejected batch. If the broker names the invalid records, only those fail, and the remaining records are
+   * sent again, because they belong to other callers.
+   */
   #onRefused(sent: SentBatch, error: KafkaError, recordErrors: PartitionProduceResponse['recordErrors']): void {
     const { queue, batch } = sent;
-    // Two kinds of batch are not divided. A retried batch may have been written by an earlier attempt. A batch of a transaction fails as a whole.
+    // Two kinds of batch are not divided. A retried batch may have been written by an earlier attempt. A batch of a
+    // transaction fails as a whole.
     const isDivisible = batch.attempts === 1 && !batch.isSettled && this.#settings.transactionalId === undefined;
     const texts = new Map(recordErrors.map((one) => [one.batchIndex, one.batchIndexErrorMessage ?? error.message]));
     const reasons = new Map(batch.deliveries.map((delivery) => [delivery, texts.get(delivery.index)]));

@@ -1,8 +1,9 @@
 /**
  * The partitions of one topic, and the selection of a partition for each record.
  *
- * A record with a key goes to the partition that the key's hash selects, as with Java's producer. Records without a key all go to one partition until a batch is full, and then switch to
- * another partition. Partitions with few waiting batches are more likely to be chosen.
+ * A record with a key goes to the partition that the key's hash selects, as with Java's producer. Records without a key
+ * all go to one partition until a batch is full, and then switch to another partition. Partitions with few waiting
+ * batches are more likely to be chosen.
  * Source: org.apache.kafka.clients.producer.internals.BuiltInPartitioner; KIP-480, KIP-794.
  */
 import { Buffer } from 'node:buffer';
@@ -22,7 +23,10 @@ const scratch = Buffer.allocUnsafeSlow(3 * 256);
 export class TopicQueues {
   readonly name: string;
   partitions: readonly PartitionQueue[] = [];
-  /** The queue of every partition that the topic has ever had. Queues are never removed: a topic may be recreated with fewer partitions and then grow again, and the sequence numbers must continue in that case. */
+  /**
+   * The queue of every partition that the topic has ever had. Queues are never removed: a topic may be recreated with
+   * fewer partitions and then grow again, and the sequence numbers must continue in that case.
+   */
   readonly #all: PartitionQueue[] = [];
   readonly #settings: PartitionerSettings;
   readonly #random: Random;
@@ -36,7 +40,10 @@ export class TopicQueues {
     this.#random = random;
   }
 
-  /** Sets how many partitions the topic has according to the metadata. A count of 0 is ignored, because the topic may be missing from the metadata for a while. */
+  /**
+   * Sets how many partitions the topic has according to the metadata. A count of 0 is ignored, because the topic may be
+   * missing from the metadata for a while.
+   */
   resize(count: number): void {
     if (count === 0 || count === this.partitions.length) return;
     while (this.#all.length < count) this.#all.push(new PartitionQueue(this.name, this.#all.length));

@@ -1,11 +1,13 @@
 /**
  * The state of a transactional producer: what it may do next, and what errors mean for its transaction.
  *
- * There are two kinds of error. After an abortable error, only `abort` is allowed. After a fatal error, the producer cannot be used any more.
+ * There are two kinds of error. After an abortable error, only `abort` is allowed. After a fatal error, the producer
+ * cannot be used any more.
  *
  * There are two versions of transactions:
  *
- * - Version 2 (KIP-890): brokers add a partition to the transaction when they receive its records. Each commit or abort returns a new epoch.
+ * - Version 2 (KIP-890): brokers add a partition to the transaction when they receive its records. Each commit or abort
+ *   returns a new epoch.
  * - Version 1: the producer adds a partition before it sends records. The epoch is raised only after errors (KIP-360).
  *
  * Source: org.apache.kafka.clients.producer.internals.TransactionManager.
@@ -29,7 +31,10 @@ const FATAL: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT,
 ]);
 
-/** Classifies an error from the transaction coordinator. INVALID_PRODUCER_EPOCH is fatal when it comes from the coordinator, although it is not fatal in a Produce response. */
+/**
+ * Classifies an error from the transaction coordinator. INVALID_PRODUCER_EPOCH is fatal when it comes from the
+ * coordinator, although it is not fatal in a Produce response.
+ */
 export function transactionFault(errorCode: ErrorCode): TransactionFault {
   if (errorCode === ErrorCode.NOT_COORDINATOR || errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE) return 'find';
   if (isRetriable(errorCode)) return 'retry';
@@ -43,7 +48,10 @@ export class TransactionState {
   usesV2 = false;
   /** Whether the transaction exists at the coordinator, and so must be ended there. */
   #isStarted = false;
-  /** Set after an abortable error. Such an error may leave batches on their way to a broker, and only a higher producer epoch keeps them out of the log. */
+  /**
+   * Set after an abortable error. Such an error may leave batches on their way to a broker, and only a higher producer
+   * epoch keeps them out of the log.
+   */
   #needsNewEpoch = false;
   readonly #added = new Set<string>();
   /** The partitions that still have to be added to the transaction, by topic. */
@@ -83,7 +91,10 @@ export class TransactionState {
     throw new StateError(phase === 'none' ? 'the last transaction has not ended' : 'no transaction is open');
   }
 
-  /** Returns whether records may be sent to a partition now. If not, the host has to add the partition to the transaction first. */
+  /**
+   * Returns whether records may be sent to a partition now. If not, the host has to add the partition to the
+   * transaction first.
+   */
   admits(topic: string, partition: number): boolean {
     if (this.usesV2) {
       this.#isStarted = true;
@@ -113,7 +124,10 @@ export class TransactionState {
     this.#isStarted = true;
   }
 
-  /** Records a failure, and returns the error for callers. Any error during an abort is fatal, because another abort would fail too. */
+  /**
+   * Records a failure, and returns the error for callers. Any error during an abort is fatal, because another abort
+   * would fail too.
+   */
   fail(error: ClientError, isFatal: boolean): ClientError {
     if (this.#phase === 'fatal') return this.#error!;
     const becomesFatal = isFatal || this.#phase === 'aborting';

@@ -1,4 +1,7 @@
-/** Decodes the records that a ShareFetch response has acquired for this member. The response's batches may also contain records that were not acquired. */
+/**
+ * Decodes the records that a ShareFetch response has acquired for this member. The response's batches may also contain
+ * records that were not acquired.
+ */
 import { CorruptDataError } from '@skarab/base';
 import type { ShareFetchResponsePartitionData } from '@skarab/protocol';
 import { iterateBatches, RecordReader } from '@skarab/records';
@@ -7,7 +10,10 @@ import { AcknowledgeType, ShareRecord } from './share-record.ts';
 
 export interface Acquired {
   readonly records: readonly ShareRecord<unknown, unknown>[];
-  /** The acquired offsets that have no readable record (gaps and corrupt records), each with the acknowledgement to send. */
+  /**
+   * The acquired offsets that have no readable record (gaps and corrupt records), each with the acknowledgement to
+   * send.
+   */
   readonly others: ReadonlyMap<number, AcknowledgeType>;
 }
 

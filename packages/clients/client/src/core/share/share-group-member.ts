@@ -1,6 +1,6 @@
 /**
- * The membership of a share consumer. The coordinator assigns partitions, and several members may read the same partition at the same time. So a member never has to
- * revoke a partition or acknowledge an assignment.
+ * The membership of a share consumer. The coordinator assigns partitions, and several members may read the same
+ * partition at the same time. So a member never has to revoke a partition or acknowledge an assignment.
  *
  * Source: KIP-932, org.apache.kafka.clients.consumer.internals.ShareMembershipManager.
  */
@@ -28,7 +28,10 @@ export interface ShareGroupSettings {
 type Target = NonNullable<ShareGroupHeartbeatResponse['assignment']>['topicPartitions'];
 
 const LEAVE_EPOCH = -1;
-/** The time until the second heartbeat. Coordinators assign partitions with a delay, of one second by default. The member learns of its partitions only from a heartbeat response, so this time is short. */
+/**
+ * The time until the second heartbeat. Coordinators assign partitions with a delay, of one second by default. The
+ * member learns of its partitions only from a heartbeat response, so this time is short.
+ */
 const FIRST_PAUSE_MS = 300;
 
 export class ShareGroupMember {

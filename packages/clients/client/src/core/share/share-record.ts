@@ -8,7 +8,10 @@ import { Lifetime } from '../consumer/lifetime.ts';
 export const AcknowledgeType = { GAP: 0, ACCEPT: 1, RELEASE: 2, REJECT: 3, RENEW: 4 } as const;
 export type AcknowledgeType = (typeof AcknowledgeType)[keyof typeof AcknowledgeType];
 
-/** A record that a share consumer has acquired. No other member of the group gets the record while this member holds its lock. */
+/**
+ * A record that a share consumer has acquired. No other member of the group gets the record while this member holds its
+ * lock.
+ */
 export class ShareRecord<Key = Buffer, Value = Buffer> extends ConsumerRecord<Key, Value> {
   /** How often the record has been delivered, including this time. */
   readonly deliveryCount: number;
@@ -23,12 +26,18 @@ export class ShareRecord<Key = Buffer, Value = Buffer> extends ConsumerRecord<Ke
     this.deliveryCount = deliveryCount;
   }
 
-  /** The acknowledgement that is sent once the application has finished the record: ACCEPT, unless `release` or `reject` was called. */
+  /**
+   * The acknowledgement that is sent once the application has finished the record: ACCEPT, unless `release` or `reject`
+   * was called.
+   */
   get outcome(): AcknowledgeType {
     return this.#outcome;
   }
 
-  /** Aborts when this member loses its share session, so that the record may go to another member. Use it to cancel slow handlers. */
+  /**
+   * Aborts when this member loses its share session, so that the record may go to another member. Use it to cancel slow
+   * handlers.
+   */
   override get signal(): AbortSignal {
     this.#lifetime ??= new Lifetime();
     return this.#lifetime.signal;

@@ -1,7 +1,8 @@
 /**
  * A share session with one broker. Its requests acquire new records and acknowledge records that were acquired earlier.
  *
- * Only one request is in flight at a time. After an error or a missing response, a new session replaces this one. The broker then releases the records that the old session had acquired.
+ * Only one request is in flight at a time. After an error or a missing response, a new session replaces this one. The
+ * broker then releases the records that the old session had acquired.
  *
  * This class does no I/O, and gets the time as an argument.
  * Source: KIP-932, org.apache.kafka.clients.consumer.internals.ShareSessionHandler, ShareConsumeRequestManager.
@@ -43,7 +44,10 @@ export interface ShareFetchSettings {
 export interface AcquireLimit {
   readonly maxRecords: number;
   readonly maxWaitMs: number;
-  /** Whether the broker must not exceed `maxRecords`. Otherwise, it may exceed the limit to return whole batches. Brokers before Kafka 4.2 always return whole batches. */
+  /**
+   * Whether the broker must not exceed `maxRecords`. Otherwise, it may exceed the limit to return whole batches.
+   * Brokers before Kafka 4.2 always return whole batches.
+   */
   readonly isStrict: boolean;
 }
 
@@ -59,7 +63,10 @@ export interface ShareSessionEvents {
   onRefused(error: KafkaError): void;
   /** Called when the session is lost. The records that it had acquired may now go to other members. */
   onReset(): void;
-  /** Called when the broker has responded to the acknowledgements for a partition. If the response has an error, the acknowledgements had no effect, and the records will be delivered again. */
+  /**
+   * Called when the broker has responded to the acknowledgements for a partition. If the response has an error, the
+   * acknowledgements had no effect, and the records will be delivered again.
+   */
   onAcknowledged(partition: TopicPartition, types: ReadonlyMap<number, AcknowledgeType>, errorCode: ErrorCode): void;
 }
 
@@ -120,7 +127,10 @@ export class ShareSession {
     return this.#isBusy ? Number.POSITIVE_INFINITY : this.#retryAtMs;
   }
 
-  /** Queues an acknowledgement. Has no effect if the record's partition has not been fetched since the session was last reset. */
+  /**
+   * Queues an acknowledgement. Has no effect if the record's partition has not been fetched since the session was last
+   * reset.
+   */
   acknowledge(record: AnyShareRecord, type: AcknowledgeType): void {
     const name = nameOf(record);
     if (this.#known.has(name)) this.#typesOf(name).set(record.offset, type);
@@ -129,7 +139,8 @@ export class ShareSession {
   /**
    * Returns a call that acquires records of these partitions, and sends the pending acknowledgements.
    *
-   * Some acknowledgements may belong to partitions that are no longer assigned. These are sent first, in a request that acquires nothing.
+   * Some acknowledgements may belong to partitions that are no longer assigned. These are sent first, in a request that
+   * acquires nothing.
    */
   fetch(partitions: readonly SharedPartition[], limit: AcquireLimit): BrokerCall {
     const { groupId, memberId, fetchMinBytes: minBytes, fetchMaxBytes: maxBytes } = this.#settings;
@@ -179,8 +190,9 @@ export class ShareSession {
   }
 
   /**
-   * Returns a call that sends the pending acknowledgements without acquiring records, or undefined if there is nothing to send. The locks of the `renewed`
-   * records are extended. `isLast` closes the session, which releases all other records.
+   * Returns a call that sends the pending acknowledgements without acquiring records, or undefined if there is nothing
+   * to send. The locks of the `renewed` records are extended. `isLast` closes the session, which releases all other
+   * records.
    */
   flush(
     renewed: readonly AnyShareRecord[],
@@ -300,7 +312,10 @@ export class ShareSession {
     this.#events.onReset();
   }
 
-  /** Reports the results of acknowledgements. A partition without a result counts as failed. Source: ShareConsumeRequestManager.handleShareFetchSuccess. */
+  /**
+   * Reports the results of acknowledgements. A partition without a result counts as failed. Source:
+   * ShareConsumeRequestManager.handleShareFetchSuccess.
+   */
   #onAcknowledged(sent: ReadonlyMap<string, Types>, results: ReadonlyMap<string, ErrorCode>): void {
     for (const [name, types] of sent) {
       const errorCode = results.get(name) ?? ErrorCode.INVALID_RECORD_STATE;

@@ -43,7 +43,9 @@ export type MetricsEncoder = (
 const DEFAULT_INTERVAL_MS = 300_000;
 /** How long to wait while no broker is connected. */
 const NOT_CONNECTED_MS = 1000;
-/** The first push is delayed by a random part of the interval, because many clients may have started at the same time. */
+/**
+ * The first push is delayed by a random part of the interval, because many clients may have started at the same time.
+ */
 const MIN_FIRST_INTERVAL = 0.5;
 
 const AT_ONCE: ReadonlySet<ErrorCode> = new Set([
@@ -60,7 +62,10 @@ export class MetricsSession {
   nextMs = 0;
   readonly #random: Random;
   readonly #encode: MetricsEncoder;
-  /** The client instance ID that the brokers have assigned, or `ZERO_UUID` until they have assigned one. Once assigned, it never changes. */
+  /**
+   * The client instance ID that the brokers have assigned, or `ZERO_UUID` until they have assigned one. Once assigned,
+   * it never changes.
+   */
   instanceId: Uuid = ZERO_UUID;
   #subscription: GetTelemetrySubscriptionsResponse | undefined;
 
@@ -129,7 +134,10 @@ export class MetricsSession {
     return call;
   }
 
-  /** Handles an error. The subscription is requested again, unless the error says that the brokers will never accept metrics. */
+  /**
+   * Handles an error. The subscription is requested again, unless the error says that the brokers will never accept
+   * metrics.
+   */
   #onError(errorCode: ErrorCode, intervalMs: number, nowMs: number): void {
     this.#subscription = undefined;
     if (AT_ONCE.has(errorCode)) this.nextMs = nowMs;

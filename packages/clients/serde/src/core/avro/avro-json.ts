@@ -1,13 +1,15 @@
 /**
- * Converts between the two encodings of Avro: JSON and binary. Logical types have the form of their underlying Avro type.
+ * Converts between the two encodings of Avro: JSON and binary. Logical types have the form of their underlying Avro
+ * type.
  *
  * | Avro | JSON |
  * | --- | --- |
  * | union | null, or an object with the name of the branch: `{ "string": "tea" }` |
  * | bytes, fixed | a string with one character from U+0000 to U+00FF per byte |
  *
- * The optional readable form differs from this standard encoding: a decimal is a string such as "12.50". In readable input, a field with a default may be missing, a union's value needs no
- * branch name if its branch is clear, and a field that the schema lacks is an error.
+ * The optional readable form differs from this standard encoding: a decimal is a string such as "12.50". In readable
+ * input, a field with a default may be missing, a union's value needs no branch name if its branch is clear, and a
+ * field that the schema lacks is an error.
  *
  * Source: "JSON Encoding" in the Avro specification; org.apache.avro.io.JsonEncoder for numbers that JSON lacks.
  */
@@ -43,7 +45,8 @@ export function avroFromJson(type: AvroType, value: unknown, prefix: Uint8Array,
 }
 
 /**
- * Decodes a binary value to JSON. The readable form rejects trailing bytes, because its callers only guess that the bytes are Avro.
+ * Decodes a binary value to JSON. The readable form rejects trailing bytes, because its callers only guess that the
+ * bytes are Avro.
  *
  * @throws CorruptDataError
  */
@@ -183,7 +186,11 @@ function writeBranch(writing: Writing, union: AvroUnion, value: unknown, path: s
   write(writing, branch, named < 0 || value === null ? value : (value as Fields)[name!], path);
 }
 
-/** Chooses the union branch for a value that does not name its branch. If the union has only one branch besides null, that branch is chosen. Otherwise, the first branch that holds the value exactly is chosen. Returns -1 if the choice is unclear. */
+/**
+ * Chooses the union branch for a value that does not name its branch. If the union has only one branch besides null,
+ * that branch is chosen. Otherwise, the first branch that holds the value exactly is chosen. Returns -1 if the choice
+ * is unclear.
+ */
 function plainBranchOf(union: AvroUnion, value: unknown): number {
   const others = union.branches.filter(({ type }) => type !== 'null');
   if (others.length === 1) return union.branches.indexOf(others[0]!);
@@ -202,7 +209,10 @@ function decimalBytesOf(type: AvroType, value: unknown): Buffer | undefined {
   return Buffer.isBuffer(bytes) ? bytes : undefined;
 }
 
-/** Returns the bytes that a JSON string encodes, or undefined if the value is not a string or has characters above U+00FF. */
+/**
+ * Returns the bytes that a JSON string encodes, or undefined if the value is not a string or has characters above
+ * U+00FF.
+ */
 export function bytesOf(value: unknown): Buffer | undefined {
   return typeof value === 'string' && /^[\0-\xff]*$/.test(value) ? Buffer.from(value, 'latin1') : undefined;
 }

@@ -1,7 +1,8 @@
 /**
  * Implements schema resolution: compiles the writer's type and the reader's type into a function that reads values.
  *
- * A type that cannot be resolved only fails when such a value is read, since other branches of a union may still be readable.
+ * A type that cannot be resolved only fails when such a value is read, since other branches of a union may still be
+ * readable.
  * Source: "Schema Resolution" in the Avro specification; org.apache.avro.Resolver where it leaves a choice.
  */
 import { type Buffer, isUtf8 } from 'node:buffer';
@@ -153,7 +154,10 @@ class ReaderCompiler {
   }
 }
 
-/** Returns the reader's field for each field of the writer. The aliases of a reader's field count only if the writer has no field with that field's own name. */
+/**
+ * Returns the reader's field for each field of the writer. The aliases of a reader's field count only if the writer has
+ * no field with that field's own name.
+ */
 function targetsOf(writer: AvroRecord, reader: AvroRecord): Map<AvroField, AvroField> {
   const sources = new Map(writer.fields.map((field) => [field.name, field]));
   const targets = new Map<AvroField, AvroField>();
@@ -180,7 +184,10 @@ function isSameType(writer: AvroType, reader: AvroType): boolean {
   return !isNamed(writer) || !isNamed(reader) || [reader.fullName, ...reader.aliases].includes(writer.fullName);
 }
 
-/** Whether the reader's type can read the writer's type. Named types must have the same name apart from the namespace, as in the schema registry's compatibility check. */
+/**
+ * Whether the reader's type can read the writer's type. Named types must have the same name apart from the namespace,
+ * as in the schema registry's compatibility check.
+ */
 function isMatch(writer: AvroType, reader: AvroType): boolean {
   if (!isReadable(writer, reader)) return false;
   const shortName = (type: AvroType): string | undefined => avroTypeName(type).split('.').at(-1);

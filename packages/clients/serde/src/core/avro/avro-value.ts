@@ -18,7 +18,10 @@ export type Fields = Readonly<Record<string, unknown>>;
 const MIN_LONG = -(2n ** 63n);
 const MAX_LONG = 2n ** 63n - 1n;
 
-/** Whether a value can be written as a record or map. Arrays, Maps and Dates cannot: their content is not in their properties, so they would be written as empty. */
+/**
+ * Whether a value can be written as a record or map. Arrays, Maps and Dates cannot: their content is not in their
+ * properties, so they would be written as empty.
+ */
 export function isFields(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !(Symbol.iterator in value) && !(value instanceof Date);
 }
@@ -70,14 +73,19 @@ export function fieldOf(record: Fields, name: string): unknown {
 export function namedBranchOf(union: AvroUnion, value: unknown): number {
   const [name, other] = isFields(value) ? Object.keys(value) : [];
   if (name === undefined || other !== undefined) return -1;
-  // If the union has only one record or map, the values of that branch are not wrapped. So the name may be a field of the record or a key of the map, and not a branch name.
+  // If the union has only one record or map, the values of that branch are not wrapped. So the name may be a field of
+  // the record or a key of the map, and not a branch name.
   const hasKey = (branch: AvroType): boolean =>
     branch.type === 'map' || (branch.type === 'record' && branch.fields.some((field) => field.name === name));
   if (!isWrapped(union) && union.branches.some(hasKey)) return -1;
   return union.branches.findIndex((branch) => avroTypeName(branch) === name);
 }
 
-/** Chooses the union branch for a value that does not name its branch. The first branch that preserves the value is preferred. If there is none, the branch that loses the least precision is chosen. Returns -1 if no branch accepts the value. */
+/**
+ * Chooses the union branch for a value that does not name its branch. The first branch that preserves the value is
+ * preferred. If there is none, the branch that loses the least precision is chosen. Returns -1 if no branch accepts the
+ * value.
+ */
 export function branchOf(union: AvroUnion, value: unknown, logicalTypes: LogicalTypes): number {
   const wrapped = isWrapped(union);
   let best = -1;

@@ -20,7 +20,10 @@ import { type LogicalTypes, logicalTypeOf } from './logical-types.ts';
 
 type Write = (output: AvroOutput, value: unknown) => void;
 
-/** Thrown for a value that does not fit its type. It has no details, because `mismatch` finds them later if they are needed. */
+/**
+ * Thrown for a value that does not fit its type. It has no details, because `mismatch` finds them later if they are
+ * needed.
+ */
 class InvalidValue extends Error {}
 
 /**

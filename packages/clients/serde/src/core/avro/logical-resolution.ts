@@ -1,4 +1,8 @@
-/** Converts values between the logical types of a writer and a reader. Avro's own resolution looks only at the raw values. With different decimal scales, it would read 12.50 as 0.1250. It would also read milliseconds as microseconds. */
+/**
+ * Converts values between the logical types of a writer and a reader. Avro's own resolution looks only at the raw
+ * values. With different decimal scales, it would read 12.50 as 0.1250. It would also read milliseconds as
+ * microseconds.
+ */
 import { type AvroType, logicalNameOf, SchemaError, standardLogicalNameOf } from '@skarab/schemas';
 import { isInt, isLong } from './avro-value.ts';
 import { type LogicalTypes, logicalTypeOf } from './logical-types.ts';
@@ -23,7 +27,10 @@ const TIME_UNITS: ReadonlyMap<string, readonly [origin: string, nanos: bigint]> 
   ['time-micros', ['midnight', 1000n]],
 ]);
 
-/** Returns the conversion from the writer's raw value to the reader's value, or undefined if none is needed. If only one side has a logical type, the raw value is assumed to have the meaning of that logical type. */
+/**
+ * Returns the conversion from the writer's raw value to the reader's value, or undefined if none is needed. If only one
+ * side has a logical type, the raw value is assumed to have the meaning of that logical type.
+ */
 export function conversionOf(writer: AvroType, reader: AvroType, known: LogicalTypes): Conversion | undefined {
   const logical = logicalTypeOf(reader, known);
   const [written, wanted] = [meaningOf(writer, known), meaningOf(reader, known)];

@@ -13,11 +13,16 @@ import { addDecodedSize } from '@skarab/base';
 import { type AvroType, decimalDigitsOf, logicalNameOf } from '@skarab/schemas';
 import { uuidText } from '../uuid-text.ts';
 
-/** Converts between the JavaScript values of a logical type, such as `Date`, and the values of its underlying Avro type. */
+/**
+ * Converts between the JavaScript values of a logical type, such as `Date`, and the values of its underlying Avro type.
+ */
 export interface LogicalType<T = unknown> {
   /** The Avro types that the logical type may annotate. On other types it is ignored, as the specification demands. */
   readonly of: readonly AvroType['type'][];
-  /** Converts a value to the underlying Avro type. Return a value that you cannot convert unchanged; it is then invalid unless the Avro type accepts it. */
+  /**
+   * Converts a value to the underlying Avro type. Return a value that you cannot convert unchanged; it is then invalid
+   * unless the Avro type accepts it.
+   */
   toAvro(value: T, type: AvroType): unknown;
   /** Converts a value of the underlying Avro type to the value that the application receives. */
   fromAvro(value: unknown, type: AvroType): T;
@@ -86,7 +91,9 @@ export const decimal: LogicalType = {
   },
 };
 
-/** Encodes the number in `size` bytes, or in as few as possible without `size`. Returns undefined if it does not fit. */
+/**
+ * Encodes the number in `size` bytes, or in as few as possible without `size`. Returns undefined if it does not fit.
+ */
 function toTwosComplement(value: bigint, size?: number): Buffer | undefined {
   const fits = (): boolean => BigInt.asIntN(8 * length, value) === value;
   let length = size ?? Math.max(1, (value.toString(16).length >> 1) - 1);

@@ -1,4 +1,7 @@
-/** A record buffered by `suppress` or by a stream-table join with a grace period. Its encoding is version 3 of Java's changelog format for such buffers. */
+/**
+ * A record buffered by `suppress` or by a stream-table join with a grace period. Its encoding is version 3 of Java's
+ * changelog format for such buffers.
+ */
 import { Buffer } from 'node:buffer';
 import type { Header, RecordMetadata } from '../task/task-ports.ts';
 import { FieldReader, FieldWriter } from './fields.ts';
@@ -6,7 +9,10 @@ import { FieldReader, FieldWriter } from './fields.ts';
 export interface BufferedRecord extends RecordMetadata {
   readonly timestamp: number;
   readonly headers: readonly Header[];
-  /** The value that the key had before it was first buffered. This is the last value that downstream processors have seen. */
+  /**
+   * The value that the key had before it was first buffered. This is the last value that downstream processors have
+   * seen.
+   */
   readonly prior: Uint8Array | null;
   readonly old: Uint8Array | null;
   readonly value: Uint8Array | null;

@@ -1,4 +1,7 @@
-/** The metadata that Kafka Streams commits with an offset. It is Base64 of: the version 2 (1 byte), the partition time (8 bytes) and an optional list of named timestamps. Java preserves names that it does not know. */
+/**
+ * The metadata that Kafka Streams commits with an offset. It is Base64 of: the version 2 (1 byte), the partition time
+ * (8 bytes) and an optional list of named timestamps. Java preserves names that it does not know.
+ */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
 import { FieldReader, FieldWriter } from './fields.ts';
@@ -18,7 +21,10 @@ export function writeCommitMetadata({ partitionTimeMs, times }: CommitMetadata):
   return writer.finish().toString('base64');
 }
 
-/** Parses the metadata of a committed offset. Metadata from another program, such as an offset reset tool, yields no timestamps. */
+/**
+ * Parses the metadata of a committed offset. Metadata from another program, such as an offset reset tool, yields no
+ * timestamps.
+ */
 export function readCommitMetadata(text: string): CommitMetadata {
   const reader = new FieldReader(Buffer.from(text, 'base64'));
   try {

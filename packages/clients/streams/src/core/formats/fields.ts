@@ -23,7 +23,10 @@ export function bytesOfKey(key: ByteKey): Buffer {
   return Buffer.from(key, 'latin1');
 }
 
-/** Converts a store key to a form that the producer accepts. An ASCII key is returned as it is, because its UTF-8 encoding has the same bytes. */
+/**
+ * Converts a store key to a form that the producer accepts. An ASCII key is returned as it is, because its UTF-8
+ * encoding has the same bytes.
+ */
 export function fieldOfKey(key: ByteKey): Field {
   return NOT_ASCII.test(key) ? bytesOfKey(key) : key;
 }
@@ -36,7 +39,10 @@ export function int32Key(value: number): ByteKey {
   return String.fromCharCode(value >>> 24, (value >>> 16) & 255, (value >>> 8) & 255, value & 255);
 }
 
-/** Encodes a timestamp as eight bytes whose byte order matches time order. The timestamp is clamped to the range from 0 to 2^53. */
+/**
+ * Encodes a timestamp as eight bytes whose byte order matches time order. The timestamp is clamped to the range from 0
+ * to 2^53.
+ */
 export function timeKey(timeMs: number): ByteKey {
   const time = Math.min(Math.max(timeMs, 0), Number.MAX_SAFE_INTEGER);
   const high = Math.floor(time / TWO_32);
@@ -51,7 +57,10 @@ export function timeAt(key: ByteKey, position: number): number {
   return time;
 }
 
-/** Returns the exclusive upper bound of a prefix scan: the smallest key after all keys with this prefix. Returns undefined if there is no such key. */
+/**
+ * Returns the exclusive upper bound of a prefix scan: the smallest key after all keys with this prefix. Returns
+ * undefined if there is no such key.
+ */
 export function keyAfterPrefix(prefix: ByteKey): ByteKey | undefined {
   let last = prefix.length - 1;
   while (last >= 0 && prefix.charCodeAt(last) === 255) last--;

@@ -1,4 +1,7 @@
-/** MurmurHash3 (x64, 128 bits) with the seed that Kafka Streams uses. It computes on pairs of 32-bit integers, because bigint is many times slower. */
+/**
+ * MurmurHash3 (x64, 128 bits) with the seed that Kafka Streams uses. It computes on pairs of 32-bit integers, because
+ * bigint is many times slower.
+ */
 import { Buffer } from 'node:buffer';
 import { writeInt32 } from '@skarab/base';
 

@@ -10,7 +10,10 @@ export interface Windowed<Key> {
   readonly key: Key;
   /** The first millisecond of the window. */
   readonly start: number;
-  /** The end of the window. It is exclusive for tumbling and hopping windows, and inclusive for sliding and session windows. */
+  /**
+   * The end of the window. It is exclusive for tumbling and hopping windows, and inclusive for sliding and session
+   * windows.
+   */
   readonly end: number;
 }
 
@@ -21,7 +24,10 @@ export interface SerdeTraits {
   readonly windowSize?: number;
 }
 
-/** Java's `Long` as a number: eight bytes, big-endian. It rejects fractions and integers beyond 2^53, for which the client has `int64`. */
+/**
+ * Java's `Long` as a number: eight bytes, big-endian. It rejects fractions and integers beyond 2^53, for which the
+ * client has `int64`.
+ */
 export const long: Serde<number> = {
   serialize(value) {
     if (!Number.isSafeInteger(value))
@@ -36,7 +42,10 @@ export const long: Serde<number> = {
   },
 };
 
-/** Declares that the keys or values of a topic may be null, and adds null to their type. In a stream, an undeclared null goes to the error handler. */
+/**
+ * Declares that the keys or values of a topic may be null, and adds null to their type. In a stream, an undeclared null
+ * goes to the error handler.
+ */
 export function nullable<T>(serde: Serde<T>): Serde<T | null> {
   const traits: SerdeTraits = { acceptsNull: true, windowSize: (serde as SerdeTraits).windowSize ?? 0 };
   return Object.assign(
@@ -48,7 +57,10 @@ export function nullable<T>(serde: Serde<T>): Serde<T | null> {
   );
 }
 
-/** A serde for the keys of tumbling, hopping or sliding windows, compatible with Java's `TimeWindowedSerde`. Only the window start is serialized, so the serde needs `size` to compute the end. */
+/**
+ * A serde for the keys of tumbling, hopping or sliding windows, compatible with Java's `TimeWindowedSerde`. Only the
+ * window start is serialized, so the serde needs `size` to compute the end.
+ */
 export function windowed<Key>(key: Serde<Key>, size: Duration): Serde<Windowed<Key>> {
   return windowedSerde(key, durationMs(size));
 }
@@ -78,7 +90,10 @@ function windowedSerde<Key>(inner: Serde<Key>, sizeMs: number | undefined): Serd
   return Object.assign(serde, { windowSize } satisfies SerdeTraits);
 }
 
-/** Makes a wrapper serde (`outer`) load the schemas that its inner serde needs, and returns it. `extractInner` finds the inner serde's bytes within the wrapper's bytes. */
+/**
+ * Makes a wrapper serde (`outer`) load the schemas that its inner serde needs, and returns it. `extractInner` finds the
+ * inner serde's bytes within the wrapper's bytes.
+ */
 export function wrapSerde<T>(
   inner: Pick<Serde<unknown>, 'prepare' | 'prepareTopic'>,
   extractInner: (bytes: Uint8Array) => readonly (Uint8Array | null)[],

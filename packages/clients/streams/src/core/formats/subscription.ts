@@ -1,4 +1,7 @@
-/** The subscription and response messages of a foreign-key join. The first byte of each is its version, with the bit 0x80 set if the message has no hash. */
+/**
+ * The subscription and response messages of a foreign-key join. The first byte of each is its version, with the bit
+ * 0x80 set if the message has no hash.
+ */
 import { CorruptDataError } from '@skarab/base';
 import type { Serde } from '@skarab/client';
 import { bytesOf, FieldReader, FieldWriter } from './fields.ts';

@@ -1,4 +1,7 @@
-/** Builds the store key of a record that waits for a match in a left or outer stream-stream join: timestamp (8 bytes), join side (1 byte), record key. */
+/**
+ * Builds the store key of a record that waits for a match in a left or outer stream-stream join: timestamp (8 bytes),
+ * join side (1 byte), record key.
+ */
 import type { ByteKey } from '../state/byte-store.ts';
 import { bytesOf, type Field, FieldReader, FieldWriter, timeKey } from './fields.ts';
 
@@ -9,7 +12,10 @@ export function unmatchedKey(timestamp: number, isLeft: boolean, key: ByteKey): 
 export const isLeftKey = (id: ByteKey): boolean => id[8] === '\x01';
 export const recordKeyOf = (id: ByteKey): ByteKey => id.slice(9);
 
-/** Appends a value to a serialized list of unmatched values. The list is the byte 1 and a 4-byte count, and then, for each value, its size (4 bytes), its join side (1 byte) and its bytes. */
+/**
+ * Appends a value to a serialized list of unmatched values. The list is the byte 1 and a 4-byte count, and then, for
+ * each value, its size (4 bytes), its join side (1 byte) and its bytes.
+ */
 export function withUnmatched(list: Uint8Array | undefined, isLeft: boolean, value: Field): Uint8Array {
   const values = list === undefined ? [] : readUnmatched(list);
   values.push(bytesOf(value));

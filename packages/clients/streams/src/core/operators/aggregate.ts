@@ -16,14 +16,20 @@ export interface AggregateSpec {
   readonly add: Adder;
 }
 
-/** Rejects `undefined`, so that an aggregator that mutates its aggregate and forgets to return it does not delete the key. */
+/**
+ * Rejects `undefined`, so that an aggregator that mutates its aggregate and forgets to return it does not delete the
+ * key.
+ */
 export function requireAggregate(result: unknown): unknown {
   if (result === undefined)
     throw new TypeError('the function returned undefined; return the aggregate, or null to delete it');
   return result;
 }
 
-/** Stores and forwards a new aggregate. As in Java, a tombstone goes to the changelog with the timestamp of the input record. */
+/**
+ * Stores and forwards a new aggregate. As in Java, a tombstone goes to the changelog with the timestamp of the input
+ * record.
+ */
 function writeResult(
   writer: TableWriter,
   id: ByteKey,
@@ -43,7 +49,8 @@ function writeResult(
 /**
  * Creates the operator that aggregates a grouped stream by key.
  *
- * Code path: streams-record, step 3 — is one of the operators: it deserializes the current aggregate, and calls the user's aggregator.
+ * Code path: streams-record, step 3 — is one of the operators: it deserializes the current aggregate, and calls the
+ * user's aggregator.
  */
 export function aggregate({ store, forwarding, initial, add }: AggregateSpec): Operator {
   return (node) => {
@@ -61,7 +68,10 @@ export function aggregate({ store, forwarding, initial, add }: AggregateSpec): O
   };
 }
 
-/** Creates the operator that aggregates a grouped table. For each change, it subtracts the old value, adds the new value, and forwards one result. */
+/**
+ * Creates the operator that aggregates a grouped table. For each change, it subtracts the old value, adds the new
+ * value, and forwards one result.
+ */
 export function aggregateChanges({ store, forwarding, initial, add }: AggregateSpec, subtract: Adder): Operator {
   return (node) => {
     const writer = TableWriter.of(node, store, forwarding);

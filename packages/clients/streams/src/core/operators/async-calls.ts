@@ -1,4 +1,7 @@
-/** The processor behind `mapAsync`. Calls start in record order and run concurrently, and their results are forwarded in record order. */
+/**
+ * The processor behind `mapAsync`. Calls start in record order and run concurrently, and their results are forwarded in
+ * record order.
+ */
 import { StreamsError } from '../streams-error.ts';
 import type { Operator, ProcessorNode } from '../task/processor-node.ts';
 import { createRecord, type RecordContext, type StreamRecord } from '../task/stream-record.ts';
@@ -23,7 +26,10 @@ export interface CallSpec {
   readonly timeoutMs: number;
 }
 
-/** The context of one call. It creates its `AbortController` lazily, because that is expensive and most functions never read `signal`. */
+/**
+ * The context of one call. It creates its `AbortController` lazily, because that is expensive and most functions never
+ * read `signal`.
+ */
 class Call implements CallContext<unknown> {
   readonly key: unknown;
   readonly timestamp: number;
@@ -84,7 +90,10 @@ class CallQueue implements PendingCalls {
     return this.#slots.length === 0;
   }
 
-  /** Whether the task must stop taking input: either `concurrency` calls are running, or too many finished calls are queued behind a slow one. */
+  /**
+   * Whether the task must stop taking input: either `concurrency` calls are running, or too many finished calls are
+   * queued behind a slow one.
+   */
   get isFull(): boolean {
     const { concurrency } = this.#spec;
     return this.#running >= concurrency || this.#slots.length >= 8 * concurrency;

@@ -1,7 +1,9 @@
 /**
  * The foreign-key join of two tables (KIP-213).
  *
- * Each row of the left table sends a subscription to the task that owns its foreign key. That task responds with the right table's value, at once and after each later change. Both messages carry a hash of the left value, so the left side can discard a response that belongs to an older value.
+ * Each row of the left table sends a subscription to the task that owns its foreign key. That task responds with the
+ * right table's value, at once and after each later change. Both messages carry a hash of the left value, so the left
+ * side can discard a response that belongs to an older value.
  */
 import { Buffer } from 'node:buffer';
 import { bytesOf, bytesOfKey, int32Key, keyAfterPrefix, toByteKey } from '../formats/fields.ts';
@@ -67,7 +69,10 @@ export function subscribe(spec: ForeignKeyJoinSpec, isVersioned: boolean): Opera
   };
 }
 
-/** Returns the common prefix of all subscriptions to a foreign key. A store key is: size of the foreign key (4 bytes), foreign key, primary key. */
+/**
+ * Returns the common prefix of all subscriptions to a foreign key. A store key is: size of the foreign key (4 bytes),
+ * foreign key, primary key.
+ */
 const prefixOf = (foreignKey: ByteKey): ByteKey => int32Key(foreignKey.length) + foreignKey;
 
 export function receiveSubscription(spec: ForeignKeyJoinSpec): Operator {
@@ -88,7 +93,10 @@ export function receiveSubscription(spec: ForeignKeyJoinSpec): Operator {
   };
 }
 
-/** Looks up the right table's value for a subscription, and forwards a response that is keyed by the serialized primary key. */
+/**
+ * Looks up the right table's value for a subscription, and forwards a response that is keyed by the serialized primary
+ * key.
+ */
 export function respondToSubscription(spec: ForeignKeyJoinSpec): Operator {
   return (node) => {
     const lookUp = spec.right.open(node.task);
@@ -141,7 +149,8 @@ export function resolveResponse(spec: ForeignKeyJoinSpec): Operator {
       const { hash, value } = record.value as Response;
       const left = lookUp(record.key);
 
-      // After a migration from Java, a subscription has the hash of the bytes that Java wrote. Our serde may serialize the same value differently. So compare the hash with both the stored bytes and our own serialization.
+      // After a migration from Java, a subscription has the hash of the bytes that Java wrote. Our serde may serialize
+      // the same value differently. So compare the hash with both the stored bytes and our own serialization.
       const isCurrent =
         left === undefined || hash === null
           ? left === undefined && hash === null

@@ -40,7 +40,10 @@ export function lookupJoin({ valueGetter, joiner, isLeft, keyOf, grace }: Lookup
   };
 }
 
-/** Buffers stream records for the grace period before joining them, so that the join sees table updates that arrive late. A buffer key is: the byte 0, timestamp (8 bytes), record key, sequence number (4 bytes). */
+/**
+ * Buffers stream records for the grace period before joining them, so that the join sees table updates that arrive
+ * late. A buffer key is: the byte 0, timestamp (8 bytes), record key, sequence number (4 bytes).
+ */
 function delayed(node: ProcessorNode, { store: spec, graceMs, idleMs }: Grace, join: RecordHandler): RecordHandler {
   const { task } = node;
   const store = task.store(spec);

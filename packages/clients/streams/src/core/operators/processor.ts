@@ -1,4 +1,7 @@
-/** The operator behind `process` and `processValues`, Skarab's form of the Processor API. It runs a user function with state stores and timers. */
+/**
+ * The operator behind `process` and `processValues`, Skarab's form of the Processor API. It runs a user function with
+ * state stores and timers.
+ */
 import { StateError } from '@skarab/base';
 import { timeKey } from '../formats/fields.ts';
 import type { ByteKey } from '../state/byte-store.ts';
@@ -24,7 +27,9 @@ export interface ProcessorSpec {
   /** The state stores, keyed by the property name under which the user function receives each. */
   readonly stores: Readonly<Record<string, { readonly spec: StoreSpec; readonly isReadOnly: boolean }>>;
   readonly process: (value: unknown, context: object) => Iterable<unknown> | undefined;
-  /** True for `processValues`, whose function yields values. False for `process`, whose function yields whole records. */
+  /**
+   * True for `processValues`, whose function yields values. False for `process`, whose function yields whole records.
+   */
   readonly keepsKey: boolean;
   readonly timers: readonly (Omit<Timer, 'fire'> & {
     readonly run: (context: object) => Iterable<unknown> | undefined;
@@ -62,7 +67,8 @@ export function processor(spec: ProcessorSpec): Operator {
       return context;
     };
 
-    // Any two `process` nodes may share a store, so they all use one backlog: none runs while a timer has results left to forward.
+    // Any two `process` nodes may share a store, so they all use one backlog: none runs while a timer has results left
+    // to forward.
     const backlog = Backlog.of(node, 'of processors');
     const timers = spec.timers.map(({ everyMs, by, run }): Timer => {
       const receive = (record: StreamRecord): void =>
@@ -95,7 +101,10 @@ function requireTimestamp(timeMs: number): number {
   throw new RangeError(`a time must be whole milliseconds since the epoch, not ${timeMs}`);
 }
 
-/** Rejects a store write from outside the user function, such as from a callback. Such a write could happen during a commit, and be only partly committed. */
+/**
+ * Rejects a store write from outside the user function, such as from a callback. Such a write could happen during a
+ * commit, and be only partly committed.
+ */
 function checkWorking({ isWorking }: TaskContext): void {
   if (!isWorking)
     throw new StateError(

@@ -25,7 +25,8 @@ const OVERHEAD_SIZE = 300;
 /**
  * The record cache of one store. It keeps only the latest update of each key until it is flushed.
  *
- * Updates are flushed in the order of their last change. In any other order, an update could advance a downstream processor's stream time and close a window whose last update is still in the cache.
+ * Updates are flushed in the order of their last change. In any other order, an update could advance a downstream
+ * processor's stream time and close a window whose last update is still in the cache.
  */
 export class RecordCache implements Cache {
   readonly #task: TaskContext;

@@ -5,7 +5,10 @@ import { createRecord, NO_HEADERS } from '../task/stream-record.ts';
 import { type Adder, requireAggregate } from './aggregate.ts';
 import { WindowResults, type WindowSpec } from './window-results.ts';
 
-/** Aggregates by session windows. A record merges all sessions of its key that are within the inactivity gap. The old sessions are deleted, so downstream processors see a tombstone for each. */
+/**
+ * Aggregates by session windows. A record merges all sessions of its key that are within the inactivity gap. The old
+ * sessions are deleted, so downstream processors see a tombstone for each.
+ */
 export function sessionWindows(spec: WindowSpec, gapMs: number, merge: Adder): Operator {
   const { initial, add } = spec;
 
@@ -34,7 +37,8 @@ export function sessionWindows(spec: WindowSpec, gapMs: number, merge: Adder): O
 
       if (end < closeMs) results.dropLate(record, start, end);
       else {
-        // Aggregate and serialize before changing the store, so that a record that fails and is skipped deletes no session.
+        // Aggregate and serialize before changing the store, so that a record that fails and is skipped deletes no
+        // session.
         value = requireAggregate(add(value, record.value, key));
         const encoded = writer.encode(value, timestamp);
         if (start !== end)

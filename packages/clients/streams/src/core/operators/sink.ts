@@ -21,7 +21,8 @@ export interface SinkSpec {
 /**
  * Creates the operator of a sink node.
  *
- * Code path: streams-record, step 5 — serializes a result and hands it to the host, for an output or a repartition topic.
+ * Code path: streams-record, step 5 — serializes a result and hands it to the host, for an output or a repartition
+ * topic.
  */
 export function sink(spec: SinkSpec): Operator {
   return ({ task, name }) => {

@@ -1,7 +1,9 @@
 /**
- * Aggregates by sliding windows (KIP-450): there is one window for each distinct set of records within `spanMs`. Both bounds of a window are inclusive.
+ * Aggregates by sliding windows (KIP-450): there is one window for each distinct set of records within `spanMs`. Both
+ * bounds of a window are inclusive.
  *
- * A record at time t defines a "left" window that ends at t, and a "right" window that starts at t + 1. The right window is created only when it contains a record.
+ * A record at time t defines a "left" window that ends at t, and a "right" window that starts at t + 1. The right
+ * window is created only when it contains a record.
  */
 import { timestampOf } from '../formats/fields.ts';
 import type { ByteKey } from '../state/byte-store.ts';
@@ -78,7 +80,10 @@ class SlidingWindowUpdate {
     this.#createRight(latestWithRecord);
   }
 
-  /** Handles a record whose timestamp is less than the window size. Its left window would start before the epoch, so all such records share the window that starts at 0. */
+  /**
+   * Handles a record whose timestamp is less than the window size. Its left window would start before the epoch, so all
+   * such records share the window that starts at 0.
+   */
   placeEarly(): void {
     const { store } = this.#results;
     const { timestamp } = this.#record;
@@ -98,7 +103,10 @@ class SlidingWindowUpdate {
     this.#addTo(0, first);
   }
 
-  /** Adds the record to the window that starts at `start`. `before` is the window's stored aggregate. A new window starts from `base`, or else from the initial value. */
+  /**
+   * Adds the record to the window that starts at `start`. `before` is the window's stored aggregate. A new window
+   * starts from `base`, or else from the initial value.
+   */
   #addTo(start: number, before: Uint8Array | undefined, base = before): void {
     const { store, writer } = this.#results;
     const { key, value, timestamp, headers } = this.#record;
@@ -123,7 +131,10 @@ class SlidingWindowUpdate {
     );
   }
 
-  /** Creates the right window of an out-of-order record, if later records already fall into it. The aggregate is copied from `source`, the latest window that contains the record. */
+  /**
+   * Creates the right window of an out-of-order record, if later records already fall into it. The aggregate is copied
+   * from `source`, the latest window that contains the record.
+   */
   #createRight(source: Uint8Array | undefined): void {
     const { store, writer } = this.#results;
     const { key, timestamp, headers } = this.#record;

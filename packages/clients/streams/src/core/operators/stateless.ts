@@ -64,7 +64,10 @@ export function flatMap(mapper: Mapper<Iterable<Pair>>): Operator {
     };
 }
 
-/** Sends each record to the branch of the first matching predicate. Records that match none go to the default branch, which is the last child, if there is one. */
+/**
+ * Sends each record to the branch of the first matching predicate. Records that match none go to the default branch,
+ * which is the last child, if there is one.
+ */
 export function split(predicates: readonly Mapper[]): Operator {
   return ({ children }) =>
     (record) => {
@@ -74,13 +77,19 @@ export function split(predicates: readonly Mapper[]): Operator {
     };
 }
 
-/** Checks that a user function returned an iterable object. A string is rejected, because it would become one record per character. */
+/**
+ * Checks that a user function returned an iterable object. A string is rejected, because it would become one record per
+ * character.
+ */
 export function requireIterable<T>(results: Iterable<T>): Iterable<T> {
   if (typeof results === 'object' && results !== null && Symbol.iterator in results) return results;
   throw new TypeError('the function must return an array or be a generator; for one result, return [result]');
 }
 
-/** Checks that a user function returned `{ key, value }`. In plain JavaScript, any other result would silently become a tombstone without a key. */
+/**
+ * Checks that a user function returned `{ key, value }`. In plain JavaScript, any other result would silently become a
+ * tombstone without a key.
+ */
 export function requireKeyValue<P extends Pair>(pair: P): P {
   if (typeof pair === 'object' && pair !== null && 'key' in pair && 'value' in pair) return pair;
   throw new TypeError('the function must produce { key, value }');

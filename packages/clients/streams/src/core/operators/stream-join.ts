@@ -1,4 +1,7 @@
-/** The windowed stream-stream join. Each side keeps its records in a window store, and looks for matches in the other side's store. */
+/**
+ * The windowed stream-stream join. Each side keeps its records in a window store, and looks for matches in the other
+ * side's store.
+ */
 import { timeAt } from '../formats/fields.ts';
 import { isLeftKey, readUnmatched, recordKeyOf, unmatchedKey, withUnmatched } from '../formats/unmatched.ts';
 import type { ByteKey } from '../state/byte-store.ts';
@@ -27,7 +30,10 @@ export interface StreamJoinSpec {
   readonly unmatched: StoreSpec | undefined;
 }
 
-/** Forwards a record to its side of the join, and then puts it into that side's window store. The value is serialized first, because the joiner may mutate it. */
+/**
+ * Forwards a record to its side of the join, and then puts it into that side's window store. The value is serialized
+ * first, because the joiner may mutate it.
+ */
 export function joinWindow(spec: StreamJoinSpec, isLeft: boolean): Operator {
   return (node) => {
     const store = node.task.store<WindowStore>(isLeft ? spec.left : spec.right);
@@ -98,13 +104,19 @@ export function joinSide(spec: StreamJoinSpec, isLeft: boolean): Operator {
   };
 }
 
-/** The records of a left or outer join that have no match yet. When a record's join window closes, it is emitted once, joined with null. */
+/**
+ * The records of a left or outer join that have no match yet. When a record's join window closes, it is emitted once,
+ * joined with null.
+ */
 class UnmatchedRecords {
   readonly #spec: StreamJoinSpec;
   readonly #node: ProcessorNode;
   readonly #store: StateStore;
   readonly #time: CommittedTime;
-  /** The timestamp at which the last scan of the store stopped. Adding a record with an earlier timestamp lowers it. As in Java, the next scan starts when the join window of this timestamp closes. */
+  /**
+   * The timestamp at which the last scan of the store stopped. Adding a record with an earlier timestamp lowers it. As
+   * in Java, the next scan starts when the join window of this timestamp closes.
+   */
   #searchFromMs: number;
   #search:
     | {

@@ -1,4 +1,7 @@
-/** The operator behind `suppress`. It buffers the updates of a table, and emits only the latest update of each key when its time limit expires. */
+/**
+ * The operator behind `suppress`. It buffers the updates of a table, and emits only the latest update of each key when
+ * its time limit expires.
+ */
 import { type BufferedRecord, readBuffered, SUPPRESS_HEADERS, writeBuffered } from '../formats/buffered-record.ts';
 import { bytesOf } from '../formats/fields.ts';
 import type { Windowed } from '../formats/serdes.ts';
@@ -14,7 +17,10 @@ import type { ValueGetterSupplier } from './value-getter.ts';
 
 export interface SuppressSpec {
   readonly store: StoreSpec;
-  /** True for `window-closes`: the time limit counts from the window end instead of the key's first update, and tombstones are not emitted. */
+  /**
+   * True for `window-closes`: the time limit counts from the window end instead of the key's first update, and
+   * tombstones are not emitted.
+   */
   readonly isFinal: boolean;
   readonly waitMs: number;
   readonly maxKeys: number | undefined;
@@ -31,7 +37,10 @@ export function suppress(spec: SuppressSpec): Operator {
   };
 }
 
-/** Returns the value getter of a suppressed table. For a buffered key, it returns the last value that was emitted, not the buffered one. */
+/**
+ * Returns the value getter of a suppressed table. For a buffered key, it returns the last value that was emitted, not
+ * the buffered one.
+ */
 export function suppressValueGetter(parent: ValueGetterSupplier, spec: StoreSpec): ValueGetterSupplier {
   return {
     stores: [spec, ...parent.stores],
@@ -141,7 +150,8 @@ class SuppressBuffer implements Cache {
   /**
    * Emits a buffered update. Its old value is the last value that was emitted for the key.
    *
-   * Java uses the old value of the latest update instead. A downstream aggregation then subtracts a value that it never added.
+   * Java uses the old value of the latest update instead. A downstream aggregation then subtracts a value that it never
+   * added.
    */
   #forward(key: ByteKey, { value, prior, timestamp, headers }: BufferedRecord): void {
     const store = this.#store;

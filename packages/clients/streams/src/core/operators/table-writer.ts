@@ -6,15 +6,20 @@ import { createRecord, NO_HEADERS, type StreamRecord } from '../task/stream-reco
 import type { StoreSpec } from '../topology/store-plan.ts';
 import { RecordCache, type Update } from './record-cache.ts';
 
-/** Whether downstream processors need the old value with each update of a table. It can change until the topology is fully built. */
+/**
+ * Whether downstream processors need the old value with each update of a table. It can change until the topology is
+ * fully built.
+ */
 export interface ForwardingOptions {
   sendsOldValues: boolean;
 }
 
 /**
- * Writes updates to a table's store immediately. It also sends them to the changelog and downstream. If the record cache is enabled, they go through the cache.
+ * Writes updates to a table's store immediately. It also sends them to the changelog and downstream. If the record
+ * cache is enabled, they go through the cache.
  *
- * An update is sent even if it does not change the value. After a crash, the store may already have the value while the output topic does not.
+ * An update is sent even if it does not change the value. After a crash, the store may already have the value while the
+ * output topic does not.
  */
 export class TableWriter<S extends TableStore = TableStore> {
   readonly store: S;
@@ -24,7 +29,10 @@ export class TableWriter<S extends TableStore = TableStore> {
   readonly #cache: RecordCache | undefined;
   readonly #expiring: KeyValueStore | undefined;
 
-  /** Returns the task's writer for a store. The processors of a cogroup share one store and one child, and so one writer. If `forwards` is false, updates go only to the changelog. */
+  /**
+   * Returns the task's writer for a store. The processors of a cogroup share one store and one child, and so one
+   * writer. If `forwards` is false, updates go only to the changelog.
+   */
   static of<S extends TableStore>(
     node: ProcessorNode,
     spec: StoreSpec,
@@ -52,7 +60,10 @@ export class TableWriter<S extends TableStore = TableStore> {
     });
   }
 
-  /** Returns the stored value that an update will replace. If its TTL has expired, the key is deleted first, so that downstream processors see a tombstone. */
+  /**
+   * Returns the stored value that an update will replace. If its TTL has expired, the key is deleted first, so that
+   * downstream processors see a tombstone.
+   */
   read(id: ByteKey): Uint8Array | undefined {
     const timestamped = this.store.read(id);
     if (timestamped === undefined || !this.#expiring?.hasExpired(timestamped, this.#node.task.streamTimeMs))
@@ -68,7 +79,8 @@ export class TableWriter<S extends TableStore = TableStore> {
   /**
    * Applies one update. `before` is the result of `read`, and `loggedAt` is the timestamp for the changelog record.
    *
-   * Code path: streams-record, step 4 — writes the store, and passes the update through the record cache to the changelog and downstream processors.
+   * Code path: streams-record, step 4 — writes the store, and passes the update through the record cache to the
+   * changelog and downstream processors.
    */
   update(
     id: ByteKey,

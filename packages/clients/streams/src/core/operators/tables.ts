@@ -1,4 +1,7 @@
-/** The operators of tables with a single parent. Each record is an update of the table, and a null value deletes its key. */
+/**
+ * The operators of tables with a single parent. Each record is an update of the table, and a null value deletes its
+ * key.
+ */
 import { Buffer } from 'node:buffer';
 import type { Change } from '../formats/change.ts';
 import { bytesOf } from '../formats/fields.ts';
@@ -10,7 +13,10 @@ import type { StoreSpec } from '../topology/store-plan.ts';
 import { type Mapper, type Pair, requireKeyValue } from './stateless.ts';
 import { type ForwardingOptions, TableWriter } from './table-writer.ts';
 
-/** A table's store, if it is materialized, and whether it sends old values. Operations added later may still change both. */
+/**
+ * A table's store, if it is materialized, and whether it sends old values. Operations added later may still change
+ * both.
+ */
 export interface TableState extends ForwardingOptions {
   store: StoreSpec | undefined;
 }
@@ -27,7 +33,10 @@ export function tableSource(state: TableState): Operator {
   };
 }
 
-/** The operator of a table's `filter` and `mapValues`. With `skipsAbsent`, it sends no tombstone for a key that had no value before. */
+/**
+ * The operator of a table's `filter` and `mapValues`. With `skipsAbsent`, it sends no tombstone for a key that had no
+ * value before.
+ */
 export function computedTable(state: TableState, compute: Mapper, skipsAbsent: boolean): Operator {
   return (node) => {
     const writer = state.store && TableWriter.of(node, state.store, state);
@@ -48,7 +57,10 @@ export function computedTable(state: TableState, compute: Mapper, skipsAbsent: b
   };
 }
 
-/** The operator of `Table.groupBy`. It turns an update into a subtraction from the old group and an addition to the new group. If the group is the same, both go in one record, so no intermediate result is visible. */
+/**
+ * The operator of `Table.groupBy`. It turns an update into a subtraction from the old group and an addition to the new
+ * group. If the group is the same, both go in one record, so no intermediate result is visible.
+ */
 export function regroup(
   selector: Mapper<Pair>,
   openKeyCodec: (task: TaskContext) => Codec,

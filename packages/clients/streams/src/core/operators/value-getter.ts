@@ -1,4 +1,7 @@
-/** Value getters, with which a join looks up the current value of a table. A getter reads the table's store, or computes the value from the stores of upstream tables. */
+/**
+ * Value getters, with which a join looks up the current value of a table. A getter reads the table's store, or computes
+ * the value from the stores of upstream tables.
+ */
 import { timestampOf, withoutTimestamp } from '../formats/fields.ts';
 import { KeyValueStore } from '../state/key-value-store.ts';
 import type { TableStore } from '../state/state-store.ts';
@@ -42,7 +45,10 @@ export function storeValueGetter(spec: StoreSpec): ValueGetterSupplier {
   };
 }
 
-/** Returns the value getter of a table without a store, which applies `compute` to the parent table's value. A null result means that the key is absent. */
+/**
+ * Returns the value getter of a table without a store, which applies `compute` to the parent table's value. A null
+ * result means that the key is absent.
+ */
 export function computedValueGetter(
   parent: ValueGetterSupplier,
   compute: (value: unknown, key: unknown) => unknown,

@@ -11,13 +11,18 @@ import { TableWriter } from './table-writer.ts';
 export interface WindowSpec extends AggregateSpec {
   /** The index of this processor within a cogroup, or 0. Each processor tracks its stream time under its own index. */
   readonly index: number;
-  /** Windows close when the stream time is this far past their end. For session windows, it includes the inactivity gap. */
+  /**
+   * Windows close when the stream time is this far past their end. For session windows, it includes the inactivity gap.
+   */
   readonly graceMs: number;
   readonly isFinal: boolean;
   readonly idleMs: number | undefined;
 }
 
-/** The logic that all windowed aggregations share: tracking stream time, emitting final results, and deleting expired windows. A window is never deleted before its final result is emitted. */
+/**
+ * The logic that all windowed aggregations share: tracking stream time, emitting final results, and deleting expired
+ * windows. A window is never deleted before its final result is emitted.
+ */
 export class WindowResults {
   readonly writer: TableWriter<WindowStore>;
   readonly store: WindowStore;
@@ -28,7 +33,10 @@ export class WindowResults {
   readonly #final: { readonly due: DueEntries; readonly closeTime: CommittedTime } | undefined;
   #headers = NO_HEADERS;
 
-  /** The store indexes a time window by its start and a session by its end. The window is closed once `stream time - grace` is at least `lagMs` past that timestamp. */
+  /**
+   * The store indexes a time window by its start and a session by its end. The window is closed once
+   * `stream time - grace` is at least `lagMs` past that timestamp.
+   */
   constructor(node: ProcessorNode, spec: WindowSpec, lagMs: number) {
     const { task } = node;
     const { name } = spec.store;
@@ -40,7 +48,8 @@ export class WindowResults {
     const time = task.time(`${name}#${spec.index}`);
     this.#time = time;
 
-    // Java does not commit a processor's stream time. After a migration from Java, recover it from the store and from the last emitted final results.
+    // Java does not commit a processor's stream time. After a migration from Java, recover it from the store and from
+    // the last emitted final results.
     time.ms = Math.max(time.ms, this.store.observedMs);
     if (spec.isFinal) {
       const closeTime = task.time(name);
@@ -53,7 +62,9 @@ export class WindowResults {
       task.idleTimes.unshift({ afterMs: spec.idleMs, time, onAdvanced: () => this.finish(NO_HEADERS) });
   }
 
-  /** Advances the processor's stream time, and returns the window close time: the stream time minus the grace period. */
+  /**
+   * Advances the processor's stream time, and returns the window close time: the stream time minus the grace period.
+   */
   observe(timestamp: number): number {
     if (timestamp > this.#time.ms) this.#time.ms = timestamp;
     return this.#time.ms - this.#graceMs;
@@ -67,7 +78,10 @@ export class WindowResults {
     );
   }
 
-  /** Emits the final results that are due and deletes expired windows. Call it after each record. Final results get the headers of the record that closed their window. */
+  /**
+   * Emits the final results that are due and deletes expired windows. Call it after each record. Final results get the
+   * headers of the record that closed their window.
+   */
   finish(headers: StreamRecord['headers']): void {
     this.#headers = headers;
     if (this.#final === undefined) this.store.expire();

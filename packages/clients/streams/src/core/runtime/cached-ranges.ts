@@ -1,4 +1,7 @@
-/** Tracks the key ranges for which the cache holds every entry of its store. Within such a range, scans and lookups of absent keys need no disk read. */
+/**
+ * Tracks the key ranges for which the cache holds every entry of its store. Within such a range, scans and lookups of
+ * absent keys need no disk read.
+ */
 import type { ByteKey } from '../state/byte-store.ts';
 import { lowerBound } from './sorted-keys.ts';
 
@@ -44,7 +47,10 @@ export class CachedRanges {
     ends.splice(first, next - first, end);
   }
 
-  /** Shrinks the range that contains an evicted key. Only the part after the key is kept, because new keys tend to be greater than old ones. */
+  /**
+   * Shrinks the range that contains an evicted key. Only the part after the key is kept, because new keys tend to be
+   * greater than old ones.
+   */
   forget(key: ByteKey): void {
     const at = lowerBound(this.#ends, key);
     if (at === this.#ends.length || this.#starts[at]! > key || this.#ends[at] === key) return;

@@ -1,7 +1,10 @@
 /**
  * The `ByteStore` of a running application.
  *
- * A task changes its stores long before it knows whether the transaction will commit. If those changes reached the disk, an abort or a crash would leave local state that the changelog does not have, and the whole store would have to be restored. So a store has three layers, and a read takes the first one that has the key: uncommitted changes, a cache of committed entries, and a table on disk.
+ * A task changes its stores long before it knows whether the transaction will commit. If those changes reached the
+ * disk, an abort or a crash would leave local state that the changelog does not have, and the whole store would have to
+ * be restored. So a store has three layers, and a read takes the first one that has the key: uncommitted changes, a
+ * cache of committed entries, and a table on disk.
  *
  * For example, take a count that is 5 on disk:
  *
@@ -14,7 +17,9 @@
  * takeUnwritten, onWritten   -             6       6      6                6
  * ```
  *
- * A committed change cannot be evicted until the disk has it, so readers never depend on whether a write has finished. Range scans read only from memory, after loading the missing part of their range. Committed values are Latin-1 strings: these take half the memory of buffers, and do not keep a slab of Node's buffer pool alive.
+ * A committed change cannot be evicted until the disk has it, so readers never depend on whether a write has finished.
+ * Range scans read only from memory, after loading the missing part of their range. Committed values are Latin-1
+ * strings: these take half the memory of buffers, and do not keep a slab of Node's buffer pool alive.
  */
 import { Buffer } from 'node:buffer';
 import { toByteKey } from '../formats/fields.ts';
@@ -35,7 +40,10 @@ export interface Table {
   range(from: ByteKey, to: ByteKey, reverse: boolean, limit: number): TableRow[];
 }
 
-/** All in-memory versions of one key, kept together so that a write needs only one map lookup. In each field, null means that the key is absent or deleted. */
+/**
+ * All in-memory versions of one key, kept together so that a write needs only one map lookup. In each field, null means
+ * that the key is absent or deleted.
+ */
 interface Entry {
   readonly key: ByteKey;
   /** The committed value, or undefined if the key was written without being read from disk. */
@@ -47,7 +55,9 @@ interface Entry {
   isUnwritten: boolean;
 }
 
-/** The estimated memory of an entry in bytes, without its key and value: an object, two string headers and a map slot. */
+/**
+ * The estimated memory of an entry in bytes, without its key and value: an object, two string headers and a map slot.
+ */
 const ENTRY_BYTES = 160;
 const [MIN_LOAD, MAX_LOAD] = [16, 1024];
 /** Up to this many bytes, copying with a loop is faster than a native call. */
@@ -75,7 +85,9 @@ export class CachedStore implements ByteStore, Evictable {
   readonly #cache: StateCache;
   readonly #cachedRanges = new CachedRanges();
   readonly #entries = new Map<ByteKey, Entry>();
-  /** The most recently read entry. A read is usually followed by a write of the same key, which then needs no lookup. */
+  /**
+   * The most recently read entry. A read is usually followed by a write of the same key, which then needs no lookup.
+   */
   #last: Entry | undefined;
   #uncommitted: Entry[] = [];
   #unwritten: Entry[] = [];
@@ -83,7 +95,10 @@ export class CachedStore implements ByteStore, Evictable {
   #writingBytes = 0;
   #committedBytes = 0;
   #uncommittedBytes = 0;
-  /** The sorted keys of the in-memory entries that have a value, including uncommitted ones. The first range scan builds this index. */
+  /**
+   * The sorted keys of the in-memory entries that have a value, including uncommitted ones. The first range scan builds
+   * this index.
+   */
   #sorted: SortedKeys | undefined;
   /** The eviction cursor. It cycles through the entries in insertion order, so the oldest are evicted first. */
   #evictionCursor: Iterator<Entry, undefined> | undefined;
@@ -173,7 +188,10 @@ export class CachedStore implements ByteStore, Evictable {
     this.#endTransaction();
   }
 
-  /** Returns a single-use iterator over the committed changes that are not on disk yet. Call `onWritten` when they are written, and before calling this again. */
+  /**
+   * Returns a single-use iterator over the committed changes that are not on disk yet. Call `onWritten` when they are
+   * written, and before calling this again.
+   */
   takeUnwritten(): Changes {
     for (const entry of this.#unwritten) {
       entry.writing = entry.committed;
@@ -192,7 +210,8 @@ export class CachedStore implements ByteStore, Evictable {
       if (entry.committed === null && !entry.isUnwritten && entry.changed === undefined) this.#forget(entry);
     }
     this.#writing = [];
-    // Drop the eviction cursor. An idle Map iterator keeps alive every internal hash table that the map has since replaced.
+    // Drop the eviction cursor. An idle Map iterator keeps alive every internal hash table that the map has since
+    // replaced.
     this.#evictionCursor = undefined;
     this.#cache.unwrittenBytes -= this.#writingBytes;
     this.#writingBytes = 0;

@@ -1,10 +1,16 @@
-/** What the statuses and errors of a heartbeat mean for the application. Source: org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status. */
+/**
+ * What the statuses and errors of a heartbeat mean for the application. Source:
+ * org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status.
+ */
 import { KafkaError } from '@skarab/base';
 import type { StreamsGroupHeartbeatResponseStatus } from '@skarab/protocol';
 
 interface FatalStatus {
   readonly code: string;
-  /** How long the status may last before the application fails. A topic that was just created or given more partitions takes a moment to become known to the coordinator. */
+  /**
+   * How long the status may last before the application fails. A topic that was just created or given more partitions
+   * takes a moment to become known to the coordinator.
+   */
   readonly limitMs: number;
   readonly advice: string;
 }

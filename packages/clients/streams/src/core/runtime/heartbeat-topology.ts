@@ -1,8 +1,14 @@
-/** Converts the topology for StreamsGroupHeartbeat. The group coordinator creates the internal topics and derives the tasks from it. Source: KIP-1071. */
+/**
+ * Converts the topology for StreamsGroupHeartbeat. The group coordinator creates the internal topics and derives the
+ * tasks from it. Source: KIP-1071.
+ */
 import type { StreamsGroupHeartbeatRequestTopicInfo, StreamsGroupHeartbeatRequestTopology } from '@skarab/protocol';
 import type { InternalTopic, Plan, Subtopology } from '../topology/plan.ts';
 
-/** Builds the topology of a heartbeat request. An undefined `replicationFactor` selects the broker default. All lists are sorted, because the coordinator compares the topologies of the members. */
+/**
+ * Builds the topology of a heartbeat request. An undefined `replicationFactor` selects the broker default. All lists
+ * are sorted, because the coordinator compares the topologies of the members.
+ */
 export function heartbeatTopology(
   { subtopologies }: Plan,
   replicationFactor: number | undefined,

@@ -18,7 +18,9 @@ export function lowerBound(keys: readonly ByteKey[], key: ByteKey): number {
 export class SortedKeys {
   /** No page is empty, unless it is the only page. */
   readonly #pages: ByteKey[][] = [[]];
-  /** All keys of page `i` are at most `#limits[i]`, and those of later pages are greater. The last page has no limit. */
+  /**
+   * All keys of page `i` are at most `#limits[i]`, and those of later pages are greater. The last page has no limit.
+   */
   readonly #limits: ByteKey[] = [];
 
   add(key: ByteKey): void {

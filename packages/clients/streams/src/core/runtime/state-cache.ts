@@ -1,4 +1,7 @@
-/** The memory budget that all state stores of a member share. Its usage triggers early commits, disk writes and evictions. */
+/**
+ * The memory budget that all state stores of a member share. Its usage triggers early commits, disk writes and
+ * evictions.
+ */
 
 /** A store from which the cache can evict entries. */
 export interface Evictable {
@@ -23,7 +26,10 @@ export class StateCache {
     this.#limitBytes = limitBytes;
   }
 
-  /** Whether to commit before the commit interval ends, because uncommitted changes cannot be written to disk or evicted. */
+  /**
+   * Whether to commit before the commit interval ends, because uncommitted changes cannot be written to disk or
+   * evicted.
+   */
   get needsCommit(): boolean {
     return this.uncommittedBytes > this.#limitBytes / 8;
   }

@@ -1,7 +1,9 @@
 /**
- * A member of a streams group. The coordinator assigns the tasks. The member joins, receives its tasks and leaves through heartbeats.
+ * A member of a streams group. The coordinator assigns the tasks. The member joins, receives its tasks and leaves
+ * through heartbeats.
  *
- * This class does no I/O, and gets the time as an argument. The caller runs the tasks in `target`, and then calls `onRunning`.
+ * This class does no I/O, and gets the time as an argument. The caller runs the tasks in `target`, and then calls
+ * `onRunning`.
  * Source: KIP-1071.
  */
 import { type ExponentialBackoff, KafkaError } from '@skarab/base';
@@ -38,16 +40,24 @@ export interface MemberPorts {
 
 const FIRST_PAUSE_MS = 100;
 const MAX_WAITING_PAUSE_MS = 500;
-/** How long to wait for other members that block the join. A crashed member stays in its group until the session times out, which takes at most a minute by default. */
+/**
+ * How long to wait for other members that block the join. A crashed member stays in its group until the session times
+ * out, which takes at most a minute by default.
+ */
 const MAX_GROUP_CONFLICT_MS = 70_000;
-/** The delay before the assignment is checked a second time after a failed heartbeat. The failed request may still reach the coordinator after later ones. */
+/**
+ * The delay before the assignment is checked a second time after a failed heartbeat. The failed request may still reach
+ * the coordinator after later ones.
+ */
 const SECOND_CHECK_MS = 30_000;
 /** The lowest session timeout that brokers accept by default. */
 const CLASSIC_SESSION_MS = 6000;
 const NO_TASKS: readonly AssignedTask[] = [];
 
 export class StreamsMember {
-  /** The tasks that the host should run. The array is replaced on each change, so the host can compare it by identity. */
+  /**
+   * The tasks that the host should run. The array is replaced on each change, so the host can compare it by identity.
+   */
   target: readonly AssignedTask[] = NO_TASKS;
   /** Whether the group has removed this member. Its tasks must end without a commit. */
   isLost = false;
@@ -62,10 +72,16 @@ export class StreamsMember {
   #endpointEpoch = -1;
   #isBusy = false;
   #heartbeatAtMs = 0;
-  /** The delay before the next heartbeat. It doubles each time, up to the heartbeat interval. An assignment change resets it, because more changes usually follow. */
+  /**
+   * The delay before the next heartbeat. It doubles each time, up to the heartbeat interval. An assignment change
+   * resets it, because more changes usually follow.
+   */
   #pauseMs = FIRST_PAUSE_MS;
   #failures = 0;
-  /** The times at which to fetch the assignment with StreamsGroupDescribe. The coordinator sends each assignment only once, so a lost heartbeat response may have contained one. */
+  /**
+   * The times at which to fetch the assignment with StreamsGroupDescribe. The coordinator sends each assignment only
+   * once, so a lost heartbeat response may have contained one.
+   */
   #checksAtMs: number[] = [];
   /** Requests to send before the next heartbeat. */
   #priorityCalls: Call[] = [];
@@ -83,7 +99,8 @@ export class StreamsMember {
 
   /** Returns the next request for the coordinator, or the time at which to call `step` again. */
   step(nowMs: number): Call | number {
-    // A member that was removed joins again only after it has dropped its tasks, so that none of their work is committed in the new epoch.
+    // A member that was removed joins again only after it has dropped its tasks, so that none of their work is
+    // committed in the new epoch.
     if (this.#isBusy || this.isLost || this.error !== undefined) return Number.POSITIVE_INFINITY;
     if (nowMs < this.#heartbeatAtMs && this.#priorityCalls.length === 0) return this.#heartbeatAtMs;
     this.#isBusy = true;
@@ -109,7 +126,8 @@ export class StreamsMember {
     const { groupId, memberId } = this.#description;
     const request = newStreamsGroupHeartbeatRequest({
       ...(this.#epoch === 0 ? { ...this.#description, clientTags: [] } : { groupId, memberId }),
-      // A task counts as owned before the host has started it. Otherwise the coordinator could give it to another member meanwhile.
+      // A task counts as owned before the host has started it. Otherwise the coordinator could give it to another
+      // member meanwhile.
       ...toTaskLists([...this.#running, ...this.target]),
       memberEpoch: this.#epoch,
       endpointInformationEpoch: this.#endpointEpoch,
@@ -185,7 +203,10 @@ export class StreamsMember {
     this.isLost = true;
   }
 
-  /** Retries the join while the group ID is used by incompatible members, which may have crashed or be shutting down. Fails after `MAX_GROUP_CONFLICT_MS`. */
+  /**
+   * Retries the join while the group ID is used by incompatible members, which may have crashed or be shutting down.
+   * Fails after `MAX_GROUP_CONFLICT_MS`.
+   */
   #onGroupConflict(cause: KafkaError, nowMs: number): void {
     const error = heartbeatError(this.#description.groupId, cause);
     if (this.#conflictSinceMs === undefined) this.#ports.onWaiting(error.message);
@@ -197,7 +218,8 @@ export class StreamsMember {
   /**
    * Replaces the topology of an empty group without losing its offsets.
    *
-   * A streams group keeps its first topology, and deleting the group would delete its offsets. So the group is converted twice:
+   * A streams group keeps its first topology, and deleting the group would delete its offsets. So the group is
+   * converted twice:
    *
    * 1. A JoinGroup request converts the empty group to a classic group with the same offsets.
    * 2. The next heartbeat converts the classic group to a new streams group.
@@ -212,7 +234,8 @@ export class StreamsMember {
       protocolType: 'consumer',
       protocols: [{ name: 'stream', metadata: new Uint8Array(0) }],
     });
-    // Leave first: if the previous process with this state directory crashed, its member ID (which is also ours) is still in the group.
+    // Leave first: if the previous process with this state directory crashed, its member ID (which is also ours) is
+    // still in the group.
     this.#priorityCalls = [this.leave(), this.#callWithoutResult(joinGroupApi, request)];
     if (this.#failures === 0) this.#heartbeatAtMs = nowMs + this.#ports.backoff.delayMs(this.#failures++);
     else this.#onGroupConflict(new KafkaError('TOPOLOGY_CHANGED', 'the group has another topology'), nowMs);

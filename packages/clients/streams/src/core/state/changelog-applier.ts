@@ -5,7 +5,10 @@ import type { StorePlan } from '../topology/store-plan.ts';
 import type { ByteStore } from './byte-store.ts';
 import { openStore } from './open-store.ts';
 
-/** Returns a function that restores changelog records into a store. It copies the bytes that it keeps, and deletes expired windows. It skips records without a key, which occur only when a source topic serves as the changelog. */
+/**
+ * Returns a function that restores changelog records into a store. It copies the bytes that it keeps, and deletes
+ * expired windows. It skips records without a key, which occur only when a source topic serves as the changelog.
+ */
 export function changelogApplier(plan: StorePlan, bytes: ByteStore): (record: InputRecord) => void {
   const store = openStore(plan, bytes);
   const keepsBytes = plan.layout.kind === 'plain' || plan.layout.kind === 'suppress';

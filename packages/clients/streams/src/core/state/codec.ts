@@ -21,7 +21,9 @@ export class Codec {
     return serializeNow(this.#serde, value, this.#context);
   }
 
-  /** Deserializes a value that the caller may mutate. If the serde returns the stored bytes themselves, they are copied. */
+  /**
+   * Deserializes a value that the caller may mutate. If the serde returns the stored bytes themselves, they are copied.
+   */
   decode(bytes: Uint8Array): unknown {
     const value = this.#serde.deserialize(bytes, this.#context, WITHOUT_HEADERS);
     return value === bytes ? Buffer.from(bytes) : value;
@@ -35,7 +37,10 @@ export class Codec {
       : this.decode(withoutTimestamp(timestamped));
   }
 
-  /** Serializes a value with a timestamp prefix. `long` values (counts and sums) bypass their serde, because its extra buffer is a large part of their cost. */
+  /**
+   * Serializes a value with a timestamp prefix. `long` values (counts and sums) bypass their serde, because its extra
+   * buffer is a large part of their cost.
+   */
   encodeTimestamped(value: unknown, timestamp: number): Uint8Array {
     if (this.#serde !== long || !Number.isSafeInteger(value)) return withTimestamp(this.encode(value), timestamp);
     const timestamped = Buffer.allocUnsafe(16);

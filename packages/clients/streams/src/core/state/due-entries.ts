@@ -4,7 +4,10 @@ import { PAGE_LENGTH } from './state-store.ts';
 
 const NONE: readonly ByteEntry[] = [];
 
-/** Iterates over store entries whose keys start with a prefix and a timestamp, returning each entry once when its time is due. It remembers the next due time, so most calls do not read the store. */
+/**
+ * Iterates over store entries whose keys start with a prefix and a timestamp, returning each entry once when its time
+ * is due. It remembers the next due time, so most calls do not read the store.
+ */
 export class DueEntries {
   readonly #bytes: ByteStore;
   readonly #prefix: ByteKey;
@@ -19,7 +22,10 @@ export class DueEntries {
     this.#nextMs = Math.max(fromMs, 0);
   }
 
-  /** Call this for each new entry. If the iteration has already passed `timeMs`, it goes back to `timeMs`. Entries from that time on are then returned again if they are still in the store. */
+  /**
+   * Call this for each new entry. If the iteration has already passed `timeMs`, it goes back to `timeMs`. Entries from
+   * that time on are then returned again if they are still in the store.
+   */
   notice(timeMs: number): void {
     if (timeMs > this.#nextMs) return;
     this.#nextMs = timeMs;

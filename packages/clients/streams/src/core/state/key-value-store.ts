@@ -3,7 +3,10 @@ import type { Header } from '../task/task-ports.ts';
 import type { ByteEntry, ByteKey } from './byte-store.ts';
 import { PAGE_LENGTH, StateStore, type TableStore, type WriteOutcome } from './state-store.ts';
 
-/** A store with one timestamped value per key. With a TTL, an incremental sweep cycles through the keys to find expired entries, so no time index is needed. */
+/**
+ * A store with one timestamped value per key. With a TTL, an incremental sweep cycles through the keys to find expired
+ * entries, so no time index is needed.
+ */
 export class KeyValueStore extends StateStore implements TableStore {
   readonly ttlMs = this.plan.layout.kind === 'key-value' ? this.plan.layout.ttlMs : undefined;
   #cursor: ByteKey = '';
@@ -58,7 +61,10 @@ export class KeyValueStore extends StateStore implements TableStore {
     this.bytes.put(key, value && withTimestamp(value, timestamp));
   }
 
-  /** Scans the next page of keys and returns the expired entries, which the caller must delete. A page has more keys than were added since the last call, so the sweep keeps up with writes. */
+  /**
+   * Scans the next page of keys and returns the expired entries, which the caller must delete. A page has more keys
+   * than were added since the last call, so the sweep keeps up with writes.
+   */
   sweep(streamTimeMs: number): ByteEntry[] {
     const length = PAGE_LENGTH + 2 * this.#addedSinceSweep;
     this.#addedSinceSweep = 0;

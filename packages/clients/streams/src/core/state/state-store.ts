@@ -15,7 +15,10 @@ export type ChangelogWriter = (
   headers?: readonly Header[],
 ) => void;
 
-/** The base class of state stores. Used directly, it is a plain byte store whose keys and values equal those of its changelog. */
+/**
+ * The base class of state stores. Used directly, it is a plain byte store whose keys and values equal those of its
+ * changelog.
+ */
 export class StateStore {
   readonly plan: StorePlan;
   readonly bytes: ByteStore;
@@ -46,10 +49,16 @@ export class StateStore {
  */
 export type WriteOutcome = 'latest' | 'older' | 'expired';
 
-/** A store that can materialize a table. Its values have a timestamp prefix. An `id` is the store key of an entry: the serialized record key, plus the window in a windowed store. */
+/**
+ * A store that can materialize a table. Its values have a timestamp prefix. An `id` is the store key of an entry: the
+ * serialized record key, plus the window in a windowed store.
+ */
 export interface TableStore extends StateStore {
   read(id: ByteKey): Uint8Array | undefined;
-  /** Writes to the store, but not to its changelog. Pass `isNew: false` only if the key is known to exist; that skips index maintenance. */
+  /**
+   * Writes to the store, but not to its changelog. Pass `isNew: false` only if the key is known to exist; that skips
+   * index maintenance.
+   */
   write(id: ByteKey, timestamped: Uint8Array | null, timestamp: number, isNew: boolean): WriteOutcome;
   log(id: ByteKey, timestamped: Uint8Array | null, timestamp: number): void;
   idOf(key: unknown): ByteKey;

@@ -1,4 +1,7 @@
-/** The public interfaces of state stores. Each read deserializes a new value, so mutating it does not affect the store; only `set` does. */
+/**
+ * The public interfaces of state stores. Each read deserializes a new value, so mutating it does not affect the store;
+ * only `set` does.
+ */
 
 /** A typed handle for a state store. Pass it to `process` to read and write the store, or to `query` to read it. */
 export interface Store<Reader, Writer = never> {
@@ -46,13 +49,19 @@ export interface KeyValueWriter<Key, Value> extends KeyValueReader<Key, Value> {
 
 /** Reads a store that keeps the history of each key. */
 export interface VersionedReader<Key, Value> {
-  /** Returns the version that was valid at a time, by default the latest; undefined if there was none, or if it is no longer known. */
+  /**
+   * Returns the version that was valid at a time, by default the latest; undefined if there was none, or if it is no
+   * longer known.
+   */
   get(key: Key, asOf?: number): Timestamped<Value> | undefined;
 }
 
 /** Reads and writes a versioned store inside `process`. */
 export interface VersionedWriter<Key, Value> extends VersionedReader<Key, Value> {
-  /** Adds a version, by default with the current record's timestamp. A null value deletes the key from that time on. Returns false, and stores nothing, if the timestamp is older than the history retention. */
+  /**
+   * Adds a version, by default with the current record's timestamp. A null value deletes the key from that time on.
+   * Returns false, and stores nothing, if the timestamp is older than the history retention.
+   */
   set(key: Key, value: Value | null, timestamp?: number): boolean;
 }
 
@@ -68,7 +77,10 @@ export interface WindowEntry<Value> {
 
 /** Reads a window store or session store. Windows older than the retention period are not returned. */
 export interface WindowReader<Key, Value> {
-  /** Returns the windows that start from `from` to `to`, or the sessions that overlap that time, oldest first. Both bounds are included. Default: all. */
+  /**
+   * Returns the windows that start from `from` to `to`, or the sessions that overlap that time, oldest first. Both
+   * bounds are included. Default: all.
+   */
   windows(key: Key, from?: number, to?: number): Iterable<WindowEntry<Value>>;
 }
 

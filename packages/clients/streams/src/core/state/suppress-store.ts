@@ -14,7 +14,9 @@ export class SuppressStore extends StateStore {
     return this.bytes.get(`k${key}`);
   }
 
-  /** Sets or deletes a buffered record, and updates the time index. `before` is the key's current record, from `read`. */
+  /**
+   * Sets or deletes a buffered record, and updates the time index. `before` is the key's current record, from `read`.
+   */
   write(key: ByteKey, buffered: Uint8Array | null, before: Uint8Array | undefined): void {
     this.bytes.put(`k${key}`, buffered);
     const [was, is] = [before && bufferTimeOf(before), buffered === null ? undefined : bufferTimeOf(buffered)];

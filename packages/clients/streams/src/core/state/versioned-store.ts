@@ -14,7 +14,10 @@ import { StateStore, type TableStore, type WriteOutcome } from './state-store.ts
 const TIME_ID = '';
 const WRITES_PER_SWEEP = 64;
 
-/** A versioned key-value store (KIP-889). Each version is stored under: key size (4 bytes), key, timestamp (8 bytes). A tombstone is stored as an empty value. */
+/**
+ * A versioned key-value store (KIP-889). Each version is stored under: key size (4 bytes), key, timestamp (8 bytes). A
+ * tombstone is stored as an empty value.
+ */
 export class VersionedStore extends StateStore implements TableStore {
   readonly #historyMs = this.plan.layout.kind === 'versioned' ? this.plan.layout.historyMs : 0;
   #observedMs = timestampOf(this.bytes.get(TIME_ID) ?? withTimestamp(NO_BYTES, -1));
@@ -25,7 +28,10 @@ export class VersionedStore extends StateStore implements TableStore {
     return this.readAsOf(id, Number.POSITIVE_INFINITY);
   }
 
-  /** Returns the version that was valid at `timeMs`. For a time before the history retention, only the key's latest version can match. */
+  /**
+   * Returns the version that was valid at `timeMs`. For a time before the history retention, only the key's latest
+   * version can match.
+   */
   readAsOf(id: ByteKey, timeMs: number): Uint8Array | undefined {
     const isForgotten = timeMs < this.#observedMs - this.#historyMs;
     const timestamped = this.#lastUpTo(id, isForgotten ? Number.POSITIVE_INFINITY : timeMs)?.[1];
@@ -67,7 +73,10 @@ export class VersionedStore extends StateStore implements TableStore {
     return this.bytes.range(prefix, `${prefix}${timeKey(timeMs)}\0`, true, 1)[0];
   }
 
-  /** Deletes versions that were superseded or deleted before the history retention began. Each call scans one page, and the calls cycle through the store. */
+  /**
+   * Deletes versions that were superseded or deleted before the history retention began. Each call scans one page, and
+   * the calls cycle through the store.
+   */
   #sweep(): void {
     const length = 3 * WRITES_PER_SWEEP;
     const page = this.bytes.range(this.#cursor, undefined, false, length);

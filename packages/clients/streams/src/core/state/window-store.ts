@@ -7,18 +7,24 @@ import { StateStore, scan, scanShortRange, type TableStore, type WriteOutcome } 
 
 const NO_COUNTER = int32Key(0);
 const ADDITIONS_PER_EXPIRY = 64;
-/** During restoration, windows are kept at least this long past their retention, because their final results may not have been emitted yet. */
+/**
+ * During restoration, windows are kept at least this long past their retention, because their final results may not
+ * have been emitted yet.
+ */
 const RESTORE_MARGIN_MS = 60_000;
 
 /**
  * A window store or session store.
  *
- * An entry is identified by a record key, a time (8 bytes) and a suffix. For a window, the time is its start, and the suffix is a 4-byte sequence number if the store retains duplicates. For a session, the time is its end, and the suffix is its start (8 bytes).
+ * An entry is identified by a record key, a time (8 bytes) and a suffix. For a window, the time is its start, and the
+ * suffix is a 4-byte sequence number if the store retains duplicates. For a session, the time is its end, and the
+ * suffix is its start (8 bytes).
  *
  * There are two layouts:
  *
  * - Ordered by time: the store key is `t` + time + key.
- * - Ordered by key: the store key is `k` + key size (4 bytes) + key + time + suffix, and an empty entry under `t` + time + suffix + key indexes it by time.
+ * - Ordered by key: the store key is `k` + key size (4 bytes) + key + time + suffix, and an empty entry under `t` +
+ *   time + suffix + key indexes it by time.
  */
 export class WindowStore extends StateStore implements TableStore {
   readonly #window = this.plan.layout.kind === 'window' ? this.plan.layout : undefined;
@@ -43,7 +49,10 @@ export class WindowStore extends StateStore implements TableStore {
     return this.#isByTime ? `t${timeKey(timeMs)}${key}` : `k${int32Key(key.length)}${key}${timeKey(timeMs)}${suffix}`;
   }
 
-  /** Returns an unused store key for another value with the same key and timestamp. The sequence number restarts when the task does, so keys that are already taken are skipped. */
+  /**
+   * Returns an unused store key for another value with the same key and timestamp. The sequence number restarts when
+   * the task does, so keys that are already taken are skipped.
+   */
   nextId(key: ByteKey, timeMs: number): ByteKey {
     for (;;) {
       this.#counter = (this.#counter + 1) & 0x7fff_ffff;
@@ -119,7 +128,8 @@ export class WindowStore extends StateStore implements TableStore {
   }
 
   /**
-   * Deletes expired entries in batches. A batch deletes at most twice as many entries as were added since the previous batch.
+   * Deletes expired entries in batches. A batch deletes at most twice as many entries as were added since the previous
+   * batch.
    *
    * As in Java, no tombstones are written, because the changelog topic's retention removes the expired records.
    */
@@ -153,7 +163,10 @@ export class WindowStore extends StateStore implements TableStore {
     return last === undefined ? -1 : timeAt(last[0], 1);
   }
 
-  /** Finds the windows of one key in a store that is ordered by time, by seeking to the key once for each distinct window start. */
+  /**
+   * Finds the windows of one key in a store that is ordered by time, by seeking to the key once for each distinct
+   * window start.
+   */
   *#fetchByTime(key: ByteKey, fromMs: number, toMs: number): Generator<ByteEntry> {
     for (let time = fromMs; time <= toMs; ) {
       const id = this.idAt(key, time);

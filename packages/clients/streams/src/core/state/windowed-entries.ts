@@ -1,4 +1,7 @@
-/** As in Java, a table derived from a windowed table is materialized in a key-value store with windowed keys. This file answers window queries on such a store. */
+/**
+ * As in Java, a table derived from a windowed table is materialized in a key-value store with windowed keys. This file
+ * answers window queries on such a store.
+ */
 import { bytesOf, keyAfterPrefix } from '../formats/fields.ts';
 import type { SerdeTraits, Windowed } from '../formats/serdes.ts';
 import type { Subtopology } from '../topology/plan.ts';
@@ -17,7 +20,8 @@ export function findWindows(store: KeyValueStore, key: unknown, from: number, to
   const sample = store.idOf({ key, start: 0, end: 0 });
   const prefix = sample.slice(0, -windowSize);
   const entries: WindowEntry<unknown>[] = [];
-  // The window's timestamp follows the key and starts with a zero byte. Adding that byte to the prefix excludes almost all longer keys.
+  // The window's timestamp follows the key and starts with a zero byte. Adding that byte to the prefix excludes almost
+  // all longer keys.
   for (const [id, timestamped] of scan(store.bytes, `${prefix}\0`, keyAfterPrefix(`${prefix}\0`))) {
     if (id.length !== sample.length) continue;
     const { start, end } = store.keyOf(id) as Windowed<unknown>;
@@ -28,7 +32,8 @@ export function findWindows(store: KeyValueStore, key: unknown, from: number, to
 }
 
 /**
- * Returns the serialized key that determines the partition of a query. `isInner` means that `key` has no window, as in a `windows` query.
+ * Returns the serialized key that determines the partition of a query. `isInner` means that `key` has no window, as in
+ * a `windows` query.
  *
  * @throws TypeError if the windows of one key are spread over several partitions.
  */

@@ -13,7 +13,8 @@ interface Work {
 /**
  * Splits the many results of one record into pages, so that a hot key does not block the event loop.
  *
- * While pages are pending, the task reads no input, but upstream processors may still forward records. Those records queue here, so the processors that share a backlog see the same order as they would without paging.
+ * While pages are pending, the task reads no input, but upstream processors may still forward records. Those records
+ * queue here, so the processors that share a backlog see the same order as they would without paging.
  */
 export class Backlog {
   readonly #task: TaskContext;
@@ -44,7 +45,8 @@ export class Backlog {
   }
 
   /**
-   * Calls `action` for each item. The items of an array are handled immediately. For an iterator, only the first page is handled immediately, and the other pages later. An error ends the iteration.
+   * Calls `action` for each item. The items of an array are handled immediately. For an iterator, only the first page
+   * is handled immediately, and the other pages later. An error ends the iteration.
    *
    * In a handler that is wrapped by `inOrder`, this call must come last.
    */

@@ -1,4 +1,7 @@
-/** Handles records that fail to be deserialized, processed or produced: builds the error, or the record for the dead letter queue (DLQ). */
+/**
+ * Handles records that fail to be deserialized, processed or produced: builds the error, or the record for the dead
+ * letter queue (DLQ).
+ */
 import { Buffer } from 'node:buffer';
 import { stackOf } from '@skarab/base';
 import { messageOf, StreamsError } from '../streams-error.ts';

@@ -36,7 +36,10 @@ export class ProcessorNode {
     };
   }
 
-  /** Runs deferred work in the context of the record that originally caused it. An error is attributed to that record, not to the current one. */
+  /**
+   * Runs deferred work in the context of the record that originally caused it. An error is attributed to that record,
+   * not to the current one.
+   */
   resume(recordContext: RecordContext, cause: Pick<StreamRecord, 'timestamp' | 'headers'>, work: () => void): void {
     const { task } = this;
     const current = task.recordContext;
@@ -54,7 +57,10 @@ export class ProcessorNode {
     this.task.drop(this.name, reason, record.timestamp, why);
   }
 
-  /** Drops a record whose key is null, or whose value is null if `needsValue` is set. Returns true if it dropped the record. */
+  /**
+   * Drops a record whose key is null, or whose value is null if `needsValue` is set. Returns true if it dropped the
+   * record.
+   */
   dropIfNull(record: StreamRecord, needsValue: boolean): boolean {
     if (record.key === null) this.drop('null-key', record, 'its key is null');
     else if (needsValue && record.value === null) this.drop('null-value', record, 'its value is null');

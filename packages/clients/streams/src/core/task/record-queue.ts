@@ -5,7 +5,10 @@ import type { ProcessorNode } from './processor-node.ts';
 import { createRecord, NO_HEADERS, type RecordContext, type StreamRecord } from './stream-record.ts';
 import type { Header, InputRecord } from './task-ports.ts';
 
-/** A record is reported as being from the future if its timestamp is this far ahead of both the wall clock and the partition time. It matches the broker's default limit. */
+/**
+ * A record is reported as being from the future if its timestamp is this far ahead of both the wall clock and the
+ * partition time. It matches the broker's default limit.
+ */
 const MAX_AHEAD_MS = 3_600_000;
 
 /** The fetched records of one input partition of a task. Only the record at the head is deserialized. */
@@ -56,7 +59,10 @@ export class RecordQueue implements HeaderSource {
     return this.#headers.findLast(({ key }: Header) => key === name)?.value;
   }
 
-  /** Deserializes and returns the first record. The queue must not be empty. Returns undefined if the record was invalid and has been dropped, or if its schema is still loading. */
+  /**
+   * Deserializes and returns the first record. The queue must not be empty. Returns undefined if the record was invalid
+   * and has been dropped, or if its schema is still loading.
+   */
   peek(): StreamRecord | undefined {
     if (this.#head !== undefined) return this.#head;
     const inputRecord = this.#batches[0]![this.#index]!;

@@ -1,4 +1,7 @@
-/** Keeps records that cannot be deserialized out of stores that are loaded directly from a source topic: global tables, and tables with `changelog: 'source'` (KAFKA-8037). */
+/**
+ * Keeps records that cannot be deserialized out of stores that are loaded directly from a source topic: global tables,
+ * and tables with `changelog: 'source'` (KAFKA-8037).
+ */
 import { Codec } from '../state/codec.ts';
 import type { StorePlan } from '../topology/store-plan.ts';
 import { checkDecision, describeFailure, handlerOf } from './failures.ts';
@@ -9,7 +12,8 @@ interface Handling extends Pick<TaskSettings, 'onError' | 'deadLetters'> {
 }
 
 /**
- * Returns a predicate that says whether a record may be restored into the store. Bad records do not go to the DLQ, because every member may read them, and more than once.
+ * Returns a predicate that says whether a record may be restored into the store. Bad records do not go to the DLQ,
+ * because every member may read them, and more than once.
  *
  * @throws the predicate throws a `StreamsError` if the error handler returns `fail`.
  */

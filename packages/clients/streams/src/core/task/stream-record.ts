@@ -1,6 +1,9 @@
 import type { Header, InputRecord } from './task-ports.ts';
 
-/** A deserialized record that flows between processors. Processors must not mutate it, because sibling nodes receive the same object. */
+/**
+ * A deserialized record that flows between processors. Processors must not mutate it, because sibling nodes receive the
+ * same object.
+ */
 export interface StreamRecord {
   readonly key: unknown;
   readonly value: unknown;
@@ -14,7 +17,10 @@ export interface StreamRecord {
 
 export type RecordHandler = (record: StreamRecord) => void;
 
-/** Identifies the input record that caused the current work. `record` is undefined if the work was deferred in a cache or a store. */
+/**
+ * Identifies the input record that caused the current work. `record` is undefined if the work was deferred in a cache
+ * or a store.
+ */
 export interface RecordContext {
   readonly topic: string;
   readonly offset: number;

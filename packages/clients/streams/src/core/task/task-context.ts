@@ -47,7 +47,10 @@ export interface IdleTime {
 /** Does one page of a long-running job, and returns true if more work remains. */
 export type Job = () => boolean;
 
-/** The state that all processors of a task share: stores, stream times, the output and error paths, and their registered caches, timers and jobs. */
+/**
+ * The state that all processors of a task share: stores, stream times, the output and error paths, and their registered
+ * caches, timers and jobs.
+ */
 export class TaskContext {
   readonly applicationId: string;
   readonly partition: number;
@@ -70,7 +73,10 @@ export class TaskContext {
   /** Set after an error that the error handler may not skip, such as a store failure. */
   fatal: { readonly error: unknown } | undefined;
   readonly times = new Map<string, CommittedTime>();
-  /** This list and the four below are in topological order, sources first. Processors are initialized in reverse order, so they add themselves with `unshift`. */
+  /**
+   * This list and the four below are in topological order, sources first. Processors are initialized in reverse order,
+   * so they add themselves with `unshift`.
+   */
   readonly caches: Cache[] = [];
   readonly calls: PendingCalls[] = [];
   readonly timers: Timer[] = [];
@@ -122,7 +128,10 @@ export class TaskContext {
     if (loading !== undefined) this.waitFor(loading, topic);
   }
 
-  /** Pauses the task until a schema has loaded. A failure is fatal to the task, because it affects every record and skipping would lose them all. If the error is retriable, the host recreates the task. */
+  /**
+   * Pauses the task until a schema has loaded. A failure is fatal to the task, because it affects every record and
+   * skipping would lose them all. If the error is retriable, the host recreates the task.
+   */
   waitFor(loading: PromiseLike<unknown>, topic: string): void {
     this.loads++;
     const finish = (): void => {
@@ -236,7 +245,10 @@ export class TaskContext {
       this.send({ topic, partition, partitionKey: undefined, key: fieldOfKey(key), value, headers, timestamp });
   }
 
-  /** Wraps a store so that its errors are fatal. Otherwise the error handler could mistake a full disk for a bad record, and skip it. */
+  /**
+   * Wraps a store so that its errors are fatal. Otherwise the error handler could mistake a full disk for a bad record,
+   * and skip it.
+   */
   #guarded(bytes: ByteStore): ByteStore {
     return {
       get: (key) => {

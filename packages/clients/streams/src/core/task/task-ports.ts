@@ -37,7 +37,10 @@ export interface OutgoingRecord {
   readonly timestamp: number;
 }
 
-/** The topic, partition and offset of an input record. For work started by a timer, the topic is '' and the offset is -1. */
+/**
+ * The topic, partition and offset of an input record. For work started by a timer, the topic is '' and the offset is
+ * -1.
+ */
 export interface RecordMetadata {
   /** The input topic. */
   readonly topic: string;
@@ -61,7 +64,9 @@ export type DropReason = 'null-key' | 'null-value' | 'late' | 'expired' | 'super
 
 /** Reports a record that was dropped, or whose timestamp is far in the future. */
 export interface TaskEvent extends RecordMetadata {
-  /** `future-timestamp`: the record was processed, but is so far ahead of the clock that it may make all others late. */
+  /**
+   * `future-timestamp`: the record was processed, but is so far ahead of the clock that it may make all others late.
+   */
   readonly type: 'dropped' | 'future-timestamp';
   /** Why the record was dropped; undefined for other events. */
   readonly reason: DropReason | undefined;
@@ -97,27 +102,42 @@ export interface RecordFailure extends RecordMetadata {
   readonly timestamp: number;
 }
 
-/** Decides what happens to a failed record. `fail` stops the application. `skip` continues, after sending the record to the dead letter queue (DLQ) if one is configured. */
+/**
+ * Decides what happens to a failed record. `fail` stops the application. `skip` continues, after sending the record to
+ * the dead letter queue (DLQ) if one is configured.
+ */
 export type ErrorHandler = (failure: RecordFailure) => 'fail' | 'skip';
 
 export interface TaskPorts {
   store(name: string): ByteStore;
   globalStore(name: string): ByteStore;
-  /** Produces a record. Returns an error if only this record cannot be written, for example because it is too large. A thrown error is fatal: it bypasses the error handler and propagates from `process` or `prepareCommit`. */
+  /**
+   * Produces a record. Returns an error if only this record cannot be written, for example because it is too large. A
+   * thrown error is fatal: it bypasses the error handler and propagates from `process` or `prepareCommit`.
+   */
   send(record: OutgoingRecord): Error | undefined;
   /** Runs `work`, which processes one record, inside a tracing span that continues the record's trace. */
   readonly trace?: ((record: InputRecord, work: () => void) => void) | undefined;
   report(event: TaskEvent): void;
-  /** Asks the host to call `process` or `prepareCommit` again, because an asynchronous operation has finished. It is never called from inside those methods. */
+  /**
+   * Asks the host to call `process` or `prepareCommit` again, because an asynchronous operation has finished. It is
+   * never called from inside those methods.
+   */
   wake(): void;
 }
 
 export interface TaskSettings {
-  /** The total size of the task's record caches, which keep only the latest update of each key until the next commit. With 0, every update is forwarded. */
+  /**
+   * The total size of the task's record caches, which keep only the latest update of each key until the next commit.
+   * With 0, every update is forwarded.
+   */
   readonly cacheBytes: number;
   /** The host stops adding records to an input's queue when it has this many. */
   readonly maxQueuedRecords: number;
-  /** Java's `max.task.idle.ms`: how long to wait for new records on an empty input that has no lag. With -1, the task does not even wait for an input that has lag. */
+  /**
+   * Java's `max.task.idle.ms`: how long to wait for new records on an empty input that has no lag. With -1, the task
+   * does not even wait for an input that has lag.
+   */
   readonly maxIdleMs: number;
   /** The upper limit on the timeout of `mapAsync` calls. It must be below the transaction timeout. */
   readonly maxCallMs: number;

@@ -16,7 +16,8 @@ const FLUSHES_PER_CALL = 1024;
 const NEVER = Number.POSITIVE_INFINITY;
 
 /**
- * Runs one subtopology on one partition of its input topics. Create it after its stores are restored. After an abort or an error, close it and create a new one.
+ * Runs one subtopology on one partition of its input topics. Create it after its stores are restored. After an abort or
+ * an error, close it and create a new one.
  *
  * It does no I/O and reads no clock.
  *
@@ -30,11 +31,17 @@ export class Task {
   readonly #schedule: TimerSchedule;
   /** The time at which the task stops waiting for an empty input (`max.task.idle.ms`). */
   #idleDeadlineMs = NEVER;
-  /** Why the last `prepareCommit` returned undefined: it has more to flush (`flushing`), or asynchronous calls are pending (`waiting`). */
+  /**
+   * Why the last `prepareCommit` returned undefined: it has more to flush (`flushing`), or asynchronous calls are
+   * pending (`waiting`).
+   */
   #commit: 'none' | 'flushing' | 'waiting' = 'none';
   #sinceSweep = 0;
 
-  /** Creates the task, and recovers its stream times from `committed`. Inputs without a committed offset are absent from that list. */
+  /**
+   * Creates the task, and recovers its stream times from `committed`. Inputs without a committed offset are absent from
+   * that list.
+   */
   constructor(plan: Plan, id: TaskId, committed: readonly TaskOffset[], ports: TaskPorts, settings: TaskSettings) {
     const { nodes, stores } = plan.subtopologies.find((each) => each.id === id.subtopology)!;
     const context = new TaskContext(
@@ -66,7 +73,8 @@ export class Task {
   /**
    * Queues fetched records. The task keeps the array.
    *
-   * Code path: streams-record, step 1 — queues what the host has fetched, by input; only the first record of each is decoded.
+   * Code path: streams-record, step 1 — queues what the host has fetched, by input; only the first record of each is
+   * decoded.
    */
   add(topic: string, records: readonly InputRecord[]): void {
     this.#queueOf(topic).add(records);
@@ -75,7 +83,8 @@ export class Task {
   /**
    * Updates the fetch progress of an input.
    *
-   * - `position` is the offset after the last added record or transaction marker. It is -1 if the topic does not have the task's partition.
+   * - `position` is the offset after the last added record or transaction marker. It is -1 if the topic does not have
+   *   the task's partition.
    * - `lag` is the number of offsets left to fetch. It is undefined if that number is unknown, as during an outage.
    */
   setPosition(topic: string, position: number, lag: number | undefined): void {
@@ -92,7 +101,8 @@ export class Task {
   }
 
   /**
-   * Fires due timers and processes up to `maxRecords` records. Returns the amount of work done. After 0, wait for new input, `wake` or `deadlineMs`.
+   * Fires due timers and processes up to `maxRecords` records. Returns the amount of work done. After 0, wait for new
+   * input, `wake` or `deadlineMs`.
    *
    * Code path: streams-record, step 2 — takes the oldest record of all inputs, unless an input with lag has none yet.
    */
@@ -136,9 +146,11 @@ export class Task {
   /**
    * Flushes the caches and returns the offsets of all inputs whose position is known.
    *
-   * Returns undefined if it is not finished: asynchronous calls are pending, or there is too much to flush in one call. Call it again after `wake` or at `deadlineMs`, and do not call `process` in between.
+   * Returns undefined if it is not finished: asynchronous calls are pending, or there is too much to flush in one call.
+   * Call it again after `wake` or at `deadlineMs`, and do not call `process` in between.
    *
-   * Code path: streams-record, step 6 — finishes asynchronous calls, flushes the caches from the sources to the sinks, and returns offsets with the stream times of all processors.
+   * Code path: streams-record, step 6 — finishes asynchronous calls, flushes the caches from the sources to the sinks,
+   * and returns offsets with the stream times of all processors.
    */
   prepareCommit(nowMs: number): TaskOffset[] | undefined {
     return this.#working(() => this.#prepareCommit(nowMs));
@@ -192,7 +204,10 @@ export class Task {
     return context.loads === 0;
   }
 
-  /** Does the most urgent piece of work: a cache eviction, a page of a job, or the next record. Returns the amount of work done, or 0 if there is none. */
+  /**
+   * Does the most urgent piece of work: a cache eviction, a page of a job, or the next record. Returns the amount of
+   * work done, or 0 if there is none.
+   */
   #work(): number {
     const context = this.#context;
     if (context.loads > 0 || !this.#hasRoomForCalls()) return 0;
@@ -235,7 +250,10 @@ export class Task {
     return false;
   };
 
-  /** Whether to wait for an empty input before processing the others. An input with lag may hold an older record, so the task waits for it without a time limit (KIP-695). */
+  /**
+   * Whether to wait for an empty input before processing the others. An input with lag may hold an older record, so the
+   * task waits for it without a time limit (KIP-695).
+   */
   #waitsForEmptyInput(): boolean {
     const { nowMs, settings } = this.#context;
     if (settings.maxIdleMs < 0) return false;
@@ -303,7 +321,10 @@ export class Task {
   }
 }
 
-/** Initializes the processors, children before parents, and returns the record queues of the sources. Table queues come first, so they win ties between equal timestamps. */
+/**
+ * Initializes the processors, children before parents, and returns the record queues of the sources. Table queues come
+ * first, so they win ties between equal timestamps.
+ */
 function openProcessors(nodes: readonly GraphNode[], context: TaskContext): RecordQueue[] {
   const children = new Map<GraphNode, RecordHandler[]>();
   const queues: RecordQueue[] = [];

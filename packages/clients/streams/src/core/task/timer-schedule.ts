@@ -4,10 +4,16 @@ import type { TaskContext } from './task-context.ts';
 /** The interval at which stream time advances while the inputs are idle. A shorter `closeIdleAfter` shortens it. */
 const IDLE_TICK_MS = 1000;
 
-/** Fires a task's timers (Java's punctuators), and advances stream time by the wall clock for processors that have `closeIdleAfter`. */
+/**
+ * Fires a task's timers (Java's punctuators), and advances stream time by the wall clock for processors that have
+ * `closeIdleAfter`.
+ */
 export class TimerSchedule {
   readonly #task: TaskContext;
-  /** The next due time of each timer. As in Java, stream-time timers are aligned to the epoch, and wall-clock timers to the start of the task. */
+  /**
+   * The next due time of each timer. As in Java, stream-time timers are aligned to the epoch, and wall-clock timers to
+   * the start of the task.
+   */
   readonly #dueMs: (number | undefined)[];
   #idle: { readonly sinceMs: number; readonly startsMs: number[]; dueMs: number } | undefined;
 
@@ -23,7 +29,10 @@ export class TimerSchedule {
     return deadlineMs;
   }
 
-  /** Fires the due timers of one kind, and returns how many fired. A timer that has missed several intervals fires only once. */
+  /**
+   * Fires the due timers of one kind, and returns how many fired. A timer that has missed several intervals fires only
+   * once.
+   */
   fire(by: 'stream-time' | 'clock', timeMs: number): number {
     const task = this.#task;
     let fired = 0;
@@ -47,7 +56,10 @@ export class TimerSchedule {
     this.#idle = undefined;
   }
 
-  /** Advances stream time by the wall clock. Call it when all inputs are fully processed. Stream time advances by the idle duration minus `afterMs`, so that the next records are not late. */
+  /**
+   * Advances stream time by the wall clock. Call it when all inputs are fully processed. Stream time advances by the
+   * idle duration minus `afterMs`, so that the next records are not late.
+   */
   idle(): void {
     const task = this.#task;
     const { idleTimes, nowMs } = task;
@@ -61,7 +73,8 @@ export class TimerSchedule {
     this.#idle.dueMs = nowMs + Math.min(shortestMs, IDLE_TICK_MS);
     task.recordContext = TIMER_CONTEXT;
     for (const [index, { afterMs, time, onAdvanced }] of idleTimes.entries()) {
-      // A processor with no stream time yet may get its first record from upstream during the idle period. Its time then advances from that record's timestamp.
+      // A processor with no stream time yet may get its first record from upstream during the idle period. Its time
+      // then advances from that record's timestamp.
       const startMs = startsMs[index]! < 0 ? time.ms : startsMs[index]!;
       startsMs[index] = startMs;
       const timeMs = startMs + Math.floor(nowMs - sinceMs) - afterMs;

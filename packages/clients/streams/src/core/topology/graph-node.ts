@@ -1,4 +1,7 @@
-/** The nodes of a topology. The DSL creates the same nodes as Java's, so generated names and topology descriptions match. */
+/**
+ * The nodes of a topology. The DSL creates the same nodes as Java's, so generated names and topology descriptions
+ * match.
+ */
 import type { Serde } from '@skarab/client';
 import type { Operator } from '../task/processor-node.ts';
 import type { StoreSpec } from './store-plan.ts';
@@ -18,7 +21,10 @@ export interface Source {
   readonly key: Serde<unknown>;
   readonly value: Serde<unknown>;
   readonly extractor?: Extractor | undefined;
-  /** What the source feeds. A `stream` source rejects null keys and values unless their serde is `nullable`. A `table` source is processed first when timestamps are equal. */
+  /**
+   * What the source feeds. A `stream` source rejects null keys and values unless their serde is `nullable`. A `table`
+   * source is processed first when timestamps are equal.
+   */
   readonly role: 'stream' | 'table' | 'global' | 'internal';
   /** For a repartition topic, the sink node that writes it. */
   readonly writer?: GraphNode;
@@ -34,7 +40,9 @@ export interface GraphNode {
   readonly source?: Source;
   /** The topic that a sink node writes, or `routed` if a user function chooses the topic for each record. */
   readonly sink?: TopicRef | 'routed';
-  /** Whether a downstream left or outer join accepts records with a null key, so that repartitioning must not drop them. */
+  /**
+   * Whether a downstream left or outer join accepts records with a null key, so that repartitioning must not drop them.
+   */
   keepsNullKeys?: boolean;
 }
 

@@ -11,9 +11,15 @@ export class Graph {
   readonly copartitioned: (readonly GraphNode[])[] = [];
   /** The stores that the user has declared for `process`, by name. */
   readonly declared = new Map<string, StoreSpec>();
-  /** The table stores for which the user has obtained a handle, by name, with the source nodes that determine their partitioning. */
+  /**
+   * The table stores for which the user has obtained a handle, by name, with the source nodes that determine their
+   * partitioning.
+   */
   readonly tables = new Map<string, { readonly spec: StoreSpec; readonly sources: readonly GraphNode[] }>();
-  /** Whether stores and internal topics may get generated names, as in Kafka Streams, instead of requiring explicit ones. */
+  /**
+   * Whether stores and internal topics may get generated names, as in Kafka Streams, instead of requiring explicit
+   * ones.
+   */
   readonly generatesNames: boolean;
   #counter = 0;
 
@@ -21,7 +27,10 @@ export class Graph {
     this.generatesNames = generatesNames;
   }
 
-  /** Returns `given + suffix`, or a generated name such as `KSTREAM-MAP-0000000003`. As in Java, the counter advances in both cases. */
+  /**
+   * Returns `given + suffix`, or a generated name such as `KSTREAM-MAP-0000000003`. As in Java, the counter advances in
+   * both cases.
+   */
   name(prefix: string, given?: string, suffix = ''): string {
     const generated = `${prefix}-${String(this.#counter++).padStart(10, '0')}`;
     return given === undefined ? generated : requireValidName(given) + suffix;
@@ -32,7 +41,10 @@ export class Graph {
     return given === undefined ? this.name(`${prefix}-STATE-STORE`) : requireValidName(given);
   }
 
-  /** Requires an explicit name for a stateful operation. A generated name changes when an operation is inserted upstream, which would orphan the store or topic. */
+  /**
+   * Requires an explicit name for a stateful operation. A generated name changes when an operation is inserted
+   * upstream, which would orphan the store or topic.
+   */
   requireName(given: string | undefined, operation: string): void {
     if (given !== undefined || this.generatesNames) return;
     throwTopologyError(

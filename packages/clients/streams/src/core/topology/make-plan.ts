@@ -9,7 +9,10 @@ import type { StoreLayout, StorePlan, StoreSpec, TopicConfigs } from './store-pl
 
 const DAY_MS = 86_400_000;
 const CREATE_TIME = { 'message.timestamp.type': 'CreateTime' };
-/** The configuration of repartition topics. Retention is unlimited, because the application purges records after processing them. */
+/**
+ * The configuration of repartition topics. Retention is unlimited, because the application purges records after
+ * processing them.
+ */
 const REPARTITION = { ...CREATE_TIME, 'cleanup.policy': 'delete', 'retention.ms': '-1', 'segment.bytes': '52428800' };
 
 export function makePlan(graph: Graph, applicationId: string): Plan {

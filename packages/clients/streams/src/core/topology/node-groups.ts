@@ -1,6 +1,9 @@
 import type { GraphNode } from './graph-node.ts';
 
-/** Groups the nodes that are connected by edges or shared stores. A group's index is its subtopology ID. As in Java, each global table also takes an ID. */
+/**
+ * Groups the nodes that are connected by edges or shared stores. A group's index is its subtopology ID. As in Java,
+ * each global table also takes an ID.
+ */
 export function groupConnectedNodes(nodes: readonly GraphNode[]): GraphNode[][] {
   const groups = mergeOverlapping(
     nodes.map((node) => [node, ...node.parents, ...node.stores.filter(({ isGlobal }) => !isGlobal)]),

@@ -12,7 +12,10 @@ export interface InternalTopic {
   readonly configs: TopicConfigs;
 }
 
-/** A part of the topology that is connected to the others only by topics. It has one task for each partition of its inputs. */
+/**
+ * A part of the topology that is connected to the others only by topics. It has one task for each partition of its
+ * inputs.
+ */
 export interface Subtopology {
   /** The subtopology ID, which is the first part of its task IDs. */
   readonly id: number;
@@ -32,6 +35,9 @@ export interface Subtopology {
 export interface Plan {
   readonly applicationId: string;
   readonly subtopologies: readonly Subtopology[];
-  /** The stores of global tables. Every member loads all partitions into each store. Their `changelog` is the global table's source topic. */
+  /**
+   * The stores of global tables. Every member loads all partitions into each store. Their `changelog` is the global
+   * table's source topic.
+   */
   readonly globalStores: readonly StorePlan[];
 }

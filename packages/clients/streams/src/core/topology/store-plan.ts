@@ -11,13 +11,19 @@ export type StoreLayout =
       readonly kind: 'window';
       readonly sizeMs: number;
       readonly retentionMs: number;
-      /** The sort order of entries. `time` is best for point lookups of windows, and `key` for scanning all windows of one key. */
+      /**
+       * The sort order of entries. `time` is best for point lookups of windows, and `key` for scanning all windows of
+       * one key.
+       */
       readonly order: 'time' | 'key';
       /** Whether a key may have several values with the same timestamp, as in the stores of stream-stream joins. */
       readonly hasDuplicates: boolean;
     }
   | { readonly kind: 'session'; readonly retentionMs: number }
-  /** A buffer whose keys and values equal those of its changelog. Joins use it for unmatched records and for the grace period. */
+  /**
+   * A buffer whose keys and values equal those of its changelog. Joins use it for unmatched records and for the grace
+   * period.
+   */
   | { readonly kind: 'plain' }
   | { readonly kind: 'suppress' };
 
@@ -26,7 +32,10 @@ export interface StorePlan {
   readonly layout: StoreLayout;
   /** The topic from which the store is restored. Undefined if the store has none, and so starts empty. */
   readonly changelog: string | undefined;
-  /** The topic configuration of the changelog. It is undefined if there is no changelog, or if a source topic serves as one. */
+  /**
+   * The topic configuration of the changelog. It is undefined if there is no changelog, or if a source topic serves as
+   * one.
+   */
   readonly changelogConfigs: TopicConfigs | undefined;
   /** The topic name that is passed to the serdes. Schema registry serdes derive their subject from it. */
   readonly serdeTopic: string;

@@ -1,4 +1,7 @@
-/** Drives @confluentinc/kafka-javascript, which is based on librdkafka and installed outside the workspace. Its interface is that of kafkajs. */
+/**
+ * Drives @confluentinc/kafka-javascript, which is based on librdkafka and installed outside the workspace. Its
+ * interface is that of kafkajs.
+ */
 import { randomUUID } from 'node:crypto';
 import { createRequire } from 'node:module';
 import type { Consumer, Kafka, Producer } from 'kafkajs';

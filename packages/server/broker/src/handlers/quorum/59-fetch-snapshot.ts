@@ -1,5 +1,6 @@
 /**
- * FetchSnapshot (59), versions 0-1: returns a part of the metadata snapshot to a replica that is too far behind for Fetch (KIP-630).
+ * FetchSnapshot (59), versions 0-1: returns a part of the metadata snapshot to a replica that is too far behind for
+ * Fetch (KIP-630).
  *
  * v1 KIP-853 directory IDs.
  */

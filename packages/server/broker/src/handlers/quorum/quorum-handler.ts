@@ -1,4 +1,7 @@
-/** Handlers of the quorum's APIs: the replica of the metadata log responds. Source: kafka.server.ControllerApis.handleRaftRequest. */
+/**
+ * Handlers of the quorum's APIs: the replica of the metadata log responds. Source:
+ * kafka.server.ControllerApis.handleRaftRequest.
+ */
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import {
   errorResponse,

@@ -1,5 +1,6 @@
 /**
- * Properties of assignors in random groups: every partition goes to exactly one subscriber, and the uniform assignor is balanced and sticky.
+ * Properties of assignors in random groups: every partition goes to exactly one subscriber, and the uniform assignor is
+ * balanced and sticky.
  *
  * test/oracle.jvm.test.ts compares the assignments with those of Kafka 4.3.1.
  */

@@ -1,7 +1,9 @@
 /**
  * The contract between a consumer group and its partition assignors.
  *
- * Assignors are pure and deterministic. Members, topics and partitions arrive in the iteration order of a JVM coordinator, so that Skarab computes the same assignment as JVM Kafka. Source: org.apache.kafka.coordinator.group.api.assignor (PartitionAssignor, GroupSpec, GroupAssignment).
+ * Assignors are pure and deterministic. Members, topics and partitions arrive in the iteration order of a JVM
+ * coordinator, so that Skarab computes the same assignment as JVM Kafka. Source:
+ * org.apache.kafka.coordinator.group.api.assignor (PartitionAssignor, GroupSpec, GroupAssignment).
  */
 import type { Uuid } from '@skarab/base';
 import type { Assignment } from '../consumer/assignment.ts';
@@ -32,6 +34,9 @@ export type GroupAssignment = ReadonlyMap<string, Assignment>;
 
 export interface Assignor {
   readonly name: string;
-  /** Returns the assignment, or null if some partitions are left unassigned. That happens only if a partition has two owners, and replay rejects such groups. */
+  /**
+   * Returns the assignment, or null if some partitions are left unassigned. That happens only if a partition has two
+   * owners, and replay rejects such groups.
+   */
   assign(group: GroupSpec): GroupAssignment | null;
 }

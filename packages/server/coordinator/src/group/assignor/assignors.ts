@@ -1,5 +1,6 @@
 /**
- * The assignors of consumer groups. Source: org.apache.kafka.coordinator.group.GroupCoordinatorConfig (`group.consumer.assignors`).
+ * The assignors of consumer groups. Source: org.apache.kafka.coordinator.group.GroupCoordinatorConfig
+ * (`group.consumer.assignors`).
  */
 import type { Assignor } from './assignor.ts';
 import { rangeAssignor } from './range-assignor.ts';
@@ -16,7 +17,10 @@ const byConfiguredName: ReadonlyMap<string, Assignor> = new Map([
   ['org.apache.kafka.coordinator.group.assignor.RangeAssignor', range],
 ]);
 
-/** Returns the assignors that `group.consumer.assignors` lists, by name; the first is the default. Unknown names are ignored. */
+/**
+ * Returns the assignors that `group.consumer.assignors` lists, by name; the first is the default. Unknown names are
+ * ignored.
+ */
 export function assignorsFrom(configured: readonly string[]): ReadonlyMap<string, Assignor> {
   const assignors = configured.flatMap((name) => byConfiguredName.get(name) ?? []);
   return new Map(assignors.map((assignor) => [assignor.name, assignor]));

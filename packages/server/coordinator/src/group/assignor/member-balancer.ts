@@ -1,5 +1,6 @@
 /**
- * Picks the members that receive and give up the next partition, so that the subscribers of a topic converge to the same load.
+ * Picks the members that receive and give up the next partition, so that the subscribers of a topic converge to the
+ * same load.
  *
  * ```
  *              ^          most loaded: expands leftwards
@@ -10,7 +11,9 @@
  *              +-----------------------> members
  *                least loaded: expands rightwards
  * ```
- * The balancer keeps two ranges of members, the least loaded and the most loaded. All members of a range start with the same number of partitions, which is the range's level. The members are balanced once the two levels differ by at most one, whether or not the ranges touch. Source: UniformHeterogeneousAssignmentBuilder.MemberAssignmentBalancer.
+ * The balancer keeps two ranges of members, the least loaded and the most loaded. All members of a range start with the
+ * same number of partitions, which is the range's level. The members are balanced once the two levels differ by at most
+ * one, whether or not the ranges touch. Source: UniformHeterogeneousAssignmentBuilder.MemberAssignmentBalancer.
  */
 
 /** The balancer of one assignment; call `initialize` for each topic. */
@@ -30,7 +33,10 @@ export class MemberBalancer {
     this.#sizes = sizes;
   }
 
-  /** Starts balancing `members`, which must not be empty; returns the difference between the highest and the lowest load. */
+  /**
+   * Starts balancing `members`, which must not be empty; returns the difference between the highest and the lowest
+   * load.
+   */
   initialize(members: readonly number[]): number {
     const sizes = this.#sizes;
     this.#sorted = [...members].sort((a, b) => sizes[a]! - sizes[b]! || a - b);
@@ -57,7 +63,10 @@ export class MemberBalancer {
     return this.#sorted[this.#nextLeast++]!;
   }
 
-  /** Returns the member that gives up the next partition, and counts that partition as given up; -1 if no member has any. */
+  /**
+   * Returns the member that gives up the next partition, and counts that partition as given up; -1 if no member has
+   * any.
+   */
   nextMostLoaded(): number {
     if (this.#nextMost < this.#mostStart) {
       // The range of the most loaded members is empty if all of its members were excluded.

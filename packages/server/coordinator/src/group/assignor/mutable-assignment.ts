@@ -23,7 +23,10 @@ export class MutableAssignment {
     }
   }
 
-  /** Adds a partition. If its topic is new, `setCapacity` is the initial capacity of the topic's partition set, which affects the iteration order. */
+  /**
+   * Adds a partition. If its topic is new, `setCapacity` is the initial capacity of the topic's partition set, which
+   * affects the iteration order.
+   */
   add(topicId: Uuid, partition: number, setCapacity = 16): void {
     let set = this.#topics.get(topicId);
     if (set === undefined) {

@@ -1,7 +1,9 @@
 /**
- * The range assignor: gives each subscriber of a topic a contiguous range of partitions. Static members come first, and the others follow in the order of their IDs.
+ * The range assignor: gives each subscriber of a topic a contiguous range of partitions. Static members come first, and
+ * the others follow in the order of their IDs.
  *
- * Topics with the same number of partitions and the same subscribers are assigned alike, so that applications can join those topics.
+ * Topics with the same number of partitions and the same subscribers are assigned alike, so that applications can join
+ * those topics.
  * Source: org.apache.kafka.coordinator.group.assignor.RangeAssignor.
  */
 import type { Uuid } from '@skarab/base';
@@ -55,7 +57,10 @@ function countSubscribers(
   return topics;
 }
 
-/** Takes the next subscriber's share of each topic. If the partitions cannot be divided evenly, the first subscribers get one more partition each. */
+/**
+ * Takes the next subscriber's share of each topic. If the partitions cannot be divided evenly, the first subscribers
+ * get one more partition each.
+ */
 function takeShares(topicIds: readonly Uuid[], topics: ReadonlyMap<Uuid, Topic>, expectedSize: number): Assignment {
   const shares = new Map<Uuid, number[]>();
   for (const topicId of topicIds) {

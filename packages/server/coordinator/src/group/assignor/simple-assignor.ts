@@ -1,7 +1,9 @@
 /**
- * The assignor of share groups: gives every member partitions, and shares a partition between members if there are more members than partitions.
+ * The assignor of share groups: gives every member partitions, and shares a partition between members if there are more
+ * members than partitions.
  *
- * Members keep their partitions as far as the balance allows. Ties are broken by the order of the input, whereas JVM Kafka breaks them by the order of its hash tables.
+ * Members keep their partitions as far as the balance allows. Ties are broken by the order of the input, whereas JVM
+ * Kafka breaks them by the order of its hash tables.
  * Source: org.apache.kafka.coordinator.group.assignor.SimpleAssignor (homogeneous and heterogeneous).
  */
 import { getOrInsert, type Uuid } from '@skarab/base';

@@ -1,8 +1,9 @@
 /**
  * The uniform assignment of a group whose members subscribe to different topics.
  *
- * Members keep the partitions of topics that they still subscribe to. Unassigned partitions go to the least loaded subscribers, topic by topic.
- * Then partitions move from the most to the least loaded subscribers until nothing improves, for at most `MAX_ROUNDS`.
+ * Members keep the partitions of topics that they still subscribe to. Unassigned partitions go to the least loaded
+ * subscribers, topic by topic. Then partitions move from the most to the least loaded subscribers until nothing
+ * improves, for at most `MAX_ROUNDS`.
  * Source: org.apache.kafka.coordinator.group.assignor.UniformHeterogeneousAssignmentBuilder.
  */
 import { Buffer } from 'node:buffer';
@@ -13,7 +14,10 @@ import type { GroupAssignment, GroupSpec } from './assignor.ts';
 import { MemberBalancer } from './member-balancer.ts';
 import { MutableAssignment } from './mutable-assignment.ts';
 
-/** The maximum number of balancing rounds. Overlapping subscriptions converge slowly, because each round only roughly halves the imbalance. */
+/**
+ * The maximum number of balancing rounds. Overlapping subscriptions converge slowly, because each round only roughly
+ * halves the imbalance.
+ */
 const MAX_ROUNDS = 16;
 const NO_MEMBER = -1;
 

@@ -1,7 +1,8 @@
 /**
  * The uniform assignment of a group whose members subscribe to the same topics.
  *
- * Each member keeps its partitions up to a quota. The remaining partitions fill up the members below their quota, one after the other.
+ * Each member keeps its partitions up to a quota. The remaining partitions fill up the members below their quota, one
+ * after the other.
  * Source: org.apache.kafka.coordinator.group.assignor.UniformHomogeneousAssignmentBuilder.
  */
 import type { Uuid } from '@skarab/base';
@@ -27,7 +28,10 @@ interface Kept {
   readonly remainingQuota: number;
 }
 
-/** Returns the assignment, or null if some partitions are left unassigned. The quotas rule that out, unless a partition has two owners. */
+/**
+ * Returns the assignment, or null if some partitions are left unassigned. The quotas rule that out, unless a partition
+ * has two owners.
+ */
 export function assignUniformHomogeneous(group: GroupSpec): GroupAssignment | null {
   const { members } = group;
   const [first] = members;
@@ -49,7 +53,8 @@ export function assignUniformHomogeneous(group: GroupSpec): GroupAssignment | nu
     const kept = keep(old, subscribed, minimumQuota + Number(takesExtra), unassigned);
     let { remainingQuota } = kept;
     // If the partitions cannot be divided evenly, `extraCount` members take one extra partition.
-    // This member owns too few partitions to fill its quota, so it leaves the extra partition to a later member. The exception is when every remaining member must take an extra partition.
+    // This member owns too few partitions to fill its quota, so it leaves the extra partition to a later member. The
+    // exception is when every remaining member must take an extra partition.
     if (remainingQuota > 0 && takesExtra && members.length - index > extraCount) {
       remainingQuota--;
       takesExtra = false;

@@ -2,7 +2,8 @@
  * The states of a classic group, and the transitions between them.
  *
  * - Empty becomes PreparingRebalance when a member joins.
- * - PreparingRebalance becomes CompletingRebalance when all members have joined, or when the rebalance times out. It becomes Empty if no member has joined.
+ * - PreparingRebalance becomes CompletingRebalance when all members have joined, or when the rebalance times out. It
+ *   becomes Empty if no member has joined.
  * - CompletingRebalance becomes Stable when the leader's assignment is committed.
  * - CompletingRebalance and Stable become PreparingRebalance when a member joins, leaves, expires or never syncs.
  * - Any state becomes Dead when the shard is unloaded.

@@ -1,9 +1,13 @@
 /**
- * A classic group: its members, which choose the protocol and the assignment among themselves, and their current generation.
+ * A classic group: its members, which choose the protocol and the assignment among themselves, and their current
+ * generation.
  *
- * The members and the group's state change directly in memory, without records, because a rebalance need not survive a change of coordinator. Only a finished generation is written to the log, as one checkpoint record. The next coordinator continues from that record (`fromRecord`).
+ * The members and the group's state change directly in memory, without records, because a rebalance need not survive a
+ * change of coordinator. Only a finished generation is written to the log, as one checkpoint record. The next
+ * coordinator continues from that record (`fromRecord`).
  *
- * The timeline, which reverts failed writes, tracks only whether the group exists. The deciders are in the other files of this directory. Source: org.apache.kafka.coordinator.group.classic.ClassicGroup.
+ * The timeline, which reverts failed writes, tracks only whether the group exists. The deciders are in the other files
+ * of this directory. Source: org.apache.kafka.coordinator.group.classic.ClassicGroup.
  */
 import { assert } from '@skarab/base';
 import { inHashOrder } from '@skarab/base/java';
@@ -73,7 +77,10 @@ export class ClassicGroup implements Group {
     return group.#populate(members, () => value.protocol);
   }
 
-  /** Creates a stable group of members that already have an assignment. The first member becomes the leader, and the members vote for the protocol. */
+  /**
+   * Creates a stable group of members that already have an assignment. The first member becomes the leader, and the
+   * members vote for the protocol.
+   */
   static ofMembers(groupId: string, generation: StableGeneration, members: readonly ClassicMember[]): ClassicGroup {
     const group = new ClassicGroup(groupId, generation.currentStateTimestampMs);
     group.generationId = generation.generationId;
@@ -222,7 +229,10 @@ export class ClassicGroup implements Group {
     return replacement;
   }
 
-  /** Parks a member's JoinGroup, replacing any earlier one. Replacing it is safe, because the connection of the earlier JoinGroup must be closed by now. */
+  /**
+   * Parks a member's JoinGroup, replacing any earlier one. Replacing it is safe, because the connection of the earlier
+   * JoinGroup must be closed by now.
+   */
   #park(member: ClassicMember, reply: Reply<JoinGroupResponse> | null): void {
     const { memberId, awaitingJoin } = member;
     this.#awaitingJoinCount += Number(reply !== null) - Number(awaitingJoin !== null);
@@ -251,7 +261,10 @@ export class ClassicGroup implements Group {
     return reply !== null;
   }
 
-  /** Chooses a new leader if the current leader has not rejoined. The new leader is one of the members that have rejoined. Returns false if no member has rejoined. */
+  /**
+   * Chooses a new leader if the current leader has not rejoined. The new leader is one of the members that have
+   * rejoined. Returns false if no member has rejoined.
+   */
   maybeElectNewJoinedLeader(): boolean {
     if (this.leaderId === null) return false;
     if (this.member(this.leaderId).awaitingJoin !== null) return true;
@@ -307,7 +320,10 @@ export class ClassicGroup implements Group {
     });
   }
 
-  /** Returns the checkpoint record of the current generation. It contains `assignments` if they are given, and otherwise the members' current assignments. */
+  /**
+   * Returns the checkpoint record of the current generation. It contains `assignments` if they are given, and otherwise
+   * the members' current assignments.
+   */
   toRecord(assignments?: ReadonlyMap<string, Uint8Array>): GroupRecord {
     const { groupId, protocolType, protocolName, generationId, leaderId } = this;
     const members = [...this.members.values()].map((member) => {
@@ -350,7 +366,8 @@ export class ClassicGroup implements Group {
       if (error !== ErrorCode.NONE) return error;
       if (generationId !== this.generationId) return ErrorCode.ILLEGAL_GENERATION;
     } else if (!isTransactional && !this.isEmpty) return ErrorCode.UNKNOWN_MEMBER_ID;
-    // Reject the commit: the member knows the new generation, but not its assignment yet. Transactional commits are exempt, because old producers do not identify their member.
+    // Reject the commit: the member knows the new generation, but not its assignment yet. Transactional commits are
+    // exempt, because old producers do not identify their member.
     if (!isTransactional && this.#state === 'CompletingRebalance') return ErrorCode.REBALANCE_IN_PROGRESS;
     return ErrorCode.NONE;
   }

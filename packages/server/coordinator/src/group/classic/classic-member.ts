@@ -1,7 +1,8 @@
 /**
  * A member of a classic group, with its parked requests.
  *
- * Protocol metadata and assignments are copied from the request, because request buffers are reused. Source: org.apache.kafka.coordinator.group.classic.ClassicGroupMember.
+ * Protocol metadata and assignments are copied from the request, because request buffers are reused. Source:
+ * org.apache.kafka.coordinator.group.classic.ClassicGroupMember.
  */
 import { assert } from '@skarab/base';
 import {
@@ -65,7 +66,10 @@ export class ClassicMember {
     return protocol.metadata;
   }
 
-  /** True if the member need not send heartbeats, because it has a parked request. New members are an exception: they can be removed even while their JoinGroup is parked. */
+  /**
+   * True if the member need not send heartbeats, because it has a parked request. New members are an exception: they
+   * can be removed even while their JoinGroup is parked.
+   */
   get hasSatisfiedHeartbeat(): boolean {
     return !this.isNew && (this.awaitingJoin !== null || this.awaitingSync !== null);
   }

@@ -11,7 +11,10 @@ import { wrongGroup } from '../rejections.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import { ClassicGroup } from './classic-group.ts';
 
-/** From this DescribeGroups version on, an unknown group is an error. Earlier versions report an unknown group in the state Dead. */
+/**
+ * From this DescribeGroups version on, an unknown group is an error. Earlier versions report an unknown group in the
+ * state Dead.
+ */
 const GROUP_ID_NOT_FOUND_MIN_VERSION = 6;
 
 export function describeGroup(

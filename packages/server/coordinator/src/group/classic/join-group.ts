@@ -1,8 +1,9 @@
 /**
  * Decides JoinGroup for classic groups.
  *
- * The response waits until the first phase of the rebalance ends, unless the coordinator can respond immediately. A JoinGroup with an unknown member
- * ID never creates a group. Source: GroupMetadataManager.classicGroupJoinToClassicGroup.
+ * The response waits until the first phase of the rebalance ends, unless the coordinator can respond immediately. A
+ * JoinGroup with an unknown member ID never creates a group. Source:
+ * GroupMetadataManager.classicGroupJoinToClassicGroup.
  */
 import { assert } from '@skarab/base';
 import { ErrorCode, newJoinGroupResponse } from '@skarab/protocol';
@@ -70,7 +71,10 @@ function joinClassicGroup(deps: JoinDependencies, group: ClassicGroup, joining: 
   return memberId === '' ? joinNewMember(deps, group, joining) : joinExistingMember(deps, group, joining);
 }
 
-/** Whether the group has room for a member. In the first phase of a rebalance, only members that have rejoined count. So a group above its size limit drops the members that rejoin last. */
+/**
+ * Whether the group has room for a member. In the first phase of a rebalance, only members that have rejoined count. So
+ * a group above its size limit drops the members that rejoin last.
+ */
 function acceptsJoiningMember(group: ClassicGroup, memberId: string, maxSize: number): boolean {
   const member = group.members.get(memberId);
   if (group.isIn('Empty', 'Dead')) return true;
@@ -106,7 +110,8 @@ function joinExistingMember(
   const { request } = joining;
   const { memberId, groupInstanceId } = request;
   if (group.pendingJoinMembers.has(memberId)) {
-    // Only dynamic members get a member ID with MEMBER_ID_REQUIRED. So a static member that presents such an ID is not the client that the ID was assigned to.
+    // Only dynamic members get a member ID with MEMBER_ID_REQUIRED. So a static member that presents such an ID is not
+    // the client that the ID was assigned to.
     if (groupInstanceId !== null) return reject(joining, '', ErrorCode.UNKNOWN_SERVER_ERROR);
     return addMember(deps, group, joining, memberId);
   }
@@ -121,7 +126,8 @@ function joinExistingMember(
       return rejoin(deps, group, joining, `Member ${memberId} is joining group ${during}`);
     case 'CompletingRebalance':
     case 'Stable': {
-      // A leader that rejoins always triggers a rebalance, because it may want partitions reassigned although its metadata is unchanged.
+      // A leader that rejoins always triggers a rebalance, because it may want partitions reassigned although its
+      // metadata is unchanged.
       if (group.state === 'Stable' && group.isLeader(memberId))
         return rejoin(deps, group, joining, `Leader ${memberId} re-joining group ${during}`);
       if (!member.matches(request.protocols))
@@ -153,7 +159,8 @@ function rejoin(
 /**
  * Adds a new member with its parked JoinGroup.
  *
- * The member sends no heartbeats yet, and its connection is not read while the request is pending, so the coordinator would not notice if the client disappeared. The first JoinGroup therefore has a long timeout of its own.
+ * The member sends no heartbeats yet, and its connection is not read while the request is pending, so the coordinator
+ * would not notice if the client disappeared. The first JoinGroup therefore has a long timeout of its own.
  */
 function addMember(
   deps: RebalanceDependencies,

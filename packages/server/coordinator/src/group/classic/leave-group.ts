@@ -1,5 +1,6 @@
 /**
- * Decides LeaveGroup for classic groups: a batch of members. Administrators identify static members by their instance ID alone.
+ * Decides LeaveGroup for classic groups: a batch of members. Administrators identify static members by their instance
+ * ID alone.
  *
  * Source: GroupMetadataManager.classicGroupLeaveToClassicGroup.
  */

@@ -32,7 +32,10 @@ function namesOf(protocols: readonly MemberProtocol[]): Set<string> {
   return new Set(protocols.map(({ name }) => name));
 }
 
-/** Returns the candidate protocol with the most votes. As in JVM Kafka, a tie goes to the candidate that comes first in a Java hash map. */
+/**
+ * Returns the candidate protocol with the most votes. As in JVM Kafka, a tie goes to the candidate that comes first in
+ * a Java hash map.
+ */
 export function selectProtocol(members: Iterable<ClassicMember>, candidates: ReadonlySet<string>): string {
   const votes = new Map<string, number>();
   for (const member of members) increment(votes, member.vote(candidates));

@@ -1,7 +1,9 @@
 /**
- * The rebalance of a classic group. In the first phase members join again; in the second phase they fetch their assignment.
+ * The rebalance of a classic group. In the first phase members join again; in the second phase they fetch their
+ * assignment.
  *
- * Both phases have a time limit: the `join-` timer ends the first phase, and the `sync-` timer removes members that do not fetch their assignment.
+ * Both phases have a time limit: the `join-` timer ends the first phase, and the `sync-` timer removes members that do
+ * not fetch their assignment.
  * Source: GroupMetadataManager (prepareRebalance, completeClassicGroupJoin, expirePendingSync).
  */
 import { EMPTY_BYTES, ErrorCode, errorName, newSyncGroupResponse } from '@skarab/protocol';
@@ -59,7 +61,10 @@ export function prepareRebalance(
   return nothing;
 }
 
-/** Ends the join phase if all members have joined. The initial rebalance of a new group always waits until its delay has passed. */
+/**
+ * Ends the join phase if all members have joined. The initial rebalance of a new group always waits until its delay has
+ * passed.
+ */
 export function maybeCompleteJoin(
   deps: RebalanceDependencies,
   group: ClassicGroup,
@@ -77,7 +82,10 @@ function scheduleJoinPhaseEnd(deps: RebalanceDependencies, group: ClassicGroup, 
   });
 }
 
-/** Gives more members of a new group time to join. The delay is repeated as long as new members keep joining, up to the rebalance timeout. */
+/**
+ * Gives more members of a new group time to join. The delay is repeated as long as new members keep joining, up to the
+ * rebalance timeout.
+ */
 function awaitFirstMembers(
   deps: RebalanceDependencies,
   groupId: string,
@@ -97,7 +105,8 @@ function awaitFirstMembers(
 }
 
 /**
- * Ends the join phase: removes dynamic members that have not joined, and sends the new generation to the members that have.
+ * Ends the join phase: removes dynamic members that have not joined, and sends the new generation to the members that
+ * have.
  *
  * - Static members that have not joined stay until their session expires.
  * - If members remain but none has joined, the phase continues for another rebalance timeout.
@@ -125,7 +134,8 @@ export function completeJoinPhase(
   if (group.isEmpty) {
     deps.logger.info({ groupId, generationId }, 'group is now empty');
     return checkpointed([group.toRecord()], null, (error) => {
-      // A failed write is only logged. If the record is missing after a failover, the new coordinator loads the previous generation, whose members then time out.
+      // A failed write is only logged. If the record is missing after a failover, the new coordinator loads the
+      // previous generation, whose members then time out.
       if (error !== ErrorCode.NONE)
         deps.logger.warn({ groupId, error: errorName(error) }, 'failed to write empty metadata of group');
     });

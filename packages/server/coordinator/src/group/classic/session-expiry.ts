@@ -8,7 +8,10 @@ import type { GroupRecord } from '../records/group-record.ts';
 import type { ClassicGroup } from './classic-group.ts';
 import { completeJoinPhase, maybePrepareRebalance, type RebalanceDependencies } from './rebalance.ts';
 
-/** Ends an expired session. The session belongs either to a member, or to a client that has received a member ID but has not yet joined with it. */
+/**
+ * Ends an expired session. The session belongs either to a member, or to a client that has received a member ID but has
+ * not yet joined with it.
+ */
 export function expireSession(
   deps: RebalanceDependencies,
   groupId: string,
@@ -32,7 +35,10 @@ export function expireSession(
     : completeIfAllJoined(deps, group, nowMs);
 }
 
-/** Completes the join phase if all remaining members have joined. Unlike a LeaveGroup, an expired session can end an initial rebalance before the initial rebalance delay has passed. */
+/**
+ * Completes the join phase if all remaining members have joined. Unlike a LeaveGroup, an expired session can end an
+ * initial rebalance before the initial rebalance delay has passed.
+ */
 function completeIfAllJoined(
   deps: RebalanceDependencies,
   group: ClassicGroup,

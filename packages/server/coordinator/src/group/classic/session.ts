@@ -1,7 +1,8 @@
 /**
  * The sessions of classic members: a member that sends no heartbeat in time is removed (see session-expiry.ts).
  *
- * A member with a parked JoinGroup or SyncGroup need not send heartbeats. The response to the parked request renews the session.
+ * A member with a parked JoinGroup or SyncGroup need not send heartbeats. The response to the parked request renews the
+ * session.
  * Source: GroupMetadataManager.rescheduleClassicGroupMemberHeartbeat.
  */
 import type { Group } from '../group.ts';
@@ -25,7 +26,10 @@ export function renewSession(
   startSession(deps, group, member.memberId, member.sessionTimeoutMs, nowMs);
 }
 
-/** Starts or renews a session. The session belongs either to a member, or to a client that has received a member ID but has not yet joined with it. */
+/**
+ * Starts or renews a session. The session belongs either to a member, or to a client that has received a member ID but
+ * has not yet joined with it.
+ */
 export function startSession(
   deps: SessionDependencies,
   { groupId }: ClassicGroup,

@@ -1,11 +1,14 @@
 /**
- * Decides the JoinGroup of a static member that has restarted (KIP-345). The member replaces its old incarnation under a new member ID, if possible without a rebalance.
+ * Decides the JoinGroup of a static member that has restarted (KIP-345). The member replaces its old incarnation under
+ * a new member ID, if possible without a rebalance.
  *
- * In a stable group whose protocol stays the same, only the new ID is checkpointed. If that write fails, the old ID is restored.
+ * In a stable group whose protocol stays the same, only the new ID is checkpointed. If that write fails, the old ID is
+ * restored.
  *
  * If the restarted member is the leader of a stable group, it must not assign partitions again:
  * - From JoinGroup version 9 on, the response tells it to skip the assignment (skipAssignment, KIP-814).
- * - In older versions, the response names the member's old ID as the leader, so the member does not consider itself the leader.
+ * - In older versions, the response names the member's old ID as the leader, so the member does not consider itself the
+ *   leader.
  *
  * Source: GroupMetadataManager.updateStaticMemberThenRebalanceOrCompleteJoin.
  */
@@ -73,7 +76,8 @@ interface MemberBefore {
 
 /**
  * Writes a checkpoint with the new member ID, without starting a new generation.
- * A rebalance may start before the write ends, and send the new ID to the client in its JoinGroup response. In that case the new ID stays, even if the write fails.
+ * A rebalance may start before the write ends, and send the new ID to the client in its JoinGroup response. In that
+ * case the new ID stays, even if the write fails.
  */
 function keepGeneration(
   deps: RebalanceDependencies,

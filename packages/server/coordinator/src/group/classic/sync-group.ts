@@ -63,7 +63,10 @@ function differs(requested: string | null, actual: string | null): boolean {
   return requested !== null && actual !== null && requested !== actual;
 }
 
-/** Appends the leader's assignment. Once it is committed, the waiting members receive it; if the write fails, they must rejoin. */
+/**
+ * Appends the leader's assignment. Once it is committed, the waiting members receive it; if the write fails, they must
+ * rejoin.
+ */
 function checkpointAssignment(
   deps: RebalanceDependencies,
   group: ClassicGroup,

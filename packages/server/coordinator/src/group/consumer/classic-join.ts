@@ -1,5 +1,6 @@
 /**
- * Decides JoinGroup for a member that uses the classic protocol in a consumer group. The member joins without waiting for the other members, and fetches its assignment with SyncGroup.
+ * Decides JoinGroup for a member that uses the classic protocol in a consumer group. The member joins without waiting
+ * for the other members, and fetches its assignment with SyncGroup.
  *
  * Source: GroupMetadataManager.classicGroupJoinToConsumerGroup.
  */
@@ -92,7 +93,8 @@ function joinWithId(
   const reconcile = (target: MemberTarget) =>
     maybeReconcile(deps, group, { member: after, target, hasSubscriptionChanged: isBumped, owned }, records, nowMs);
   if (replaced !== null) {
-    // If the target assignment is outdated, the member is not reconciled with it, because all members must rejoin after the downgrade anyway.
+    // If the target assignment is outdated, the member is not reconciled with it, because all members must rejoin after
+    // the downgrade anyway.
     const { epoch } = group.target;
     const isStale = epoch < update.groupEpoch;
     const next = isStale ? after : reconcile({ kind: 'target', epoch, assignment: group.targetOf(after) });
@@ -132,7 +134,10 @@ function memberAfter(
   };
 }
 
-/** Responds once the member's records are committed, and then starts the timers that wait for the member's heartbeats and its SyncGroup. */
+/**
+ * Responds once the member's records are committed, and then starts the timers that wait for the member's heartbeats
+ * and its SyncGroup.
+ */
 function whenJoined(
   deps: MemberTimerDependencies,
   { request, reply }: Joining,

@@ -1,7 +1,8 @@
 /**
  * Decides SyncGroup, Heartbeat and LeaveGroup for members that use the classic protocol in a consumer group.
  *
- * Source: GroupMetadataManager (classicGroupSyncToConsumerGroup, classicGroupHeartbeatToConsumerGroup, classicGroupLeaveToConsumerGroup).
+ * Source: GroupMetadataManager (classicGroupSyncToConsumerGroup, classicGroupHeartbeatToConsumerGroup,
+ * classicGroupLeaveToConsumerGroup).
  */
 import {
   ErrorCode,
@@ -85,7 +86,10 @@ export function syncConsumerGroup(
   });
 }
 
-/** Decides a Heartbeat. The response asks the member to rejoin if it must fetch a new assignment or confirm a revocation. */
+/**
+ * Decides a Heartbeat. The response asks the member to rejoin if it must fetch a new assignment or confirm a
+ * revocation.
+ */
 export function heartbeatToConsumerGroup(
   deps: MemberTimerDependencies,
   group: ConsumerGroup,

@@ -1,7 +1,10 @@
 /**
- * A consumer group (KIP-848): its members and their subscriptions, the target assignment, and each member's progress towards that target.
+ * A consumer group (KIP-848): its members and their subscriptions, the target assignment, and each member's progress
+ * towards that target.
  *
- * All state is persisted: it changes only when records are replayed, and is reverted if their write fails. State that the log does not hold (counts, owners of partitions) is derived from the members in `putMember` and `removeMember`. Source: org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup, ModernGroup.
+ * All state is persisted: it changes only when records are replayed, and is reverted if their write fails. State that
+ * the log does not hold (counts, owners of partitions) is derived from the members in `putMember` and
+ * `removeMember`. Source: org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup, ModernGroup.
  */
 import type { Uuid } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
@@ -46,7 +49,9 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
   readonly staticMembers: TimelineMap<string, string>;
   /** Number of members by preferred assignor. */
   readonly assignorCounts: TimelineMap<string, number>;
-  /** Whether the log still holds a record with the group's topics, in the format that Kafka versions before 4.1 wrote. */
+  /**
+   * Whether the log still holds a record with the group's topics, in the format that Kafka versions before 4.1 wrote.
+   */
   readonly hasSubscriptionMetadataRecord: TimelineValue<boolean>;
   readonly #groupEpoch: TimelineValue<number>;
   readonly #metadataHash: TimelineValue<bigint>;
@@ -210,7 +215,10 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
     return names.some((name) => (this.#classicProtocolCounts.get(name) ?? 0) === this.classicMemberCount);
   }
 
-  /** Accepts commits with an older member epoch (KIP-1251), if `validatePartitionCommit` also accepts each of their partitions. */
+  /**
+   * Accepts commits with an older member epoch (KIP-1251), if `validatePartitionCommit` also accepts each of their
+   * partitions.
+   */
   validateOffsetCommit({ memberId, groupInstanceId, ...origin }: CommitOrigin): ErrorCode {
     const { generationIdOrMemberEpoch: epoch, isTransactional, apiVersion } = origin;
     if (epoch < 0 && this.isEmpty) return ErrorCode.NONE;
@@ -223,7 +231,10 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
     return epoch > member.memberEpoch ? staleEpochError(member) : ErrorCode.NONE;
   }
 
-  /** Validates one partition of a commit that has an older member epoch. The partition is accepted only if it was assigned to the member in that epoch or earlier. */
+  /**
+   * Validates one partition of a commit that has an older member epoch. The partition is accepted only if it was
+   * assigned to the member in that epoch or earlier.
+   */
   validatePartitionCommit(origin: CommitOrigin, topicId: Uuid, partition: number): ErrorCode {
     const { generationIdOrMemberEpoch: epoch, memberId } = origin;
     const member = this.members.get(memberId);

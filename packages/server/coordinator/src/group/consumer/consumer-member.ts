@@ -108,7 +108,10 @@ function memberStateOf(value: number): MemberState {
   return [STABLE, UNREVOKED_PARTITIONS, UNRELEASED_PARTITIONS].find((state) => state === value) ?? UNKNOWN;
 }
 
-/** An empty assignment that was loaded from a record. Reconciliation distinguishes it from `NO_PARTITIONS`, the empty assignment of a member that has no such record yet. */
+/**
+ * An empty assignment that was loaded from a record. Reconciliation distinguishes it from `NO_PARTITIONS`, the empty
+ * assignment of a member that has no such record yet.
+ */
 const NOTHING_STORED: EpochAssignment = new Map();
 
 function epochAssignmentOf(topics: readonly StoredTopicPartitions[], memberEpoch: number): EpochAssignment {

@@ -1,9 +1,11 @@
 /**
  * Moves a member from its current assignment to its target assignment, in these steps:
  *
- * 1. If the member must give up partitions, it enters UNREVOKED_PARTITIONS. It keeps its epoch until it no longer owns those partitions.
+ * 1. If the member must give up partitions, it enters UNREVOKED_PARTITIONS. It keeps its epoch until it no longer owns
+ *    those partitions.
  * 2. The member advances to the epoch of the target assignment.
- * 3. If other members still own some of its target partitions, it waits in UNRELEASED_PARTITIONS until they have released them.
+ * 3. If other members still own some of its target partitions, it waits in UNRELEASED_PARTITIONS until they have
+ *    released them.
  * 4. The member becomes STABLE.
  *
  * Source: org.apache.kafka.coordinator.group.modern.consumer.CurrentAssignmentBuilder.
@@ -28,7 +30,10 @@ interface Reconciliation {
   partitionEpoch(topicId: Uuid, partition: number): number;
 }
 
-/** Returns the member after its next reconciliation step, or the same member if no step is possible. Rejects a member that must rejoin. */
+/**
+ * Returns the member after its next reconciliation step, or the same member if no step is possible. Rejects a member
+ * that must rejoin.
+ */
 export function nextAssignment(reconciliation: Reconciliation): ConsumerMember | Rejection {
   const { member, targetEpoch, hasSubscriptionChanged, owned } = reconciliation;
 
@@ -51,7 +56,10 @@ export function nextAssignment(reconciliation: Reconciliation): ConsumerMember |
   }
 }
 
-/** Whether the member still owns any of the partitions that are pending revocation; true if the member does not report its partitions. */
+/**
+ * Whether the member still owns any of the partitions that are pending revocation; true if the member does not report
+ * its partitions.
+ */
 function ownsAny(owned: readonly TopicPartitionList[] | null, pending: EpochAssignment): boolean {
   if (owned === null) return true;
   return owned.some(({ topicId, partitions }) => {

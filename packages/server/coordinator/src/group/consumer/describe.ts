@@ -1,7 +1,8 @@
 /**
  * Handles ConsumerGroupDescribe for one group, as of the last commit.
  *
- * Source: GroupMetadataManager.consumerGroupDescribe, ConsumerGroup.asDescribedGroup, ConsumerGroupMember.asConsumerGroupDescribeMember.
+ * Source: GroupMetadataManager.consumerGroupDescribe, ConsumerGroup.asDescribedGroup,
+ * ConsumerGroupMember.asConsumerGroupDescribeMember.
  */
 import type { Uuid } from '@skarab/base';
 import {

@@ -1,7 +1,10 @@
 /**
- * Converts a consumer group to a classic group once no member uses the consumer protocol. That happens when the last such member leaves, or when a classic member with the same instance ID replaces it.
+ * Converts a consumer group to a classic group once no member uses the consumer protocol. That happens when the last
+ * such member leaves, or when a classic member with the same instance ID replaces it.
  *
- * The classic group takes effect immediately, because its members may have to rejoin. Its record is only a checkpoint of that state. If the write fails, the consumer group is restored. Source: GroupMetadataManager (validateOnlineDowngrade…, convertToClassicGroup), ClassicGroup.fromConsumerGroup.
+ * The classic group takes effect immediately, because its members may have to rejoin. Its record is only a checkpoint
+ * of that state. If the write fails, the consumer group is restored. Source: GroupMetadataManager
+ * (validateOnlineDowngrade…, convertToClassicGroup), ClassicGroup.fromConsumerGroup.
  */
 import { assert } from '@skarab/base';
 import { inHashOrder } from '@skarab/base/java';
@@ -65,7 +68,10 @@ export function downgradeWithout<R>(
   return checkpointed(records, response, null);
 }
 
-/** Converts the group to a classic group in which a classic member replaces a static member, and adds the records to `records`. If `isStale` is true, the target assignment is outdated and all members must rejoin. */
+/**
+ * Converts the group to a classic group in which a classic member replaces a static member, and adds the records to
+ * `records`. If `isStale` is true, the target assignment is outdated and all members must rejoin.
+ */
 export function downgradeReplacing(
   deps: DowngradeDependencies,
   group: ConsumerGroup,

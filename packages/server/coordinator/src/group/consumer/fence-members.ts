@@ -1,5 +1,6 @@
 /**
- * Removes members from a consumer group, which bumps the group epoch. If only classic members remain, the group may become a classic group.
+ * Removes members from a consumer group, which bumps the group epoch. If only classic members remain, the group may
+ * become a classic group.
  *
  * Source: GroupMetadataManager.consumerGroupFenceMembers, consumerGroupFenceMemberOperation.
  */

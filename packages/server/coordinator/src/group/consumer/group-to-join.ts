@@ -1,5 +1,6 @@
 /**
- * Finds the consumer group that a member wants to join or stay in. A classic group is converted if the migration policy allows it (KIP-848).
+ * Finds the consumer group that a member wants to join or stay in. A classic group is converted if the migration policy
+ * allows it (KIP-848).
  *
  * Source: GroupMetadataManager (getOrMaybeCreateConsumerGroup, consumerGroup, throwIfConsumerGroupIsFull).
  */
@@ -13,7 +14,10 @@ import { ConsumerGroup } from './consumer-group.ts';
 import { newConsumerGroup } from './new-consumer-group.ts';
 import { type UpgradeDependencies, upgradeClassicGroup } from './upgrade.ts';
 
-/** Returns the consumer group. If the group is new or was a classic group, the returned object is temporary, and the replay of `records` creates the real group in the shard. */
+/**
+ * Returns the consumer group. If the group is new or was a classic group, the returned object is temporary, and the
+ * replay of `records` creates the real group in the shard.
+ */
 export function consumerGroupToJoin(
   deps: UpgradeDependencies & Pick<ShardDependencies, 'registry'>,
   groupId: string,

@@ -38,7 +38,8 @@ export type HeartbeatDependencies = FencingDependencies & TargetDependencies & P
 
 /**
  * Decides a heartbeat that has passed the validation of its fields.
- * Code path: group-heartbeat, step 5 — decides: updates the member, and the target assignment if the subscription has changed.
+ * Code path: group-heartbeat, step 5 — decides: updates the member, and the target assignment if the subscription has
+ * changed.
  */
 export function consumerGroupHeartbeat(
   deps: HeartbeatDependencies,
@@ -88,7 +89,9 @@ function stayInGroup(
   return decided(records, responseOf(request, before, next, heartbeatIntervalMs));
 }
 
-/** Returns the member with the request's fields applied. A null field in the request means that the field is unchanged. */
+/**
+ * Returns the member with the request's fields applied. A null field in the request means that the field is unchanged.
+ */
 function memberAfter(
   before: ConsumerMember,
   { clientId, clientHost }: GroupRequestContext,

@@ -38,7 +38,10 @@ export function leaveConsumerGroup(
   return fenceMembers(deps, group, [member], newConsumerGroupHeartbeatResponse({ memberId, memberEpoch }), nowMs);
 }
 
-/** Lets a static member leave temporarily and keep its partitions. The epoch in which those partitions were assigned is reset to 0. So the next member with this instance ID appears to have always owned them. */
+/**
+ * Lets a static member leave temporarily and keep its partitions. The epoch in which those partitions were assigned is
+ * reset to 0. So the next member with this instance ID appears to have always owned them.
+ */
 function leaveTemporarily(
   { groupId }: ConsumerGroup,
   member: ConsumerMember,

@@ -8,7 +8,10 @@ import type { ConsumerGroup } from './consumer-group.ts';
 import type { ConsumerMember } from './consumer-member.ts';
 import { decrement, increment } from './subscription-counts.ts';
 
-/** Sorts the assignors in descending order by name. For the two existing assignors, that is the iteration order of Kafka's timeline hash table. */
+/**
+ * Sorts the assignors in descending order by name. For the two existing assignors, that is the iteration order of
+ * Kafka's timeline hash table.
+ */
 function inTableOrder(counts: Iterable<[string, number]>): [string, number][] {
   return [...counts].sort(([a], [b]) => (a > b ? -1 : 1));
 }

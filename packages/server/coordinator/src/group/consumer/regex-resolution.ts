@@ -1,7 +1,10 @@
 /**
- * Resolves the regular expressions of a group: matches them against all topics, in slices that yield to the event loop, and appends the result.
+ * Resolves the regular expressions of a group: matches them against all topics, in slices that yield to the event loop,
+ * and appends the result.
  *
- * A resolution runs as a timer of the shard, so that a group has only one resolution at a time and no resolution outlives its shard. A resolution sees the topics that exist when it starts. Source: org.apache.kafka.coordinator.group.modern.consumer.TopicRegexResolver,
+ * A resolution runs as a timer of the shard, so that a group has only one resolution at a time and no resolution
+ * outlives its shard. A resolution sees the topics that exist when it starts. Source:
+ * org.apache.kafka.coordinator.group.modern.consumer.TopicRegexResolver,
  * GroupMetadataManager.handleRegularExpressionsResult.
  */
 import { type Decision, decided, nothing } from '../../runtime/decision.ts';
@@ -14,7 +17,10 @@ import { ConsumerGroup } from './consumer-group.ts';
 import { isSameSet } from './consumer-member.ts';
 import { compileTopicRegex, type TopicRegex } from './topic-regex.ts';
 
-/** The work budget of one slice, which takes about a millisecond. Matching one topic name costs 1, or more if the expression and the name are long. */
+/**
+ * The work budget of one slice, which takes about a millisecond. Matching one topic name costs 1, or more if the
+ * expression and the name are long.
+ */
 const COST_PER_SLICE = 500;
 /** A match costs 1, plus the expression's length times the topic name's length divided by this number. */
 const PRODUCT_PER_COST = 1024;
@@ -51,7 +57,10 @@ export function isResolving({ timers }: Pick<ShardDependencies, 'timers'>, group
   return timers.isScheduled(keyOf(groupId));
 }
 
-/** Starts matching the group's regular expressions against the topics. Only topics that `mayDescribe` allows can match. `mayDescribe` checks the permissions of the member that triggered the resolution. */
+/**
+ * Starts matching the group's regular expressions against the topics. Only topics that `mayDescribe` allows can match.
+ * `mayDescribe` checks the permissions of the member that triggered the resolution.
+ */
 export function startResolving(
   deps: ResolutionDependencies,
   groupId: string,
@@ -62,7 +71,8 @@ export function startResolving(
   const compiled = new Map<string, TopicRegex>();
   for (const regex of regexes) {
     const result = compileTopicRegex(regex);
-    // Compiling can fail here. Expressions from requests were validated earlier, but an expression loaded from the log may use the syntax of a later version.
+    // Compiling can fail here. Expressions from requests were validated earlier, but an expression loaded from the log
+    // may use the syntax of a later version.
     if (typeof result === 'string')
       deps.logger.error({ groupId, regex, problem: result }, 'cannot compile regular expression');
     else compiled.set(regex, result);

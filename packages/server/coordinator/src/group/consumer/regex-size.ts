@@ -1,10 +1,16 @@
-/** Estimates the cost of compiling an RE2 expression from its source alone, so that the same expression is accepted or rejected on every machine. A repetition count multiplies what it repeats: `(ab){100}` has the size of 200 characters. */
+/**
+ * Estimates the cost of compiling an RE2 expression from its source alone, so that the same expression is accepted or
+ * rejected on every machine. A repetition count multiplies what it repeats: `(ab){100}` has the size of 200 characters.
+ */
 
 /** Matches one token: a `\Q…\E` quotation, a character class, an escape, a repetition count, or one character. */
 const TOKEN =
   /\\Q.*?(?:\\E|$)|\[\^?\]?(?:\[:\^?[a-z]+:\]|\\.|[^\]\\])*\]?|\\[pPx]\{[^}]*\}?|\\[pP].|\\.|\{(\d+)(?:,(\d*))?\}|./gs;
 
-/** The sizes that are counted for two kinds of expensive tokens. A Unicode property has hundreds of ranges, and compiling a case-insensitive wide range visits thousands of characters. */
+/**
+ * The sizes that are counted for two kinds of expensive tokens. A Unicode property has hundreds of ranges, and
+ * compiling a case-insensitive wide range visits thousands of characters.
+ */
 const PROPERTY_SIZE = 50;
 const WIDE_RANGE_SIZE = 2000;
 

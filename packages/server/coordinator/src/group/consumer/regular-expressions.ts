@@ -1,5 +1,6 @@
 /**
- * Decides when to resolve the regular expressions of a group. All expressions are resolved together, so that a topic that matches several of them causes only one rebalance.
+ * Decides when to resolve the regular expressions of a group. All expressions are resolved together, so that a topic
+ * that matches several of them causes only one rebalance.
  *
  * Source: GroupMetadataManager.maybeUpdateRegularExpressions.
  */
@@ -75,7 +76,8 @@ function maybeResolve(
   const lastRefreshMs = last?.timestampMs ?? Number.NEGATIVE_INFINITY;
   if (nowMs <= lastRefreshMs + MIN_REFRESH_INTERVAL_MS) return;
 
-  // Count the expressions after the member's change. As in JVM Kafka, an unchanged expression is removed and added again, which can move it to the end of the map.
+  // Count the expressions after the member's change. As in JVM Kafka, an unchanged expression is removed and added
+  // again, which can move it to the end of the map.
   const counts = new Map(group.regexCounts);
   const oldRegex = subscribedRegexOf(before);
   const newRegex = subscribedRegexOf(after);

@@ -1,7 +1,8 @@
 /**
  * Replays the records of consumer groups. No other code changes their hard state.
  *
- * Each record sets its own part of the state and assumes nothing about the rest, because compaction may have removed any earlier record.
+ * Each record sets its own part of the state and assumes nothing about the rest, because compaction may have removed
+ * any earlier record.
  * Source: GroupMetadataManager.replay.
  */
 import { stringSetOrder } from '@skarab/base/java';

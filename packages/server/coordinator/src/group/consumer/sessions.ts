@@ -1,8 +1,10 @@
 /**
- * The timers of consumer group members. A member is fenced if it does not send a heartbeat, revoke partitions, join or sync in time.
+ * The timers of consumer group members. A member is fenced if it does not send a heartbeat, revoke partitions, join or
+ * sync in time.
  *
- * A timer whose group, member or epoch no longer exists does nothing. Source: GroupMetadataManager (scheduleConsumerGroupSessionTimeout,
- * scheduleConsumerGroupRebalanceTimeout, scheduleConsumerGroupJoinTimeoutIfAbsent, scheduleConsumerGroupSyncTimeout).
+ * A timer whose group, member or epoch no longer exists does nothing. Source: GroupMetadataManager
+ * (scheduleConsumerGroupSessionTimeout, scheduleConsumerGroupRebalanceTimeout,
+ * scheduleConsumerGroupJoinTimeoutIfAbsent, scheduleConsumerGroupSyncTimeout).
  */
 import { TIMER_RETRY_BACKOFF_MS } from '../group-coordinator-config.ts';
 import type { ShardDependencies } from '../shard-dependencies.ts';
@@ -59,7 +61,9 @@ export function endRevocation({ timers }: Pick<ShardDependencies, 'timers'>, gro
   timers.cancel(keyOf('rebalance-timeout', groupId, memberId));
 }
 
-/** Limits how long a classic member may take to join again. Calling this function again does not extend the deadline. */
+/**
+ * Limits how long a classic member may take to join again. Calling this function again does not extend the deadline.
+ */
 export function awaitJoin(deps: MemberTimerDependencies, groupId: string, member: ConsumerMember, nowMs: number): void {
   const { memberId, rebalanceTimeoutMs: timeoutMs } = member;
   if (deps.timers.isScheduled(keyOf('consumer-group-join', groupId, memberId))) return;

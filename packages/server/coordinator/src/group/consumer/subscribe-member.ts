@@ -1,8 +1,9 @@
 /**
- * Finds or creates the member that sends a heartbeat or a JoinGroup. A static member replaces the previous one with its instance ID.
+ * Finds or creates the member that sends a heartbeat or a JoinGroup. A static member replaces the previous one with its
+ * instance ID.
  *
- * Source: GroupMetadataManager (getOrMaybeSubscribeDynamicConsumerGroupMember, getOrMaybeSubscribeStaticConsumerGroupMember, replaceMember,
- * throwIf…).
+ * Source: GroupMetadataManager (getOrMaybeSubscribeDynamicConsumerGroupMember,
+ * getOrMaybeSubscribeStaticConsumerGroupMember, replaceMember, throwIf…).
  */
 import { ErrorCode } from '@skarab/protocol';
 import { type Rejection, rejected } from '../../runtime/decision.ts';
@@ -25,7 +26,9 @@ interface Subscriber {
   readonly instanceId: string | null;
   /** Whether to create the member if it is missing. */
   readonly isJoining: boolean;
-  /** The epoch and partitions that a member of the consumer protocol reports; null for a member of the classic protocol. */
+  /**
+   * The epoch and partitions that a member of the consumer protocol reports; null for a member of the classic protocol.
+   */
   readonly claim: { readonly memberEpoch: number; readonly owned: readonly TopicPartitionList[] | null } | null;
 }
 
@@ -62,7 +65,10 @@ interface StaticSubscriber extends Subscriber {
   readonly instanceId: string;
 }
 
-/** Handles a static member that joins. A member of the consumer protocol must release its instance ID before another member can take the ID. */
+/**
+ * Handles a static member that joins. A member of the consumer protocol must release its instance ID before another
+ * member can take the ID.
+ */
 function joinStatic(
   group: ConsumerGroup,
   { memberId, instanceId, claim }: StaticSubscriber,
@@ -79,7 +85,8 @@ function joinStatic(
   const replacement = { ...existing, memberId, memberEpoch: 0, previousMemberEpoch: 0 };
   const { groupId } = group;
 
-  // The timers of the old member keep running in case the write fails. If the write succeeds, they find no member when they fire.
+  // The timers of the old member keep running in case the write fails. If the write succeeds, they find no member when
+  // they fire.
   records.push(
     ...memberTombstones(groupId, existing.memberId),
     memberRecord(groupId, replacement),

@@ -1,5 +1,6 @@
 /**
- * Counters on a group's timeline: members per assignor, regular expression and classic protocol, and subscriptions per topic.
+ * Counters on a group's timeline: members per assignor, regular expression and classic protocol, and subscriptions per
+ * topic.
  *
  * Source: org.apache.kafka.coordinator.group.modern.SubscriptionCount, Utils.incValue, Utils.decValue.
  */

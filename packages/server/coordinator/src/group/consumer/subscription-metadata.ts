@@ -1,5 +1,6 @@
 /**
- * Decides whether a group needs a new epoch because a member has changed its subscription, or because subscribed topics have changed.
+ * Decides whether a group needs a new epoch because a member has changed its subscription, or because subscribed topics
+ * have changed.
  *
  * Source: GroupMetadataManager.updateSubscriptionMetadata, ConsumerGroup.computeSubscribedTopicNames.
  */
@@ -17,7 +18,10 @@ interface GroupUpdate {
   readonly subscriptionType: SubscriptionType;
 }
 
-/** Returns the group's epoch and subscription type after a member's change, and adds a record to `records` if the epoch is new. `isBumped` forces a new epoch. */
+/**
+ * Returns the group's epoch and subscription type after a member's change, and adds a record to `records` if the epoch
+ * is new. `isBumped` forces a new epoch.
+ */
 export function maybeUpdateSubscriptionMetadata(
   { topics, logger }: Pick<ShardDependencies, 'topics' | 'logger'>,
   group: ConsumerGroup,

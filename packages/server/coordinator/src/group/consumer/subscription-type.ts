@@ -7,7 +7,10 @@ import type { TopicSubscriptions } from './subscription-counts.ts';
 
 export type SubscriptionType = 'homogeneous' | 'heterogeneous';
 
-/** Returns the subscription type of a group, given its number of members per regular expression, its topic subscriptions, and its number of members. */
+/**
+ * Returns the subscription type of a group, given its number of members per regular expression, its topic
+ * subscriptions, and its number of members.
+ */
 export function subscriptionTypeOf(
   regexCounts: { readonly size: number; values(): Iterable<number> },
   subscriptions: TopicSubscriptions,

@@ -1,7 +1,8 @@
 /**
  * Computes the target assignment of a new group epoch, unless the previous target assignment is too recent (KIP-1263).
  *
- * Source: GroupMetadataManager.maybeUpdateTargetAssignment, org.apache.kafka.coordinator.group.modern.TargetAssignmentBuilder.
+ * Source: GroupMetadataManager.maybeUpdateTargetAssignment,
+ * org.apache.kafka.coordinator.group.modern.TargetAssignmentBuilder.
  */
 import { getOrInsert } from '@skarab/base';
 import { grownCapacity, hashOrder, inHashOrder, javaHashCode } from '@skarab/base/java';
@@ -68,7 +69,10 @@ export function maybeUpdateTargetAssignment(
   return { kind: 'target', epoch: groupEpoch, assignment: assigned.get(after.memberId) ?? NO_PARTITIONS };
 }
 
-/** Describes the members after the change, with their current target assignments. A static member takes over the target assignment of the member that it replaces. */
+/**
+ * Describes the members after the change, with their current target assignments. A static member takes over the target
+ * assignment of the member that it replaces.
+ */
 function groupSpecOf({ topics }: TargetDependencies, { group, subscriptionType, after }: GroupChange): GroupSpec {
   const { image } = topics;
   const topicIds = new Map<readonly string[], SubscribedTopicIds>();

@@ -43,7 +43,10 @@ export class TargetAssignments {
     this.#byMember.delete(memberId);
   }
 
-  /** Updates the owners of partitions after a member's target has changed. If another member's target has taken over a partition in the meantime, the partition stays with that other member. */
+  /**
+   * Updates the owners of partitions after a member's target has changed. If another member's target has taken over a
+   * partition in the meantime, the partition stays with that other member.
+   */
   #updateOwners(memberId: string, before: Assignment, after: Assignment): void {
     for (const topicId of new Set([...before.keys(), ...after.keys()])) {
       const owners = this.#ownersOf(topicId);

@@ -25,7 +25,10 @@ export interface TopicRegex {
   readonly isGivenUp: boolean;
 }
 
-/** The largest accepted `expandedSize` of an expression. Compiling takes a few microseconds per unit of that size, and this limit lets an expression list a thousand topic names. */
+/**
+ * The largest accepted `expandedSize` of an expression. Compiling takes a few microseconds per unit of that size, and
+ * this limit lets an expression list a thousand topic names.
+ */
 const MAX_EXPANDED_SIZE = 40_000;
 const MAX_MATCH_CPU_MS = 50;
 /** An expression that compiles to at most this many instructions matches any topic name without noticeable delay. */

@@ -1,8 +1,10 @@
 /**
- * Converts a classic group to a consumer group when a member of the consumer protocol joins. The existing members continue with the classic
- * protocol, in the epoch of their generation, and with the partitions that their leader has assigned.
+ * Converts a classic group to a consumer group when a member of the consumer protocol joins. The existing members
+ * continue with the classic protocol, in the epoch of their generation, and with the partitions that their leader has
+ * assigned.
  *
- * Source: GroupMetadataManager (validateOnlineUpgrade, convertToConsumerGroup), ConsumerGroup.fromClassicGroup, createConsumerGroupRecords.
+ * Source: GroupMetadataManager (validateOnlineUpgrade, convertToConsumerGroup), ConsumerGroup.fromClassicGroup,
+ * createConsumerGroupRecords.
  */
 
 import { inHashOrder, stringSetOrder } from '@skarab/base/java';
@@ -31,7 +33,10 @@ import { endTimers, type MemberTimerDependencies, renewConsumerSession } from '.
 /** The shard dependencies that the conversion of a classic group needs. */
 export type UpgradeDependencies = MemberTimerDependencies & Pick<ShardDependencies, 'config' | 'topics' | 'logger'>;
 
-/** Returns the converted group. The returned object is temporary, and the replay of `records` creates the real group in the shard. Parked requests of the classic group fail, and their clients must repeat them. */
+/**
+ * Returns the converted group. The returned object is temporary, and the replay of `records` creates the real group in
+ * the shard. Parked requests of the classic group fail, and their clients must repeat them.
+ */
 export function upgradeClassicGroup(
   deps: UpgradeDependencies,
   classic: ClassicGroup,
@@ -52,7 +57,8 @@ export function upgradeClassicGroup(
   if ('kind' in group) return group;
   records.push(...classic.tombstones(), ...recordsOf(group));
   for (const { memberId, classic: metadata } of group.orderedMembers()) {
-    // Cancel the member's timers, which may still run if this group was a consumer group before. A downgrade does not cancel them, because they are needed again if its write fails.
+    // Cancel the member's timers, which may still run if this group was a consumer group before. A downgrade does not
+    // cancel them, because they are needed again if its write fails.
     endTimers(deps, groupId, memberId);
     renewConsumerSession(deps, groupId, memberId, metadata!.sessionTimeoutMs, nowMs);
   }
@@ -105,7 +111,8 @@ function convertMember(
   protocolName: string | null,
   generationId: number,
 ): ConvertedMember | string | Rejection {
-  // The member may have no metadata for the group's protocol: during the first rebalance of a group, and after the member has changed its protocols.
+  // The member may have no metadata for the group's protocol: during the first rebalance of a group, and after the
+  // member has changed its protocols.
   const protocol = member.protocols.find(({ name }) => name === protocolName);
   if (protocol === undefined) return rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
 

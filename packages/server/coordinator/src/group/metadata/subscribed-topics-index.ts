@@ -1,8 +1,9 @@
 /**
- * The topics of one shard's groups: the cluster image, the hashes of topics, and the groups that subscribe to each topic.
+ * The topics of one shard's groups: the cluster image, the hashes of topics, and the groups that subscribe to each
+ * topic.
  *
- * Subscriptions are hard state on the timeline; the rest can be computed again. Source: GroupMetadataManager (metadataImage, topicHashCache,
- * groupsByTopics, onMetadataUpdate).
+ * Subscriptions are hard state on the timeline; the rest can be computed again. Source: GroupMetadataManager
+ * (metadataImage, topicHashCache, groupsByTopics, onMetadataUpdate).
  */
 import { getOrInsert } from '@skarab/base';
 import type { Timeline } from '../../runtime/timeline.ts';

@@ -2,7 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { xxh3 } from './xxh3.ts';
 
-/** Length and hash of inputs whose byte i is 7i + 3, by com.dynatrace.hash4j 0.22.0. The lengths cover every branch of the algorithm. */
+/**
+ * Length and hash of inputs whose byte i is 7i + 3, by com.dynatrace.hash4j 0.22.0. The lengths cover every branch of
+ * the algorithm.
+ */
 const known: readonly (readonly [number, bigint])[] = [
   [0, 3244421341483603138n],
   [1, 1433843135270481901n],

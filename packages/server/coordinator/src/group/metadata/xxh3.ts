@@ -1,7 +1,8 @@
 /**
  * XXH3 with 64 bits and without a seed: the hash by which a group detects that its topics have changed.
  *
- * Computes with bigints, since topics are hashed only once per change. Source: the xxHash specification (XXH3), com.dynatrace.hash4j.hashing.XXH3_64.
+ * Computes with bigints, since topics are hashed only once per change. Source: the xxHash specification (XXH3),
+ * com.dynatrace.hash4j.hashing.XXH3_64.
  */
 import { Buffer } from 'node:buffer';
 

@@ -1,7 +1,8 @@
 /**
  * Decides OffsetCommit.
  *
- * The handler has authorized the topics and checked that they exist (see planOffsetCommit). Source: OffsetMetadataManager.commitOffset.
+ * The handler has authorized the topics and checked that they exist (see planOffsetCommit). Source:
+ * OffsetMetadataManager.commitOffset.
  */
 import {
   ErrorCode,

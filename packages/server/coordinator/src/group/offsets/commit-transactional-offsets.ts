@@ -1,8 +1,9 @@
 /**
  * Decides TxnOffsetCommit: the offsets are committed together with their transaction.
  *
- * The handler has authorized the topics and checked that they exist (see planTxnOffsetCommit). Old producers do not identify their member, so the
- * member is optional, and the state of a classic group does not matter. Source: OffsetMetadataManager.commitTransactionalOffset.
+ * The handler has authorized the topics and checked that they exist (see planTxnOffsetCommit). Old producers do not
+ * identify their member, so the member is optional, and the state of a classic group does not matter. Source:
+ * OffsetMetadataManager.commitTransactionalOffset.
  */
 import { ZERO_UUID } from '@skarab/base';
 import {
@@ -19,7 +20,10 @@ import type { ShardDependencies } from '../shard-dependencies.ts';
 import { CommitRecords } from './commit-records.ts';
 import { offsetFromRequest } from './offset-and-metadata.ts';
 
-/** Decides a TxnOffsetCommit, whose records belong to the producer's transaction. A commit from a client that is not a group member creates the group if it is missing. */
+/**
+ * Decides a TxnOffsetCommit, whose records belong to the producer's transaction. A commit from a client that is not a
+ * group member creates the group if it is missing.
+ */
 export function commitTransactionalOffsets(
   { registry, config, topics: { image } }: Pick<ShardDependencies, 'registry' | 'config' | 'topics'>,
   request: TxnOffsetCommitRequest,

@@ -64,7 +64,10 @@ export function allOffsetTombstones(offsets: OffsetStore, groupId: string): Grou
   return records;
 }
 
-/** Returns tombstones for the offsets of deleted topics. An offset without a topic ID belongs to any topic with its name. */
+/**
+ * Returns tombstones for the offsets of deleted topics. An offset without a topic ID belongs to any topic with its
+ * name.
+ */
 export function deletedTopicTombstones(offsets: OffsetStore, topics: readonly DeletedTopic[]): GroupRecord[] {
   const idsByName = Map.groupBy(topics, ({ name }) => name);
   const records: GroupRecord[] = [];

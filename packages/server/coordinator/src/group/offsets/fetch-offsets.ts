@@ -1,7 +1,8 @@
 /**
  * Handles OffsetFetch for one group.
  *
- * With `requireStable`, the fetch reads the newest state, which may not be committed yet. So it responds only once that state is committed. Partitions with an open transaction are rejected.
+ * With `requireStable`, the fetch reads the newest state, which may not be committed yet. So it responds only once that
+ * state is committed. Partitions with an open transaction are rejected.
  *
  * Without `requireStable`, the fetch reads the committed state.
  *

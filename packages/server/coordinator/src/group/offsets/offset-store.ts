@@ -1,7 +1,9 @@
 /**
  * The committed offsets of a shard, and the offsets of open transactions.
  *
- * The store changes only when records are replayed. The offsets of a transaction are kept by producer until the transaction's marker is replayed. A count per partition shows whether the partition has offsets of open transactions. Source: org.apache.kafka.coordinator.group.OffsetMetadataManager (the part that stores offsets).
+ * The store changes only when records are replayed. The offsets of a transaction are kept by producer until the
+ * transaction's marker is replayed. A count per partition shows whether the partition has offsets of open
+ * transactions. Source: org.apache.kafka.coordinator.group.OffsetMetadataManager (the part that stores offsets).
  */
 
 import { getOrInsert } from '@skarab/base';
@@ -61,7 +63,10 @@ export class OffsetStore {
     for (const table of this.#pending.values()) table.delete(groupId, topic, partition);
   }
 
-  /** Ends a producer's transaction. If it commits, each of its offsets becomes visible, unless a later commit exists for the same partition. If it aborts, its offsets are dropped. */
+  /**
+   * Ends a producer's transaction. If it commits, each of its offsets becomes visible, unless a later commit exists for
+   * the same partition. If it aborts, its offsets are dropped.
+   */
   endTransaction(producerId: number, isCommit: boolean): void {
     const table = this.#pending.get(producerId);
     if (table === undefined) return;

@@ -41,7 +41,9 @@ export class PartitionTable<V> {
     return this.#groups.get(groupId);
   }
 
-  /** Returns a group's values as of the last commit. On the result, use only the methods that read the committed state. */
+  /**
+   * Returns a group's values as of the last commit. On the result, use only the methods that read the committed state.
+   */
   ofGroupCommitted(groupId: string): ByTopic<V> | undefined {
     return this.#groups.getCommitted(groupId);
   }

@@ -1,8 +1,10 @@
 /**
  * The bytes of records in `__consumer_offsets`: keys begin with the record's type, values with their version.
  *
- * Layout: key = type int16 | key message v0; value = version int16 | value message of that version; a null value is a tombstone.
- * Source: org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde, org.apache.kafka.coordinator.common.runtime.CoordinatorRecordSerde.
+ * Layout: key = type int16 | key message v0; value = version int16 | value message of that version; a null value is a
+ * tombstone.
+ * Source: org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde,
+ * org.apache.kafka.coordinator.common.runtime.CoordinatorRecordSerde.
  */
 import { CorruptDataError } from '@skarab/base';
 import {
@@ -17,7 +19,10 @@ import type { CoordinatorRecordSerde } from '../../runtime/coordinator-shard.ts'
 import type { GroupRecord } from './group-record.ts';
 import { streamsRecordTypes } from './streams-group-records.ts';
 
-/** Record types by number. Offset commits have two numbers. The legacy number comes first, so that the current number overwrites it in `numbersByType`. */
+/**
+ * Record types by number. Offset commits have two numbers. The legacy number comes first, so that the current number
+ * overwrites it in `numbersByType`.
+ */
 const typesByNumber: ReadonlyMap<number, GroupRecord['type']> = new Map<number, GroupRecord['type']>([
   [GroupRecordType.LEGACY_OFFSET_COMMIT, 'offsetCommit'],
   [GroupRecordType.OFFSET_COMMIT, 'offsetCommit'],

@@ -1,5 +1,6 @@
 /**
- * Prepares an OffsetCommit for the coordinator: adds the IDs or names of topics, and removes partitions that are unknown or not authorized.
+ * Prepares an OffsetCommit for the coordinator: adds the IDs or names of topics, and removes partitions that are
+ * unknown or not authorized.
  *
  * The coordinator itself does not check that topics and partitions exist. Source: KafkaApis.handleOffsetCommitRequest,
  * OffsetCommitResponse.Builder.
@@ -25,7 +26,10 @@ const TOPIC_ID_MIN_VERSION = 10;
 interface OffsetCommitPlan {
   /** The request for the coordinator; null if nothing is left to commit. */
   readonly forward: OffsetCommitRequest | null;
-  /** Adds the rejected partitions to the coordinator's response. `response` is null if no request was sent to the coordinator. */
+  /**
+   * Adds the rejected partitions to the coordinator's response. `response` is null if no request was sent to the
+   * coordinator.
+   */
   finish(response: OffsetCommitResponse | null): OffsetCommitResponse;
 }
 

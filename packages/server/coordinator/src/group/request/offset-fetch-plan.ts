@@ -76,7 +76,10 @@ export function planOffsetFetch(
     : planSomeTopics(group, group.topics, hasTopicIds, view, mayDescribe);
 }
 
-/** Plans a fetch of all topics. The response omits topics for which the client is not authorized. In versions with topic IDs, it also omits topics that no longer exist. */
+/**
+ * Plans a fetch of all topics. The response omits topics for which the client is not authorized. In versions with topic
+ * IDs, it also omits topics that no longer exist.
+ */
 function planAllTopics(
   group: OffsetFetchRequestGroup,
   hasTopicIds: boolean,

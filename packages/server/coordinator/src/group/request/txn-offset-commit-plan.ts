@@ -22,7 +22,10 @@ const LOADING_ERROR_MIN_VERSION = 2;
 interface TxnOffsetCommitPlan {
   /** The request for the coordinator; null if nothing is left to commit. */
   readonly forward: TxnOffsetCommitRequest | null;
-  /** Adds the rejected partitions to the coordinator's response. `response` is null if no request was sent to the coordinator. */
+  /**
+   * Adds the rejected partitions to the coordinator's response. `response` is null if no request was sent to the
+   * coordinator.
+   */
   finish(response: TxnOffsetCommitResponse | null): TxnOffsetCommitResponse;
 }
 

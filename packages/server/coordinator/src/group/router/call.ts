@@ -1,4 +1,7 @@
-/** The types through which requests reach the shard of their group: the router validates them, forwards them, and builds the responses. */
+/**
+ * The types through which requests reach the shard of their group: the router validates them, forwards them, and builds
+ * the responses.
+ */
 import type { ErrorCode } from '@skarab/protocol';
 import type { CoordinatorRuntime } from '../../runtime/coordinator-runtime.ts';
 import type { Completion } from '../../runtime/partition-context.ts';
@@ -41,7 +44,9 @@ export function either<R>(
     response === null ? onError(error, message ?? null) : onResponse(response);
 }
 
-/** Like `either`, for a write. `reject` receives the write's error, mapped to the error code that the client must see. */
+/**
+ * Like `either`, for a write. `reject` receives the write's error, mapped to the error code that the client must see.
+ */
 export function whenWritten<R>(
   reply: Pick<Reply<R>, 'send'>,
   reject: (error: ErrorCode, message: string | null) => void,

@@ -1,5 +1,6 @@
 /**
- * Validates ConsumerGroupHeartbeat and ConsumerGroupDescribe, forwards them to the shard of their group, and builds the responses.
+ * Validates ConsumerGroupHeartbeat and ConsumerGroupDescribe, forwards them to the shard of their group, and builds the
+ * responses.
  *
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorService (consumerGroupHeartbeat, consumerGroupDescribe,
  * throwIfConsumerGroupHeartbeatRequestIsInvalid).

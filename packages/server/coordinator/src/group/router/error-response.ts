@@ -92,7 +92,10 @@ export function errorResponse<K extends GroupRequestKind>(
   return errorResponses[kind](request, errorCode, apiVersion);
 }
 
-/** Adapts a JoinGroup response to its version. A missing protocol name is null if the version allows it, and an empty string otherwise. */
+/**
+ * Adapts a JoinGroup response to its version. A missing protocol name is null if the version allows it, and an empty
+ * string otherwise.
+ */
 export function forJoinVersion(response: JoinGroupResponse, apiVersion: number): JoinGroupResponse {
   const protocolName = response.protocolName ?? '';
   if (protocolName !== '') return response;

@@ -1,7 +1,9 @@
 /**
- * Handles DescribeGroups, ListGroups and DeleteGroups: forwards each to the shards of its groups, and combines the results.
+ * Handles DescribeGroups, ListGroups and DeleteGroups: forwards each to the shards of its groups, and combines the
+ * results.
  *
- * Results are in the order of the request. Source: org.apache.kafka.coordinator.group.GroupCoordinatorService (describeGroups, listGroups, deleteGroups).
+ * Results are in the order of the request. Source: org.apache.kafka.coordinator.group.GroupCoordinatorService
+ * (describeGroups, listGroups, deleteGroups).
  */
 import {
   type DeletableGroupResult,

@@ -1,5 +1,6 @@
 /**
- * Validates JoinGroup, SyncGroup, Heartbeat and LeaveGroup, forwards them to the shard of their group, and builds the responses.
+ * Validates JoinGroup, SyncGroup, Heartbeat and LeaveGroup, forwards them to the shard of their group, and builds the
+ * responses.
  *
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorService (joinGroup, syncGroup, heartbeat, leaveGroup).
  */
@@ -86,7 +87,9 @@ export function syncGroup(router: GroupRouter, { context, request, reply, nowMs 
   );
 }
 
-/** Handles Heartbeat. While the shard is loading, the response has no error, so that the member keeps its assignment. */
+/**
+ * Handles Heartbeat. While the shard is loading, the response has no error, so that the member keeps its assignment.
+ */
 export function heartbeat(router: GroupRouter, { request, reply, nowMs }: Call<'heartbeat'>): void {
   const { groupId } = request;
   const reject = (errorCode: ErrorCode): void => reply.send(newHeartbeatResponse({ errorCode }));

@@ -1,5 +1,6 @@
 /**
- * Validates OffsetCommit, OffsetFetch and OffsetDelete, forwards them to the shard of their group, and builds the responses.
+ * Validates OffsetCommit, OffsetFetch and OffsetDelete, forwards them to the shard of their group, and builds the
+ * responses.
  *
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorService (commitOffsets, fetchOffsets, deleteOffsets).
  */
@@ -52,7 +53,10 @@ export function offsetFetch(router: GroupRouter, { context, request, reply, nowM
   );
 }
 
-/** Maps a write error for OffsetFetch. Errors that would become COORDINATOR_NOT_AVAILABLE become NOT_COORDINATOR instead, because consumers before Kafka 3.9 retry only after NOT_COORDINATOR. */
+/**
+ * Maps a write error for OffsetFetch. Errors that would become COORDINATOR_NOT_AVAILABLE become NOT_COORDINATOR
+ * instead, because consumers before Kafka 3.9 retry only after NOT_COORDINATOR.
+ */
 function fetchError(error: ErrorCode): ErrorCode {
   const mapped = writeErrorToResponse(error);
   const isRemapped = mapped === ErrorCode.COORDINATOR_NOT_AVAILABLE && error !== mapped;

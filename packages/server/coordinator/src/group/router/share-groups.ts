@@ -1,7 +1,9 @@
 /**
- * Forwards ShareGroupHeartbeat, ShareGroupDescribe and operations on share states to the shard of their group, and builds the responses.
+ * Forwards ShareGroupHeartbeat, ShareGroupDescribe and operations on share states to the shard of their group, and
+ * builds the responses.
  *
- * Source: org.apache.kafka.coordinator.group.GroupCoordinatorService (shareGroupHeartbeat, shareGroupDescribe, deleteShareGroups).
+ * Source: org.apache.kafka.coordinator.group.GroupCoordinatorService (shareGroupHeartbeat, shareGroupDescribe,
+ * deleteShareGroups).
  */
 import {
   type ErrorCode,

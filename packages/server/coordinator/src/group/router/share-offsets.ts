@@ -1,5 +1,6 @@
 /**
- * Forwards the steps of AlterShareGroupOffsets and DeleteShareGroupOffsets to the shard of their group. Between two steps, the share coordinator initializes or deletes the states.
+ * Forwards the steps of AlterShareGroupOffsets and DeleteShareGroupOffsets to the shard of their group. Between two
+ * steps, the share coordinator initializes or deletes the states.
  *
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorService (alterShareGroupOffsets, deleteShareGroupOffsets).
  */
@@ -15,7 +16,10 @@ import {
 import { writeErrorToResponse } from '../write-error.ts';
 import { either, type GroupRouter } from './call.ts';
 
-/** Handles the first step of AlterShareGroupOffsets, which returns the states that the share coordinator must initialize. */
+/**
+ * Handles the first step of AlterShareGroupOffsets, which returns the states that the share coordinator must
+ * initialize.
+ */
 export function alterShareGroupOffsets(
   router: GroupRouter,
   request: AlterShareGroupOffsetsRequest,
@@ -34,7 +38,9 @@ export function alterShareGroupOffsets(
     );
 }
 
-/** Handles the first step of DeleteShareGroupOffsets, which returns the states that the share coordinator must delete. */
+/**
+ * Handles the first step of DeleteShareGroupOffsets, which returns the states that the share coordinator must delete.
+ */
 export function beginShareOffsetsDeletion(
   router: GroupRouter,
   request: DeleteShareGroupOffsetsRequest,

@@ -1,5 +1,6 @@
 /**
- * Validates StreamsGroupHeartbeat and StreamsGroupDescribe, forwards them to the shard of their group, and builds the responses.
+ * Validates StreamsGroupHeartbeat and StreamsGroupDescribe, forwards them to the shard of their group, and builds the
+ * responses.
  *
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorService (streamsGroupHeartbeat, streamsGroupDescribe,
  * throwIfStreamsGroupHeartbeatRequestIsUsingUnsupportedFeatures, throwIfStreamsGroupHeartbeatRequestIsInvalid).

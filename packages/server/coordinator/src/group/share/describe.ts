@@ -1,7 +1,8 @@
 /**
  * Handles ShareGroupDescribe for one group, as of the last commit.
  *
- * Source: GroupMetadataManager.shareGroupDescribe, ShareGroup.asDescribedGroup, ShareGroupMember.asShareGroupDescribeMember.
+ * Source: GroupMetadataManager.shareGroupDescribe, ShareGroup.asDescribedGroup,
+ * ShareGroupMember.asShareGroupDescribeMember.
  */
 import {
   type ShareGroupDescribeResponseDescribedGroup as DescribedGroup,

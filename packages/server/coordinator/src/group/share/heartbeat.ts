@@ -1,7 +1,9 @@
 /**
  * Decides ShareGroupHeartbeat, with which members join a group, stay in it and leave it (KIP-932).
  *
- * A heartbeat updates the member and perhaps the group epoch, computes the target assignment of a new epoch, and gives the member its partitions. It also finds the partitions that cannot be assigned until the share coordinator has initialized a state for them. Source: GroupMetadataManager.shareGroupHeartbeat.
+ * A heartbeat updates the member and perhaps the group epoch, computes the target assignment of a new epoch, and gives
+ * the member its partitions. It also finds the partitions that cannot be assigned until the share coordinator has
+ * initialized a state for them. Source: GroupMetadataManager.shareGroupHeartbeat.
  */
 import type { Uuid } from '@skarab/base';
 import {
@@ -51,7 +53,10 @@ export interface StatesToInitialize extends ShareStates {
   }[];
 }
 
-/** The start offset for partitions that are added to a topic that the group already reads. Starting at 0 ensures that the group misses no records of the new partitions (KAFKA-20742). */
+/**
+ * The start offset for partitions that are added to a topic that the group already reads. Starting at 0 ensures that
+ * the group misses no records of the new partitions (KAFKA-20742).
+ */
 const START_OF_ADDED_PARTITIONS = 0;
 const START_BY_CONFIGURATION = -1;
 
@@ -139,7 +144,9 @@ function memberBefore(
   return member;
 }
 
-/** Returns the member with the request's fields applied. A null field in the request means that the field is unchanged. */
+/**
+ * Returns the member with the request's fields applied. A null field in the request means that the field is unchanged.
+ */
 function memberAfter(
   before: ShareMember,
   { clientId, clientHost }: GroupRequestContext,
@@ -200,7 +207,10 @@ function reconciled(
   return { ...member, memberEpoch: epoch, previousMemberEpoch: member.memberEpoch, assignedPartitions };
 }
 
-/** Returns the missing states that the share coordinator must initialize, or null. Adds a record to `records` that marks them as initializing. */
+/**
+ * Returns the missing states that the share coordinator must initialize, or null. Adds a record to `records` that marks
+ * them as initializing.
+ */
 function statesToInitialize(
   { topics, config, initializationsSinceMs }: ShareHeartbeatDependencies,
   group: ShareGroup,

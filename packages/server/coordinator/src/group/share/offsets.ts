@@ -1,8 +1,8 @@
 /**
  * The start offsets of share groups, which administrators set and delete.
  *
- * Source: GroupMetadataManager (alterShareGroupOffsets, sharePartitionsEligibleForOffsetDeletion, completeDeleteShareGroupOffsets),
- * GroupCoordinatorShard.initiateDeleteShareGroupOffsets.
+ * Source: GroupMetadataManager (alterShareGroupOffsets, sharePartitionsEligibleForOffsetDeletion,
+ * completeDeleteShareGroupOffsets), GroupCoordinatorShard.initiateDeleteShareGroupOffsets.
  */
 import type { Uuid } from '@skarab/base';
 import {

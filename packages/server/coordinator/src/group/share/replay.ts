@@ -1,7 +1,8 @@
 /**
  * Replays the records of share groups. No other code changes them.
  *
- * Each record sets its own part of the state and assumes nothing about the rest, because compaction may have removed any earlier record. Source: GroupMetadataManager.replay.
+ * Each record sets its own part of the state and assumes nothing about the rest, because compaction may have removed
+ * any earlier record. Source: GroupMetadataManager.replay.
  */
 import type { ShareGroupStatePartitionMetadataValue, TopicPartitionsInfo } from '@skarab/protocol';
 import { assignmentOf, NO_PARTITIONS } from '../consumer/assignment.ts';

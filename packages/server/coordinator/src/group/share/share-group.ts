@@ -1,5 +1,6 @@
 /**
- * A share group (KIP-932): its members share the partitions of the topics that they subscribe to. All its state is persisted in the log.
+ * A share group (KIP-932): its members share the partitions of the topics that they subscribe to. All its state is
+ * persisted in the log.
  *
  * Source: org.apache.kafka.coordinator.group.modern.share.ShareGroup.
  */

@@ -1,8 +1,9 @@
 /**
  * The partitions that have a state at the share coordinator, or whose state is being initialized or deleted.
  *
- * Only partitions with an initialized state are assigned to members. Source: ShareGroup.ShareGroupStatePartitionMetadataInfo, GroupMetadataManager
- * (subscribedTopicsChangeMap, initializeShareGroupState, uninitializeShareGroupState, combineInitMaps).
+ * Only partitions with an initialized state are assigned to members. Source:
+ * ShareGroup.ShareGroupStatePartitionMetadataInfo, GroupMetadataManager (subscribedTopicsChangeMap,
+ * initializeShareGroupState, uninitializeShareGroupState, combineInitMaps).
  */
 import type { Uuid } from '@skarab/base';
 import type { ClusterImage } from '../metadata/cluster-image.ts';
@@ -38,7 +39,10 @@ export function combined(a: ByTopic, b: ByTopic): ByTopic {
   return union;
 }
 
-/** Returns the subscribed partitions that have no share state. A partition whose state is still being initialized counts as having none once the initialization takes too long. */
+/**
+ * Returns the subscribed partitions that have no share state. A partition whose state is still being initialized counts
+ * as having none once the initialization takes too long.
+ */
 export function missingStates(
   states: ShareStatePartitions,
   topicNames: Iterable<string>,

@@ -1,8 +1,9 @@
 /**
- * Records which partitions of a share group have a state at the share coordinator, and deletes the states together with the group.
+ * Records which partitions of a share group have a state at the share coordinator, and deletes the states together with
+ * the group.
  *
- * Source: GroupMetadataManager (initializeShareGroupState, uninitializeShareGroupState, initializedShareGroupPartitions,
- * shareGroupBuildPartitionDeleteRequest).
+ * Source: GroupMetadataManager (initializeShareGroupState, uninitializeShareGroupState,
+ * initializedShareGroupPartitions, shareGroupBuildPartitionDeleteRequest).
  */
 import type { Uuid } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';

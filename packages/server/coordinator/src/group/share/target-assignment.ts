@@ -1,5 +1,6 @@
 /**
- * Computes the target assignment of a share group's new epoch, unless the previous target assignment is too recent (KIP-1263).
+ * Computes the target assignment of a share group's new epoch, unless the previous target assignment is too recent
+ * (KIP-1263).
  *
  * Source: GroupMetadataManager.maybeUpdateTargetAssignment, TargetAssignmentBuilder.ShareTargetAssignmentBuilder.
  */

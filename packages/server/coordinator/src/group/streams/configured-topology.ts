@@ -1,5 +1,6 @@
 /**
- * Applies a topology to the existing topics: counts the tasks of each subtopology, and finds the topics that are missing or wrong.
+ * Applies a topology to the existing topics: counts the tasks of each subtopology, and finds the topics that are
+ * missing or wrong.
  *
  * Source: org.apache.kafka.coordinator.group.streams.topics.InternalTopicManager, ConfiguredTopology.
  */
@@ -99,7 +100,10 @@ function configure(subtopology: Subtopology, countOf: CountOf): ConfiguredSubtop
   };
 }
 
-/** Returns the missing internal topics, in the order of a `HashMap`. Internal topics that exist must have the expected number of partitions. */
+/**
+ * Returns the missing internal topics, in the order of a `HashMap`. Internal topics that exist must have the expected
+ * number of partitions.
+ */
 function missingTopics(
   topology: Topology,
   subtopologies: ReadonlyMap<string, ConfiguredSubtopology>,

@@ -1,5 +1,6 @@
 /**
- * The steps of a member from its current tasks to its target tasks. The member first revokes tasks, and then gets the target tasks that no other process runs.
+ * The steps of a member from its current tasks to its target tasks. The member first revokes tasks, and then gets the
+ * target tasks that no other process runs.
  *
  * Source: org.apache.kafka.coordinator.group.streams.CurrentAssignmentBuilder.
  */
@@ -29,7 +30,10 @@ interface TaskStep {
   readonly processes: TaskProcesses;
 }
 
-/** Returns the member after its next reconciliation step, or the same member if no step is possible. Rejects a member that must rejoin. */
+/**
+ * Returns the member after its next reconciliation step, or the same member if no step is possible. Rejects a member
+ * that must rejoin.
+ */
 export function nextTasks(step: TaskStep): StreamsMember | Rejection {
   const { member, targetEpoch, owned } = step;
   switch (member.state) {

@@ -1,7 +1,8 @@
 /**
  * Handles StreamsGroupDescribe for one group, as of the last commit.
  *
- * Source: StreamsGroup.asDescribedGroup, StreamsGroupMember.asStreamsGroupDescribeMember, ConfiguredTopology, StreamsTopology.
+ * Source: StreamsGroup.asDescribedGroup, StreamsGroupMember.asStreamsGroupDescribeMember, ConfiguredTopology,
+ * StreamsTopology.
  */
 
 import { inHashOrder } from '@skarab/base/java';

@@ -19,7 +19,10 @@ import type { StreamsMember } from './streams-member.ts';
 import { type TaskSet, withoutEpochs } from './tasks.ts';
 import { sourcesOf } from './topology.ts';
 
-/** Returns the partitions of all members that have an endpoint. `member` is listed last, in its new state. Returns null if a topic is missing. */
+/**
+ * Returns the partitions of all members that have an endpoint. `member` is listed last, in its new state. Returns null
+ * if a topic is missing.
+ */
 export function partitionsByEndpoint(
   group: StreamsGroup,
   member: StreamsMember,

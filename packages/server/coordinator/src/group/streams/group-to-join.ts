@@ -19,7 +19,10 @@ import { StreamsGroup } from './streams-group.ts';
 import { newStreamsMember, type StreamsMember } from './streams-member.ts';
 import { type TaskSet, withoutEpochs } from './tasks.ts';
 
-/** Returns the streams group. If the group is new or was a classic group, the returned object is temporary, and the replay of `records` creates the real group in the shard. */
+/**
+ * Returns the streams group. If the group is new or was a classic group, the returned object is temporary, and the
+ * replay of `records` creates the real group in the shard.
+ */
 export function streamsGroupToJoin(
   { registry, config, logger }: Pick<ShardDependencies, 'registry' | 'config' | 'logger'>,
   groupId: string,
@@ -41,7 +44,8 @@ export function streamsGroupToJoin(
     records.push(...group.tombstones());
   }
 
-  // A temporary group for the decision, with its own timeline. The replay of the records creates the group in the shard.
+  // A temporary group for the decision, with its own timeline. The replay of the records creates the group in the
+  // shard.
   return new StreamsGroup(groupId, new Timeline());
 }
 

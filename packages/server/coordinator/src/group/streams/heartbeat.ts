@@ -116,13 +116,16 @@ function stayInGroup(
     status: status.map(({ code, detail }) => ({ statusCode: code, statusDetail: detail })),
     ...(hasNewTasks ? taskFieldsOf(next) : {}),
     partitionsByUserEndpoint: needsEndpoints ? endpoints : null,
-    // A new group reports endpoint epoch 0. This heartbeat has changed only a temporary group object, and replay creates a fresh group whose endpoint epoch is 0.
+    // A new group reports endpoint epoch 0. This heartbeat has changed only a temporary group object, and replay
+    // creates a fresh group whose endpoint epoch is 0.
     endpointInformationEpoch: deps.registry.get(groupId) === undefined ? 0 : group.endpointEpoch,
   });
   return decided(records, { response, topicsToCreate });
 }
 
-/** Returns the member with the request's fields applied. A null field in the request means that the field is unchanged. */
+/**
+ * Returns the member with the request's fields applied. A null field in the request means that the field is unchanged.
+ */
 function memberAfter(
   before: StreamsMember,
   { clientId, clientHost }: GroupRequestContext,

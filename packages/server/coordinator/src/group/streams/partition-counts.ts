@@ -1,10 +1,12 @@
 /**
  * Decides the number of partitions of a topology's internal topics:
- * - A repartition topic is written by one or more subtopologies. It gets as many partitions as their largest input topic has.
+ * - A repartition topic is written by one or more subtopologies. It gets as many partitions as their largest input
+ *   topic has.
  * - Topics that are joined get the same number of partitions.
  * - A changelog topic gets one partition per task.
  *
- * Source: org.apache.kafka.coordinator.group.streams.topics.RepartitionTopics, CopartitionedTopicsEnforcer, ChangelogTopics.
+ * Source: org.apache.kafka.coordinator.group.streams.topics.RepartitionTopics, CopartitionedTopicsEnforcer,
+ * ChangelogTopics.
  */
 
 import { inHashOrder } from '@skarab/base/java';
@@ -74,7 +76,10 @@ function mustCount(topic: string, countOf: (topic: string) => number | undefined
   return count;
 }
 
-/** Decides the partition counts of the repartition topics that have no fixed count. For each such topic, finds the subtopologies that write to it. The topic gets as many partitions as their largest source topic has. */
+/**
+ * Decides the partition counts of the repartition topics that have no fixed count. For each such topic, finds the
+ * subtopologies that write to it. The topic gets as many partitions as their largest source topic has.
+ */
 function repartitionCounts(
   subtopologies: readonly Subtopology[],
   existing: (topic: string) => number | undefined,
@@ -171,7 +176,10 @@ function sameCount(topics: readonly string[], counts: ReadonlyMap<string, number
   return count;
 }
 
-/** As in JVM Kafka, every topic of the topology that has a fixed partition count is compared, even if it is not in the copartition group. */
+/**
+ * As in JVM Kafka, every topic of the topology that has a fixed partition count is compared, even if it is not in the
+ * copartition group.
+ */
 function internalCount(
   topics: readonly string[],
   fixed: ReadonlySet<string>,

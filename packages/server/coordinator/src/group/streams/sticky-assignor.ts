@@ -1,7 +1,10 @@
 /**
- * The assignor of streams groups: tasks stay with members that had them as active or standby tasks, as far as the load stays even.
+ * The assignor of streams groups: tasks stay with members that had them as active or standby tasks, as far as the load
+ * stays even.
  *
- * Active tasks are assigned first. Each goes to its previous owner if possible, otherwise to a member that had it as a standby task, and otherwise to the least loaded member. Standby tasks follow the same order, but never go to a process that already has the task. Ties are broken by the order of Java's hash tables and heaps.
+ * Active tasks are assigned first. Each goes to its previous owner if possible, otherwise to a member that had it as a
+ * standby task, and otherwise to the least loaded member. Standby tasks follow the same order, but never go to a
+ * process that already has the task. Ties are broken by the order of Java's hash tables and heaps.
  * Source: org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor.
  */
 import { getOrInsert, PriorityQueue } from '@skarab/base';
@@ -22,7 +25,10 @@ interface SubtopologyTasks {
   readonly isStateful: boolean;
 }
 
-/** Returns the tasks of each member. `members` come in the iteration order of a JVM coordinator, `subtopologies` sorted by ID. */
+/**
+ * Returns the tasks of each member. `members` come in the iteration order of a JVM coordinator, `subtopologies` sorted
+ * by ID.
+ */
 export function assignTasks(
   members: readonly AssignedMember[],
   subtopologies: readonly SubtopologyTasks[],
@@ -31,7 +37,10 @@ export function assignTasks(
   return new StickyAssignment(members, subtopologies, standbyCount).run();
 }
 
-/** The maximum number of tasks per member. Each time a member is full, the remaining tasks are divided among the remaining members. */
+/**
+ * The maximum number of tasks per member. Each time a member is full, the remaining tasks are divided among the
+ * remaining members.
+ */
 class Quota {
   #tasks: number;
   #members: number;
@@ -185,12 +194,15 @@ class StickyAssignment {
       this.#totalQuota.onCount(process.addToLeastLoaded(task, false));
       isGiven = true;
     }
-    // Put the processes back into the heap in reverse order, as JVM Kafka does, because the insertion order breaks ties.
+    // Put the processes back into the heap in reverse order, as JVM Kafka does, because the insertion order breaks
+    // ties.
     for (const process of tried.reverse()) byLoad.add(process);
     return isGiven;
   }
 
-  /** Returns the least loaded member in `members`. Returns undefined if the first member's process already has `task`. */
+  /**
+   * Returns the least loaded member in `members`. Returns undefined if the first member's process already has `task`.
+   */
   #leastLoaded(members: readonly AssignedMember[], task: Task | null): AssignedMember | undefined {
     const [first, ...others] = members;
     if (first === undefined) return undefined;

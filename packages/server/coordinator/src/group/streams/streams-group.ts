@@ -1,7 +1,10 @@
 /**
- * A streams group (KIP-1071): its members, the topology that they run, the target assignment, and each member's progress towards that target.
+ * A streams group (KIP-1071): its members, the topology that they run, the target assignment, and each member's
+ * progress towards that target.
  *
- * The state is persisted, and changes only when records are replayed. There are three exceptions. The configured topology can be computed again. The endpoint epoch and a requested shutdown are lost when the coordinator changes, as they are in JVM Kafka. Source: org.apache.kafka.coordinator.group.streams.StreamsGroup.
+ * The state is persisted, and changes only when records are replayed. There are three exceptions. The configured
+ * topology can be computed again. The endpoint epoch and a requested shutdown are lost when the coordinator changes, as
+ * they are in JVM Kafka. Source: org.apache.kafka.coordinator.group.streams.StreamsGroup.
  */
 import type { Uuid } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
@@ -115,7 +118,10 @@ export class StreamsGroup extends ModernGroup<StreamsMember> implements Group {
     return epoch > member.memberEpoch ? ErrorCode.STALE_MEMBER_EPOCH : ErrorCode.NONE;
   }
 
-  /** Validates one partition of a commit that has an older member epoch. The partition is accepted only if its task was assigned to the member in that epoch or earlier. */
+  /**
+   * Validates one partition of a commit that has an older member epoch. The partition is accepted only if its task was
+   * assigned to the member in that epoch or earlier.
+   */
   validatePartitionCommit(origin: CommitOrigin, _topicId: Uuid, partition: number, topic: string): ErrorCode {
     const { generationIdOrMemberEpoch: epoch, memberId } = origin;
     const member = this.members.get(memberId);

@@ -1,5 +1,6 @@
 /**
- * Computes the target assignment of a new group epoch, unless the group still waits for its first members or the last target is too recent.
+ * Computes the target assignment of a new group epoch, unless the group still waits for its first members or the last
+ * target is too recent.
  *
  * Source: GroupMetadataManager (maybeUpdateStreamsTargetAssignment, computeDelayedTargetAssignment),
  * org.apache.kafka.coordinator.group.streams.TargetAssignmentBuilder.
@@ -42,7 +43,10 @@ function initialRebalanceKey(groupId: string): string {
   return `initial-rebalance-timeout-${groupId}`;
 }
 
-/** Returns the member's target. Adds the records of a new target assignment to `records`, or the reason for a delay to `status`. */
+/**
+ * Returns the member's target. Adds the records of a new target assignment to `records`, or the reason for a delay to
+ * `status`.
+ */
 export function maybeUpdateTargetTasks(
   deps: StreamsSessionDependencies,
   change: StreamsChange,

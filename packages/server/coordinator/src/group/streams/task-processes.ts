@@ -1,8 +1,8 @@
 /**
  * The processes that run each task of a group, including tasks that they have not revoked yet.
  *
- * This state is derived from the members. Source: StreamsGroup (currentActiveTaskToProcessId, currentStandbyTaskToProcessIds,
- * currentWarmupTaskToProcessIds).
+ * This state is derived from the members. Source: StreamsGroup (currentActiveTaskToProcessId,
+ * currentStandbyTaskToProcessIds, currentWarmupTaskToProcessIds).
  */
 import type { Timeline } from '../../runtime/timeline.ts';
 import { Claims } from '../claims.ts';

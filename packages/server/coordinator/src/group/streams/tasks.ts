@@ -1,5 +1,6 @@
 /**
- * Tasks of a streams group, each identified by a subtopology and a partition. Active tasks process records, standby tasks keep a copy of the state, and warm-up tasks build such a copy.
+ * Tasks of a streams group, each identified by a subtopology and a partition. Active tasks process records, standby
+ * tasks keep a copy of the state, and warm-up tasks build such a copy.
  *
  * Immutable. Source: org.apache.kafka.coordinator.group.streams.TasksTuple, TasksTupleWithEpochs.
  */

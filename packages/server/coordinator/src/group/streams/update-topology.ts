@@ -1,7 +1,9 @@
 /**
- * The part of a heartbeat that concerns the topology: chooses the group's topology, applies it to the topics, and bumps the group epoch if needed.
+ * The part of a heartbeat that concerns the topology: chooses the group's topology, applies it to the topics, and bumps
+ * the group epoch if needed.
  *
- * Source: GroupMetadataManager (streamsGroupHeartbeat, maybeUpdateTopology, maybeSetTopologyStaleStatus, throwIfRequestContainsInvalidTasks).
+ * Source: GroupMetadataManager (streamsGroupHeartbeat, maybeUpdateTopology, maybeSetTopologyStaleStatus,
+ * throwIfRequestContainsInvalidTasks).
  */
 import {
   ErrorCode,
@@ -84,7 +86,10 @@ export function updateTopology(
   return { topology: configured, groupEpoch: epoch, standbyCount };
 }
 
-/** Chooses the group's topology, which is the first topology that a member sends. A topology that is sent later must be equal to it or have an older epoch. */
+/**
+ * Chooses the group's topology, which is the first topology that a member sends. A topology that is sent later must be
+ * equal to it or have an older epoch.
+ */
 function chooseTopology(
   { groupId }: StreamsGroup,
   known: Topology | null,

@@ -27,7 +27,8 @@ export function initializeState(
     stateEpoch,
     leaderEpoch: UNINITIALIZED_EPOCH,
     startOffset,
-    // Without a start offset, the number of completed deliveries is unknown. With a start offset it is 0, because nothing has been delivered yet.
+    // Without a start offset, the number of completed deliveries is unknown. With a start offset it is 0, because
+    // nothing has been delivered yet.
     deliveryCompleteCount: startOffset === -1n ? UNINITIALIZED : 0,
     stateBatches: [],
     createTimestampMs: BigInt(nowMs),

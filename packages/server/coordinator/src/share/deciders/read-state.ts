@@ -1,7 +1,8 @@
 /**
  * Decides ReadShareGroupState and ReadShareGroupStateSummary for one partition.
  *
- * When a leader with a new epoch reads the state, the coordinator stores that epoch, which fences the writes of earlier leaders.
+ * When a leader with a new epoch reads the state, the coordinator stores that epoch, which fences the writes of earlier
+ * leaders.
  * Source: ShareCoordinatorShard.readStateAndMaybeUpdateLeaderEpoch, readStateSummary.
  */
 import {

@@ -1,5 +1,6 @@
 /**
- * Writes new snapshots of cold states, which are states that have not been written for a while. Their old snapshots would otherwise prevent pruning of the log.
+ * Writes new snapshots of cold states, which are states that have not been written for a while. Their old snapshots
+ * would otherwise prevent pruning of the log.
  *
  * Source: ShareCoordinatorShard.snapshotColdPartitions.
  */
@@ -7,7 +8,10 @@ import { type Decision, decided } from '../../runtime/decision.ts';
 import { type ShareRecord, shareSnapshotRecord } from '../records/share-record.ts';
 import type { ShareStateShard } from '../share-state-shard.ts';
 
-/** Decides the snapshots that are due by the configured interval. Writes none if every state already has a cold snapshot. */
+/**
+ * Decides the snapshots that are due by the configured interval. Writes none if every state already has a cold
+ * snapshot.
+ */
 export function snapshotColdPartitions(shard: ShareStateShard, nowMs: number): Decision<null, ShareRecord> {
   const states = [...shard.states()];
   const areAllCold = states.every(({ offset }) => offset.createTimestampMs !== offset.writeTimestampMs);

@@ -34,7 +34,8 @@ export function writeState(
   const wrong =
     checkLeaderEpoch(state, data.leaderEpoch) ?? checkStateEpoch(state, data.stateEpoch) ?? checkExists(shard, key);
   if (wrong !== null) return rejectedWith(key, wrong);
-  // The request's leader epoch is used only to fence stale writes, and is not stored. The stored epoch is raised when a new leader reads the state.
+  // The request's leader epoch is used only to fence stale writes, and is not stored. The stored epoch is raised when a
+  // new leader reads the state.
   const record = stateChangeRecord(shard, state, { ...data, leaderEpoch: state.offset.leaderEpoch }, nowMs);
   return decided([record], { partition: key.partition, errorCode: ErrorCode.NONE, errorMessage: null });
 }

@@ -2,7 +2,8 @@
  * Encodes and decodes the records of `__share_group_state`.
  *
  * Layout: key = int16 type, then the key's fields; value = int16 version, then its fields.
- * Source: org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde, org.apache.kafka.coordinator.common.runtime.CoordinatorRecordSerde.
+ * Source: org.apache.kafka.coordinator.share.ShareCoordinatorRecordSerde,
+ * org.apache.kafka.coordinator.common.runtime.CoordinatorRecordSerde.
  */
 import { CorruptDataError } from '@skarab/base';
 import {

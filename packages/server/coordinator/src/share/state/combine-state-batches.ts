@@ -1,5 +1,6 @@
 /**
- * Merges old and new state batches into one list without overlaps. Offsets below the start offset are dropped, and adjacent batches with the same state are joined.
+ * Merges old and new state batches into one list without overlaps. Offsets below the start offset are dropped, and
+ * adjacent batches with the same state are joined.
  *
  * Where two batches overlap, the one with the later state wins:
  * ```
@@ -57,7 +58,10 @@ function insert(pending: StateBatch[], batch: StateBatch): void {
   if (present === undefined || compareStateBatches(present, batch) !== 0) pending.splice(at, 0, batch);
 }
 
-/** Returns one to three batches that replace two overlapping ones, or two adjacent ones with the same state. `earlier` sorts before `later`. */
+/**
+ * Returns one to three batches that replace two overlapping ones, or two adjacent ones with the same state. `earlier`
+ * sorts before `later`.
+ */
 function combinePair(earlier: StateBatch, later: StateBatch): StateBatch[] {
   const order = compareDelivery(later, earlier);
   const isCovered = later.lastOffset <= earlier.lastOffset;

@@ -1,8 +1,10 @@
 /**
- * Encodes and decodes the records of `__transaction_state`. Keys begin with the record's type, values with their version.
+ * Encodes and decodes the records of `__transaction_state`. Keys begin with the record's type, values with their
+ * version.
  *
- * Layout: key = type int16 | TransactionLogKey v0; value = version int16 | TransactionLogValue of that version; a null value is a tombstone.
- * As in JVM Kafka, the last producer epoch is not written. So a producer that retries InitProducerId after a change of coordinator is fenced.
+ * Layout: key = type int16 | TransactionLogKey v0; value = version int16 | TransactionLogValue of that version; a null
+ * value is a tombstone. As in JVM Kafka, the last producer epoch is not written. So a producer that retries
+ * InitProducerId after a change of coordinator is fenced.
  * Source: org.apache.kafka.coordinator.transaction.TransactionLog.
  */
 import { CorruptDataError } from '@skarab/base';

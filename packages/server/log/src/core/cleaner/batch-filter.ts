@@ -1,15 +1,22 @@
 /**
  * Decides for each batch whether compaction keeps it as it is, rewrites it with fewer records, empties it, or drops it.
  *
- * Compaction must not remove what a consumer or a producer still depends on. Suppose that key K has a value at offset 5 and a tombstone at offset 9. The first cleaning removes offset 5, but keeps the tombstone: a consumer that has already read the value must still learn of its deletion. A cleaning that runs at least `delete.retention.ms` later removes the tombstone too.
+ * Compaction must not remove what a consumer or a producer still depends on. Suppose that key K has a value at offset 5
+ * and a tombstone at offset 9. The first cleaning removes offset 5, but keeps the tombstone: a consumer that has
+ * already read the value must still learn of its deletion. A cleaning that runs at least `delete.retention.ms` later
+ * removes the tombstone too.
  *
  * The rules are:
  * - All records of an aborted transaction are removed.
- * - Any other record is retained only if it is the last record of its key. A tombstone is retained only until its delete horizon.
- * - A transaction marker is retained if the cleaning has seen data of its transaction. Otherwise it is retained until its delete horizon.
- * - A batch without retained records is dropped. But the last batch of an active producer, and the last batch of the cleaning, are kept as empty batches.
+ * - Any other record is retained only if it is the last record of its key. A tombstone is retained only until its
+ *   delete horizon.
+ * - A transaction marker is retained if the cleaning has seen data of its transaction. Otherwise it is retained until
+ *   its delete horizon.
+ * - A batch without retained records is dropped. But the last batch of an active producer, and the last batch of the
+ *   cleaning, are kept as empty batches.
  *
- * The delete horizon is `delete.retention.ms` after the first cleaning that found a tombstone, or a marker without data. It is stored in the batch.
+ * The delete horizon is `delete.retention.ms` after the first cleaning that found a tombstone, or a marker without
+ * data. It is stored in the batch.
  * Source: org.apache.kafka.storage.internals.log.Cleaner (cleanInto), MemoryRecords (filterTo); KIP-534.
  */
 import { readSaturatedInt64 } from '@skarab/base';
@@ -35,7 +42,10 @@ interface Retained {
 export class BatchFilter {
   /** True to retain tombstones of older formats, which cannot store a delete horizon. Set for each segment. */
   retainsLegacyTombstones = true;
-  /** True if the cleaning found a tombstone that was never cleaned, although it lies below the cleaner checkpoint. The log may then still have earlier values for the tombstone's key. */
+  /**
+   * True if the cleaning found a tombstone that was never cleaned, although it lies below the cleaner checkpoint. The
+   * log may then still have earlier values for the tombstone's key.
+   */
   hasFoundUncleaned = false;
   readonly #firstDirtyOffset: number;
   readonly #map: OffsetMap;
@@ -100,7 +110,9 @@ export class BatchFilter {
     return upgradeMessages(retained, compression, hasTombstones ? this.#newHorizonMs : null);
   }
 
-  /** Handles a batch of which no record is retained. Returns an empty batch to keep in its place, or null to drop it. */
+  /**
+   * Handles a batch of which no record is retained. Returns an empty batch to keep in its place, or null to drop it.
+   */
   #withoutRecords(batch: RecordBatch): Uint8Array | null {
     const mustStay = this.#isLastOfProducer(batch) || batch.nextOffset === this.#upperBoundOffset;
     return mustStay ? emptyBatch(batch) : null;

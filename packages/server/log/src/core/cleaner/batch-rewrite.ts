@@ -1,7 +1,8 @@
 /**
  * Rewrites batches for compaction: with fewer records, with a delete horizon, in the newest format, or without records.
  *
- * The offsets of the records do not change. A batch of format v2 also keeps its first and last offset, and thereby the sequence numbers of its producer.
+ * The offsets of the records do not change. A batch of format v2 also keeps its first and last offset, and thereby the
+ * sequence numbers of its producer.
  * Source: org.apache.kafka.common.record.internal.MemoryRecords (buildRetainedRecordsInto).
  */
 import {
@@ -33,7 +34,10 @@ export function rewriteBatch(
   return builder.build();
 }
 
-/** Returns the batch without its records. An empty batch is kept to preserve the producer's last sequence number, or the end offset of the cleaned range. */
+/**
+ * Returns the batch without its records. An empty batch is kept to preserve the producer's last sequence number, or the
+ * end offset of the cleaned range.
+ */
 export function emptyBatch(batch: RecordBatch): Uint8Array {
   return new BatchBuilder({ ...headerOf(batch), maxTimestamp: batch.maxTimestamp }).build();
 }

@@ -1,4 +1,7 @@
-/** Writes a new segment and its indexes as `.cleaned` files. Once those files are durable, they replace the old segments. */
+/**
+ * Writes a new segment and its indexes as `.cleaned` files. Once those files are durable, they replace the old
+ * segments.
+ */
 import { CorruptDataError } from '@skarab/base';
 import { batchAt } from '@skarab/records';
 import { CLEANED_SUFFIX } from '../file-names.ts';

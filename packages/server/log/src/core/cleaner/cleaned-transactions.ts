@@ -1,9 +1,13 @@
 /**
  * Tracks transactions while compaction reads through a log: which data was aborted, and which markers are still needed.
  *
- * Suppose that key K has a committed value at offset 3, and a value at offset 7 in a transaction whose abort marker is at offset 8. If compaction kept the last value of K, it would delete the only value that `read_committed` consumers can see. So offset 7 is removed, and offset 3 stays. If the marker were removed before offset 7, consumers could not tell that this record was aborted.
+ * Suppose that key K has a committed value at offset 3, and a value at offset 7 in a transaction whose abort marker is
+ * at offset 8. If compaction kept the last value of K, it would delete the only value that `read_committed` consumers
+ * can see. So offset 7 is removed, and offset 3 stays. If the marker were removed before offset 7, consumers could not
+ * tell that this record was aborted.
  *
- * Data of aborted transactions is removed immediately. A marker is needed as long as data of its transaction precedes it. Each abort marker that is retained gets an entry in the new `.txnindex`.
+ * Data of aborted transactions is removed immediately. A marker is needed as long as data of its transaction precedes
+ * it. Each abort marker that is retained gets an entry in the new `.txnindex`.
  * Source: org.apache.kafka.storage.internals.log.CleanedTransactionMetadata.
  */
 import { ControlRecordType, parseControlRecordType, type RecordBatch } from '@skarab/records';
@@ -15,7 +19,10 @@ interface OpenAbortedTxn {
 }
 
 export class CleanedTransactions {
-  /** The aborted transactions that begin after the current read position, in reverse order: the next transaction is the last element. */
+  /**
+   * The aborted transactions that begin after the current read position, in reverse order: the next transaction is the
+   * last element.
+   */
   readonly #upcoming: AbortedTxn[];
   readonly #aborted = new Map<number, OpenAbortedTxn>();
   /** The producers whose transactional data has been read, but whose following marker has not been read yet. */

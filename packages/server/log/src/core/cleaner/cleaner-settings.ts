@@ -76,7 +76,8 @@ export function limitsOf(settings: CleanerSettings): CleaningLimits {
   return {
     dedupeBufferBytes: Math.min(Math.floor(settings.dedupeBufferSize / threads), MAX_OFFSET_MAP),
     loadFactor: settings.ioBufferLoadFactor,
-    // JVM Kafka uses half of this memory for reading and half for writing. Skarab needs only the read buffer, because it writes retained batches directly from it.
+    // JVM Kafka uses half of this memory for reading and half for writing. Skarab needs only the read buffer, because
+    // it writes retained batches directly from it.
     readBufferBytes: Math.max(Math.floor(settings.ioBufferSize / threads / 2), MIN_READ_BUFFER_BYTES),
     batchBytes: DEFAULT_MAX_DECOMPRESSED_BYTES,
     maxIoBytesPerSecond: settings.ioMaxBytesPerSecond / threads,

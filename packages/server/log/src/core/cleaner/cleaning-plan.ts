@@ -4,9 +4,11 @@
  * 1. The plan selects the segments to clean.
  * 2. Each group of segments is cleaned into `.cleaned` files, while the log stays in use.
  * 3. If the log was truncated or its segments have changed meanwhile, the cleaning is aborted.
- * 4. Otherwise the `.cleaned` files are renamed to `.swap`, the old files to `.deleted`, and the `.swap` files to their final names.
+ * 4. Otherwise the `.cleaned` files are renamed to `.swap`, the old files to `.deleted`, and the `.swap` files to their
+ *    final names.
  *
- * Compaction changes the log only here, and synchronously, so that readers never see a partial swap. After a crash, loading completes or undoes a partial swap (see `loading.ts`).
+ * Compaction changes the log only here, and synchronously, so that readers never see a partial swap. After a crash,
+ * loading completes or undoes a partial swap (see `loading.ts`).
  * Source: org.apache.kafka.storage.internals.log.LocalLog (replaceSegments).
  */
 import { CLEANED_SUFFIX, SWAP_SUFFIX } from '../file-names.ts';
@@ -103,7 +105,10 @@ function openCleaned(state: LogState, { baseOffset, size, hasTxnIndex }: Omit<Cl
   return segmentOf(state, baseOffset, { transition: CLEANED_SUFFIX, existingSize: size, hasTxnIndex });
 }
 
-/** Swaps the new segments into the log, renaming their files from the last segment to the first. So after a crash, a `.cleaned` file that precedes `.swap` files shows that the swap is incomplete. */
+/**
+ * Swaps the new segments into the log, renaming their files from the last segment to the first. So after a crash, a
+ * `.cleaned` file that precedes `.swap` files shows that the swap is incomplete.
+ */
 function swapIn(state: LogState, added: readonly LogSegment[], replaced: readonly LogSegment[]): void {
   for (const segment of added.toReversed()) segment.renameFiles(CLEANED_SUFFIX, SWAP_SUFFIX);
   for (const old of replaced) {
@@ -119,7 +124,8 @@ function swapIn(state: LogState, added: readonly LogSegment[], replaced: readonl
     state,
     replaced.filter(({ baseOffset }) => baseOffset !== added[0]!.baseOffset),
   );
-  // Clear the caches: positions have changed, and cached batches and their aborted transaction entries may have been removed.
+  // Clear the caches: positions have changed, and cached batches and their aborted transaction entries may have been
+  // removed.
   state.tail.clear();
   state.knownBounds = [];
 }

@@ -49,7 +49,10 @@ export interface CleaningTask {
   readonly upperBoundOffset: number;
   /** All segments below `upperBoundOffset`, oldest first. */
   readonly segments: readonly SegmentToClean[];
-  /** The segments from `upperBoundOffset` on. They are read only to find the markers of transactions that begin in earlier segments. */
+  /**
+   * The segments from `upperBoundOffset` on. They are read only to find the markers of transactions that begin in
+   * earlier segments.
+   */
   readonly laterSegments: readonly Pick<SegmentToClean, 'baseOffset' | 'size'>[];
   /** All aborted transactions that overlap the segments of this task. */
   readonly abortedTransactions: readonly AbortedTxn[];

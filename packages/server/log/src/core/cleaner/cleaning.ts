@@ -1,5 +1,6 @@
 /**
- * Cleans one log: builds the offset map of its dirty section, then rewrites each group of segments without the records that the map supersedes.
+ * Cleans one log: builds the offset map of its dirty section, then rewrites each group of segments without the records
+ * that the map supersedes.
  *
  * ```
  *  0 ........ clean ........ firstDirtyOffset .... dirty .... endOffset ... (no room in the map) ... upperBoundOffset ... active
@@ -53,12 +54,18 @@ export class Cleaning {
     return Math.max(this.#map.latestOffset + 1, this.#task.firstDirtyOffset);
   }
 
-  /** The offset to store in the cleaner checkpoint. If the previous checkpoint turned out to be wrong, the whole log is dirty again. */
+  /**
+   * The offset to store in the cleaner checkpoint. If the previous checkpoint turned out to be wrong, the whole log is
+   * dirty again.
+   */
   get checkpointOffset(): number {
     return this.#filter.hasFoundUncleaned ? this.#task.segments[0]!.baseOffset : this.endOffset;
   }
 
-  /** Reads the dirty section into the offset map until the map is full. Then reads on until it has found the markers of all transactions that have records in the map. */
+  /**
+   * Reads the dirty section into the offset map until the map is full. Then reads on until it has found the markers of
+   * all transactions that have records in the map.
+   */
   *buildMap(): Steps<void> {
     const { segments, laterSegments, firstDirtyOffset, firstDirtyPosition, upperBoundOffset } = this.#task;
     const builder = new MapBuilder(this.#task, this.#map, this.stats);
@@ -69,7 +76,8 @@ export class Cleaning {
       const start = isFirst ? firstDirtyPosition : 0;
       yield* this.#read(segment, start, (piece) => builder.add(piece));
       if (builder.isFull && !builder.awaitsMarkers) break;
-      // Let the map cover the segment up to its end. Offsets that are missing at the end of the segment have no records to map.
+      // Let the map cover the segment up to its end. Offsets that are missing at the end of the segment have no records
+      // to map.
       if (!builder.isFull) this.#map.latestOffset = nextBaseOffset - 1;
     }
     for (const segment of laterSegments)
@@ -148,7 +156,10 @@ export class Cleaning {
   }
 }
 
-/** Returns the horizon for tombstones of older formats: they can be removed from segments that were last modified at or before this time. */
+/**
+ * Returns the horizon for tombstones of older formats: they can be removed from segments that were last modified at or
+ * before this time.
+ */
 function legacyHorizonMs({ segments, firstDirtyOffset, config }: CleaningTask): number {
   const lastClean = segments.findLast(({ baseOffset }) => baseOffset < firstDirtyOffset);
   return lastClean === undefined ? 0 : lastClean.modifiedMs - config.deleteRetentionMs;

@@ -1,7 +1,9 @@
 /**
- * Computes a 128-bit hash that represents a key. The hash is small enough to keep millions in memory, and wide enough to make accidental collisions negligible.
+ * Computes a 128-bit hash that represents a key. The hash is small enough to keep millions in memory, and wide enough
+ * to make accidental collisions negligible.
  *
- * The seed prevents clients from choosing keys that collide. For typical key lengths, this hash is twenty times as fast as a digest of node:crypto.
+ * The seed prevents clients from choosing keys that collide. For typical key lengths, this hash is twenty times as fast
+ * as a digest of node:crypto.
  * Source: MurmurHash3_x86_128, Austin Appleby (public domain), as an algorithm.
  */
 const C1 = 0x239b961b;

@@ -4,9 +4,11 @@
  * A log has three sections:
  * - The clean section ends at `firstDirtyOffset`.
  * - The cleanable section reaches from `firstDirtyOffset` to `upperBoundOffset`.
- * - The uncleanable section is the rest. It begins at the first segment that is active, contains the last stable offset, or is younger than `min.compaction.lag.ms`.
+ * - The uncleanable section is the rest. It begins at the first segment that is active, contains the last stable
+ *   offset, or is younger than `min.compaction.lag.ms`.
  *
- * Source: org.apache.kafka.storage.internals.log.LogCleanerManager (cleanableOffsets, calculateCleanableBytes), LogToClean.
+ * Source: org.apache.kafka.storage.internals.log.LogCleanerManager (cleanableOffsets, calculateCleanableBytes),
+ * LogToClean.
  */
 import type { LogSegment } from '../log-segment.ts';
 import type { PartitionLog } from '../partition-log.ts';
@@ -22,7 +24,9 @@ export interface LogToClean {
   readonly cleanableRatio: number;
   /** How long the oldest dirty record has exceeded `max.compaction.lag.ms`; 0 if it has not. */
   readonly compactionDelayMs: number;
-  /** True if the cleaner checkpoint was outside the log's offset range. `firstDirtyOffset` is then the log start offset. */
+  /**
+   * True if the cleaner checkpoint was outside the log's offset range. `firstDirtyOffset` is then the log start offset.
+   */
   readonly isCheckpointInvalid: boolean;
 }
 

@@ -1,8 +1,9 @@
 /**
  * Builds the offset map from the dirty section of a log.
  *
- * Ignores data of aborted transactions. If the map is full, stops in the middle of a batch and leaves the remaining records dirty.
- * The transaction index is also checked against the markers here, because the cleaning has not removed anything yet.
+ * Ignores data of aborted transactions. If the map is full, stops in the middle of a batch and leaves the remaining
+ * records dirty. The transaction index is also checked against the markers here, because the cleaning has not removed
+ * anything yet.
  * Source: org.apache.kafka.storage.internals.log.Cleaner (buildOffsetMapForSegment).
  */
 import { CorruptDataError, readSaturatedInt64 } from '@skarab/base';
@@ -38,7 +39,8 @@ export class MapBuilder {
     this.#stats = stats;
     this.#firstDirtyOffset = firstDirtyOffset;
     this.#batchBytes = limits.batchBytes;
-    // Leave out transactions that ended before the dirty section. Their markers are never read, so they would be treated as open.
+    // Leave out transactions that ended before the dirty section. Their markers are never read, so they would be
+    // treated as open.
     this.#transactions = new CleanedTransactions(
       abortedTransactions.filter(({ lastOffset }) => lastOffset >= firstDirtyOffset),
     );
@@ -103,7 +105,8 @@ export class MapBuilder {
   /**
    * Checks a marker against the transaction index.
    *
-   * @throws CorruptDataError if the marker aborts records that are in the map, where they would supersede committed records.
+   * @throws CorruptDataError if the marker aborts records that are in the map, where they would supersede committed
+   * records.
    */
   #confirm(marker: RecordBatch): void {
     if (!this.#unconfirmed.delete(marker.producerId)) return;

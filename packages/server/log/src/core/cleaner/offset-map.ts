@@ -4,7 +4,9 @@
  * ```
  *  entry of 24 bytes: hash of the key (4 words) | offset + 1 (high word, low word), both zero if free
  * ```
- * The map is an open-addressing table with double hashing and a prime number of slots. It starts small and grows fourfold up to the maximum size. While it grows, the old table stays in memory until its entries are copied. Keys cannot be removed. Source: org.apache.kafka.storage.internals.log.SkimpyOffsetMap.
+ * The map is an open-addressing table with double hashing and a prime number of slots. It starts small and grows
+ * fourfold up to the maximum size. While it grows, the old table stays in memory until its entries are copied. Keys
+ * cannot be removed. Source: org.apache.kafka.storage.internals.log.SkimpyOffsetMap.
  */
 import { assert } from '@skarab/base';
 import { hashKey } from './key-hash.ts';
@@ -87,7 +89,10 @@ export class OffsetMap {
     return this.#table[at + 4]! * TWO_32 + this.#table[at + 5]! - 1;
   }
 
-  /** Looks up the hash that starts at index `from` of `source`. Returns the index of its entry, or of the free entry where it belongs. */
+  /**
+   * Looks up the hash that starts at index `from` of `source`. Returns the index of its entry, or of the free entry
+   * where it belongs.
+   */
   #find(source: Uint32Array, from: number): number {
     const table = this.#table;
     const slots = this.#slots;
@@ -123,7 +128,10 @@ export class OffsetMap {
   }
 }
 
-/** Returns the smallest prime above `bound`. The table is made larger than its capacity, so that it always has a free slot. */
+/**
+ * Returns the smallest prime above `bound`. The table is made larger than its capacity, so that it always has a free
+ * slot.
+ */
 function primeAbove(bound: number): number {
   let candidate = bound + 1;
   while (!isPrime(candidate)) candidate++;

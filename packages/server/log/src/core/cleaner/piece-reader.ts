@@ -1,8 +1,9 @@
 /**
  * Reads a range of a segment in pieces that consist of complete batches.
  *
- * The buffer grows for a batch that does not fit, and returns to its normal size for the next segment. Unlike recovery, cleaning requires segments
- * without damage: anything that is not a complete batch is an error, and the segment is left unchanged.
+ * The buffer grows for a batch that does not fit, and returns to its normal size for the next segment. Unlike recovery,
+ * cleaning requires segments without damage: anything that is not a complete batch is an error, and the segment is left
+ * unchanged.
  */
 import { CorruptDataError } from '@skarab/base';
 import { nextBatchSize } from '@skarab/records';

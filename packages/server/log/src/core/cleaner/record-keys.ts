@@ -1,5 +1,6 @@
 /**
- * Iterates over the records of a batch, decoding only what compaction needs: the offset, the key, and whether there is a value.
+ * Iterates over the records of a batch, decoding only what compaction needs: the offset, the key, and whether there is
+ * a value.
  *
  * The rest of each record, including its headers, is skipped.
  * For the layout of a record, see `record.ts` in the records package.
@@ -8,7 +9,10 @@ import { CorruptDataError } from '@skarab/base';
 import { decompress, type RecordBatch } from '@skarab/records';
 
 export class RecordKeys {
-  /** This field and the following ones describe the current record until the next call of `next`. `key` is a view of the batch or of its decompressed records. */
+  /**
+   * This field and the following ones describe the current record until the next call of `next`. `key` is a view of the
+   * batch or of its decompressed records.
+   */
   offset = -1;
   key: Uint8Array | null = null;
   hasValue = false;

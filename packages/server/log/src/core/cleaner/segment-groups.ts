@@ -1,5 +1,6 @@
 /**
- * Groups adjacent segments, so that each group is cleaned into one new segment and repeated cleaning does not leave many tiny segments.
+ * Groups adjacent segments, so that each group is cleaned into one new segment and repeated cleaning does not leave
+ * many tiny segments.
  *
  * Source: org.apache.kafka.storage.internals.log.Cleaner (groupSegmentsBySize).
  */

@@ -1,7 +1,9 @@
 /**
  * The offset up to which each log is clean, in `cleaner-offset-checkpoint` of every log directory.
  *
- * A compacted log gets an entry when the cleaner first assesses it. The log keeps the entry even if its topic is no longer compacted, because the entry tells recovery that offsets may be missing in the log. The files are written in the background from the values in memory. If an entry is lost, the log is cleaned from its start again.
+ * A compacted log gets an entry when the cleaner first assesses it. The log keeps the entry even if its topic is no
+ * longer compacted, because the entry tells recovery that offsets may be missing in the log. The files are written in
+ * the background from the values in memory. If an entry is lost, the log is cleaned from its start again.
  * Source: org.apache.kafka.storage.internals.log.LogCleanerManager (updateCheckpoints).
  */
 

@@ -1,7 +1,8 @@
 /**
  * The entry point of a cleaning thread. Runs one task at a time on the files in the log directory.
  *
- * The thread shares no state with the main thread. Only the main thread changes the log, when it receives a commit request from this thread.
+ * The thread shares no state with the main thread. Only the main thread changes the log, when it receives a commit
+ * request from this thread.
  */
 import { systemClock } from '@skarab/base';
 import { DiskStorage } from '@skarab/storage';

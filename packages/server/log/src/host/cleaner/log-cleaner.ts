@@ -3,11 +3,13 @@
  *
  * The cleaner repeats these steps:
  * 1. Assess all compacted logs.
- * 2. If a log needs cleaning, plan the cleaning, clean and commit one group of segments after the other, and update the checkpoint.
+ * 2. If a log needs cleaning, plan the cleaning, clean and commit one group of segments after the other, and update the
+ *    checkpoint.
  * 3. If no log needs cleaning, apply retention and wait for `log.cleaner.backoff.ms`.
  *
  * Operations on a log never wait for its cleaning: a cancelled cleaning no longer changes the log, and ends by itself.
- * A log whose cleaning fails is not tried again. Source: org.apache.kafka.storage.internals.log.LogCleaner, LogCleanerManager.
+ * A log whose cleaning fails is not tried again. Source: org.apache.kafka.storage.internals.log.LogCleaner,
+ * LogCleanerManager.
  */
 
 import {
@@ -144,7 +146,10 @@ export class LogCleaner {
     this.#checkpoints.remove(topicPartition, logDir);
   }
 
-  /** Called after a log was copied to its future log, including the gaps that compaction has left. Resolves once the future log has the same cleaner checkpoint. */
+  /**
+   * Called after a log was copied to its future log, including the gaps that compaction has left. Resolves once the
+   * future log has the same cleaner checkpoint.
+   */
   async onCopied(log: PartitionLog, future: PartitionLog): Promise<void> {
     const firstDirtyOffset = this.#checkpoints.get(log);
     if (firstDirtyOffset !== null) this.#checkpoints.set(future, firstDirtyOffset);
@@ -192,7 +197,10 @@ export class LogCleaner {
     });
   }
 
-  /** Starts cleanings and applies retention. If this method is called while it is already running, it runs once more afterwards. */
+  /**
+   * Starts cleanings and applies retention. If this method is called while it is already running, it runs once more
+   * afterwards.
+   */
   async #work(): Promise<void> {
     this.#isWanted = true;
     if (this.#isWorking) return;
@@ -225,7 +233,10 @@ export class LogCleaner {
     this.#running.add(tracked);
   }
 
-  /** Returns the dirtiest log that needs cleaning, or null. Assesses the logs after any assessment that is already running. */
+  /**
+   * Returns the dirtiest log that needs cleaning, or null. Assesses the logs after any assessment that is already
+   * running.
+   */
   async #findDirtiest(): Promise<LogToClean | null> {
     while (this.#assessing !== null) await this.#assessing;
     this.#assessing = this.#assessAll();
@@ -243,7 +254,8 @@ export class LogCleaner {
     await this.#forEachFree((log) => {
       const candidate = assessLog(log, this.#checkpoints.get(log), nowMs);
       if (candidate.isCheckpointInvalid) this.#correctCheckpoint(candidate);
-      // Add a checkpoint entry now. It tells recovery that this log may have gaps, even if its topic is no longer compacted by then.
+      // Add a checkpoint entry now. It tells recovery that this log may have gaps, even if its topic is no longer
+      // compacted by then.
       else if (this.#checkpoints.get(log) === null) this.#checkpoints.set(log, candidate.firstDirtyOffset);
       if (candidate.cleanBytes + candidate.cleanableBytes > 0) candidates.push(candidate);
     });
@@ -295,7 +307,10 @@ export class LogCleaner {
     }
   }
 
-  /** Splits a segment that could not be cleaned because its offsets are out of range for its indexes. The log is then cleaned from its start. */
+  /**
+   * Splits a segment that could not be cleaned because its offsets are out of range for its indexes. The log is then
+   * cleaned from its start.
+   */
   async #split(log: PartitionLog, plan: CleaningPlan, segment: LogSegment): Promise<boolean> {
     const { storage, clock, logger } = this.#owner;
     const target = { storage, directory: log.directory, config: log.config, nowMs: clock.nowMs() };
@@ -316,7 +331,8 @@ export class LogCleaner {
 
   #plan(found: LogToClean): CleaningPlan {
     const size = this.#settings.dedupeBufferSize;
-    // JVM Kafka's default size of the offset map assumes a 1 GB heap, so the default is scaled to the available memory. A smaller map only makes compaction take more rounds.
+    // JVM Kafka's default size of the offset map assumes a 1 GB heap, so the default is scaled to the available memory.
+    // A smaller map only makes compaction take more rounds.
     const dedupeBufferSize = size === defaultCleanerSettings.dedupeBufferSize ? memoryShare(1 / 8, size) : size;
     return new CleaningPlan(found, {
       limits: limitsOf({ ...this.#settings, dedupeBufferSize }),
@@ -350,7 +366,8 @@ export class LogCleaner {
   }
 
   #onFailure(log: PartitionLog, plan: CleaningPlan | null, error: unknown): void {
-    // Ignore the failure of a cleaning that was cancelled or whose log has changed. Deletions, moves and truncations do not wait for a cleaning, so the cleaning may find missing or changed files.
+    // Ignore the failure of a cleaning that was cancelled or whose log has changed. Deletions, moves and truncations do
+    // not wait for a cleaning, so the cleaning may find missing or changed files.
     if (plan !== null && (this.#states.isCancelled(log.name) || !plan.isValid)) return;
     if (error instanceof StorageError) {
       this.#owner.onStorageError(log.logDir, error);
@@ -381,7 +398,10 @@ export class LogCleaner {
   }
 }
 
-/** Returns the first segment of a plan whose offsets are out of range for its indexes; undefined if there is none, or if a segment is damaged. */
+/**
+ * Returns the first segment of a plan whose offsets are out of range for its indexes; undefined if there is none, or if
+ * a segment is damaged.
+ */
 function overflowedIn(plan: CleaningPlan): LogSegment | undefined {
   try {
     return plan.isValid ? plan.segments.find(hasOverflow) : undefined;

@@ -21,7 +21,9 @@ import type { Steps } from '../../core/steps.ts';
 export type CommitCleaned = (cleaned: CleanedSegment) => Promise<boolean>;
 
 export interface CleaningRunner {
-  /** Rejects with any failure, including storage errors and damaged data. A cancelled cleaning resolves as incomplete. */
+  /**
+   * Rejects with any failure, including storage errors and damaged data. A cancelled cleaning resolves as incomplete.
+   */
   run(task: CleaningTask, commit: CommitCleaned, signal: AbortSignal): Promise<CleaningOutcome>;
   /** Stops the threads. No cleaning may be running. */
   close(): Promise<void>;
@@ -147,7 +149,11 @@ class CleaningRun {
     this.#checkWanted();
   }
 
-  /** Throws if the cleaning was cancelled. Must be called after each `await` and before changing a file. The directory of a deleted log has been renamed, and a failed asynchronous write to the old path would be mistaken for a disk failure. */
+  /**
+   * Throws if the cleaning was cancelled. Must be called after each `await` and before changing a file. The directory
+   * of a deleted log has been renamed, and a failed asynchronous write to the old path would be mistaken for a disk
+   * failure.
+   */
   #checkWanted(): void {
     if (this.#signal.aborted) throw new CleaningAborted();
   }

@@ -1,7 +1,8 @@
 /**
  * Cleans in worker threads, so that decompression and hashing do not block the event loop.
  *
- * Threads are started on demand and stopped after a few idle seconds. Small logs are cleaned on the event loop, unless one of their batches would block it. If no thread can be started, all logs are cleaned on the event loop.
+ * Threads are started on demand and stopped after a few idle seconds. Small logs are cleaned on the event loop, unless
+ * one of their batches would block it. If no thread can be started, all logs are cleaned on the event loop.
  */
 
 import { CorruptDataError, type Logger, realTimers, startThread } from '@skarab/base';
@@ -62,7 +63,10 @@ export class ThreadRunner implements CleaningRunner {
     }
   }
 
-  /** Tries to clean on the event loop. Returns null if it meets a batch that is too large or damaged before it has committed any segment. The caller must then clean the log in a thread. */
+  /**
+   * Tries to clean on the event loop. Returns null if it meets a batch that is too large or damaged before it has
+   * committed any segment. The caller must then clean the log in a thread.
+   */
   async #runSmall(task: CleaningTask, commit: CommitCleaned, signal: AbortSignal): Promise<CleaningOutcome | null> {
     const limits = { ...task.limits, batchBytes: ONE_TURN.decompressedBytes };
     let hasCommitted = false;
@@ -75,7 +79,8 @@ export class ThreadRunner implements CleaningRunner {
     } catch (error) {
       if (!(error instanceof CorruptDataError)) throw error;
       if (!hasCommitted) return null;
-      // Some cleaned segments were already committed, so the plan no longer matches the log. The next cleaning starts over, in a thread.
+      // Some cleaned segments were already committed, so the plan no longer matches the log. The next cleaning starts
+      // over, in a thread.
       this.#heavy.add(task.name);
       return { isComplete: false, endOffset: task.firstDirtyOffset, stats: new CleanerStats() };
     }
@@ -118,7 +123,8 @@ class CleanerThread {
 
   async run(task: CleaningTask, commit: CommitCleaned, signal: AbortSignal): Promise<CleaningOutcome> {
     realTimers.clearTimeout(this.#idleTimer);
-    // The error of a commit is kept in the main thread, and thrown once the worker thread has removed its temporary files.
+    // The error of a commit is kept in the main thread, and thrown once the worker thread has removed its temporary
+    // files.
     let commitFailure: { readonly error: unknown } | undefined;
     this.#commit = async (cleaned: CleanedSegment) => {
       try {

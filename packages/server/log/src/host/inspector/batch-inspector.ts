@@ -1,8 +1,11 @@
 /**
- * Validates and searches batches that are too expensive for one event-loop turn, in slices of a fraction of a millisecond.
+ * Validates and searches batches that are too expensive for one event-loop turn, in slices of a fraction of a
+ * millisecond.
  *
- * Runs a few inspections at a time in order of arrival, and yields to the event loop between slices. Each inspection takes at most a few hundred KB of memory, however large the decompressed batch is. Callers must not change the bytes in the meantime, and must preserve the order of their appends.
- * On a node with several cores, `InspectorThreads` also validates ordinary compressed batches ahead of their append.
+ * Runs a few inspections at a time in order of arrival, and yields to the event loop between slices. Each inspection
+ * takes at most a few hundred KB of memory, however large the decompressed batch is. Callers must not change the bytes
+ * in the meantime, and must preserve the order of their appends. On a node with several cores, `InspectorThreads` also
+ * validates ordinary compressed batches ahead of their append.
  */
 import { type Clock, ConcurrencyLimit } from '@skarab/base';
 import { findRecord, inspectBatch, needsCodec, type Pause } from '@skarab/records';
@@ -15,7 +18,9 @@ import type { InspectorThreads } from './inspector-threads.ts';
 /** Two inspections run at once, so that one can use the event loop while the other waits for a node:zlib thread. */
 const CONCURRENCY = 2;
 const SLICE_MS = 1;
-/** The maximum number of requests that may wait for an inspection. A JVM broker queues as many (`queued.max.requests`). */
+/**
+ * The maximum number of requests that may wait for an inspection. A JVM broker queues as many (`queued.max.requests`).
+ */
 const MAX_WAITING = 500;
 /** Maximum memory held by the waiting requests. */
 const MAX_WAITING_BYTES = 256 * 1024 * 1024;
@@ -37,7 +42,11 @@ export class BatchInspector {
     return this.#threads !== undefined;
   }
 
-  /** Sends a batch to a worker thread for validation before its append, if it needs decompression or recompression. `validateProduceBatches` must have accepted `bytes`. Returns undefined, or resolves with null, if the append must validate the batch itself. */
+  /**
+   * Sends a batch to a worker thread for validation before its append, if it needs decompression or recompression.
+   * `validateProduceBatches` must have accepted `bytes`. Returns undefined, or resolves with null, if the append must
+   * validate the batch itself.
+   */
   inspectAhead(log: PartitionLog, bytes: Uint8Array): Promise<Inspection | null> | undefined {
     const { config } = log;
     if (!needsCodec(bytes, config.compressionType)) return undefined;
@@ -46,8 +55,9 @@ export class BatchInspector {
   }
 
   /**
-   * Validates `bytes` after an append returned `needsInspection`. The caller passes the result to its next attempt to append. Returns null if too many requests are waiting.
-   * `requestBytes` is the memory that the request holds while it waits.
+   * Validates `bytes` after an append returned `needsInspection`. The caller passes the result to its next attempt to
+   * append. Returns null if too many requests are waiting. `requestBytes` is the memory that the request holds while it
+   * waits.
    */
   inspect(log: PartitionLog, bytes: Uint8Array, requestBytes: number = bytes.length): Promise<Inspection> | null {
     if (this.#limit.waitingCount >= MAX_WAITING || this.#waitingBytes > MAX_WAITING_BYTES) return null;

@@ -4,7 +4,10 @@ import { ExpansionAllowance, type ValidatedBatch, type ValidationFailure, valida
 import { mailboxOfThread } from '@skarab/threads';
 import type { InspectionRequest, InspectionResponse } from './messages.ts';
 
-/** Limits how much a rebuilt batch may grow, because it waits in memory and the request budget counts only the original size. */
+/**
+ * Limits how much a rebuilt batch may grow, because it waits in memory and the request budget counts only the original
+ * size.
+ */
 const MAX_GROWTH = 4;
 
 const allowance = new ExpansionAllowance(systemClock.soon);
@@ -19,13 +22,17 @@ const mailbox = mailboxOfThread<InspectionResponse, InspectionRequest>((rules, b
   flushAfterGroup();
 });
 
-/** Validates a batch. Returns null to leave the batch to the main thread, where an unexpected error fails only one request. */
+/**
+ * Validates a batch. Returns null to leave the batch to the main thread, where an unexpected error fails only one
+ * request.
+ */
 function validate(bytes: Uint8Array, rules: InspectionRequest): ValidatedBatch | ValidationFailure | null {
   try {
     const result = validateAtOnce(bytes, rules, allowance);
     return result?.ok === true && result.bytes.length > MAX_GROWTH * bytes.length ? null : result;
   } catch (error) {
-    // Rethrow the error outside this call, so that the main thread logs it. Otherwise it could go unnoticed, because it may not recur when the main thread validates the batch.
+    // Rethrow the error outside this call, so that the main thread logs it. Otherwise it could go unnoticed, because it
+    // may not recur when the main thread validates the batch.
     realTimers.queueMicrotask(() => {
       throw new Error(`cannot validate a batch in a thread: ${stackOf(error)}`);
     });
@@ -33,7 +40,10 @@ function validate(bytes: Uint8Array, rules: InspectionRequest): ValidatedBatch |
   }
 }
 
-/** Sends the results after each group of batches that arrived together. Waiting for the end of the turn would delay them while further groups are queued. */
+/**
+ * Sends the results after each group of batches that arrived together. Waiting for the end of the turn would delay them
+ * while further groups are queued.
+ */
 function flushAfterGroup(): void {
   if (isFlushDue) return;
   isFlushDue = true;

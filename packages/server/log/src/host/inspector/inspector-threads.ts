@@ -1,7 +1,9 @@
 /**
  * The worker threads that validate, decompress and recompress batches before they are appended.
  *
- * The threads are only an optimization: the main thread validates any batch that they decline. The main thread also validates the first few kilobytes of each event-loop turn itself, which is faster than waking a thread. Another thread is started only when the running threads have been busy for a while.
+ * The threads are only an optimization: the main thread validates any batch that they decline. The main thread also
+ * validates the first few kilobytes of each event-loop turn itself, which is faster than waking a thread. Another
+ * thread is started only when the running threads have been busy for a while.
  */
 import type { Clock, StateError } from '@skarab/base';
 import { type AppendOptions, type InspectedBatch, RecordBatch, type ValidationFailure } from '@skarab/records';
@@ -12,12 +14,20 @@ import type { InspectionRequest, InspectionResponse } from './messages.ts';
 const KEPT_BYTES = 4 * 1024;
 /** A thread with this many pending bytes counts as busy, because it needs most of a millisecond to validate them. */
 const BUSY_BYTES = 256 * 1024;
-/** The limit on a thread's pending bytes. The main thread validates a batch that is larger, or that arrives while all threads are at the limit. */
+/**
+ * The limit on a thread's pending bytes. The main thread validates a batch that is larger, or that arrives while all
+ * threads are at the limit.
+ */
 const MAX_PENDING_BYTES = 2 * 1024 * 1024;
-/** Thread utilization is averaged over this time before another thread starts, because a single large request fills several threads for a moment. */
+/**
+ * Thread utilization is averaged over this time before another thread starts, because a single large request fills
+ * several threads for a moment.
+ */
 const OBSERVED_MS = 250;
 const MAX_UTILIZATION = 0.7;
-/** A fixed cost that is added to the size of each batch, so that the byte limits also bound the number of tiny batches. */
+/**
+ * A fixed cost that is added to the size of each batch, so that the byte limits also bound the number of tiny batches.
+ */
 const OVERHEAD_BYTES = 1024;
 
 type Outcome = InspectedBatch | ValidationFailure | null;
@@ -49,7 +59,10 @@ export class InspectorThreads {
     return this.#threads.map(({ thread }) => thread);
   }
 
-  /** Validates the only batch in `bytes`, which must not change until the promise has resolved. Returns undefined, or resolves with null, if the caller must validate the batch itself. */
+  /**
+   * Validates the only batch in `bytes`, which must not change until the promise has resolved. Returns undefined, or
+   * resolves with null, if the caller must validate the batch itself.
+   */
   inspect(bytes: Uint8Array, rules: AppendOptions): Promise<Outcome> | undefined {
     if (this.#isStopped || bytes.length > MAX_PENDING_BYTES || this.#keeps(bytes.length)) return undefined;
     const target = this.#choose();
@@ -88,7 +101,10 @@ export class InspectorThreads {
     return this.#threads.length < maxThreads && this.#isOverworked() ? this.#start() : best;
   }
 
-  /** Returns whether to start another thread. The result is true at most once in `OBSERVED_MS`, unless no thread runs yet. */
+  /**
+   * Returns whether to start another thread. The result is true at most once in `OBSERVED_MS`, unless no thread runs
+   * yet.
+   */
   #isOverworked(): boolean {
     const [count, before, atMs] = [this.#threads.length, this.#observed, this.#clock.monotonicMs()];
     if (count > 0 && atMs - before.atMs < OBSERVED_MS) return false;

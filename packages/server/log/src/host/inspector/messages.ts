@@ -4,5 +4,8 @@ import type { AppendOptions, InspectedBatch, ValidationFailure } from '@skarab/r
 /** The validation rules. The bytes of the batch accompany the message. */
 export type InspectionRequest = AppendOptions;
 
-/** The validation result, accompanied by the new bytes if the batch was rebuilt. Null means that the main thread must validate the batch. */
+/**
+ * The validation result, accompanied by the new bytes if the batch was rebuilt. Null means that the main thread must
+ * validate the batch.
+ */
 export type InspectionResponse = Omit<InspectedBatch, 'batch'> | ValidationFailure | null;

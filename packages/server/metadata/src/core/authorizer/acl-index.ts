@@ -12,7 +12,10 @@ interface TypeEntries {
   readonly all: StandardAcl[];
   readonly byName: Map<string, StandardAcl[]>;
   readonly prefixed: Map<string, StandardAcl[]>;
-  /** The distinct lengths of the prefixes in prefixed ACLs. A resource name needs one lookup per distinct length, however many prefixes there are. */
+  /**
+   * The distinct lengths of the prefixes in prefixed ACLs. A resource name needs one lookup per distinct length,
+   * however many prefixes there are.
+   */
   readonly prefixLengths: Set<number>;
 }
 

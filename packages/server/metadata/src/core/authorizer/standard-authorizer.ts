@@ -1,7 +1,9 @@
 /**
  * Authorizes by the ACLs in the metadata log.
  *
- * An ACL that denies an operation takes precedence over ACLs that allow it. A resource without any ACL follows the configured default. If a resource has ACLs but none of them allows the operation, the operation is denied. Source: org.apache.kafka.metadata.authorizer.StandardAuthorizer, StandardAuthorizerData; KIP-801, KIP-679.
+ * An ACL that denies an operation takes precedence over ACLs that allow it. A resource without any ACL follows the
+ * configured default. If a resource has ACLs but none of them allows the operation, the operation is denied. Source:
+ * org.apache.kafka.metadata.authorizer.StandardAuthorizer, StandardAuthorizerData; KIP-801, KIP-679.
  */
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import { type Action, type Authorizer, aclNames, canonicalAddress, formatPrincipal } from '@skarab/security';
@@ -11,7 +13,10 @@ import { AclIndex, WILDCARD } from './acl-index.ts';
 const { OPERATIONS, RESOURCE_TYPES } = aclNames;
 
 interface StandardAuthorizerOptions {
-  /** The current ACLs; undefined until they are loaded. Until then only super users are authorized, and other requests fail. */
+  /**
+   * The current ACLs; undefined until they are loaded. Until then only super users are authorized, and other requests
+   * fail.
+   */
   readonly acls: () => AclsImage | undefined;
   /** The principals in `super.users`, each in the form `User:alice`. */
   readonly superUsers: ReadonlySet<string>;
@@ -43,7 +48,8 @@ export class StandardAuthorizer implements Authorizer {
     const { superUsers, allowsWithoutAcl } = this.#options;
     if (superUsers.has(formatPrincipal(action.principal))) return true;
     const index = this.#currentIndex();
-    // Fail with an error other than an authorization failure, because a JVM node shuts down if its raft client gets CLUSTER_AUTHORIZATION_FAILED.
+    // Fail with an error other than an authorization failure, because a JVM node shuts down if its raft client gets
+    // CLUSTER_AUTHORIZATION_FAILED.
     if (index === undefined) throw new ApiError(ErrorCode.UNKNOWN_SERVER_ERROR, 'the ACLs are not loaded yet');
     let isMentioned = false;
     let isAllowed = false;

@@ -16,7 +16,10 @@ export interface BootstrapMetadata {
   readonly source: string;
 }
 
-/** Creates the feature level records: `metadata.version` first, then the other features sorted by name. `kraft.version` is excluded, because the raft layer finalizes it. */
+/**
+ * Creates the feature level records: `metadata.version` first, then the other features sorted by name. `kraft.version`
+ * is excluded, because the raft layer finalizes it.
+ */
 export function bootstrapFromLevels(
   metadataVersion: number,
   levels: ReadonlyMap<string, number>,

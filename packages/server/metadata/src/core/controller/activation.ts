@@ -1,5 +1,6 @@
 /**
- * The first records of a new active controller: the bootstrap records of a new cluster, or the abort of an open transaction.
+ * The first records of a new active controller: the bootstrap records of a new cluster, or the abort of an open
+ * transaction.
  *
  * Source: org.apache.kafka.controller.ActivationRecordsGenerator; KIP-868.
  */
@@ -47,7 +48,8 @@ function bootstrapRecords(bootstrap: BootstrapMetadata, isOpen: boolean, default
     `Performing controller activation. The metadata log appears to be empty. Appending ${records.length} bootstrap record(s) ` +
     `at metadata.version ${metadataVersionName(metadataVersion)} from bootstrap source '${source}'.`;
 
-  // Eligible leader replicas require a cluster-wide min.insync.replicas, instead of a separate value in each node's properties file.
+  // Eligible leader replicas require a cluster-wide min.insync.replicas, instead of a separate value in each node's
+  // properties file.
   const isElr = bootstrapLevel(records, ELR_VERSION_FEATURE) > 0;
   const cluster = { type: ConfigResourceType.BROKER, name: '' } as const;
   const all = isElr ? [...records, configRecord(cluster, MIN_IN_SYNC_REPLICAS, defaultMinIsr)] : records;

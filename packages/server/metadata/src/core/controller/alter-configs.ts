@@ -1,5 +1,6 @@
 /**
- * Decides on AlterConfigs and IncrementalAlterConfigs: checks that each resource exists, may be altered, and occurs only once.
+ * Decides on AlterConfigs and IncrementalAlterConfigs: checks that each resource exists, may be altered, and occurs
+ * only once.
  *
  * Source: kafka.server.ControllerApis, org.apache.kafka.controller.QuorumController (ConfigResourceExistenceChecker).
  */

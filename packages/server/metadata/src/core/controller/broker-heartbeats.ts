@@ -1,5 +1,7 @@
 /**
- * The active controller's soft state about brokers: last contact, applied metadata offset, and controlled shutdown. This state is lost when the controller loses the leadership, and the next controller rebuilds it from the next heartbeats.
+ * The active controller's soft state about brokers: last contact, applied metadata offset, and controlled shutdown.
+ * This state is lost when the controller loses the leadership, and the next controller rebuilds it from the next
+ * heartbeats.
  *
  * Source: org.apache.kafka.controller.BrokerHeartbeatManager, BrokerHeartbeatTracker.
  */
@@ -14,7 +16,10 @@ interface HeartbeatState {
   fenced: boolean;
   /** The last metadata offset that the broker reported. */
   metadataOffset: number;
-  /** The metadata offset that all active brokers must have applied before this broker may stop; -1 if this broker is not shutting down. */
+  /**
+   * The metadata offset that all active brokers must have applied before this broker may stop; -1 if this broker is not
+   * shutting down.
+   */
   controlledShutdownOffset: number;
 }
 
@@ -24,7 +29,10 @@ export interface BrokerIdAndEpoch {
 }
 
 interface Session extends BrokerIdAndEpoch {
-  /** The time of the first heartbeat. Undefined for a session that the controller started without a heartbeat when it became active. */
+  /**
+   * The time of the first heartbeat. Undefined for a session that the controller started without a heartbeat when it
+   * became active.
+   */
   readonly firstContactMs?: number;
   lastContactMs: number;
   /**
@@ -38,7 +46,10 @@ interface Session extends BrokerIdAndEpoch {
 export class BrokerHeartbeats {
   readonly #sessionTimeoutMs: number;
   readonly #brokers = new Map<number, HeartbeatState>();
-  /** The sessions by `id:epoch`, so that a late heartbeat of an old incarnation doesn't extend the session of the new one. */
+  /**
+   * The sessions by `id:epoch`, so that a late heartbeat of an old incarnation doesn't extend the session of the new
+   * one.
+   */
   readonly #sessions = new Map<string, Session>();
 
   constructor(sessionTimeoutMs: number) {
@@ -57,12 +68,17 @@ export class BrokerHeartbeats {
     session.isConfirmed = true;
   }
 
-  /** Starts a session for an incarnation that is assumed to be alive, because the previous controller had not fenced it. */
+  /**
+   * Starts a session for an incarnation that is assumed to be alive, because the previous controller had not fenced it.
+   */
   assumeAlive(broker: BrokerIdAndEpoch, nowMs: number): void {
     this.#sessions.set(`${broker.id}:${broker.epoch}`, { ...broker, lastContactMs: nowMs, isConfirmed: false });
   }
 
-  /** Notes that the incarnation's process may have ended. Its session continues, but a new process that has the same log directories may now replace it. */
+  /**
+   * Notes that the incarnation's process may have ended. Its session continues, but a new process that has the same log
+   * directories may now replace it.
+   */
   suspect(broker: BrokerIdAndEpoch): void {
     const session = this.#sessions.get(`${broker.id}:${broker.epoch}`);
     if (session !== undefined) session.isConfirmed = false;
@@ -89,7 +105,9 @@ export class BrokerHeartbeats {
     return new Set(sessions.filter(({ firstContactMs = timeMs }) => firstContactMs > timeMs).map(({ id }) => id));
   }
 
-  /** Expires the session of an incarnation immediately. If the broker is still alive, its next heartbeat unfences it. */
+  /**
+   * Expires the session of an incarnation immediately. If the broker is still alive, its next heartbeat unfences it.
+   */
   endSession(broker: BrokerIdAndEpoch): void {
     const session = this.#sessions.get(`${broker.id}:${broker.epoch}`);
     if (session !== undefined) session.lastContactMs = Number.NEGATIVE_INFINITY;
@@ -122,7 +140,10 @@ export class BrokerHeartbeats {
     else this.touch(id, fenced, broker.fenced === fenced ? -1 : broker.metadataOffset);
   }
 
-  /** Records the state that a broker has reported. Fencing ends a controlled shutdown, and the broker's next heartbeat then lets it stop immediately. */
+  /**
+   * Records the state that a broker has reported. Fencing ends a controlled shutdown, and the broker's next heartbeat
+   * then lets it stop immediately.
+   */
   touch(id: number, fenced: boolean, metadataOffset: number): void {
     const broker = this.#get(id);
     broker.fenced = fenced;
@@ -139,7 +160,9 @@ export class BrokerHeartbeats {
     this.#brokers.delete(id);
   }
 
-  /** Sets the offset that all active brokers must apply before the broker may stop. Only the first call has an effect. */
+  /**
+   * Sets the offset that all active brokers must apply before the broker may stop. Only the first call has an effect.
+   */
   setControlledShutdownOffset(id: number, offset: number): void {
     const broker = this.#get(id);
     assert(!broker.fenced, 'a fenced broker cannot be in controlled shutdown');

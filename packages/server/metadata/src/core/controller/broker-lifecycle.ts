@@ -1,8 +1,10 @@
 /**
- * Decides on broker heartbeats and unregistration, and their effects on partitions: fencing, controlled shutdown, offline and cordoned directories.
+ * Decides on broker heartbeats and unregistration, and their effects on partitions: fencing, controlled shutdown,
+ * offline and cordoned directories.
  *
  * Unlike other deciders, this decider also changes state directly: it updates the soft state in `BrokerHeartbeats`.
- * Source: org.apache.kafka.controller.ReplicationControlManager (processBrokerHeartbeat, handleBroker…); KIP-631, KIP-858, KIP-966, KIP-1066.
+ * Source: org.apache.kafka.controller.ReplicationControlManager (processBrokerHeartbeat, handleBroker…); KIP-631,
+ * KIP-858, KIP-966, KIP-1066.
  */
 import type { Uuid } from '@skarab/base';
 import {
@@ -32,7 +34,10 @@ import type { ControllerState } from './controller-state.ts';
 import { type Decision, decide, reject } from './decision.ts';
 import type { Leadership } from './leadership.ts';
 
-/** The response to a heartbeat, and whether the broker is in controlled shutdown. If it is, the host must set the broker's controlled shutdown offset. */
+/**
+ * The response to a heartbeat, and whether the broker is in controlled shutdown. If it is, the host must set the
+ * broker's controlled shutdown offset.
+ */
 interface HeartbeatResult {
   readonly response: BrokerHeartbeatResponse;
   readonly inControlledShutdown: boolean;
@@ -109,7 +114,10 @@ export class BrokerLifecycle {
     return decide(records, newUnregisterBrokerResponse({ errorMessage: '' }));
   }
 
-  /** Returns the records that remove a broker's previous incarnation from its partitions. After an unclean shutdown, that incarnation may have lost data. */
+  /**
+   * Returns the records that remove a broker's previous incarnation from its partitions. After an unclean shutdown,
+   * that incarnation may have lost data.
+   */
   shutdownRecords(brokerId: number, isCleanShutdown: boolean): MetadataRecord[] {
     const { index, elrEnabled } = this.#state;
     if (!elrEnabled || isCleanShutdown) {

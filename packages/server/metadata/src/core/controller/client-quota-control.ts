@@ -1,7 +1,8 @@
 /**
  * Decides on AlterClientQuotas, and describes the client quotas of an image.
  *
- * Source: org.apache.kafka.controller.ClientQuotaControlManager, org.apache.kafka.image.ClientQuotasImage; KIP-546, KIP-599, KIP-612.
+ * Source: org.apache.kafka.controller.ClientQuotaControlManager, org.apache.kafka.image.ClientQuotasImage; KIP-546,
+ * KIP-599, KIP-612.
  */
 import {
   type AlterClientQuotasRequest,
@@ -53,7 +54,8 @@ export function alterClientQuotas(
   request: AlterClientQuotasRequest,
 ): Decision<AlterClientQuotasResponse> {
   const records: MetadataRecord[] = [];
-  // Each entity gets one result. An entity that the request names several times gets an error, although its first entry takes effect.
+  // Each entity gets one result. An entity that the request names several times gets an error, although its first entry
+  // takes effect.
   const outcomes = new Map<string, { readonly entity: QuotaEntity; readonly error: ErrorValue }>();
 
   for (const entry of request.entries) {

@@ -88,7 +88,8 @@ export class ClusterControl {
 
     const record = this.#registrationRecord(request, epoch, isSameIncarnation ? existing : undefined);
     this.#state.heartbeats.register(request.brokerId, record.data.fenced);
-    // The registration record comes last. If only the earlier batches survive a controller failover, the broker registers again.
+    // The registration record comes last. If only the earlier batches survive a controller failover, the broker
+    // registers again.
     return decide([...records, record], newBrokerRegistrationResponse({ brokerEpoch: BigInt(epoch) }));
   }
 
@@ -135,7 +136,10 @@ export class ClusterControl {
     return broker !== undefined && hasOnlineDirectory(broker, directory);
   }
 
-  /** Returns the directory of a new replica. That is the broker's directory if it has only one. Otherwise it is the unassigned directory ID, so that the broker chooses a directory. */
+  /**
+   * Returns the directory of a new replica. That is the broker's directory if it has only one. Otherwise it is the
+   * unassigned directory ID, so that the broker chooses a directory.
+   */
   defaultDirectory(brokerId: number): Uuid {
     if (!isDirectoryAssignmentSupported(this.#state.metadataVersion)) return MIGRATING_DIRECTORY;
     const broker = this.#state.image.cluster.brokers.get(brokerId);
@@ -186,11 +190,13 @@ export class ClusterControl {
   }
 
   /**
-   * Returns true if the broker's previous process must have ended. The restarted broker then need not wait for its old session to expire.
+   * Returns true if the broker's previous process must have ended. The restarted broker then need not wait for its old
+   * session to expire.
    *
    * Two conditions must hold:
    * - The new process has all log directories of the previous process. A running process would still have them locked.
-   * - The previous process is not confirmed as alive: either this controller has received no heartbeat from it, or has suspected it since the last heartbeat.
+   * - The previous process is not confirmed as alive: either this controller has received no heartbeat from it, or has
+   *   suspected it since the last heartbeat.
    */
   #isSuccessor({ logDirs }: BrokerRegistrationRequest, existing: BrokerRegistration): boolean {
     const { directories } = existing;

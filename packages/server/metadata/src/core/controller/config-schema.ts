@@ -7,7 +7,10 @@ import type { ConfigResourceType } from '@skarab/config';
 import type { ConfigResource } from '../image/configurations-image.ts';
 import type { ErrorValue } from './decision.ts';
 
-/** Configurations by level, highest precedence first. A level may also set a configuration through a synonym. The default in the configuration's definition has the lowest precedence. */
+/**
+ * Configurations by level, highest precedence first. A level may also set a configuration through a synonym. The
+ * default in the configuration's definition has the lowest precedence.
+ */
 export interface ConfigLayers {
   readonly topic: ReadonlyMap<string, string>;
   /** Dynamic configurations of this node. */

@@ -1,7 +1,9 @@
 /**
  * Decides on changes of configurations, and computes the effective configurations of topics.
  *
- * A resource changes completely or not at all. With eligible leader replicas enabled, min.insync.replicas can only be set for topics and for the whole cluster, not for single brokers. Changing min.insync.replicas then clears the eligible leader replicas.
+ * A resource changes completely or not at all. With eligible leader replicas enabled, min.insync.replicas can only be
+ * set for topics and for the whole cluster, not for single brokers. Changing min.insync.replicas then clears the
+ * eligible leader replicas.
  * Source: org.apache.kafka.controller.ConfigurationControlManager; KIP-226, KIP-339, KIP-966, KIP-1066.
  */
 import { getOrInsert } from '@skarab/base';
@@ -57,7 +59,10 @@ type EffectiveByTopic = Map<ReadonlyMap<string, string>, Map<string, EffectiveCo
 export class ConfigurationControl {
   readonly #state: ControllerState;
   readonly #options: ConfigurationOptions;
-  /** Caches the effective topic configurations for one image. The key is the map of a topic's own overrides. Most topics have no overrides and share one empty map, so they also share one cache entry. */
+  /**
+   * Caches the effective topic configurations for one image. The key is the map of a topic's own overrides. Most topics
+   * have no overrides and share one empty map, so they also share one cache entry.
+   */
   #effective: { readonly configs: ConfigurationsImage | null; readonly byTopic: EffectiveByTopic } = {
     configs: null,
     byTopic: new Map(),
@@ -237,7 +242,10 @@ export class ConfigurationControl {
     return null;
   }
 
-  /** Validates a broker's list of cordoned directories. Only the broker knows its directory paths. So a request that was not forwarded by the broker may remove directories from the list, but not add any. */
+  /**
+   * Validates a broker's list of cordoned directories. Only the broker knows its directory paths. So a request that was
+   * not forwarded by the broker may remove directories from the list, but not add any.
+   */
   #reasonNotCordonable(value: string | null, current: string | undefined, forwarded: boolean): ErrorValue | null {
     if (!isCordonedLogDirsSupported(this.#state.metadataVersion)) {
       return invalid(
@@ -264,7 +272,10 @@ export class ConfigurationControl {
   }
 }
 
-/** Whether a change needs a record. Broker configurations are written even if they are unchanged, because the record makes the broker reload the files that the configurations refer to. */
+/**
+ * Whether a change needs a record. Broker configurations are written even if they are unchanged, because the record
+ * makes the broker reload the files that the configurations refer to.
+ */
 function needsRecord(resource: ConfigResource, before: string | null, value: string | null): boolean {
   return before !== value || resource.type === ConfigResourceType.BROKER;
 }

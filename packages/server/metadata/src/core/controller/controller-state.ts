@@ -70,7 +70,10 @@ export class ControllerState {
     return this.#registrationOffsets.get(brokerId);
   }
 
-  /** Becomes the active controller and starts sessions for all unfenced brokers. The session of `endedBrokerId` starts as already expired. */
+  /**
+   * Becomes the active controller and starts sessions for all unfenced brokers. The session of `endedBrokerId` starts
+   * as already expired.
+   */
   activate(nowMs: number, endedBrokerId: number | null = null): void {
     const heartbeats = new BrokerHeartbeats(this.#sessionTimeoutMs);
     for (const broker of this.image.cluster.brokers.values()) {

@@ -1,8 +1,10 @@
 /**
  * Decides on CreateDelegationToken, RenewDelegationToken and ExpireDelegationToken, and removes expired tokens.
  *
- * Clients identify a token by its HMAC. The HMAC is not stored but computed by a port, so a lookup computes and compares the HMACs of all tokens. Errors are always returned in the response. Source: org.apache.kafka.controller.DelegationTokenControlManager,
- * org.apache.kafka.security.DelegationTokenManager; KIP-48, KIP-373, KIP-900.
+ * Clients identify a token by its HMAC. The HMAC is not stored but computed by a port, so a lookup computes and
+ * compares the HMACs of all tokens. Errors are always returned in the response. Source:
+ * org.apache.kafka.controller.DelegationTokenControlManager, org.apache.kafka.security.DelegationTokenManager; KIP-48,
+ * KIP-373, KIP-900.
  */
 import { crypto, type Random, randomUuid } from '@skarab/base';
 import {
@@ -30,7 +32,9 @@ export type TokenHmac = (tokenId: string) => Uint8Array;
 
 /** The configurations `delegation.token.*`. */
 export interface DelegationTokenSettings {
-  /** Computes HMACs with `delegation.token.secret.key`. Null if no key is configured, which disables delegation tokens. */
+  /**
+   * Computes HMACs with `delegation.token.secret.key`. Null if no key is configured, which disables delegation tokens.
+   */
   readonly hmac: TokenHmac | null;
   /** `delegation.token.max.lifetime.ms`. */
   readonly maxLifetimeMs: number;
@@ -53,7 +57,9 @@ export class DelegationTokenControl {
     this.#random = random;
   }
 
-  /** Creates a token for the given owner, or for the requester. The caller must check whether the requester may do so. */
+  /**
+   * Creates a token for the given owner, or for the requester. The caller must check whether the requester may do so.
+   */
   create(
     request: CreateDelegationTokenRequest,
     requestVersion: number,
@@ -171,7 +177,10 @@ export function tokenOwner(request: CreateDelegationTokenRequest, requester: Pri
   return type === null || name === null || name === '' ? requester : { type, name };
 }
 
-/** Returns the owner and requester fields of the CreateDelegationToken response; the requester is included from version 3 on. */
+/**
+ * Returns the owner and requester fields of the CreateDelegationToken response; the requester is included from version
+ * 3 on.
+ */
 export function tokenParties(
   owner: Principal,
   requester: Principal,

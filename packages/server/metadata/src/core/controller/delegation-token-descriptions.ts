@@ -20,7 +20,10 @@ interface TokenDescriptionOptions {
   readonly mayDescribe: (token: DelegationToken) => boolean;
 }
 
-/** Returns the tokens of the requested owners and renewers, or all tokens if the request names none. Tokens that the requester may not see are left out. */
+/**
+ * Returns the tokens of the requested owners and renewers, or all tokens if the request names none. Tokens that the
+ * requester may not see are left out.
+ */
 export function describeDelegationTokens(
   image: DelegationTokensImage,
   { owners }: DescribeDelegationTokenRequest,
@@ -33,7 +36,10 @@ export function describeDelegationTokens(
     .map((token) => describe(token, hmac(token.tokenId), requestVersion));
 }
 
-/** Whether the principal may see the token. A principal that has requested a token for another owner can see the token, but cannot renew it. Source: TokenInformation.ownerOrRenewer. */
+/**
+ * Whether the principal may see the token. A principal that has requested a token for another owner can see the token,
+ * but cannot renew it. Source: TokenInformation.ownerOrRenewer.
+ */
 function isConcerned(token: DelegationToken, principal: Principal): boolean {
   return isOwnerOrRenewer(token, principal) || token.requester === formatPrincipal(principal);
 }

@@ -1,8 +1,8 @@
 /**
  * Decides on ElectLeaders and on the periodic elections of the controller.
  *
- * Source: org.apache.kafka.controller.ReplicationControlManager (electLeaders, maybeBalancePartitionLeaders, maybeElectUncleanLeaders);
- * KIP-460.
+ * Source: org.apache.kafka.controller.ReplicationControlManager (electLeaders, maybeBalancePartitionLeaders,
+ * maybeElectUncleanLeaders); KIP-460.
  */
 import {
   type ElectLeadersRequest,
@@ -56,7 +56,10 @@ export class Elections {
     return decide(records, newElectLeadersResponse({ replicaElectionResults }));
   }
 
-  /** Moves leadership back to the preferred leaders. A broker that has just joined gets its leaderships only in the next run, which is `periodMs` later. The decision's response is true if more partitions remain. */
+  /**
+   * Moves leadership back to the preferred leaders. A broker that has just joined gets its leaderships only in the next
+   * run, which is `periodMs` later. The decision's response is true if more partitions remain.
+   */
   balanceLeaders(nowMs: number, periodMs: number): Decision<boolean> {
     const newcomers = this.#state.heartbeats.joinedAfter(nowMs - Math.min(periodMs, NEWCOMER_MS));
     return this.#electSome(this.#state.index.imbalanced, (topic, partition) => {
@@ -65,7 +68,10 @@ export class Elections {
     });
   }
 
-  /** Elects leaders for leaderless partitions of topics that allow unclean elections. The decision's response is true if more partitions remain. */
+  /**
+   * Elects leaders for leaderless partitions of topics that allow unclean elections. The decision's response is true if
+   * more partitions remain.
+   */
   electUncleanly(): Decision<boolean> {
     return this.#electSome(this.#state.index.led.get(NO_LEADER), (topic, partition) => {
       if (!this.#configuration.isUncleanElectionEnabled(topic.name)) return null;

@@ -159,7 +159,10 @@ export class FeatureControl {
     return null;
   }
 
-  /** Returns why the cluster cannot use a feature level, in Kafka's words. Either a node (this one, a broker or a controller) does not support the level, or a controller has not registered yet. */
+  /**
+   * Returns why the cluster cannot use a feature level, in Kafka's words. Either a node (this one, a broker or a
+   * controller) does not support the level, or a controller has not registered yet.
+   */
   #reasonNotSupported(name: string, level: number): string | null {
     const { nodeId, supported, quorumNodeIds } = this.#quorum;
     const local = reasonNotSupported(level, `Local controller ${nodeId}`, supported.get(name) ?? DISABLED_RANGE);
@@ -186,7 +189,8 @@ export class FeatureControl {
         : invalidUpdate(update, "Can't downgrade the version of this feature.");
     }
     const error = this.#kraftVersion.upgrade(update.level, validateOnly);
-    // Write a NoOpRecord after the raft layer's own records, so that the response has an offset whose commit it can wait for.
+    // Write a NoOpRecord after the raft layer's own records, so that the response has an offset whose commit it can
+    // wait for.
     return error === null ? { records: [{ type: 'NoOpRecord', version: 0, data: newNoOpRecord() }] } : { error };
   }
 }

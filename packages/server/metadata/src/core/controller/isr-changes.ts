@@ -1,7 +1,8 @@
 /**
  * Decides on AlterPartition, with which a leader proposes a new ISR.
  *
- * If the request has newer epochs than the controller, the leader has contacted a stale controller. If it has older epochs, the leader has been replaced or has stale state.
+ * If the request has newer epochs than the controller, the leader has contacted a stale controller. If it has older
+ * epochs, the leader has been replaced or has stale state.
  * Source: org.apache.kafka.controller.ReplicationControlManager (alterPartition); KIP-497, KIP-704, KIP-841, KIP-903.
  */
 import {
@@ -33,7 +34,10 @@ import { minLeaderEpochOf } from './min-leader-epoch.ts';
 const BROKER_EPOCHS_VERSION = 3;
 /** The broker epoch of a proposed ISR member whose epoch must not be checked. */
 const NO_BROKER_EPOCH = -1n;
-/** The maximum number of leader epochs that one request may skip, because each skipped epoch takes a record. A leader that needs to skip more epochs asks again. */
+/**
+ * The maximum number of leader epochs that one request may skip, because each skipped epoch takes a record. A leader
+ * that needs to skip more epochs asks again.
+ */
 const MAX_SKIPPED_EPOCHS = 100;
 
 /** Decider of AlterPartition. */
@@ -90,7 +94,8 @@ export class IsrChanges {
     if (record?.type !== 'PartitionChangeRecord') return succeeded(proposal, partition);
     records.push(record);
     const { leader } = record.data;
-    // The ISR change may have completed a reassignment that changes the leader. The old leader then gets an error, although its proposed ISR was applied.
+    // The ISR change may have completed a reassignment that changes the leader. The old leader then gets an error,
+    // although its proposed ISR was applied.
     if (leader !== brokerId && leader !== NO_LEADER_CHANGE) return failed(proposal, ErrorCode.NEW_LEADER_ELECTED);
     return succeeded(proposal, mergePartitionChange(partition, record.data));
   }
@@ -112,7 +117,8 @@ export class IsrChanges {
 
     const { leaderRecoveryState } = proposal;
     if (leaderRecoveryState === LeaderRecoveryState.RECOVERING) {
-      // While a partition recovers from an unclean election, the leader must be the only member of the ISR. A partition that has completed its recovery cannot return to recovering.
+      // While a partition recovers from an unclean election, the leader must be the only member of the ISR. A partition
+      // that has completed its recovery cannot return to recovering.
       if (isr.length > 1 || partition.leaderRecoveryState === LeaderRecoveryState.RECOVERED) {
         return ErrorCode.INVALID_REQUEST;
       }

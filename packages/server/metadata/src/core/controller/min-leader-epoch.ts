@@ -1,7 +1,9 @@
 /**
- * Skarab's addition to AlterPartition: a tagged field with which a leader asks for a leader epoch of at least some value.
+ * Skarab's addition to AlterPartition: a tagged field with which a leader asks for a leader epoch of at least some
+ * value.
  *
- * The field is needed when a controller was restored from a backup, and has forgotten leader epochs whose records are in remote storage. JVM controllers ignore the field.
+ * The field is needed when a controller was restored from a backup, and has forgotten leader epochs whose records are
+ * in remote storage. JVM controllers ignore the field.
  */
 import { Buffer } from 'node:buffer';
 import type { AlterPartitionRequestPartitionData } from '@skarab/protocol';

@@ -1,10 +1,13 @@
 /**
  * Builds the record that changes a partition's leader, ISR, eligible replicas, assignment and directories.
  *
- * The new leader must have every acknowledged record. Suppose that the replicas are [1, 2, 3], `min.insync.replicas` is 2, and the ISR shrinks from [1, 2] to [1]. The high watermark stops, so replica 2 still has all that was acknowledged, and it becomes an eligible leader replica (ELR). If broker 1 then fails, replica 2 is elected. Replica 3, which left the ISR earlier, is elected only by an unclean election.
+ * The new leader must have every acknowledged record. Suppose that the replicas are [1, 2, 3], `min.insync.replicas` is
+ * 2, and the ISR shrinks from [1, 2] to [1]. The high watermark stops, so replica 2 still has all that was
+ * acknowledged, and it becomes an eligible leader replica (ELR). If broker 1 then fails, replica 2 is elected. Replica
+ * 3, which left the ISR earlier, is elected only by an unclean election.
  *
- * The caller specifies targets. This file completes a finished reassignment, elects a leader if necessary, maintains the eligible replicas,
- * and determines whether the leader epoch changes. The order of these steps is Kafka's.
+ * The caller specifies targets. This file completes a finished reassignment, elects a leader if necessary, maintains
+ * the eligible replicas, and determines whether the leader epoch changes. The order of these steps is Kafka's.
  * Source: org.apache.kafka.controller.PartitionChangeBuilder; KIP-455, KIP-704, KIP-858, KIP-966.
  */
 import type { Uuid } from '@skarab/base';
@@ -143,7 +146,10 @@ class PartitionChange {
     this.#adding = [];
   }
 
-  /** Updates the eligible leader replicas. While the ISR is smaller than `minIsr`, replicas that leave the ISR remain eligible, unless they may have lost data. */
+  /**
+   * Updates the eligible leader replicas. While the ISR is smaller than `minIsr`, replicas that leave the ISR remain
+   * eligible, unless they may have lost data.
+   */
   #populateElr(): void {
     if (this.#isr.length >= this.#context.minIsr) {
       this.#elr = [];
@@ -201,7 +207,10 @@ class PartitionChange {
     return this.#context.isAcceptableLeader(last) ? last : undefined;
   }
 
-  /** If replicas are removed from the partition, adds the current leader to the change record. A record that contains a leader increments the leader epoch, even if the leader stays the same. */
+  /**
+   * If replicas are removed from the partition, adds the current leader to the change record. A record that contains a
+   * leader increments the leader epoch, even if the leader stays the same.
+   */
   #bumpEpochWhenReplicasLeave(): void {
     if (this.#record.leader !== NO_LEADER_CHANGE) return;
     if (!containsAll(this.#replicas, this.#partition.replicas)) this.#record.leader = this.#partition.leader;

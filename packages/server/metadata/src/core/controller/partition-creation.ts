@@ -1,7 +1,8 @@
 /**
  * Decides on CreatePartitions: adds partitions to existing topics.
  *
- * Source: org.apache.kafka.controller.ReplicationControlManager (createPartitions), kafka.server.ControllerApis; KIP-195, KIP-599.
+ * Source: org.apache.kafka.controller.ReplicationControlManager (createPartitions), kafka.server.ControllerApis;
+ * KIP-195, KIP-599.
  */
 import { REMOTE_LOG_METADATA_TOPIC } from '@skarab/config';
 import {
@@ -85,7 +86,8 @@ export class PartitionCreation {
       return { error: failure(ErrorCode.INVALID_REPLICA_ASSIGNMENT, message) };
     }
 
-    // Check the partition limit before placing the replicas. JVM Kafka checks the limit only afterwards, and then responds with UNKNOWN_SERVER_ERROR.
+    // Check the partition limit before placing the replicas. JVM Kafka checks the limit only afterwards, and then
+    // responds with UNKNOWN_SERVER_ERROR.
     if (additional > room) {
       const message = 'Excessively large number of partitions per request.';
       return { error: failure(ErrorCode.POLICY_VIOLATION, message) };

@@ -1,7 +1,9 @@
 /**
- * An index of the newest image: partitions by broker and directory, and the partitions that may need an election or are being reassigned.
+ * An index of the newest image: partitions by broker and directory, and the partitions that may need an election or are
+ * being reassigned.
  *
- * The index is updated with each delta, and rebuilt after a snapshot or a revert. Invariant: it equals an index built from the image.
+ * The index is updated with each delta, and rebuilt after a snapshot or a revert. Invariant: it equals an index built
+ * from the image.
  * Source: org.apache.kafka.controller.BrokersToIsrs, BrokersToElrs and the maps of ReplicationControlManager.
  */
 import { getOrInsert, type Uuid } from '@skarab/base';

@@ -1,7 +1,8 @@
 /**
  * Plans new partitions: replicas by placement or manual assignment, directories, and the initial ISR.
  *
- * Source: org.apache.kafka.controller.ReplicationControlManager (validateManualPartitionAssignment, buildPartitionRegistration).
+ * Source: org.apache.kafka.controller.ReplicationControlManager (validateManualPartitionAssignment,
+ * buildPartitionRegistration).
  */
 import type { Random } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
@@ -42,7 +43,10 @@ export class PartitionPlanner {
     return { plan };
   }
 
-  /** Plans a partition with a manual assignment. `replicationFactor` is that of the topic's other partitions, or null for the topic's first partition. */
+  /**
+   * Plans a partition with a manual assignment. `replicationFactor` is that of the topic's other partitions, or null
+   * for the topic's first partition.
+   */
   assign(
     partitionId: number,
     replicas: readonly number[],

@@ -1,4 +1,7 @@
-/** A compact set of partitions: one bit per partition, grouped by topic. It must be compact, because the controller can have many sets with tens of thousands of partitions each. */
+/**
+ * A compact set of partitions: one bit per partition, grouped by topic. It must be compact, because the controller can
+ * have many sets with tens of thousands of partitions each.
+ */
 import { getOrInsert, type Uuid } from '@skarab/base';
 import type { TopicIdPartition } from '../image/topics-image.ts';
 

@@ -26,18 +26,23 @@ export function tryCompleteReassignment(
 ): { readonly replicas: readonly number[]; readonly isr: readonly number[] } | null {
   const { removing } = reassignment;
   if (removing.length === 0 && reassignment.adding.length === 0) return null;
-  // A second reassignment may remove a replica that the first reassignment is adding, so exclude such replicas. JVM Kafka would wait forever for such a replica to join the ISR.
+  // A second reassignment may remove a replica that the first reassignment is adding, so exclude such replicas. JVM
+  // Kafka would wait forever for such a replica to join the ISR.
   const adding = without(reassignment.adding, removing);
   const newIsr = without(isr, removing);
   const newReplicas = without(reassignment.replicas, removing);
   if (removing.length > 0 && (newIsr.length === 0 || newReplicas.length === 0)) return null;
   if (!containsAll(newIsr, adding)) return null;
-  // If the reassignment reduces the number of replicas, all remaining replicas must be in the ISR. Otherwise completing it would shrink the ISR unnecessarily.
+  // If the reassignment reduces the number of replicas, all remaining replicas must be in the ISR. Otherwise completing
+  // it would shrink the ISR unnecessarily.
   if (adding.length < removing.length && !containsAll(newIsr, newReplicas)) return null;
   return { replicas: newReplicas, isr: newIsr };
 }
 
-/** Returns the replica lists that revert a reassignment. `unclean` is true if no previous replica is in the ISR, so that one of them must be elected uncleanly. */
+/**
+ * Returns the replica lists that revert a reassignment. `unclean` is true if no previous replica is in the ISR, so that
+ * one of them must be elected uncleanly.
+ */
 export function revertReassignment(
   reassignment: ReassignmentReplicas,
   isr: readonly number[],

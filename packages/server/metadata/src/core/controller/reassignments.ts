@@ -1,7 +1,8 @@
 /**
  * Decides on AlterPartitionReassignments, and lists the current reassignments.
  *
- * Source: org.apache.kafka.controller.ReplicationControlManager (alterPartitionReassignments, listPartitionReassignments); KIP-455, KIP-860.
+ * Source: org.apache.kafka.controller.ReplicationControlManager (alterPartitionReassignments,
+ * listPartitionReassignments); KIP-455, KIP-860.
  */
 import { getOrInsert } from '@skarab/base';
 import {
@@ -143,7 +144,10 @@ function reassignmentOf(partition: PartitionRegistration): ReassignmentReplicas 
   return { removing: removingReplicas, adding: addingReplicas, replicas };
 }
 
-/** Returns an error if `target` would change the partition's replication factor. If a reassignment is in progress, `target` is compared with the replication factor after that reassignment. */
+/**
+ * Returns an error if `target` would change the partition's replication factor. If a reassignment is in progress,
+ * `target` is compared with the replication factor after that reassignment.
+ */
 function reasonFactorChanges(partition: PartitionRegistration, target: readonly number[]): ErrorValue | null {
   const settled = new Set([...partition.replicas, ...partition.addingReplicas]);
   for (const id of partition.removingReplicas) settled.delete(id);

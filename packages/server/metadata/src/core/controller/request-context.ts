@@ -1,5 +1,6 @@
 /**
- * The data of a controller request besides its body. The controller has no authorizer, so the caller passes predicates that authorize.
+ * The data of a controller request besides its body. The controller has no authorizer, so the caller passes predicates
+ * that authorize.
  *
  * Source: org.apache.kafka.controller.ControllerRequestContext.
  */
@@ -20,7 +21,10 @@ export interface ControllerRequestContext {
   readonly requestVersion: number;
   /** Absent for requests that a node sends on its own behalf. */
   readonly origin?: RequestOrigin;
-  /** Charges created or deleted partitions to the client's quota (KIP-599). Returns null if the quota allows them. Otherwise returns the milliseconds that the client must wait, and the topic is rejected. */
+  /**
+   * Charges created or deleted partitions to the client's quota (KIP-599). Returns null if the quota allows them.
+   * Otherwise returns the milliseconds that the client must wait, and the topic is rejected.
+   */
   readonly chargePartitionMutations?: (partitionCount: number) => number | null;
 }
 

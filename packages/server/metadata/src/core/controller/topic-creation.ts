@@ -1,8 +1,10 @@
 /**
  * Decides on CreateTopics: validates names, configurations and quotas, and assigns replicas.
  *
- * Each topic of a request succeeds or fails separately, but all records are written as one batch. Error codes and messages are Kafka's.
- * Source: org.apache.kafka.controller.ReplicationControlManager, kafka.server.ControllerApis; KIP-464, KIP-525, KIP-599.
+ * Each topic of a request succeeds or fails separately, but all records are written as one batch. Error codes and
+ * messages are Kafka's.
+ * Source: org.apache.kafka.controller.ReplicationControlManager, kafka.server.ControllerApis; KIP-464, KIP-525,
+ * KIP-599.
  */
 import { type Random, randomUuid, reasonInvalidTopicName, type Uuid } from '@skarab/base';
 import { ConfigResourceType } from '@skarab/config';
@@ -66,7 +68,8 @@ export class TopicCreation {
 
   /**
    * Creates each topic separately.
-   * Code path: create-topics, step 7 — decides: validates names, configurations and numbers, places the replicas, and returns records.
+   * Code path: create-topics, step 7 — decides: validates names, configurations and numbers, places the replicas, and
+   * returns records.
    */
   createTopics(
     context: ControllerRequestContext,
@@ -122,7 +125,8 @@ export class TopicCreation {
     const options = this.#state.writerOptions;
     const records = [
       topicRecord(topic.name, topicId),
-      // The configuration records precede the partition records, so that a partition never exists without its topic's configurations.
+      // The configuration records precede the partition records, so that a partition never exists without its topic's
+      // configurations.
       ...configs.plan,
       ...partitions.plan.map((partition, index) =>
         partitionToRecord(topicId, index, { ...partition, leaderEpoch }, options),

@@ -1,8 +1,10 @@
 /**
  * Decides on DeleteTopics. A request names topics by name or by ID, and may name each topic at most once.
  *
- * Topics that the client may not describe are treated like missing topics. The results are shuffled, so that their order does not reveal which topics exist.
- * Source: kafka.server.ControllerApis, org.apache.kafka.controller.ReplicationControlManager (deleteTopics); KIP-516, KIP-599.
+ * Topics that the client may not describe are treated like missing topics. The results are shuffled, so that their
+ * order does not reveal which topics exist.
+ * Source: kafka.server.ControllerApis, org.apache.kafka.controller.ReplicationControlManager (deleteTopics); KIP-516,
+ * KIP-599.
  */
 import { type Random, type Uuid, ZERO_UUID } from '@skarab/base';
 import {

@@ -16,7 +16,10 @@ export function applyChanges<K, V>(before: ReadonlyMap<K, V>, changes: Changes<K
   return after;
 }
 
-/** Marks every key of `before` that has no change as removed. Used after replaying a snapshot, which contains every key that still exists. */
+/**
+ * Marks every key of `before` that has no change as removed. Used after replaying a snapshot, which contains every key
+ * that still exists.
+ */
 export function removeUnmentioned<K, V>(before: Iterable<K>, changes: Changes<K, V>): void {
   for (const key of before) if (!changes.has(key)) changes.set(key, null);
 }

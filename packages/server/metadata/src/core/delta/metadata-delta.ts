@@ -118,7 +118,10 @@ export class MetadataDelta {
 /** Applies a record of type `T` to a delta. */
 type Replayer<T extends MetadataRecordType> = (delta: MetadataDelta, data: MetadataRecordFields[T]) => void;
 
-/** The replayer of records that have no effect on the image: no-op records, records left over from ZooKeeper migrations, and transaction records, which the state machine handles. */
+/**
+ * The replayer of records that have no effect on the image: no-op records, records left over from ZooKeeper migrations,
+ * and transaction records, which the state machine handles.
+ */
 const ignore = (): void => {};
 
 const replayers: { readonly [T in MetadataRecordType]: Replayer<T> } = {

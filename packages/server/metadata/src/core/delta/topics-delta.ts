@@ -1,7 +1,8 @@
 /**
  * Topics created, changed and deleted since an image.
  *
- * A topic that is created and then deleted within one delta does not appear in it. A topic that is deleted and then recreated appears as both deleted and created.
+ * A topic that is created and then deleted within one delta does not appear in it. A topic that is deleted and then
+ * recreated appears as both deleted and created.
  * Source: org.apache.kafka.image.TopicsDelta.
  */
 import { CorruptDataError, type Uuid } from '@skarab/base';

@@ -9,7 +9,10 @@ import { KafkaError } from '@skarab/base';
 /** Name of the feature that finalizes the metadata version. */
 export const METADATA_VERSION_FEATURE = 'metadata.version';
 
-/** A metadata version level with its release and internal version. `changedMetadata` is true if the level changed the schema of any record. */
+/**
+ * A metadata version level with its release and internal version. `changedMetadata` is true if the level changed the
+ * schema of any record.
+ */
 interface Row {
   readonly level: number;
   readonly release: string;

@@ -13,7 +13,10 @@ export interface InitialController {
 
 export interface FormatRequest {
   readonly directories: readonly string[];
-  /** The metadata log directory, which must be one of `directories`. If it is absent, all directories are formatted as data directories. */
+  /**
+   * The metadata log directory, which must be one of `directories`. If it is absent, all directories are formatted as
+   * data directories.
+   */
   readonly metadataLogDir?: string;
   readonly nodeId: number;
   readonly clusterId: string;

@@ -1,7 +1,8 @@
 /**
  * The initial feature levels of a new cluster.
  *
- * Source: org.apache.kafka.metadata.storage.Formatter (calculateEffectiveReleaseVersion, calculateEffectiveFeatureLevels).
+ * Source: org.apache.kafka.metadata.storage.Formatter (calculateEffectiveReleaseVersion,
+ * calculateEffectiveFeatureLevels).
  */
 import { StateError } from '@skarab/base';
 import {
@@ -72,7 +73,10 @@ function stable(level: number, isUnstableEnabled: boolean): number {
   throw new StateError(`${METADATA_VERSION_FEATURE} ${metadataVersionName(level)} is not yet stable.`);
 }
 
-/** Returns the level of `kraft.version`, which depends on whether the quorum is static or dynamic. A level that the request specifies must agree with that. */
+/**
+ * Returns the level of `kraft.version`, which depends on whether the quorum is static or dynamic. A level that the
+ * request specifies must agree with that.
+ */
 function kraftLevel({ featureLevels, hasDynamicQuorum }: LevelRequest): number {
   const level = featureLevels.get(KRAFT_VERSION_FEATURE);
   if (level === undefined) return hasDynamicQuorum ? 1 : 0;

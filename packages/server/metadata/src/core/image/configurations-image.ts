@@ -1,5 +1,6 @@
 /**
- * Dynamic configurations by resource: topics, brokers (an empty name is the cluster-wide default), groups, client metrics.
+ * Dynamic configurations by resource: topics, brokers (an empty name is the cluster-wide default), groups, client
+ * metrics.
  *
  * Source: org.apache.kafka.image.ConfigurationsImage, org.apache.kafka.common.config.ConfigResource.
  */

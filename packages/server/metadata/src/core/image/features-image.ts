@@ -42,7 +42,10 @@ export function featureLevelRecord(name: string, level: number): MetadataRecord 
   return { type: 'FeatureLevelRecord', version: 0, data: newFeatureLevelRecord({ name, featureLevel: level }) };
 }
 
-/** Returns the feature records of the image. The record of the metadata version comes first, because the other records depend on it. */
+/**
+ * Returns the feature records of the image. The record of the metadata version comes first, because the other records
+ * depend on it.
+ */
 export function* featureRecords(features: FeaturesImage): Generator<MetadataRecord> {
   yield featureLevelRecord(METADATA_VERSION_FEATURE, metadataVersionOrThrow(features));
   for (const [name, level] of features.finalizedVersions) yield featureLevelRecord(name, level);

@@ -1,8 +1,8 @@
 /**
  * All cluster metadata at one offset. Immutable.
  *
- * Readers keep a reference for consistent lookups; a newer image shares the unchanged parts. `imageRecords` converts an image to the records
- * of a snapshot. Source: org.apache.kafka.image.MetadataImage.
+ * Readers keep a reference for consistent lookups; a newer image shares the unchanged parts. `imageRecords` converts an
+ * image to the records of a snapshot. Source: org.apache.kafka.image.MetadataImage.
  */
 import { newProducerIdsRecord } from '@skarab/protocol';
 import { isDelegationTokenSupported, isScramSupported } from '../feature/metadata-version.ts';

@@ -12,7 +12,10 @@ export function hostsOf({ cluster }: MetadataImage): ReadonlyMap<number, number>
   );
 }
 
-/** Returns the names of the partitions that have several replicas on one host. If no brokers share a host, the partitions are not scanned. */
+/**
+ * Returns the names of the partitions that have several replicas on one host. If no brokers share a host, the
+ * partitions are not scanned.
+ */
 export function partitionsOnOneHost(image: MetadataImage): string[] {
   const hosts = hostsOf(image);
   const names: string[] = [];

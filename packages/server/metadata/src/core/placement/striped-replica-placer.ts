@@ -1,6 +1,7 @@
 /**
- * Assigns replicas of new partitions to brokers. The replicas of a partition are in different racks where possible; leaders and followers are evenly
- * distributed. Fenced brokers are used only if there are too few others, and never as leaders.
+ * Assigns replicas of new partitions to brokers. The replicas of a partition are in different racks where possible;
+ * leaders and followers are evenly distributed. Fenced brokers are used only if there are too few others, and never as
+ * leaders.
  *
  *     racks      A: 0 1 2   B: 3 4 5   C: 6 7 8          one "stripe" per partition, rotating through racks and within them
  *     partition 0: 0 3 6    partition 1: 4 7 1    partition 2: 8 2 5  …
@@ -62,9 +63,11 @@ function withHostsAsRacks(brokers: readonly UsableBroker[]): readonly UsableBrok
 }
 
 /**
- * Moves replicas so that a partition does not have two replicas on one host. That can happen when a partition has more replicas than there are racks.
+ * Moves replicas so that a partition does not have two replicas on one host. That can happen when a partition has more
+ * replicas than there are racks.
  *
- * The later of the two replicas moves to a host without a replica of the partition, if there is such a host. Its new broker is chosen by these preferences, in order:
+ * The later of the two replicas moves to a host without a replica of the partition, if there is such a host. Its new
+ * broker is chosen by these preferences, in order:
  * 1. An unfenced broker.
  * 2. A broker in the same rack.
  * 3. The broker with the fewest replicas in `assignments`.
@@ -93,7 +96,10 @@ function spreadOverHosts(assignments: readonly number[][], brokers: readonly Usa
 
 const reject = (reason: string): Placement => ({ ok: false, reason });
 
-/** Brokers in round-robin order. Each round is called an epoch. In each epoch, the start of the list advances by one and every broker is returned once. */
+/**
+ * Brokers in round-robin order. Each round is called an epoch. In each epoch, the start of the list advances by one and
+ * every broker is returned once.
+ */
 class BrokerList {
   readonly #brokers: number[] = [];
   #index = 0;
@@ -172,10 +178,13 @@ class RackList {
     this.#offset = this.#racks.length === 0 ? 0 : random.int(this.#racks.length);
   }
 
-  /** Returns the replicas of the next partition; requires an unfenced broker and at least `replicationFactor` brokers. */
+  /**
+   * Returns the replicas of the next partition; requires an unfenced broker and at least `replicationFactor` brokers.
+   */
   place(replicationFactor: number): number[] {
     // Reshuffle the brokers after a full round of partitions. Reshuffling also resets the epoch.
-    // Do not reshuffle if only one broker is unfenced. The epoch must keep growing then, because a broker list restarts only in a new epoch.
+    // Do not reshuffle if only one broker is unfenced. The epoch must keep growing then, because a broker list restarts
+    // only in a new epoch.
     if (this.#epoch === this.unfencedCount && this.unfencedCount > 1) {
       this.#shuffle();
       this.#epoch = 0;

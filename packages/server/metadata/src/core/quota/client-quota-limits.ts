@@ -1,7 +1,9 @@
 /**
  * Finds the quota that applies to a client, and the clients that share that quota.
  *
- * There are eight kinds of quota entities, from user plus client ID down to the default client ID, and the most specific matching entity applies. If the entity has a user part, each user has a separate quota. If it has a client ID part, each client ID has a separate quota. This also holds for default entities.
+ * There are eight kinds of quota entities, from user plus client ID down to the default client ID, and the most
+ * specific matching entity applies. If the entity has a user part, each user has a separate quota. If it has a client
+ * ID part, each client ID has a separate quota. This also holds for default entities.
  * Source: org.apache.kafka.server.quota.ClientQuotaManager; KIP-55.
  */
 import { type ClientQuotasImage, QuotaEntityType } from '../image/client-quotas-image.ts';

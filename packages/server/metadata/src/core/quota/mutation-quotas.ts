@@ -1,11 +1,13 @@
 /**
  * The quota of partition mutations, `controller_mutation_rate`, enforced by the active controller.
  *
- * - For newer request versions, the quota is strict: a request is rejected if no permits are left. A request that starts with at least one permit left may still exceed the quota.
+ * - For newer request versions, the quota is strict: a request is rejected if no permits are left. A request that
+ *   starts with at least one permit left may still exceed the quota.
  * - Requests of older versions are always processed, and the client is throttled afterwards.
  *
  * This class does no I/O, and gets the time as an argument.
- * Source: KIP-599, org.apache.kafka.server.quota.ControllerMutationQuotaManager, StrictControllerMutationQuota, PermissiveControllerMutationQuota.
+ * Source: KIP-599, org.apache.kafka.server.quota.ControllerMutationQuotaManager, StrictControllerMutationQuota,
+ * PermissiveControllerMutationQuota.
  */
 import { SampledRate } from '@skarab/network';
 import type { ClientQuotasImage } from '../image/client-quotas-image.ts';

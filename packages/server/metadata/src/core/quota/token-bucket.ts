@@ -2,7 +2,8 @@
 const MAX_DEBT_MS = 2 ** 31 - 1;
 
 /**
- * A token bucket. Permits accumulate at a fixed rate up to a maximum, called the burst, and their number may become negative. A new bucket is full.
+ * A token bucket. Permits accumulate at a fixed rate up to a maximum, called the burst, and their number may become
+ * negative. A new bucket is full.
  *
  * Source: org.apache.kafka.common.metrics.stats.TokenBucket; KIP-599.
  */

@@ -104,7 +104,10 @@ export function partitionFromRecord(record: PartitionRecord): PartitionRegistrat
   };
 }
 
-/** Applies a change record. The partition epoch is always incremented, and the leader epoch is incremented if the record contains a leader. */
+/**
+ * Applies a change record. The partition epoch is always incremented, and the leader epoch is incremented if the record
+ * contains a leader.
+ */
 export function mergePartitionChange(
   partition: PartitionRegistration,
   change: PartitionChangeRecord,

@@ -1,8 +1,9 @@
 /**
  * Polling of a follower: one fetch at a time. A voter whose fetches fail for too long starts an election.
  *
- * A fetch tells the leader which offset this replica has reached, so a voter fetches only after its log is flushed. The follower also keeps its
- * entry in the voter set up to date. Source: KafkaRaftClient (pollFollower…, maybeSendFetchToBestNode); KIP-853, KIP-1186.
+ * A fetch tells the leader which offset this replica has reached, so a voter fetches only after its log is flushed. The
+ * follower also keeps its entry in the voter set up to date. Source: KafkaRaftClient (pollFollower…,
+ * maybeSendFetchToBestNode); KIP-853, KIP-1186.
  */
 import { addressOf } from '../endpoints.ts';
 import type { Quorum } from '../quorum.ts';
@@ -73,7 +74,8 @@ function fetch(quorum: Quorum, role: FollowerRole, leader: NodeAddress): number 
   }
   if (connections.isBackingOff(leader, nowMs)) {
     const readyMs = connections.readyAtMs(leader, nowMs);
-    // After the leader has refused a connection, a voter retries the leader instead of the bootstrap servers. The retry quickly shows whether the leader's process has ended.
+    // After the leader has refused a connection, a voter retries the leader instead of the bootstrap servers. The retry
+    // quickly shows whether the leader's process has ended.
     return role.isLeaderSuspect && quorum.mayStartElection ? readyMs : Math.min(findLeader(quorum), readyMs);
   }
   const waitingUntilMs = connections.waitingUntilMs(nowMs);

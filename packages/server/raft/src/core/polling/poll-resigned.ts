@@ -1,5 +1,6 @@
 /**
- * What a former leader does when it is polled: it announces its resignation to the voters, and joins the next epoch after a while.
+ * What a former leader does when it is polled: it announces its resignation to the voters, and joins the next epoch
+ * after a while.
  * Source: pollResigned.
  */
 import type { Quorum } from '../quorum.ts';

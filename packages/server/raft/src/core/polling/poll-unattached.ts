@@ -1,5 +1,6 @@
 /**
- * What a replica without a leader does when it is polled: it looks for a leader. If the replica is a voter, it starts an election after a while.
+ * What a replica without a leader does when it is polled: it looks for a leader. If the replica is a voter, it starts
+ * an election after a while.
  * Source: pollUnattached.
  */
 import type { Quorum } from '../quorum.ts';

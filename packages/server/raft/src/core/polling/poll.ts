@@ -1,7 +1,8 @@
 /**
  * Timed actions of a replica, by role.
  *
- * Every polling function performs what is due and returns the time of the next poll. Polling earlier is harmless, and every input triggers a poll.
+ * Every polling function performs what is due and returns the time of the next poll. Polling earlier is harmless, and
+ * every input triggers a poll.
  * Source: KafkaRaftClient (pollCurrentState).
  */
 import type { Quorum } from '../quorum.ts';

@@ -1,5 +1,6 @@
 /**
- * Sends requests to nodes that are ready for them. Source: KafkaRaftClient (maybeSendRequest, maybeSendFetchToAnyBootstrap).
+ * Sends requests to nodes that are ready for them. Source: KafkaRaftClient (maybeSendRequest,
+ * maybeSendFetchToAnyBootstrap).
  */
 import type { Quorum } from '../quorum.ts';
 import type { NodeAddress, RaftRequest } from '../raft-messages.ts';
@@ -12,7 +13,10 @@ export function sendWhenReady(quorum: Quorum, destination: NodeAddress, build: (
   return connections.readyAtMs(destination, nowMs);
 }
 
-/** Looks for the leader by fetching from any bootstrap server, which either is the leader or names the leader in its response. Returns when the next attempt is possible. */
+/**
+ * Looks for the leader by fetching from any bootstrap server, which either is the leader or names the leader in its
+ * response. Returns when the next attempt is possible.
+ */
 export function findLeader(quorum: Quorum): number {
   const { connections, nowMs } = quorum;
   if (!quorum.mayFetch) return Number.POSITIVE_INFINITY;

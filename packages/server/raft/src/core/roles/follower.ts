@@ -16,7 +16,10 @@ export interface FetchingSnapshot {
   readonly position: number;
 }
 
-/** After this many consecutive refused connections, the leader's process counts as ended. A single refused connection may come from a restarting proxy. */
+/**
+ * After this many consecutive refused connections, the leader's process counts as ended. A single refused connection
+ * may come from a restarting proxy.
+ */
 const REFUSALS_UNTIL_GONE = 2;
 
 export class FollowerRole implements RoleBase {
@@ -73,13 +76,19 @@ export class FollowerRole implements RoleBase {
     if (this.#refusals === REFUSALS_UNTIL_GONE) this.#leaderGoneAtMs = nowMs + delayMs;
   }
 
-  /** Called when a connection to the leader has succeeded. Also called when it has failed in a way that does not prove that the leader's process has ended. */
+  /**
+   * Called when a connection to the leader has succeeded. Also called when it has failed in a way that does not prove
+   * that the leader's process has ended.
+   */
   onLeaderReachable(): void {
     this.#refusals = 0;
     this.#leaderGoneAtMs = Number.POSITIVE_INFINITY;
   }
 
-  /** True after the leader has refused a connection. Fetches then ask the leader to respond without waiting, so that the follower notices immediately when the leader is back. */
+  /**
+   * True after the leader has refused a connection. Fetches then ask the leader to respond without waiting, so that the
+   * follower notices immediately when the leader is back.
+   */
   get isLeaderSuspect(): boolean {
     return this.#refusals > 0;
   }
@@ -89,7 +98,10 @@ export class FollowerRole implements RoleBase {
     this.updateVotersAtMs = nowMs + this.#fetchTimeoutMs;
   }
 
-  /** A follower denies pre-votes while its leader is reachable. It can grant a pre-vote in two cases: none of its fetches has succeeded yet, or the leader's process has ended. */
+  /**
+   * A follower denies pre-votes while its leader is reachable. It can grant a pre-vote in two cases: none of its
+   * fetches has succeeded yet, or the leader's process has ended.
+   */
   canGrantVote(_replica: ReplicaKey, isUpToDate: boolean, isPreVote: boolean): boolean {
     return isPreVote && (!this.#hasFetched || this.#refusals >= REFUSALS_UNTIL_GONE) && isUpToDate;
   }

@@ -1,9 +1,15 @@
 /**
  * Leader: tracks the progress of every replica and derives the high watermark from it.
  *
- * Suppose that the three voters have flushed this leader's log up to the offsets 12, 9 and 7. A majority has everything below 9, so 9 would be the high watermark. But if this leader's epoch starts at offset 10, the high watermark does not move yet. The third voter may have different records at offsets 7 and 8, from a later epoch than this leader's records there. It could then win an election and overwrite this leader's records. Once a second voter has the record at offset 10, the third voter can no longer win.
+ * Suppose that the three voters have flushed this leader's log up to the offsets 12, 9 and 7. A majority has everything
+ * below 9, so 9 would be the high watermark. But if this leader's epoch starts at offset 10, the high watermark does
+ * not move yet. The third voter may have different records at offsets 7 and 8, from a later epoch than this leader's
+ * records there. It could then win an election and overwrite this leader's records. Once a second voter has the record
+ * at offset 10, the third voter can no longer win.
  *
- * The leader's own log counts only up to its flushed offset: a record is committed once a majority of the voters has it on disk. The high watermark doesn't advance until it covers a record of this epoch; otherwise a later leader could lose records that seemed committed. A leader resigns when a majority stops fetching (check-quorum).
+ * The leader's own log counts only up to its flushed offset: a record is committed once a majority of the voters has it
+ * on disk. The high watermark doesn't advance until it covers a record of this epoch; otherwise a later leader could
+ * lose records that seemed committed. A leader resigns when a majority stops fetching (check-quorum).
  * Source: org.apache.kafka.raft.LeaderState; Raft §5.4.2.
  */
 import { assert } from '@skarab/base';
@@ -39,7 +45,10 @@ export class LeaderRole implements RoleBase {
   readonly grantingVoterIds: readonly number[];
   readonly leaderId: number;
   readonly leaderEndpoints: readonly VoterEndpoint[];
-  /** With `kraft.version` 0, the log cannot contain voter updates. So this in-memory set holds the voters as UpdateRaftVoter has updated them in this epoch. */
+  /**
+   * With `kraft.version` 0, the log cannot contain voter updates. So this in-memory set holds the voters as
+   * UpdateRaftVoter has updated them in this epoch.
+   */
   volatileVoters: VoterSet;
   /** The voter that is being added or removed. */
   pendingChange: PendingVoterChange | null = null;
@@ -80,7 +89,10 @@ export class LeaderRole implements RoleBase {
     return this.#highWatermark;
   }
 
-  /** The high watermark advances only to offsets above this one, so that it always covers a record of this leader's epoch. */
+  /**
+   * The high watermark advances only to offsets above this one, so that it always covers a record of this leader's
+   * epoch.
+   */
   get commitFloor(): number {
     return this.epochStartOffset;
   }
@@ -89,7 +101,10 @@ export class LeaderRole implements RoleBase {
     return this.#voters.values();
   }
 
-  /** The time at which this leader resigns unless a majority of the voters fetches before then. A single voter never resigns for this reason. */
+  /**
+   * The time at which this leader resigns unless a majority of the voters fetches before then. A single voter never
+   * resigns for this reason.
+   */
   get checkQuorumDeadlineMs(): number {
     return this.#voters.size === 1 ? Number.POSITIVE_INFINITY : this.#checkQuorumDeadlineMs;
   }
@@ -123,7 +138,10 @@ export class LeaderRole implements RoleBase {
     this.beginQuorumAtMs = nowMs + this.#beginQuorumTimeoutMs;
   }
 
-  /** Records contact with a voter. Contact with a majority restarts the check-quorum timeout; the leader counts itself if it is a voter. */
+  /**
+   * Records contact with a voter. Contact with a majority restarts the check-quorum timeout; the leader counts itself
+   * if it is a voter.
+   */
   onVoterContact(replica: ReplicaKey, nowMs: number): void {
     const state = this.#voters.get(replica.id);
     if (state !== undefined && matchesReplica(state.key, replica)) this.#fetchedVoters.add(replica.id);

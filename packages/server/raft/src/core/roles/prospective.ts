@@ -1,5 +1,6 @@
 /**
- * Prospective candidate: requests pre-votes, so that it does not start a new epoch for an election that it could not win.
+ * Prospective candidate: requests pre-votes, so that it does not start a new epoch for an election that it could not
+ * win.
  *
  * Source: org.apache.kafka.raft.ProspectiveState; KIP-996.
  */

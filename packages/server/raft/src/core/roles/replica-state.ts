@@ -25,7 +25,8 @@ export class ReplicaState {
   onFetch(nowMs: number, fetchOffset: number, leaderEndOffset: number): void {
     if (fetchOffset >= leaderEndOffset) this.lastCaughtUpMs = Math.max(this.lastCaughtUpMs, nowMs);
     else if (this.#leaderEndOffsetAtLastFetch > 0 && fetchOffset >= this.#leaderEndOffsetAtLastFetch) {
-      // The replica has now reached the end offset that the leader had at the replica's previous fetch. So the replica was caught up at the time of that fetch.
+      // The replica has now reached the end offset that the leader had at the replica's previous fetch. So the replica
+      // was caught up at the time of that fetch.
       this.lastCaughtUpMs = Math.max(this.lastCaughtUpMs, this.lastFetchMs);
     }
     this.#leaderEndOffsetAtLastFetch = leaderEndOffset;

@@ -1,5 +1,6 @@
 /**
- * Resigned leader: announces the end of its epoch until all voters have acknowledged it or the election timeout has passed.
+ * Resigned leader: announces the end of its epoch until all voters have acknowledged it or the election timeout has
+ * passed.
  *
  * Source: org.apache.kafka.raft.ResignedState.
  */

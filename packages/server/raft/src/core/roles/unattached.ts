@@ -1,5 +1,6 @@
 /**
- * The unattached role: the replica does not know the leader of its epoch, or the leader's address. It looks for the leader through the bootstrap servers. It may already have voted in this epoch.
+ * The unattached role: the replica does not know the leader of its epoch, or the leader's address. It looks for the
+ * leader through the bootstrap servers. It may already have voted in this epoch.
  *
  * Source: org.apache.kafka.raft.UnattachedState, QuorumState (unattachedOrProspectiveCanGrantVote).
  */

@@ -1,8 +1,11 @@
 /**
- * Fetch: replicas fetch the log from the leader. A replica's fetch offset tells the leader what the replica has on disk.
+ * Fetch: replicas fetch the log from the leader. A replica's fetch offset tells the leader what the replica has on
+ * disk.
  *
- * The leader compares the end of the replica's log with its own log before it counts the replica's progress or sends records. If the logs differ, the response tells the replica where to truncate or which snapshot to fetch. A fetch without anything to return is parked. Source: KafkaRaftClient
- * (handleFetchRequest, tryCompleteFetchRequest, handleFetchResponse); KIP-595, KIP-630, KIP-853; the replica's high watermark: KIP-1166.
+ * The leader compares the end of the replica's log with its own log before it counts the replica's progress or sends
+ * records. If the logs differ, the response tells the replica where to truncate or which snapshot to fetch. A fetch
+ * without anything to return is parked. Source: KafkaRaftClient (handleFetchRequest, tryCompleteFetchRequest,
+ * handleFetchResponse); KIP-595, KIP-630, KIP-853; the replica's high watermark: KIP-1166.
  */
 import { METADATA_TOPIC_ID, toBytes, ZERO_UUID } from '@skarab/base';
 import {
@@ -35,7 +38,8 @@ import { handleCommonResponse, type Outcome } from './current-leader.ts';
 
 /**
  * Responds to a request, or parks it.
- * Code path: metadata-record, step 3 — serves the fetches of voters and observers, and learns from them how far each has replicated.
+ * Code path: metadata-record, step 3 — serves the fetches of voters and observers, and learns from them how far each
+ * has replicated.
  */
 export function handleFetchRequest(
   quorum: Quorum,
@@ -91,7 +95,10 @@ export function rejectParkedFetches(quorum: Quorum): void {
   }
 }
 
-/** Tries to respond to a fetch, and returns whether it did. It does not respond if there is nothing to return and the fetch may still wait. */
+/**
+ * Tries to respond to a fetch, and returns whether it did. It does not respond if there is nothing to return and the
+ * fetch may still wait.
+ */
 function tryComplete(quorum: Quorum, fetch: ParkedFetch, mustRespond: boolean): boolean {
   const { token, context, replica, fetchOffset, maxBytes } = fetch;
   const error = quorum.leaderRequestError(fetch.epoch);
@@ -147,7 +154,8 @@ function park(quorum: Quorum, fetch: ParkedFetch): void {
 
 /**
  * Handles a response: truncates the log, starts fetching a snapshot, or appends records.
- * Code path: metadata-record, step 5 — appends fetched records on followers and observers, and advances their high watermark.
+ * Code path: metadata-record, step 5 — appends fetched records on followers and observers, and advances their high
+ * watermark.
  */
 export function handleFetchResponse(quorum: Quorum, response: FetchResponse): Outcome {
   const [topic] = response.responses;
@@ -195,7 +203,9 @@ function truncate(quorum: Quorum, end: { readonly epoch: number; readonly offset
 /**
  * Returns whether truncating to `offset` keeps all records that this replica knows to be committed.
  *
- * If it does not, the quorum has been reformatted or restored from a backup, and the node must stop. Waiting would not help: once the leader's log has grown beyond the local log in the same epoch, nothing would show any more that the two logs differ.
+ * If it does not, the quorum has been reformatted or restored from a backup, and the node must stop. Waiting would not
+ * help: once the leader's log has grown beyond the local log in the same epoch, nothing would show any more that the
+ * two logs differ.
  */
 function keepsCommitted(quorum: Quorum, offset: number): boolean {
   // Everything before the start of the log is in a snapshot, and is therefore committed.

@@ -32,7 +32,8 @@ export function handleVoteRequest(quorum: Quorum, request: VoteRequest, context:
   const { replicaId, replicaEpoch, lastOffsetEpoch, preVote } = partition;
   const respond = (errorCode: ErrorCode, voteGranted = false) => voteResponse(quorum, context, errorCode, voteGranted);
 
-  // A candidate's epoch is new, so the candidate's log cannot contain that epoch yet. A pre-vote names the current epoch, which the sender's log may already contain.
+  // A candidate's epoch is new, so the candidate's log cannot contain that epoch yet. A pre-vote names the current
+  // epoch, which the sender's log may already contain.
   const isPossible = preVote ? lastOffsetEpoch <= replicaEpoch : lastOffsetEpoch < replicaEpoch;
   const lastOffset = Number(partition.lastOffset);
   if (lastOffset < 0 || lastOffsetEpoch < 0 || !isPossible) return respond(ErrorCode.INVALID_REQUEST);

@@ -1,7 +1,8 @@
 /**
  * EndQuorumEpoch: a resigning leader names its preferred successors, in order.
  *
- * Source: KafkaRaftClient (handleEndQuorumEpochRequest, endEpochElectionBackoff, strictExponentialElectionBackoffMs); KIP-595, KIP-853.
+ * Source: KafkaRaftClient (handleEndQuorumEpochRequest, endEpochElectionBackoff, strictExponentialElectionBackoffMs);
+ * KIP-595, KIP-853.
  */
 import { ZERO_UUID } from '@skarab/base';
 import {
@@ -99,7 +100,11 @@ function candidatesOf(partition: EndQuorumEpochRequestPartitionData): ReplicaKey
   );
 }
 
-/** Returns the delay before this replica starts an election. The first preferred successor does not wait, and the delay doubles with each further position in the list. Replicas that are missing from the list wait longest. If the list is empty, no replica waits. */
+/**
+ * Returns the delay before this replica starts an election. The first preferred successor does not wait, and the delay
+ * doubles with each further position in the list. Replicas that are missing from the list wait longest. If the list is
+ * empty, no replica waits.
+ */
 function electionBackoffMs({ local, options }: Quorum, candidates: readonly ReplicaKey[]): number {
   const { electionBackoffMaxMs } = options.config;
   const position = candidates.findIndex((candidate) => matchesReplica(candidate, local.key));

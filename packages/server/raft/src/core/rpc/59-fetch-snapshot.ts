@@ -68,7 +68,8 @@ export function handleFetchSnapshotRequest(
 
   const id = { offset: Number(requested.snapshotId.endOffset), epoch: requested.snapshotId.epoch };
   const size = log.snapshotSizeInBytes(id);
-  // The bootstrap snapshot is never served. Each replica has its own, and the first leader writes the content of its bootstrap snapshot to the log.
+  // The bootstrap snapshot is never served. Each replica has its own, and the first leader writes the content of its
+  // bootstrap snapshot to the log.
   if (size === null || compareOffsetAndEpoch(id, BOOTSTRAP_SNAPSHOT_ID) === 0)
     return fail(ErrorCode.SNAPSHOT_NOT_FOUND);
 
@@ -104,7 +105,8 @@ export function handleFetchSnapshotResponse(quorum: Quorum, response: FetchSnaps
   if (errorCode !== ErrorCode.NONE && !isGone) return 'backOff';
 
   if (isGone || !isExpected(role.fetchingSnapshot, data)) {
-    // The leader has a newer snapshot. Abandon this snapshot, and the response to the next fetch will name the newer one.
+    // The leader has a newer snapshot. Abandon this snapshot, and the response to the next fetch will name the newer
+    // one.
     role.fetchingSnapshot = null;
     quorum.emit({ kind: 'abortSnapshot' });
   } else {

@@ -1,8 +1,11 @@
 /**
- * AddRaftVoter: the leader requests the new voter's supported versions, then writes the voter set that includes the new voter.
+ * AddRaftVoter: the leader requests the new voter's supported versions, then writes the voter set that includes the new
+ * voter.
  *
- * A replica that isn't caught up is rejected, because it would delay commits. With auto-join, a controller sends the request to add itself.
- * Source: KafkaRaftClient (handleAddVoterRequest, handleAddVoterResponse), internals.AddVoterHandler; KIP-853, KIP-1186.
+ * A replica that isn't caught up is rejected, because it would delay commits. With auto-join, a controller sends the
+ * request to add itself.
+ * Source: KafkaRaftClient (handleAddVoterRequest, handleAddVoterResponse), internals.AddVoterHandler; KIP-853,
+ * KIP-1186.
  */
 import { ZERO_UUID } from '@skarab/base';
 import {

@@ -1,8 +1,10 @@
 /**
- * UpdateRaftVoter: a voter whose entry in the voter set is outdated sends its endpoints and supported versions to the leader.
+ * UpdateRaftVoter: a voter whose entry in the voter set is outdated sends its endpoints and supported versions to the
+ * leader.
  *
- * With `kraft.version` 0, the log cannot contain this information. The leader then keeps it in memory, because an upgrade of `kraft.version` needs it. Source: KafkaRaftClient
- * (handleUpdateVoterRequest, handleUpdateVoterResponse), internals.UpdateVoterHandler; KIP-853.
+ * With `kraft.version` 0, the log cannot contain this information. The leader then keeps it in memory, because an
+ * upgrade of `kraft.version` needs it. Source: KafkaRaftClient (handleUpdateVoterRequest, handleUpdateVoterResponse),
+ * internals.UpdateVoterHandler; KIP-853.
  */
 import { ZERO_UUID } from '@skarab/base';
 import {

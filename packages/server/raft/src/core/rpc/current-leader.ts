@@ -11,7 +11,10 @@ import type { Quorum } from '../quorum.ts';
 import type { RequestContext } from '../raft-messages.ts';
 import type { VoterEndpoint } from '../voter-set.ts';
 
-/** The result of handling a response. `retry` allows the next request to the same node immediately, and `backOff` allows it only after `retry.backoff.ms`. */
+/**
+ * The result of handling a response. `retry` allows the next request to the same node immediately, and `backOff` allows
+ * it only after `retry.backoff.ms`.
+ */
 export type Outcome = 'retry' | 'backOff';
 
 /** The leader as named by a message. */
@@ -34,7 +37,8 @@ export function handleCommonResponse(quorum: Quorum, errorCode: ErrorCode, leade
   const isUnknown = leaderId === null || (leaderEndpoints.length === 0 && leaderId !== quorum.local.key.id);
   if (leader.leaderId >= 0 && isUnknown) {
     if (!followIfNewer(quorum, leader)) return 'backOff';
-    // An observer may discover the leader and receive records in the same response, so the API must still handle the rest of a successful response.
+    // An observer may discover the leader and receive records in the same response, so the API must still handle the
+    // rest of a successful response.
     return errorCode === ErrorCode.NONE ? null : 'retry';
   }
 

@@ -16,7 +16,10 @@ import type { Outcome } from './current-leader.ts';
 
 /** Delay before the first follower starts an election after its leader's process has ended. */
 const LEADER_GONE_DELAY_MS = 50;
-/** Followers start their elections one after the other, with this delay between them. The delay is longer than an election takes, so that the followers do not split the votes. */
+/**
+ * Followers start their elections one after the other, with this delay between them. The delay is longer than an
+ * election takes, so that the followers do not split the votes.
+ */
 const ELECTION_STAGGER_MS = 70;
 
 /** Handles a response. If `failure` is set, the request got no real response, and `response` is only a substitute. */
@@ -31,7 +34,10 @@ export function handleResponse(
   connections.onResponse(source, requestId, outcome === 'retry', nowMs);
 }
 
-/** Whether the node's process has ended or is about to end. A refused connection proves this, but a broken connection doesn't. */
+/**
+ * Whether the node's process has ended or is about to end. A refused connection proves this, but a broken connection
+ * doesn't.
+ */
 function isAbsent({ message }: RaftResponse, failure: RequestFailure | null): boolean {
   if (failure !== null) return failure === 'refused';
   return 'errorCode' in message && message.errorCode === ErrorCode.BROKER_NOT_AVAILABLE;
@@ -68,7 +74,10 @@ function outcomeOf(quorum: Quorum, response: RaftResponse, source: NodeAddress):
   }
 }
 
-/** Handles the response to this node's request to add itself, or to remove its former replica key. `alreadyDone` is the error that means that the change was already made. */
+/**
+ * Handles the response to this node's request to add itself, or to remove its former replica key. `alreadyDone` is the
+ * error that means that the change was already made.
+ */
 function onAutoJoinResponse({ role, nowMs }: Quorum, errorCode: ErrorCode, alreadyDone: ErrorCode): Outcome {
   const isDone = errorCode === ErrorCode.NONE || errorCode === ErrorCode.REQUEST_TIMED_OUT || errorCode === alreadyDone;
   if (!isDone || role.kind !== 'follower') return 'backOff';

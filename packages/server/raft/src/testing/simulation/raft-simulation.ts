@@ -1,9 +1,10 @@
 /**
  * Simulates a quorum with random faults. Runs with the same seed are identical.
  *
- * During the fault phase messages are delayed, lost, duplicated and reordered, links are cut, nodes crash, stop and restart, voters are added
- * and removed, snapshots are written and logs truncated. Then all faults end, and every node has to catch up within a deadline. The invariants
- * are checked after each event; a `Violation` names the broken one. Modelled on org.apache.kafka.raft.RaftEventSimulationTest.
+ * During the fault phase messages are delayed, lost, duplicated and reordered, links are cut, nodes crash, stop and
+ * restart, voters are added and removed, snapshots are written and logs truncated. Then all faults end, and every node
+ * has to catch up within a deadline. The invariants are checked after each event; a `Violation` names the broken one.
+ * Modelled on org.apache.kafka.raft.RaftEventSimulationTest.
  */
 import { type Random, seededRandom } from '@skarab/base';
 import { ApiKey, newAddRaftVoterRequest, newRemoveRaftVoterRequest } from '@skarab/protocol';
@@ -216,7 +217,10 @@ class RaftSimulation {
     if (raft.role === 'leader') this.#checkMajority(node, offset);
   }
 
-  /** Checks that a majority of the voters has all records before the high watermark on disk. The majority may be of the leader's voter set before or after this event. */
+  /**
+   * Checks that a majority of the voters has all records before the high watermark on disk. The majority may be of the
+   * leader's voter set before or after this event.
+   */
   #checkMajority(leader: SimulatedNode, offset: number): void {
     const { voters, epoch } = leader.raft!;
     const lastEpoch = leader.log.epochs.at(-1);
@@ -264,7 +268,10 @@ class RaftSimulation {
     void node.stop().then(() => this.#restartWithin(300, node));
   }
 
-  /** Replaces the disk of one node, but only while no other voter has lost its disk. That way a majority of the voters keeps its data until the node is a voter again. */
+  /**
+   * Replaces the disk of one node, but only while no other voter has lost its disk. That way a majority of the voters
+   * keeps its data until the node is a voter again.
+   */
   #replaceDisk(): void {
     const leader = this.#leaderOf();
     const node = this.#pick();

@@ -1,5 +1,6 @@
 /**
- * Simulated time that jumps from event to event. All nodes share it, but each process has its own clock, whose timers end with the process.
+ * Simulated time that jumps from event to event. All nodes share it, but each process has its own clock, whose timers
+ * end with the process.
  */
 import { type Clock, PriorityQueue, type Timer } from '@skarab/base';
 

@@ -1,5 +1,6 @@
 /**
- * A simulated network that delays, loses, duplicates and reorders messages. Links between nodes can be cut in one or both directions.
+ * A simulated network that delays, loses, duplicates and reorders messages. Links between nodes can be cut in one or
+ * both directions.
  *
  * Receivers get copies of the message objects. A request to a stopped node fails immediately or gets no response.
  */

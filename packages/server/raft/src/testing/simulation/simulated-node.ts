@@ -59,7 +59,10 @@ export class SimulatedNode {
   #diskCount = 1;
   #log: SimulatedLog;
   #process: Process | null = null;
-  /** The highest epoch that the current process has seen. A restarted process may have forgotten an epoch that was not durable. */
+  /**
+   * The highest epoch that the current process has seen. A restarted process may have forgotten an epoch that was not
+   * durable.
+   */
   #epoch = 0;
 
   constructor(options: SimulatedNodeOptions) {

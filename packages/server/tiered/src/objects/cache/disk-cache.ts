@@ -1,7 +1,9 @@
 /**
- * A disk cache for pages. Its single file is a ring of slots, in which a new page replaces the oldest page. The file is not reused after a restart.
+ * A disk cache for pages. Its single file is a ring of slots, in which a new page replaces the oldest page. The file is
+ * not reused after a restart.
  *
- * Every read is verified against a checksum in memory. So a slot that is overwritten during the read, or a bad disk, causes only a cache miss.
+ * Every read is verified against a checksum in memory. So a slot that is overwritten during the read, or a bad disk,
+ * causes only a cache miss.
  */
 import { type Clock, ConfigError, type Logger, withDeadline } from '@skarab/base';
 import { crc32c } from '@skarab/records';
@@ -59,7 +61,10 @@ export class DiskCache {
     return hasAll;
   }
 
-  /** Reads cached pages into `pages`. If the result is false, the buffers must not be reused, because an I/O thread may still write to them. */
+  /**
+   * Reads cached pages into `pages`. If the result is false, the buffers must not be reused, because an I/O thread may
+   * still write to them.
+   */
   read(keys: readonly string[], pages: readonly Uint8Array[]): Promise<boolean> {
     return this.#each(keys, async (key, index) => {
       const [entry, page] = [this.#entries.get(key), pages[index]!];
@@ -71,7 +76,10 @@ export class DiskCache {
     });
   }
 
-  /** Writes pages to the cache. If the result is false, the buffers must not be reused, because an I/O thread may still read them. */
+  /**
+   * Writes pages to the cache. If the result is false, the buffers must not be reused, because an I/O thread may still
+   * read them.
+   */
   async write(keys: readonly string[], pages: readonly Uint8Array[]): Promise<boolean> {
     const { clock, size, stats } = this.#options;
     if (size < PAGE_SIZE || clock.monotonicMs() < this.#pausedUntilMs) return true;

@@ -1,4 +1,7 @@
-/** Starts downloads within limits on their number and memory. Downloads that a reader waits for have priority over prefetches. */
+/**
+ * Starts downloads within limits on their number and memory. Downloads that a reader waits for have priority over
+ * prefetches.
+ */
 
 export interface QueuedDownload {
   /** The memory that the download needs, in bytes. */
@@ -7,7 +10,10 @@ export interface QueuedDownload {
   run(): Promise<void>;
 }
 
-/** Prefetches may use only this fraction of the limits on the number and memory of downloads. The rest is reserved for readers that are waiting. */
+/**
+ * Prefetches may use only this fraction of the limits on the number and memory of downloads. The rest is reserved for
+ * readers that are waiting.
+ */
 const AHEAD_SHARE = 3 / 4;
 const MAX_AHEAD_LENGTH = 256;
 

@@ -5,7 +5,10 @@ import type { CacheStats } from '../segment-store.ts';
 interface Options<Value> {
   readonly clock: Clock;
   readonly stats: CacheStats;
-  /** The size limit of the cache. The newest value is kept even if it alone exceeds the limit, so that a reader does not reload that value for every fetch. */
+  /**
+   * The size limit of the cache. The newest value is kept even if it alone exceeds the limit, so that a reader does not
+   * reload that value for every fetch.
+   */
   readonly maxSize: number;
   readonly maxLength: number;
   readonly retentionMs: number;

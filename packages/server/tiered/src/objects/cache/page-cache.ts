@@ -1,7 +1,9 @@
 /**
  * Caches pages of log files in memory, and pools the buffers that the cache and the downloads share.
  *
- * Pages that have been read are evicted before prefetched pages, even if the prefetched pages are older, because a sequential reader still needs the prefetched pages. Callers never keep a cached page beyond one turn of the event loop, so any page can be recycled at any time.
+ * Pages that have been read are evicted before prefetched pages, even if the prefetched pages are older, because a
+ * sequential reader still needs the prefetched pages. Callers never keep a cached page beyond one turn of the event
+ * loop, so any page can be recycled at any time.
  */
 import { PAGE_SIZE } from '../format/pieces.ts';
 import type { CacheStats } from '../segment-store.ts';
@@ -39,7 +41,10 @@ export class PageCache {
     this.#readSize += costOf(page.length);
   }
 
-  /** Returns page buffers for `size` bytes in total. The caller must pass each buffer to `add` or `recycle`. If nothing can be evicted, the cache exceeds its limit. */
+  /**
+   * Returns page buffers for `size` bytes in total. The caller must pass each buffer to `add` or `recycle`. If nothing
+   * can be evicted, the cache exceeds its limit.
+   */
   take(size: number): Uint8Array[] {
     return Array.from({ length: Math.ceil(size / PAGE_SIZE) }, (_, index) =>
       this.#takeOne(Math.min(PAGE_SIZE, size - index * PAGE_SIZE)),
@@ -76,7 +81,8 @@ export class PageCache {
       this.#release(dropped, size === PAGE_SIZE);
     }
     this.#stats.size += costOf(size);
-    // Full pages use resizable buffers. Such a buffer has its own virtual memory pages, so shrinking it returns the memory to the operating system.
+    // Full pages use resizable buffers. Such a buffer has its own virtual memory pages, so shrinking it returns the
+    // memory to the operating system.
     return size === PAGE_SIZE
       ? new Uint8Array(new ArrayBuffer(size, { maxByteLength: size }), 0, size)
       : new Uint8Array(size);

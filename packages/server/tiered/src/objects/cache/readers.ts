@@ -1,7 +1,8 @@
 /**
  * Detects sequential readers by where their reads begin, and divides the prefetch memory among them.
  *
- * A reader's prefetch window grows with what it has read, so that a single fetch prefetches little. All windows together fit into the cache.
+ * A reader's prefetch window grows with what it has read, so that a single fetch prefetches little. All windows
+ * together fit into the cache.
  */
 import type { StoredSegment } from '../segment-store.ts';
 
@@ -53,7 +54,10 @@ export class Readers {
     return reader;
   }
 
-  /** Once a reader has reached the end of the last segment, frees its share of the prefetch budget for the other readers. */
+  /**
+   * Once a reader has reached the end of the last segment, frees its share of the prefetch budget for the other
+   * readers.
+   */
   releaseIfDone(reader: Reader, following: Iterable<StoredSegment>): void {
     if (reader.end < reader.segment.size) return;
     const [next] = following;

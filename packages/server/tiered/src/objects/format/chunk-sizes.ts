@@ -1,4 +1,7 @@
-/** Encodes and decodes the stored sizes of compressed chunks, in the format of a manifest. Source: io.aiven.kafka.tieredstorage.manifest.index.serde.ChunkSizesBinaryCodec. */
+/**
+ * Encodes and decodes the stored sizes of compressed chunks, in the format of a manifest. Source:
+ * io.aiven.kafka.tieredstorage.manifest.index.serde.ChunkSizesBinaryCodec.
+ */
 import { Buffer } from 'node:buffer';
 import { decompress } from '@skarab/records';
 import { frameOptions, zlib } from './zstd.ts';

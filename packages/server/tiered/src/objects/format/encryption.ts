@@ -1,5 +1,6 @@
 /**
- * Envelope encryption: each segment has its own AES-256-GCM data key, which is stored RSA-encrypted in its manifest. A chunk or index is stored as IV, ciphertext and tag.
+ * Envelope encryption: each segment has its own AES-256-GCM data key, which is stored RSA-encrypted in its manifest. A
+ * chunk or index is stored as IV, ciphertext and tag.
  *
  * Source: io.aiven.kafka.tieredstorage.security.
  */
@@ -57,7 +58,9 @@ export class KeyRing {
     this.#pairs = pairs;
   }
 
-  /** Creates a data key from `node:crypto`, because the node's injected `Random` need not be cryptographically secure. */
+  /**
+   * Creates a data key from `node:crypto`, because the node's injected `Random` need not be cryptographically secure.
+   */
   newKey(pairId: string): DataKey & { readonly wrapped: WrappedKey } {
     const [key, aad] = [crypto().randomBytes(32), crypto().randomBytes(32)];
     const encrypted = crypto().publicEncrypt({ key: this.#pairs.get(pairId)!.publicKey, ...OAEP }, key);
@@ -67,7 +70,8 @@ export class KeyRing {
   /**
    * Decrypts a data key.
    *
-   * @throws ObjectStoreError if its key pair is not configured; other errors if the key pair cannot decrypt the data key.
+   * @throws ObjectStoreError if its key pair is not configured; other errors if the key pair cannot decrypt the data
+   * key.
    */
   unwrap({ dataKey, aad }: WrappedKey): DataKey {
     const [id = '', encrypted = ''] = dataKey.split(':');

@@ -1,7 +1,8 @@
 /**
  * The manifest of a segment: JSON that says where its chunks and indexes are, and how they are stored.
  *
- * Aiven's plugin rejects unknown fields, but never reads `remoteLogSegmentMetadata`. So Skarab stores its checksums inside that field.
+ * Aiven's plugin rejects unknown fields, but never reads `remoteLogSegmentMetadata`. So Skarab stores its checksums
+ * inside that field.
  * Source: io.aiven.kafka.tieredstorage.manifest.SegmentManifestV1.
  */
 import { Buffer } from 'node:buffer';
@@ -33,14 +34,22 @@ export interface IndexPlace {
 
 export type IndexPlaces = Readonly<Record<IndexKind, IndexPlace | null>>;
 
-/** A decoded manifest. A block is the smallest unit that can be read and verified: a chunk if the segment is compressed or encrypted, and otherwise a page. */
+/**
+ * A decoded manifest. A block is the smallest unit that can be read and verified: a chunk if the segment is compressed
+ * or encrypted, and otherwise a page.
+ */
 export interface Manifest {
   readonly fileSize: number;
   readonly chunkSize: number;
   readonly blockSize: number;
-  /** Where each block starts in the object, and where the last one ends. Undefined if the log file is stored unchanged. */
+  /**
+   * Where each block starts in the object, and where the last one ends. Undefined if the log file is stored unchanged.
+   */
   readonly positions: Float64Array | undefined;
-  /** The CRC-32C of each stored block, in four bytes each; undefined if Aiven's plugin wrote the segment, because it stores no checksums. */
+  /**
+   * The CRC-32C of each stored block, in four bytes each; undefined if Aiven's plugin wrote the segment, because it
+   * stores no checksums.
+   */
   readonly checksums: Buffer | undefined;
   readonly isCompressed: boolean;
   readonly dataKey: DataKey | undefined;
@@ -96,7 +105,10 @@ export function encodeManifest(
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Returns what a manifest says about the records of its segment. Aiven's plugin writes the same fields. Throws if they are invalid. */
+/**
+ * Returns what a manifest says about the records of its segment. Aiven's plugin writes the same fields. Throws if they
+ * are invalid.
+ */
 export function decodeSummary(bytes: Buffer, startOffset: number): SegmentSummary {
   const { chunkIndex, segmentIndexes, remoteLogSegmentMetadata } = fieldsOf(JSON.parse(bytes.toString()));
   const metadata = fieldsOf(remoteLogSegmentMetadata);

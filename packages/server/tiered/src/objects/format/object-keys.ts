@@ -1,4 +1,7 @@
-/** The keys of a segment's objects, and the custom metadata that can replace them. Source: io.aiven.kafka.tieredstorage.ObjectKeyFactory. */
+/**
+ * The keys of a segment's objects, and the custom metadata that can replace them. Source:
+ * io.aiven.kafka.tieredstorage.ObjectKeyFactory.
+ */
 import type { Uuid } from '@skarab/base';
 import { Reader, Writer } from '@skarab/protocol';
 import { DamagedSegmentError, type NamedSegment, type StoredSegment } from '../segment-store.ts';
@@ -49,8 +52,8 @@ export function segmentOfKey(key: string, prefix: string): NamedSegment | undefi
 }
 
 /**
- * Returns the custom metadata of a segment: the configured fields, encoded as Kafka's tagged fields. Returns null if no field is configured.
- * `storedSize` is the total size of the segment's three objects.
+ * Returns the custom metadata of a segment: the configured fields, encoded as Kafka's tagged fields. Returns null if no
+ * field is configured. `storedSize` is the total size of the segment's three objects.
  */
 export function buildCustomMetadata(
   segment: StoredSegment,

@@ -1,7 +1,10 @@
 /** Helpers for data that is spread over several buffers. */
 import { crc32c } from '@skarab/records';
 
-/** The unit in which data is cached. It is also the unit that one checksum covers in a segment that is neither compressed nor encrypted, so stored manifests depend on this size. */
+/**
+ * The unit in which data is cached. It is also the unit that one checksum covers in a segment that is neither
+ * compressed nor encrypted, so stored manifests depend on this size.
+ */
 export const PAGE_SIZE = 256 << 10;
 
 /** Returns a function that copies each piece it receives into `targets`, filling them in order. The pieces must fit. */

@@ -39,7 +39,8 @@ export function decompressInto(frame: readonly Uint8Array[], targets: readonly U
       missing -= piece.length;
       if (missing >= 0) write(piece);
       else stream.destroy(new Error('a chunk is larger than its manifest says'));
-      // Free an output buffer only if this piece is its last, because node:zlib has then moved on to a new buffer. Buffers smaller than a page come from a shared pool and must not be freed.
+      // Free an output buffer only if this piece is its last, because node:zlib has then moved on to a new buffer.
+      // Buffers smaller than a page come from a shared pool and must not be freed.
       if (piece.buffer.byteLength === PAGE_SIZE && piece.byteOffset + piece.length === PAGE_SIZE)
         freeMemory(new Uint8Array(piece.buffer));
     });

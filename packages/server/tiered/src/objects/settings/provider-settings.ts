@@ -25,7 +25,10 @@ export const s3Settings = {
   region: name('storage.s3.region'),
   /** The address of a server other than AWS. */
   endpoint: endpoint('storage.s3.endpoint.url'),
-  /** Whether URLs name the bucket in their path instead of their host name. Default: true if `url` has an `endpoint`, or else false. */
+  /**
+   * Whether URLs name the bucket in their path instead of their host name. Default: true if `url` has an `endpoint`, or
+   * else false.
+   */
   usesPathStyle: optionalFlag('storage.s3.path.style.access.enabled'),
   /** The size in bytes of the parts of an upload. */
   partSize: integer('storage.s3.multipart.upload.part.size', PART_SIZE, 5 << 20),
@@ -51,7 +54,10 @@ export const s3Settings = {
   secretAccessKey: secret(name('storage.aws.secret.access.key')),
   /** The token of a temporary key. */
   sessionToken: secret(name('storage.aws.session.token')),
-  /** A property file with `aws.access.key.id`, `aws.secret.access.key` and possibly `aws.session.token`. It is read again every ten seconds. */
+  /**
+   * A property file with `aws.access.key.id`, `aws.secret.access.key` and possibly `aws.session.token`. It is read
+   * again every ten seconds.
+   */
   credentialsFile: name('storage.aws.credentials.file'),
   /** A provider that is part of the default chain of AWS. The whole chain is used, whichever is named. */
   providerClass: checkedText(
@@ -88,7 +94,10 @@ export const gcsSettings = {
   usesDefaultCredentials: flag('storage.gcs.credentials.default', true),
 };
 
-/** Azure Blob Storage. Without a key, a token or a connection string, `DefaultAzureCredential` looks for credentials in its usual places. */
+/**
+ * Azure Blob Storage. Without a key, a token or a connection string, `DefaultAzureCredential` looks for credentials in
+ * its usual places.
+ */
 export const azureSettings = {
   /** The container, which must exist. */
   container: name('storage.azure.container.name'),

@@ -110,7 +110,8 @@ function noteOn(name: string, known: readonly string[], prefix: string): string 
   const reason = NEEDLESS.find(([pattern]) => pattern.test(name))?.[1];
   if (reason !== undefined) return `The setting ${prefix}${name} of tiered storage is needless, because ${reason}`;
   const meant = misspelledName(name, known);
-  // A misspelled `encryption.enabled` is an error and not just a warning, because records would otherwise be stored unencrypted.
+  // A misspelled `encryption.enabled` is an error and not just a warning, because records would otherwise be stored
+  // unencrypted.
   if (meant === transformSettings.encrypts.kafkaName)
     throw new ConfigError(
       name,

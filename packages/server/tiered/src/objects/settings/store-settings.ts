@@ -26,8 +26,9 @@ const limit = <Fallback extends number | undefined>(
 /** Place and format. Either `url` or `storage.backend.class` is required. */
 export const layoutSettings = {
   /**
-   * The store and the prefix in one setting: `s3://BUCKET/PREFIX`, `gs://BUCKET/PREFIX`, `azure://CONTAINER/PREFIX` or `file:///DIRECTORY`. It takes the query
-   * parameters `region` (S3), `account` (Azure) and `endpoint`. Aiven's plugin does not have this setting.
+   * The store and the prefix in one setting: `s3://BUCKET/PREFIX`, `gs://BUCKET/PREFIX`, `azure://CONTAINER/PREFIX` or
+   * `file:///DIRECTORY`. It takes the query parameters `region` (S3), `account` (Azure) and `endpoint`. Aiven's plugin
+   * does not have this setting.
    */
   url: text('url', undefined),
   /** The kind of store, by the name of the plugin's class. */
@@ -40,7 +41,10 @@ export const layoutSettings = {
   chunkSize: integer('chunk.size', 4 << 20, 1, 2 ** 30 - 1),
   /** The format of the objects. The plugin's `iceberg` is not supported. */
   format: choice('segment.format', 'kafka', ['kafka']),
-  /** The fields stored in the custom metadata of a new segment: its size in the store, its key prefix, its object key. With the prefix, the segment stays readable after `key.prefix` has changed. */
+  /**
+   * The fields stored in the custom metadata of a new segment: its size in the store, its key prefix, its object key.
+   * With the prefix, the segment stays readable after `key.prefix` has changed.
+   */
   customFields: {
     ...list('custom.metadata.fields.include', []),
     values: `a list of ${CUSTOM_FIELDS.join(', ')}`,
@@ -48,11 +52,22 @@ export const layoutSettings = {
   },
   /** How many bytes this node may upload in a second. */
   uploadBytesPerSecond: integer('upload.rate.limit.bytes.per.second', undefined, 1 << 20, 1e9),
-  /** How many segments this node uploads at a time. Each needs the memory of one part. Aiven's plugin does not have this setting. */
+  /**
+   * How many segments this node uploads at a time. Each needs the memory of one part. Aiven's plugin does not have this
+   * setting.
+   */
   maxUploads: integer('upload.parallelism', 3, 1),
-  /** The timeout of a request. One second is added for each 100 kB that the request sends. Aiven's plugin does not have this setting. */
+  /**
+   * The timeout of a request. One second is added for each 100 kB that the request sends. Aiven's plugin does not have
+   * this setting.
+   */
   timeoutMs: integer('request.timeout.ms', 30_000, 1),
-  /** After a start, a partition's only replica checks in the store that its log is not from an old backup. This setting limits how long the replica waits if the store is unavailable. After this time it goes online unchecked, so a restored log could reuse offsets. By default, it waits until the store responds. Aiven's plugin does not have this setting. */
+  /**
+   * After a start, a partition's only replica checks in the store that its log is not from an old backup. This setting
+   * limits how long the replica waits if the store is unavailable. After this time it goes online unchecked, so a
+   * restored log could reuse offsets. By default, it waits until the store responds. Aiven's plugin does not have this
+   * setting.
+   */
   unverifiedStartTimeoutMs: integer('unverified.start.timeout.ms', undefined, 0),
 };
 
@@ -66,7 +81,10 @@ export const transformSettings = {
   encrypts: flag('encryption.enabled', false),
   /** The RSA key pair that encrypts the keys of new segments. */
   keyPairId: checkedText('encryption.key.pair.id', 'a name without a colon', (id) => /^[^:]+$/.test(id)),
-  /** The IDs of all key pairs. Each needs two PEM files: `encryption.key.pairs.ID.public.key.file` and `encryption.key.pairs.ID.private.key.file`. */
+  /**
+   * The IDs of all key pairs. Each needs two PEM files: `encryption.key.pairs.ID.public.key.file` and
+   * `encryption.key.pairs.ID.private.key.file`.
+   */
   keyPairIds: list('encryption.key.pairs', []),
 };
 
@@ -78,11 +96,19 @@ export const cacheSettings = {
   cachePath: text('fetch.chunk.cache.path', undefined),
   /** The size in bytes of the cache on disk if there is one (default: 1 GiB), or else of the cache in memory. */
   cacheSize: limit('fetch.chunk.cache.size', undefined),
-  /** The size in bytes of the cache in memory, unless `fetch.chunk.cache.size` sets it. It includes downloads in flight. The default is at most an eighth of the container's memory. Aiven's plugin does not have this setting. */
+  /**
+   * The size in bytes of the cache in memory, unless `fetch.chunk.cache.size` sets it. It includes downloads in flight.
+   * The default is at most an eighth of the container's memory. Aiven's plugin does not have this setting.
+   */
   memorySize: limit('fetch.chunk.cache.memory.size', 64 << 20),
-  /** How many bytes are prefetched for one reader. All readers share 70% of the memory cache, which is also the default. */
+  /**
+   * How many bytes are prefetched for one reader. All readers share 70% of the memory cache, which is also the default.
+   */
   prefetchSize: integer('fetch.chunk.cache.prefetch.max.size', undefined),
-  /** How long an unused chunk stays in the disk cache. The memory cache is freed when nothing has been read for this long, or for 30 seconds if that is shorter. */
+  /**
+   * How long an unused chunk stays in the disk cache. The memory cache is freed when nothing has been read for this
+   * long, or for 30 seconds if that is shorter.
+   */
   cacheRetentionMs: limit('fetch.chunk.cache.retention.ms', 600_000),
   /** How many downloads of chunks may be in flight. Aiven's plugin does not have this setting. */
   maxDownloads: integer('fetch.parallelism', 32, 1, 200),

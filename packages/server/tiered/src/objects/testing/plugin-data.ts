@@ -1,4 +1,6 @@
-/** Objects that Aiven's plugin 1.0.0 has written. `npm test -- --record tests/interop/tiered/plugin` records them again. */
+/**
+ * Objects that Aiven's plugin 1.0.0 has written. `npm test -- --record tests/interop/tiered/plugin` records them again.
+ */
 import { join } from 'node:path';
 import { encryptionWith } from './key-ring.ts';
 import { sampleSegment } from './sample-segment.ts';

@@ -22,7 +22,10 @@ export function sourceOf(bytes: Uint8Array): ByteSource {
   return { byteLength: bytes.length, readInto, release() {} };
 }
 
-/** Returns a segment whose log file is filler data, not batches. The data is compressible, and every kilobyte is distinct. `number` distinguishes segments. */
+/**
+ * Returns a segment whose log file is filler data, not batches. The data is compressible, and every kilobyte is
+ * distinct. `number` distinguishes segments.
+ */
 export function sampleSegment(size: number, number = 0, partition = 0): Sample {
   const random = seededRandom(number);
   const log = Buffer.alloc(size, random.bytes(1021));

@@ -12,7 +12,9 @@ export type CastType = (typeof CAST_TYPES)[number];
 const INTEGER = /^[+-]?\d{1,100}$/;
 const FLOAT = /^[+-]?(?:NaN$|Infinity$|(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?(?=[fFdD]?$))/;
 
-/** Converts a float to an integer as Java does: it truncates, clamps to the range of an int or long, and maps NaN to 0. */
+/**
+ * Converts a float to an integer as Java does: it truncates, clamps to the range of an int or long, and maps NaN to 0.
+ */
 function saturated(value: number, bits: 32 | 64): bigint {
   if (Number.isNaN(value)) return 0n;
   const limit = 2 ** (bits - 1);

@@ -1,4 +1,7 @@
-/** Reproduces the order of a java.util.HashMap. The JVM keeps objects without a schema in such maps. The order of their fields determines the bytes of a key, and those bytes determine the key's partition. */
+/**
+ * Reproduces the order of a java.util.HashMap. The JVM keeps objects without a schema in such maps. The order of their
+ * fields determines the bytes of a key, and those bytes determine the key's partition.
+ */
 import { grownCapacity, sortByBucket, tableSizeFor, valueHashCode } from '@skarab/base/java';
 import { type Fields, setField } from './values.ts';
 
@@ -14,7 +17,10 @@ export function inHashOrder<Key>(entries: readonly Entry<Key>[], capacity = DEFA
   return sortByBucket(entries, keyHashCode, grownCapacity(entries.length, tableSizeFor(capacity)));
 }
 
-/** Returns an object whose properties are in the order of `inHashOrder`, except that JavaScript puts names that are numbers first. */
+/**
+ * Returns an object whose properties are in the order of `inHashOrder`, except that JavaScript puts names that are
+ * numbers first.
+ */
 export function hashedFields(entries: readonly Entry[], capacity?: number): Fields {
   const fields: Fields = {};
   for (const [name, value] of inHashOrder(entries, capacity)) setField(fields, name, value);

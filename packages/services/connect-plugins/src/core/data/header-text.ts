@@ -25,7 +25,10 @@ function embeddedText(data: Data): string {
   return isQuoted ? `"${javaText(data).replace(/["\\]/g, '\\$&')}"` : headerText(data);
 }
 
-/** Formats a time as ISO 8601. As on the JVM, the value and not the schema decides whether it prints a time of day, a date or a full timestamp. */
+/**
+ * Formats a time as ISO 8601. As on the JVM, the value and not the schema decides whether it prints a time of day, a
+ * date or a full timestamp.
+ */
 export function temporalText(timeMs: number): string {
   const [day, time] = (new Date(timeMs).toJSON() ?? '').split('T');
   if (time === undefined) return String(timeMs);
@@ -45,7 +48,10 @@ const QUOTED = /\s*"([^"\\]*(?:\\.[^"\\]*)*)"\s*/sy;
 const BARE = /\s*(?:(?:\d{4}-\d\d-\d\dT)?\d\d:\d\d:\d\d\.\d{3}Z\s*|[^:,{}[\]"]+)/y;
 const DELIMITER = /\s*([:,{}[\]])\s*/y;
 
-/** Parses a header string and infers its type: boolean, number, date, time, timestamp, array or map. Anything else stays a string. */
+/**
+ * Parses a header string and infers its type: boolean, number, date, time, timestamp, array or map. Anything else stays
+ * a string.
+ */
 export function parseHeaderText(text: string): Data {
   const parsed = /^\s*[[{]/.test(text) ? new CollectionParser(text).whole() : parseScalar(text.trim());
   return parsed ?? { schema: STRING, value: text };
@@ -130,7 +136,9 @@ class CollectionParser {
   }
 }
 
-/** Returns the schema that all elements share, or undefined if they differ. Mixed numeric types widen to the widest one. */
+/**
+ * Returns the schema that all elements share, or undefined if they differ. Mixed numeric types widen to the widest one.
+ */
 function commonSchema(parts: readonly Data[]): Schema | undefined {
   const ranks = parts.map(({ schema }) => NUMBERS.indexOf(schema!));
   if (!ranks.includes(-1)) return NUMBERS[ranks.reduce((widest, rank) => Math.max(widest, rank), -1)];

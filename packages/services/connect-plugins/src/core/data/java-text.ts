@@ -3,14 +3,18 @@ import { dateToText, doubleToText, shortestFloat } from '@skarab/base/java';
 import { type Data, type Schema, WholeFloat } from '@skarab/connector';
 import { asBuffer, type Fields, fieldOf, isFields, timeMsOf } from './values.ts';
 
-/** Formats a number as Java does for the given schema type. Without a type, a safe integer is printed without a decimal point. */
+/**
+ * Formats a number as Java does for the given schema type. Without a type, a safe integer is printed without a decimal
+ * point.
+ */
 export function numberText(value: number, type?: Schema['type']): string {
   if (type === 'float32') return doubleToText(shortestFloat(value));
   return type !== 'float64' && Number.isSafeInteger(value) ? String(value) : doubleToText(value);
 }
 
 /**
- * Returns a value as StringConverter and the file sink write it. Bytes are printed in base64, where Java prints the address of the array.
+ * Returns a value as StringConverter and the file sink write it. Bytes are printed in base64, where Java prints the
+ * address of the array.
  *
  * @example
  * javaText({ schema: schemaOf.struct({ price: schemaOf.float64() }), value: { price: 1 } }); // 'Struct{price=1.0}'

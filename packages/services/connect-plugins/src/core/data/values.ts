@@ -92,7 +92,9 @@ const FITS: Readonly<Record<Schema['type'], (value: unknown) => boolean>> = {
   struct: isFields,
 };
 
-/** Returns a predicate that checks the type and range of a non-null value. It does not check nested elements or fields. */
+/**
+ * Returns a predicate that checks the type and range of a non-null value. It does not check nested elements or fields.
+ */
 export function typeCheckOf(schema: Schema): (value: unknown) => boolean {
   return schema.name === LogicalType.decimal ? (value) => value instanceof Decimal : FITS[schema.type];
 }

@@ -1,4 +1,7 @@
-/** Writes and reads JsonConverter's `{"schema":…,"payload":…}` envelopes. The schema is often ten times as long as the payload, so it is formatted and parsed only once, and then cached. */
+/**
+ * Writes and reads JsonConverter's `{"schema":…,"payload":…}` envelopes. The schema is often ten times as long as the
+ * payload, so it is formatted and parsed only once, and then cached.
+ */
 import { Buffer, isUtf8 } from 'node:buffer';
 import { type Data, DataError, perSchema, type Schema } from '@skarab/connector';
 import { LruCache } from '../data/lru-cache.ts';

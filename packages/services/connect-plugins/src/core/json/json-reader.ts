@@ -1,4 +1,7 @@
-/** Reads JSON values as JsonConverter does, with one difference: a value of the wrong type is an error, whereas the JVM silently turns it into 0, false or null. */
+/**
+ * Reads JSON values as JsonConverter does, with one difference: a value of the wrong type is an error, whereas the JVM
+ * silently turns it into 0, false or null.
+ */
 import { Buffer } from 'node:buffer';
 import { addDecodedSize, decodedSizeOf, withDecodingBudget } from '@skarab/base';
 import type { JsonKind } from '@skarab/base/json';
@@ -21,7 +24,10 @@ type Read = (cursor: JsonCursor) => unknown;
 /** Reads a non-null JSON value. It returns undefined if the value has the wrong type. */
 type ReadPresent = (cursor: JsonCursor, kind: JsonKind) => unknown;
 
-/** A hook with which another converter overrides how some schemas are read. It returns undefined for schemas that it does not handle. `compile` builds the reader for a nested schema. */
+/**
+ * A hook with which another converter overrides how some schemas are read. It returns undefined for schemas that it
+ * does not handle. `compile` builds the reader for a nested schema.
+ */
 export type ReaderDialect = (schema: Schema, compile: (part: Schema) => Read) => ReadPresent | undefined;
 
 interface ReaderOptions {
@@ -187,7 +193,10 @@ function double(cursor: JsonCursor, kind: JsonKind): number | undefined {
   return NOT_FINITE.has(text) ? Number(text) : undefined;
 }
 
-/** Parses a float32 without double rounding. If the parsed double lies exactly between two floats, the original digits decide which is nearer. */
+/**
+ * Parses a float32 without double rounding. If the parsed double lies exactly between two floats, the original digits
+ * decide which is nearer.
+ */
 function float(text: string): number {
   const value = Number(text);
   const even = Math.fround(value);

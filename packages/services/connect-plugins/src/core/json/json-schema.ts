@@ -5,7 +5,9 @@ import { type JsonReader, members } from './json-reader.ts';
 import { type JsonWriter, quoted } from './json-writer.ts';
 
 const PRIMITIVES = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64', 'boolean', 'string', 'bytes'] as const;
-/** The limit on schema nesting. Each level re-parses the JSON of the levels below it, and the compiled readers recurse. */
+/**
+ * The limit on schema nesting. Each level re-parses the JSON of the levels below it, and the compiled readers recurse.
+ */
 const MAX_SCHEMA_DEPTH = 100;
 
 const typeName = (type: Schema['type']): string =>

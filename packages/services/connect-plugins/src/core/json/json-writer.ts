@@ -38,7 +38,10 @@ export type OnDefault = (field: string | undefined) => void;
 
 type Write = (value: unknown) => string;
 
-/** A hook with which another converter overrides how some schemas are written. It returns undefined for schemas that it does not handle. `compile` builds the writer for a nested schema. */
+/**
+ * A hook with which another converter overrides how some schemas are written. It returns undefined for schemas that it
+ * does not handle. `compile` builds the writer for a nested schema.
+ */
 export type WriterDialect = (
   schema: Schema,
   compile: (part: Schema) => Write,
@@ -46,7 +49,10 @@ export type WriterDialect = (
 
 /** Jackson escapes control characters, quotes, backslashes, and both halves of a surrogate pair. */
 const ESCAPED = /[^ !#-[\]-\ud7ff\ue000-\uffff]/;
-/** Matches the characters that `JSON.stringify` may escape differently from Jackson. Other strings can take the native fast path. */
+/**
+ * Matches the characters that `JSON.stringify` may escape differently from Jackson. Other strings can take the native
+ * fast path.
+ */
 const UNUSUAL = /[^\t\n\r -\ud7ff\ue000-\uffff]/;
 const ALL_ESCAPED = new RegExp(ESCAPED, 'g');
 
@@ -167,7 +173,10 @@ export class JsonWriter {
   }
 }
 
-/** Wraps a field's writer with a cache of its last primitive value, because most fields of a change event repeat from record to record. */
+/**
+ * Wraps a field's writer with a cache of its last primitive value, because most fields of a change event repeat from
+ * record to record.
+ */
 function fieldWriter(prefix: string, write: Write): Write {
   let [last, text]: [unknown, string] = [{}, ''];
   return (value) => {

@@ -1,4 +1,7 @@
-/** The schema names and parameters with which Confluent's converter represents Connect types in Avro, and Avro types in Connect. Source: io.confluent.connect.avro.AvroData. */
+/**
+ * The schema names and parameters with which Confluent's converter represents Connect types in Avro, and Avro types in
+ * Connect. Source: io.confluent.connect.avro.AvroData.
+ */
 import { LogicalType } from '@skarab/connector';
 
 export const NAMESPACE = 'io.confluent.connect.avro';

@@ -1,4 +1,7 @@
-/** Maps an Avro type to the Connect schema that Confluent's converter gives it, and to a function that reads its values. Source: io.confluent.connect.avro.AvroData. */
+/**
+ * Maps an Avro type to the Connect schema that Confluent's converter gives it, and to a function that reads its
+ * values. Source: io.confluent.connect.avro.AvroData.
+ */
 import { addDecodedSize, decodedSizeOf } from '@skarab/base';
 import {
   DataError,
@@ -112,7 +115,10 @@ function choice(reads: readonly Read[]): Read {
   };
 }
 
-/** Decodes an Avro default value. Returns undefined if there is none, or if it does not match its type, which older Avro libraries allowed. */
+/**
+ * Decodes an Avro default value. Returns undefined if there is none, or if it does not match its type, which older Avro
+ * libraries allowed.
+ */
 function defaultOf(type: AvroType, node: JsonNode | undefined, read: Read): unknown {
   if (node === undefined || node === null) return undefined;
   try {

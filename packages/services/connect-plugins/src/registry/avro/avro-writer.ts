@@ -1,4 +1,7 @@
-/** Writes Connect values in Avro's binary encoding. The target schema may come from the registry and order its fields differently, so fields are matched by name. */
+/**
+ * Writes Connect values in Avro's binary encoding. The target schema may come from the registry and order its fields
+ * differently, so fields are matched by name.
+ */
 import { Buffer } from 'node:buffer';
 import {
   DataError,
@@ -63,7 +66,10 @@ const PRIMITIVES: Readonly<Record<string, Write<never>>> = {
   bytes: writeBytes,
 };
 
-/** Returns the index of the union branch for a Connect schema: the branch with the same name, or else the first compatible one, or -1. */
+/**
+ * Returns the index of the union branch for a Connect schema: the branch with the same name, or else the first
+ * compatible one, or -1.
+ */
 function branchFor(branches: readonly AvroType[], schema: Schema): number {
   const name = schema.parameters?.[ENUM] ?? schema.name;
   const named = branches.findIndex((branch) => isNamed(branch) && branch.fullName === name);

@@ -1,4 +1,7 @@
-/** The two cases in which JsonSchemaConverter encodes values differently from JsonConverter: unions, and maps whose keys are not required strings. */
+/**
+ * The two cases in which JsonSchemaConverter encodes values differently from JsonConverter: unions, and maps whose keys
+ * are not required strings.
+ */
 import { addDecodedSize, decodedSizeOf } from '@skarab/base';
 import { DataError, type MapSchema, type Schema, type StructSchema, schemaOf } from '@skarab/connector';
 import { type Entry, inHashOrder } from '../../core/data/hash-order.ts';
@@ -15,7 +18,10 @@ export const ENUM = `${NAMESPACE}.Enum`;
 export const isUnion = (schema: Schema): schema is StructSchema & { name: typeof ONE_OF } =>
   schema.type === 'struct' && schema.name === ONE_OF;
 
-/** Returns the schema of the `{ key, value }` array that encodes a map, or undefined if the map is encoded as a JSON object. */
+/**
+ * Returns the schema of the `{ key, value }` array that encodes a map, or undefined if the map is encoded as a JSON
+ * object.
+ */
 export function entriesSchema({ keys, values }: MapSchema): Schema | undefined {
   return keys.type === 'string' && !keys.optional
     ? undefined
@@ -35,7 +41,9 @@ export const writerDialect: WriterDialect = (schema, compile) => {
   return write && ((map: Map<unknown, unknown>) => write(Array.from(map, ([key, value]) => ({ key, value }))));
 };
 
-/** Counts how many of a JSON object's properties a union branch has fields for. The branch with the most is tried first. */
+/**
+ * Counts how many of a JSON object's properties a union branch has fields for. The branch with the most is tried first.
+ */
 function countMatchingFields(schema: Schema, names: ReadonlySet<string>): number {
   return schema.type === 'struct' ? schema.fields.filter(({ name }) => names.has(name)).length : names.size;
 }

@@ -42,7 +42,8 @@ export function protobufFormat(settings: ProtobufSettings, logger: Logger): Conn
     },
     reader(written, indexes) {
       const file = written as ProtobufSchema;
-      // Add the missing import. Confluent's converter uses `confluent.field_meta` without importing it, and linking would drop the unknown option.
+      // Add the missing import. Confluent's converter uses `confluent.field_meta` without importing it, and linking
+      // would drop the unknown option.
       if (!file.file.dependency.includes(META_FILE)) file.file.dependency.push(META_FILE);
       const { schema, read } = new MessageMapper(settings).root(file.message(file.messageName(indexes)));
       return (bytes, at) => ({ schema, value: read(new BinaryReader(bytes.subarray(at)), bytes.length - at) });

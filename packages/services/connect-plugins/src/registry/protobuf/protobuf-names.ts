@@ -1,4 +1,7 @@
-/** The schema names and parameters with which Confluent's converter represents Protobuf types in Connect. Source: io.confluent.connect.protobuf.ProtobufData. */
+/**
+ * The schema names and parameters with which Confluent's converter represents Protobuf types in Connect. Source:
+ * io.confluent.connect.protobuf.ProtobufData.
+ */
 import { LogicalType, type Schema, type StructSchema } from '@skarab/connector';
 
 const NAMESPACE = 'io.confluent.connect.protobuf';
@@ -10,7 +13,10 @@ export const TAG = `${NAMESPACE}.Tag`;
 /** The schema parameter that records a Protobuf integer type that Connect lacks, such as `sint32`. */
 export const TYPE = `${NAMESPACE}.Type`;
 
-/** The .proto file that defines the option `confluent.field_meta`, which records a decimal's scale or a small integer's width. */
+/**
+ * The .proto file that defines the option `confluent.field_meta`, which records a decimal's scale or a small integer's
+ * width.
+ */
 export const META_FILE = 'confluent/meta.proto';
 
 export const isUnion = (schema: Schema): schema is StructSchema & { name: `${typeof UNION}${string}` } =>
@@ -24,7 +30,10 @@ export const LOGICAL_MESSAGES: ReadonlyMap<string | undefined, readonly [message
   [LogicalType.timestamp, ['google.protobuf.Timestamp', 'google/protobuf/timestamp.proto']],
 ]);
 
-/** The wrapper messages of `google/protobuf/wrappers.proto`, keyed by scalar type. The order must match that file, because it determines message indexes. */
+/**
+ * The wrapper messages of `google/protobuf/wrappers.proto`, keyed by scalar type. The order must match that file,
+ * because it determines message indexes.
+ */
 export const WRAPPERS: Readonly<Record<string, string>> = {
   double: 'DoubleValue',
   float: 'FloatValue',

@@ -1,4 +1,7 @@
-/** Maps a Protobuf message to the Connect schema that Confluent's converter gives it, and to a function that reads it. Source: io.confluent.connect.protobuf.ProtobufData. */
+/**
+ * Maps a Protobuf message to the Connect schema that Confluent's converter gives it, and to a function that reads
+ * it. Source: io.confluent.connect.protobuf.ProtobufData.
+ */
 import { Buffer } from 'node:buffer';
 import { type DescEnum, type DescField, type DescMessage, getOption, type ScalarType } from '@bufbuild/protobuf';
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
@@ -33,7 +36,10 @@ interface MappedValue {
   read(reader: BinaryReader): unknown;
 }
 
-/** The reader of one message field. A field can occur several times, so `read` receives its own previous result. `finish` turns the last result into the value. It receives undefined if the field was absent. */
+/**
+ * The reader of one message field. A field can occur several times, so `read` receives its own previous result.
+ * `finish` turns the last result into the value. It receives undefined if the field was absent.
+ */
 interface FieldReader {
   readonly number: number;
   readonly schema: Schema;

@@ -1,4 +1,7 @@
-/** Writes Connect values as Protobuf messages. The target message may come from the registry and order its fields differently, so fields are matched by name. */
+/**
+ * Writes Connect values as Protobuf messages. The target message may come from the registry and order its fields
+ * differently, so fields are matched by name.
+ */
 import { type DescEnum, type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf';
 import { type BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
 import { FeatureSet_FieldPresence as Presence } from '@bufbuild/protobuf/wkt';
@@ -88,7 +91,10 @@ export class ProtobufWriterCompiler {
     };
   }
 
-  /** Wraps a field writer with type checks and null handling; a null is simply omitted. `keepsNull` says whether a reader can distinguish an omitted field from zero. */
+  /**
+   * Wraps a field writer with type checks and null handling; a null is simply omitted. `keepsNull` says whether a
+   * reader can distinguish an omitted field from zero.
+   */
   #checked(schema: Schema, field: string, write: Write<never>, keepsNull: boolean): Write {
     const fits = typeCheckOf(schema);
     const fallback =

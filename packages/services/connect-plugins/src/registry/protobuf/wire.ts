@@ -13,10 +13,16 @@ export interface ValueType {
   readonly message?: DescMessage | undefined;
 }
 
-/** The key or value of a map entry. It is a real field if the entry is an ordinary message that only looks like a map entry. */
+/**
+ * The key or value of a map entry. It is a real field if the entry is an ordinary message that only looks like a map
+ * entry.
+ */
 export type EntryPart = DescField | (ValueType & { readonly number: number });
 
-/** Returns the key and value types if a field is a map. That includes repeated messages named `…Entry`, which is how Confluent's converter writes maps. */
+/**
+ * Returns the key and value types if a field is a map. That includes repeated messages named `…Entry`, which is how
+ * Confluent's converter writes maps.
+ */
 export function entryPartsOf(field: DescField): readonly [EntryPart, EntryPart] | undefined {
   if (field.fieldKind === 'map')
     return [

@@ -30,7 +30,8 @@ function parseArray(text: string, delimiter: string, parse: (text: string) => un
 export function arrayType(element: ColumnType, allowsNulls: boolean, delimiter = ','): ColumnType {
   const { type, name } = element.schema;
 
-  // The value for an unchanged TOAST array. As in Debezium, a numeric array gets one element for each byte of the placeholder.
+  // The value for an unchanged TOAST array. As in Debezium, a numeric array gets one element for each byte of the
+  // placeholder.
   const placeholder = (bytes: Buffer): unknown[] => {
     if (type === 'int64') return Array.from(new Int8Array(bytes), BigInt);
     if (/^(int|float)/.test(type)) return [...new Int8Array(bytes)];

@@ -1,4 +1,7 @@
-/** Parses and formats dates and times in PostgreSQL's ISO style. `Date` is not used, because it lacks microseconds and PostgreSQL's range of years. */
+/**
+ * Parses and formats dates and times in PostgreSQL's ISO style. `Date` is not used, because it lacks microseconds and
+ * PostgreSQL's range of years.
+ */
 
 /** A date and a time of day. Years use astronomical numbering, so 1 BC is year 0. */
 export interface DateTimeFields {
@@ -16,7 +19,10 @@ export interface DateTimeFields {
 const twoDigits = (text: string, at: number): number => text.charCodeAt(at) * 10 + text.charCodeAt(at + 1) - 528;
 const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
 
-/** Parses a date, a time or a timestamp, with an optional UTC offset, such as `0044-03-15 12:00:00.5+05:30 BC`. Missing parts default to 1970-01-01 00:00 UTC. */
+/**
+ * Parses a date, a time or a timestamp, with an optional UTC offset, such as `0044-03-15 12:00:00.5+05:30 BC`. Missing
+ * parts default to 1970-01-01 00:00 UTC.
+ */
 export function parseDateTime(text: string): DateTimeFields {
   const moment = { year: 1970, month: 1, day: 1, hour: 0, minute: 0, second: 0, micros: 0, offsetSeconds: 0 };
   let at = 0;
@@ -44,7 +50,9 @@ export function parseDateTime(text: string): DateTimeFields {
   return moment;
 }
 
-/** Returns the days since 1970-01-01 in the proleptic Gregorian calendar. Source: Howard Hinnant's `days_from_civil`. */
+/**
+ * Returns the days since 1970-01-01 in the proleptic Gregorian calendar. Source: Howard Hinnant's `days_from_civil`.
+ */
 export function epochDays({ year, month, day }: DateTimeFields): number {
   const marchYear = month <= 2 ? year - 1 : year;
   const dayOfYear = Math.floor((153 * (month + (month > 2 ? -3 : 9)) + 2) / 5) + day - 1;
@@ -70,7 +78,10 @@ export function isoDate({ year, month, day }: DateTimeFields): string {
   return `${year < 0 ? '-' : sign}${padded(Math.abs(year), 4)}-${padded(month)}-${padded(day)}`;
 }
 
-/** Formats microseconds since midnight as a time of day, modulo 24 hours. The fraction has `digits` digits, or as many as needed if `digits` is 0. */
+/**
+ * Formats microseconds since midnight as a time of day, modulo 24 hours. The fraction has `digits` digits, or as many
+ * as needed if `digits` is 0.
+ */
 export function isoTime(microsOfTheDay: number, digits = 0): string {
   const micros = (microsOfTheDay + 86_400e6) % 86_400e6;
   const seconds = Math.floor(micros / 1e6);

@@ -1,4 +1,7 @@
-/** The mapping from a PostgreSQL type to a Connect schema and value. Snapshots and the stream both deliver values in text format, so they use the same mappings. */
+/**
+ * The mapping from a PostgreSQL type to a Connect schema and value. Snapshots and the stream both deliver values in
+ * text format, so they use the same mappings.
+ */
 import type { Schema, SchemaDetails } from '@skarab/connector';
 import type { SourceSettings } from '../settings.ts';
 
@@ -26,11 +29,17 @@ export interface ColumnType {
    * @throws DataError if the schema cannot represent it.
    */
   readonly parse: (text: string) => unknown;
-  /** The type's zero value, in text format. As in Debezium, it fills a NOT NULL column that the old row of a delete omits. */
+  /**
+   * The type's zero value, in text format. As in Debezium, it fills a NOT NULL column that the old row of a delete
+   * omits.
+   */
   readonly zero: string;
   /** The value for such an omitted column, if it differs from `parse(zero)`. */
   readonly absent?: unknown;
-  /** Converts the configured placeholder bytes to the value that marks an unchanged TOAST column. Without it, the zero value is used. */
+  /**
+   * Converts the configured placeholder bytes to the value that marks an unchanged TOAST column. Without it, the zero
+   * value is used.
+   */
   readonly placeholder?: ((bytes: Buffer) => unknown) | undefined;
 }
 

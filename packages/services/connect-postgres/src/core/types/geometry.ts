@@ -8,7 +8,9 @@ const HAS_SRID = 0x20000000;
 
 const numbersOf = (text: string): number[] => (text.match(/[^()[\]{}<>,]+/g) ?? []).map(Number);
 
-/** Encodes little-endian WKB. `header` holds the geometry type and the element counts, which precede the coordinates. */
+/**
+ * Encodes little-endian WKB. `header` holds the geometry type and the element counts, which precede the coordinates.
+ */
 function encodeWkb(header: readonly number[], coordinates: readonly number[]): Buffer {
   const bytes = Buffer.alloc(1 + 4 * header.length + 8 * coordinates.length, 1);
   let at = 1;

@@ -1,4 +1,7 @@
-/** The length and scale that PostgreSQL's JDBC driver reports for a column. Debezium puts them into schema parameters, and uses them for truncation. */
+/**
+ * The length and scale that PostgreSQL's JDBC driver reports for a column. Debezium puts them into schema parameters,
+ * and uses them for truncation.
+ */
 import { type CatalogType, resolveDomain } from './column-type.ts';
 import { precisionAndScale } from './numbers.ts';
 import { precisionOf } from './times.ts';

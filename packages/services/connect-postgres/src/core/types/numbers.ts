@@ -68,7 +68,10 @@ function roundedHalfUp({ unscaled, scale }: Decimal, wanted: number): Decimal {
   return new Decimal((unscaled + (unscaled < 0n ? -factor : factor) / 2n) / factor, wanted);
 }
 
-/** Maps `money`. Its text format depends on the locale, but always includes every fractional digit, so the parser keeps just the digits and the sign. */
+/**
+ * Maps `money`. Its text format depends on the locale, but always includes every fractional digit, so the parser keeps
+ * just the digits and the sign.
+ */
 export const money: TypeMapper = (_, settings, { scale = 2 }) => {
   const read = (text: string): Decimal =>
     new Decimal(BigInt(`${/[-(]/.test(text) ? '-' : ''}${text.replace(/\D/g, '')}`), scale);

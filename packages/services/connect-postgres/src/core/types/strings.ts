@@ -56,7 +56,9 @@ const HSTORE_PAIR = /"([^"\\]*(?:\\.[^"\\]*)*)"=>(?:"([^"\\]*(?:\\.[^"\\]*)*)"|N
 /** Removes the backslash escapes from a quoted array element or hstore string. */
 export const unescaped = (text: string): string => (text.includes('\\') ? text.replace(/\\(.)/gs, '$1') : text);
 
-/** Parses an hstore value. The pairs are put into Java's HashMap order, because Debezium's JSON string has that order. */
+/**
+ * Parses an hstore value. The pairs are put into Java's HashMap order, because Debezium's JSON string has that order.
+ */
 function parseHstore(text: string): Map<string, string | null> {
   const pairs = new Map<string, string | null>();
   for (const [, key, value] of text.matchAll(HSTORE_PAIR))

@@ -21,7 +21,10 @@ const INFINITE_TEXTS = ['-infinity', 'infinity'] as const;
 /** Returns the number of fractional second digits for the type modifier of a time, timestamp or interval. */
 export const precisionOf = (modifier: number): number => Math.min(modifier & 0xffff, 6);
 
-/** Builds the mapping for a date or time type. `infinite` has the values for -infinity and infinity, if the type supports them. */
+/**
+ * Builds the mapping for a date or time type. `infinite` has the values for -infinity and infinity, if the type
+ * supports them.
+ */
 function temporalType(
   schema: Schema,
   convert: (moment: DateTimeFields) => unknown,

@@ -69,7 +69,10 @@ export function mapType(
   return typeof known === 'function' ? known(modifier, settings, type) : known;
 }
 
-/** Maps an array type. As in Debezium, an array of a domain counts as an unknown type, and only arrays of built-in types may contain nulls. */
+/**
+ * Maps an array type. As in Debezium, an array of a domain counts as an unknown type, and only arrays of built-in types
+ * may contain nulls.
+ */
 function mapArray(element: CatalogType, modifier: number, settings: SourceSettings): ColumnType | undefined {
   if (WITHOUT_ARRAYS.has(element.name)) return undefined;
   const mapped = mapType(element.base === undefined ? element : { name: '' }, modifier, settings);

@@ -31,7 +31,10 @@ interface Layout extends TableShape {
 }
 
 const MAX_NAME_SIZE = 63;
-/** The size limit of the layout cache. Table names can come from record contents, so their number is otherwise unbounded. */
+/**
+ * The size limit of the layout cache. Table names can come from record contents, so their number is otherwise
+ * unbounded.
+ */
 const MAX_LAYOUTS = 10_000;
 const KAFKA_KEY: readonly Field[] = [
   { name: '__connect_topic', schema: schemaOf.string() },
@@ -49,7 +52,8 @@ export class ChangeReader {
   }
 
   /**
-   * Converts a record to a change. Returns undefined if the record is skipped, such as a delete without `delete.enabled`.
+   * Converts a record to a change. Returns undefined if the record is skipped, such as a delete without
+   * `delete.enabled`.
    *
    * @throws DataError
    */
@@ -57,7 +61,8 @@ export class ChangeReader {
     const { kind, row, rowSchema, source } = unwrap(record);
     const { deletes, truncates, tableFormat, replacesDots } = this.#options;
     if (kind === undefined || (kind === 'delete' && !deletes) || (kind === 'truncate' && !truncates)) return undefined;
-    // A tombstone has no `source` field to build the table name from. Skipping it is safe, because it only repeats the preceding delete event.
+    // A tombstone has no `source` field to build the table name from. Skipping it is safe, because it only repeats the
+    // preceding delete event.
     if (record.value === null && tableFormat.includes('${source.')) return undefined;
 
     const table = tableFormat.replace(/\$\{(?:topic|source\.(\w+))\}/g, (_, name?: string) => {
@@ -156,7 +161,10 @@ export class ChangeReader {
     }
   }
 
-  /** Validates an identifier, and lowercases it if configured. Long names are rejected, because PostgreSQL would truncate them and two could collide. */
+  /**
+   * Validates an identifier, and lowercases it if configured. Long names are rejected, because PostgreSQL would
+   * truncate them and two could collide.
+   */
   #nameOf(name: string): string {
     if (name === '' || name.includes('\0') || Buffer.byteLength(name) > MAX_NAME_SIZE)
       throw new DataError(`The name "${name.slice(0, 200)}" does not have 1 to ${MAX_NAME_SIZE} bytes without NUL`);

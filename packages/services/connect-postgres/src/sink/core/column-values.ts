@@ -21,7 +21,10 @@ const element = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
 /** The bit in the type of PostGIS's extended WKB which says that an SRID follows. */
 const HAS_SRID = 0x20;
 
-/** Formats a geometry as hexadecimal extended WKB. The SRID is embedded in the bytes, because `geography` does not accept an `SRID=…;` prefix. */
+/**
+ * Formats a geometry as hexadecimal extended WKB. The SRID is embedded in the bytes, because `geography` does not
+ * accept an `SRID=…;` prefix.
+ */
 function geometry({ wkb, srid }: Geometry): string {
   const isLittleEndian = wkb[0] === 1;
   const flagsAt = isLittleEndian ? 4 : 1;
@@ -51,7 +54,10 @@ function hstoreOfJson(json: string): string {
   }
 }
 
-/** Converts Debezium's POSITIVE_INFINITY and NEGATIVE_INFINITY (from `decimal.handling.mode=string`) to PostgreSQL's spelling. */
+/**
+ * Converts Debezium's POSITIVE_INFINITY and NEGATIVE_INFINITY (from `decimal.handling.mode=string`) to PostgreSQL's
+ * spelling.
+ */
 const numericOfText = (text: string): string =>
   text.replace(/^POSITIVE_(?=INFINITY$)/, '').replace(/^NEGATIVE_(?=INFINITY$)/, '-');
 
@@ -71,7 +77,10 @@ const DATE: Mapping = ['date', formatDate];
 const MILLI_TIME: Mapping = ['time', (time: number) => formatTime(time, 3)];
 const MILLI_TIMESTAMP: Mapping = ['timestamp', timestampFormatter(3)];
 
-/** The column type and formatter for each logical type. A key, such as `int32 time.Date`, consists of the Connect schema type and the schema name. The name lacks the prefix `io.debezium.`. */
+/**
+ * The column type and formatter for each logical type. A key, such as `int32 time.Date`, consists of the Connect schema
+ * type and the schema name. The name lacks the prefix `io.debezium.`.
+ */
 const LOGICAL_TYPES: Readonly<Record<string, Mapping>> = {
   [`int32 ${LogicalType.date}`]: DATE,
   [`int32 ${LogicalType.time}`]: MILLI_TIME,
@@ -116,10 +125,15 @@ const LOGICAL_TYPES: Readonly<Record<string, Mapping>> = {
   'struct data.geometry.Geography': ['geography', geometry],
 };
 
-/** The PostgreSQL types that the sink recreates exactly if the source names them with `column.propagate.source.type`. */
+/**
+ * The PostgreSQL types that the sink recreates exactly if the source names them with `column.propagate.source.type`.
+ */
 const SOURCE_TYPES =
   /^(jsonb|hstore|varbit|citext|inet|cidr|macaddr8?|(int4|int8|num|date|ts|tstz)range|money|oid|point|lseg|path|polygon|box)$/;
-/** The size of the WKB header (byte order, type and counts) before the coordinates, for each geometric type that Debezium encodes as WKB. */
+/**
+ * The size of the WKB header (byte order, type and counts) before the coordinates, for each geometric type that
+ * Debezium encodes as WKB.
+ */
 const SHAPE_HEADER_SIZES: Readonly<Record<string, number>> = { lseg: 9, path: 9, polygon: 13, box: 13 };
 
 /** The element delimiters of array types that do not use a comma. */
@@ -135,7 +149,10 @@ export function columnTypeOf(schema: Schema): string {
   return isLimited ? `varchar(${length})` : mappingOf(schema, undefined)[0];
 }
 
-/** Returns the function that formats values of a schema for an existing column. `target` is the `pg_type` name of the column's type, or of its base type for a domain. */
+/**
+ * Returns the function that formats values of a schema for an existing column. `target` is the `pg_type` name of the
+ * column's type, or of its base type for a domain.
+ */
 export function createFormatter(schema: Schema, target: string): Formatter {
   return mappingOf(schema, target)[1];
 }
@@ -154,7 +171,10 @@ function mappingOf(schema: Schema, target: string | undefined): Mapping {
   return LOGICAL_TYPES[`${schema.type} ${name}`] ?? PRIMITIVES[schema.type] ?? compositeMapping(schema, target);
 }
 
-/** Maps arrays, maps and structs. An array of simple values becomes a PostgreSQL array, a map can go into an hstore column, and everything else becomes JSON. */
+/**
+ * Maps arrays, maps and structs. An array of simple values becomes a PostgreSQL array, a map can go into an hstore
+ * column, and everything else becomes JSON.
+ */
 function compositeMapping(schema: Schema, target: string | undefined): Mapping {
   if (schema.type === 'map' && target === 'hstore') return [target, hstore];
   const json: Mapping = [
@@ -175,7 +195,10 @@ function numericOf(schema: Schema): string {
     : 'numeric';
 }
 
-/** Maps Debezium's `Bits`, which are little-endian bytes. The leading zeros of a `varbit` value are lost, because its length is not recorded. */
+/**
+ * Maps Debezium's `Bits`, which are little-endian bytes. The leading zeros of a `varbit` value are lost, because its
+ * length is not recorded.
+ */
 function bitsMapping(length: number, target: string | undefined): Mapping {
   const isFixed = length < 2 ** 20 && target !== 'varbit';
   const print = (bytes: Uint8Array): string =>

@@ -1,8 +1,14 @@
-/** Recognizes Debezium's placeholder for an unchanged TOAST value, in every type that it can take. Source: Debezium's `UnchangedToastedPlaceholder`. */
+/**
+ * Recognizes Debezium's placeholder for an unchanged TOAST value, in every type that it can take. Source: Debezium's
+ * `UnchangedToastedPlaceholder`.
+ */
 import { Buffer } from 'node:buffer';
 import { nameUuid } from '../../core/types/name-uuid.ts';
 
-/** Returns a predicate that recognizes the placeholder. `setting` is a string such as `__debezium_unavailable_value` or `hex:ff00`. */
+/**
+ * Returns a predicate that recognizes the placeholder. `setting` is a string such as `__debezium_unavailable_value` or
+ * `hex:ff00`.
+ */
 export function placeholderTest(setting: string): (value: unknown) => boolean {
   const bytes = setting.startsWith('hex:') ? Buffer.from(setting.slice(4), 'hex') : Buffer.from(setting);
   const [text, uuid, numbers] = [String(bytes), nameUuid(bytes), new Int8Array(bytes)];

@@ -5,13 +5,19 @@ export type KeyMode = 'none' | 'kafka' | 'record_key' | 'record_value' | 'record
 export interface SinkOptions {
   readonly insertMode: 'insert' | 'upsert' | 'update';
   readonly keyMode: KeyMode;
-  /** The primary key fields. If the list is empty, all fields of the record key, value or headers (as `keyMode` says) are used. */
+  /**
+   * The primary key fields. If the list is empty, all fields of the record key, value or headers (as `keyMode` says)
+   * are used.
+   */
   readonly keyFields: readonly string[];
   readonly deletes: boolean;
   readonly truncates: boolean;
   readonly createsTables: boolean;
   readonly evolvesTables: boolean;
-  /** The template for the table name, with the placeholders `${topic}` and `${source.FIELD}`. It may be schema-qualified with a dot. */
+  /**
+   * The template for the table name, with the placeholders `${topic}` and `${source.FIELD}`. It may be schema-qualified
+   * with a dot.
+   */
   readonly tableFormat: string;
   /** Whether a dot in the name of a topic becomes an underscore. */
   readonly replacesDots: boolean;

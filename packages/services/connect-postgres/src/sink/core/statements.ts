@@ -1,7 +1,9 @@
 /**
- * Generates the SQL for a list of changes, preserving their order. Consecutive changes share a statement if that has the same effect as running them one by one.
+ * Generates the SQL for a list of changes, preserving their order. Consecutive changes share a statement if that has
+ * the same effect as running them one by one.
  *
- * Values are untyped literals, which PostgreSQL coerces to the column's type. An explicit cast would silently truncate a string that is too long.
+ * Values are untyped literals, which PostgreSQL coerces to the column's type. An explicit cast would silently truncate
+ * a string that is too long.
  */
 import { DataError } from '@skarab/connector';
 import { quoteIdentifier, quoteLiteral } from '../../connection/sql.ts';
@@ -26,10 +28,16 @@ export interface Row {
   readonly literals: readonly (string | undefined)[];
 }
 
-/** A transaction-local PostgreSQL parameter. A statement sets it to the table name when it inserts a row without its unchanged TOAST value. */
+/**
+ * A transaction-local PostgreSQL parameter. A statement sets it to the table name when it inserts a row without its
+ * unchanged TOAST value.
+ */
 export const INCOMPLETE = 'skarab.incomplete_row';
 
-/** Creates the literal formatters for a shape. `columns` are the table's actual columns, and must include all columns of the shape. */
+/**
+ * Creates the literal formatters for a shape. `columns` are the table's actual columns, and must include all columns of
+ * the shape.
+ */
 export function createTarget(shape: TableShape, columns: readonly Column[], timeZone = 'UTC'): Target {
   const literals = shape.columns.map(({ name, schema }) => {
     const { typeName } = columns.find((column) => column.name === name)!;
@@ -69,7 +77,10 @@ export function buildStatements(rows: readonly Row[], mode: SinkOptions['insertM
 const isPartial = ({ literals }: Row): boolean => literals.includes(undefined);
 const keyOf = ({ literals, target }: Row): string => literals.slice(0, target.shape.keyCount).join(',');
 
-/** Returns the end of the run of rows from `start` that can share one statement. An upsert run ends at a repeated key, because one statement cannot change a row twice. */
+/**
+ * Returns the end of the run of rows from `start` that can share one statement. An upsert run ends at a repeated key,
+ * because one statement cannot change a row twice.
+ */
 function endOfRun(rows: readonly Row[], start: number, mode: SinkOptions['insertMode']): number {
   const first = rows[start]!;
   const isWrite = first.change.kind === 'write';
@@ -111,7 +122,10 @@ function buildUpdate({ target: { shape, names }, literals }: Row): string {
   return `update ${shape.table} set ${(others.length > 0 ? others : key).join(',')} where ${key.join(' and ')}`;
 }
 
-/** Builds the write for a row with TOAST placeholders. It updates first, and inserts only if no row matched. ON CONFLICT cannot be used, because it would check the constraints of the omitted columns even for an existing row. */
+/**
+ * Builds the write for a row with TOAST placeholders. It updates first, and inserts only if no row matched. ON CONFLICT
+ * cannot be used, because it would check the constraints of the omitted columns even for an existing row.
+ */
 function buildPartialWrite(row: Row, mode: 'insert' | 'upsert'): string {
   const { shape, names } = row.target;
   const present = names.filter((_, index) => row.literals[index] !== undefined);

@@ -62,7 +62,10 @@ export function tableChanges(
   });
 }
 
-/** Returns a type that holds the values of both types, or undefined if no change is needed or possible. A `varchar(n)` column is not widened for a string schema without a declared length. */
+/**
+ * Returns a type that holds the values of both types, or undefined if no change is needed or possible. A `varchar(n)`
+ * column is not widened for a string schema without a declared length.
+ */
 function widerType(present: string, needed: string): string | undefined {
   const [presentLength, neededLength] = [
     /^character varying\((\d+)\)$/.exec(present),

@@ -41,7 +41,10 @@ export function adaptIsoDate(text: string): string {
 /** The range of JavaScript's dates. */
 const MAX_TIME_MS = 8_640_000_000_000_000n;
 
-/** Returns a function that converts Connect's `Timestamp` and `Time` values to local time in `timeZone`. The conversion applies only if the column type `target` has no time zone. Debezium's own time types are not converted. */
+/**
+ * Returns a function that converts Connect's `Timestamp` and `Time` values to local time in `timeZone`. The conversion
+ * applies only if the column type `target` has no time zone. Debezium's own time types are not converted.
+ */
 export function localTimes(schema: Schema, target: string, timeZone: string): (value: never) => unknown {
   if (timeZone === 'UTC') return (value) => value;
   if (schema.type === 'array' && target.startsWith('_')) {

@@ -1,8 +1,8 @@
 /**
  * Takes batches from a consumer for requests that wait only for a limited time.
  *
- * One call to the consumer stays pending across requests until a batch arrives. If no request is waiting by then, the batch is returned to the consumer, so
- * that it does not delay a rebalance.
+ * One call to the consumer stays pending across requests until a batch arrives. If no request is waiting by then, the
+ * batch is returned to the consumer, so that it does not delay a rebalance.
  */
 import { type Clock, StateError } from '@skarab/base';
 import type { Consumer, ConsumerBatch } from '@skarab/client';
@@ -37,8 +37,8 @@ export class BatchTaker {
   }
 
   /**
-   * Resolves with the next batch, or with undefined after `waitMs`, when the signal aborts, or when the consumer is closed. Calls must not overlap, and the
-   * batch must be released before the next call.
+   * Resolves with the next batch, or with undefined after `waitMs`, when the signal aborts, or when the consumer is
+   * closed. Calls must not overlap, and the batch must be released before the next call.
    *
    * @throws ClientError
    */

@@ -1,7 +1,9 @@
 /**
- * A REST Proxy consumer instance: a consumer that lives across a client's requests, with its subscription, positions and record format.
+ * A REST Proxy consumer instance: a consumer that lives across a client's requests, with its subscription, positions
+ * and record format.
  *
- * A record counts as consumed only once it is part of a response, so that commits never include records that the client has not received.
+ * A record counts as consumed only once it is part of a response, so that commits never include records that the client
+ * has not received.
  */
 import type { Clock } from '@skarab/base';
 import type { Consumer, ConsumerRecord, OffsetToCommit, TopicPartition } from '@skarab/client';
@@ -23,7 +25,10 @@ type Selection =
   | { readonly pattern: RegExp }
   | { readonly partitions: readonly TopicPartition[] };
 
-/** Opens a consumer. With `hasPattern`, the consumer must use the consumer group protocol, in which brokers evaluate the pattern. If the gateway evaluated it, a malicious pattern could block the event loop. */
+/**
+ * Opens a consumer. With `hasPattern`, the consumer must use the consumer group protocol, in which brokers evaluate the
+ * pattern. If the gateway evaluated it, a malicious pattern could block the event loop.
+ */
 export type OpenConsumer = (options: { readonly hasPattern: boolean }) => Consumer;
 
 export interface ReadLimits {

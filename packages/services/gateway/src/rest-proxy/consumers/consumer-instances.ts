@@ -1,4 +1,6 @@
-/** The consumer instances of this node, by group and name. An instance that receives no requests for a while is closed. */
+/**
+ * The consumer instances of this node, by group and name. An instance that receives no requests for a while is closed.
+ */
 import type { Clock, Logger, Timer } from '@skarab/base';
 import { ANONYMOUS_CALLER } from '@skarab/http';
 import { formatPrincipal } from '@skarab/security';
@@ -26,7 +28,10 @@ export interface InstanceName {
   readonly name: string;
 }
 
-/** The fraction of `maxInstances` that one caller may have. Anonymous callers cannot be distinguished, so they are exempt. */
+/**
+ * The fraction of `maxInstances` that one caller may have. Anonymous callers cannot be distinguished, so they are
+ * exempt.
+ */
 const MAX_SHARE = 0.25;
 const ANONYMOUS_PRINCIPAL = formatPrincipal(ANONYMOUS_CALLER.principal);
 

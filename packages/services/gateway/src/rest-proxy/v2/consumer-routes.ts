@@ -98,7 +98,8 @@ export function consumerRoutes(
         maxBytes: Math.min(settings.requestMaxBytes, query.max_bytes),
         signal,
       });
-      // If the client disconnects before the whole response is sent, seek back, so that the records are delivered again.
+      // If the client disconnects before the whole response is sent, seek back, so that the records are delivered
+      // again.
       signal.addEventListener('abort', () => void instance.unread(views), { once: true });
       return views;
     }),
@@ -115,7 +116,8 @@ function ownerOf({ caller }: HttpRequest): string {
 }
 
 /**
- * Translates a subscription pattern, which has Java's syntax and must match whole names, into the RE2 syntax that brokers evaluate.
+ * Translates a subscription pattern, which has Java's syntax and must match whole names, into the RE2 syntax that
+ * brokers evaluate.
  *
  * @throws RestError 422.
  */

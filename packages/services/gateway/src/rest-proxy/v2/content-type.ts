@@ -1,4 +1,7 @@
-/** Content negotiation for the v2 API. In `application/vnd.kafka.FORMAT.v2+json`, FORMAT is the format of keys and values. */
+/**
+ * Content negotiation for the v2 API. In `application/vnd.kafka.FORMAT.v2+json`, FORMAT is the format of keys and
+ * values.
+ */
 import type { HttpRequest } from '@skarab/http';
 import { RestError } from '../../requests/rest-error.ts';
 import { FORMATS, type Format } from '../record-format.ts';

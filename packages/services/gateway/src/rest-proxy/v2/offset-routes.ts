@@ -23,7 +23,8 @@ export function offsetRoutes({ clients }: GatewayContext, route: DeclareRoute<In
   return [
     route('POST /offsets', 'Commits offsets', COMMIT, async ({ instance }, { body }) => {
       const { offsets } = (await body()) ?? {};
-      // Clients send the offset of the last record that they have processed, but Kafka stores the offset of the next record.
+      // Clients send the offset of the last record that they have processed, but Kafka stores the offset of the next
+      // record.
       await instance.commit(offsets?.map((one) => ({ ...one, offset: one.offset + 1, metadata: one.metadata ?? '' })));
       return [];
     }),

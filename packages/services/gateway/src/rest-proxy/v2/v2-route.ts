@@ -5,7 +5,10 @@ import { RestError, renderError } from '../../requests/rest-error.ts';
 import { proxyStyle } from '../proxy-style.ts';
 import { PLAIN_TYPE, responseType } from './content-type.ts';
 
-/** Declares v2 routes, which send results and errors as JSON in the content type that the client accepts. `open` supplies the context for their handlers. */
+/**
+ * Declares v2 routes, which send results and errors as JSON in the content type that the client accepts. `open`
+ * supplies the context for their handlers.
+ */
 export function v2Routes<Context>(
   clock: Clock,
   prefix: string,

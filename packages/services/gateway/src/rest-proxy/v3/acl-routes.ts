@@ -31,7 +31,10 @@ function byField<Value>(make: (name: FieldName) => Value): Record<FieldName, Val
   return Object.fromEntries(NAMES.map((name) => [name, make(name)])) as Record<FieldName, Value>;
 }
 
-/** Returns the schema of one ACL field. It rejects UNKNOWN, because a broker closes the connection on a request that contains it. */
+/**
+ * Returns the schema of one ACL field. It rejects UNKNOWN, because a broker closes the connection on a request that
+ * contains it.
+ */
 function schemaOf(name: FieldName): Schema<string> {
   const known = VALUES[name]?.filter((one) => one !== 'UNKNOWN');
   return known === undefined ? TEXT : word(known);

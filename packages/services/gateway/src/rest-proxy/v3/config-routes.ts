@@ -83,7 +83,8 @@ function addOwnerRoutes(owner: ConfigOwner, routes: V3Routes): void {
     validateOnly = false,
   ): Promise<void> => {
     const resource = await resourceOf(call);
-    // The names to set cannot be checked for the defaults of all brokers, because Kafka lists only the defaults that are already set.
+    // The names to set cannot be checked for the defaults of all brokers, because Kafka lists only the defaults that
+    // are already set.
     const names = [...Object.keys(owner === ALL_BROKERS ? {} : (change.set ?? {})), ...(change.delete ?? [])];
     await checkKnown(call, resource, names);
     await call.admin.alterConfigs({ ...resource, ...change }, { validateOnly });

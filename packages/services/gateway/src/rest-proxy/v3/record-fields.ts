@@ -1,4 +1,6 @@
-/** The keys and values of v3 produce requests: data with either a type or a schema, which can be named in several ways. */
+/**
+ * The keys and values of v3 produce requests: data with either a type or a schema, which can be named in several ways.
+ */
 
 import { Buffer } from 'node:buffer';
 import { COUNT, INTEGER, maybe, noted, object, type Shape, titled } from '@skarab/http/api';

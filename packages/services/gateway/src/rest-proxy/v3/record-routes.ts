@@ -1,7 +1,8 @@
 /**
  * `POST …/topics/TOPIC/records`: produces a stream of JSON objects, and responds with one line for each.
  *
- * The status is 200 as soon as the stream is accepted. The `error_code` in each line reports the outcome of that record.
+ * The status is 200 as soon as the stream is accepted. The `error_code` in each line reports the outcome of that
+ * record.
  */
 
 import type { Clock } from '@skarab/base';

@@ -49,7 +49,10 @@ export class RecordWriter {
     this.#partitions = new PartitionCheck(call.admin, call.param('topic'));
   }
 
-  /** Starts producing a record, and resolves once the record is queued in the producer. Await this before the next call, so that records keep their order while schemas load. Neither this promise nor the promise in its result rejects. */
+  /**
+   * Starts producing a record, and resolves once the record is queued in the producer. Await this before the next call,
+   * so that records keep their order while schemas load. Neither this promise nor the promise in its result rejects.
+   */
   async start(given: NewRecord): Promise<{ readonly result: Promise<Report> }> {
     const { partition, headers, timestamp } = given;
     const { resources, param } = this.#call;
@@ -92,7 +95,10 @@ export class RecordWriter {
     }
   }
 
-  /** Formats a timestamp. The last result is cached, because consecutive records mostly share their millisecond, and formatting is slow. */
+  /**
+   * Formats a timestamp. The last result is cached, because consecutive records mostly share their millisecond, and
+   * formatting is slow.
+   */
   #timeText(timestamp: number): string {
     if (timestamp !== this.#lastTime.timestamp)
       this.#lastTime = { timestamp, text: new Date(timestamp).toISOString().replace('.000Z', 'Z') };

@@ -1,4 +1,7 @@
-/** The envelope of every v3 response: a kind, metadata with the resource's URL and name, its fields, and links to related resources. */
+/**
+ * The envelope of every v3 response: a kind, metadata with the resource's URL and name, its fields, and links to
+ * related resources.
+ */
 import { type Schema, type Shape, titled } from '@skarab/http/api';
 import * as v from 'valibot';
 

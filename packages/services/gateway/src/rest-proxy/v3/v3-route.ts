@@ -67,7 +67,8 @@ export class V3Routes {
     return {
       request,
       admin,
-      // Look the client up on each use. Otherwise it would count as idle during a long stream of records, and be closed.
+      // Look the client up on each use. Otherwise it would count as idle during a long stream of records, and be
+      // closed.
       get client() {
         return clients.of(request.caller);
       },

@@ -1,4 +1,6 @@
-/** Version 2: records in the formats `avro`, `jsonschema` and `protobuf`. Reading them as `binary` shows their bytes. */
+/**
+ * Version 2: records in the formats `avro`, `jsonschema` and `protobuf`. Reading them as `binary` shows their bytes.
+ */
 import { newTopic, read, type Step, typeOf } from '../step.ts';
 import {
   AVRO,

@@ -1,4 +1,7 @@
-/** `skarab operator benchmark`: creates a cluster, measures it and its operator, and deletes it. It uses only features that Strimzi also has, so it can measure either operator. */
+/**
+ * `skarab operator benchmark`: creates a cluster, measures it and its operator, and deletes it. It uses only features
+ * that Strimzi also has, so it can measure either operator.
+ */
 import { ConcurrencyLimit, sleep } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { isReady } from '../../core/cluster/pods.ts';
@@ -107,7 +110,10 @@ class Run {
     });
   }
 
-  /** Deletes what the benchmark has created. The KafkaTopics go first, because Strimzi never removes their finalizers once their cluster is gone. */
+  /**
+   * Deletes what the benchmark has created. The KafkaTopics go first, because Strimzi never removes their finalizers
+   * once their cluster is gone.
+   */
   async cleanUp(): Promise<void> {
     const { api } = this.#context;
     for (const [kind, object] of this.#created) if (kind === TOPIC) await api.delete(kind, object);

@@ -1,4 +1,7 @@
-/** Keeps producing to every partition of a topic during an operation such as a rolling update, and measures the slowest send. */
+/**
+ * Keeps producing to every partition of a topic during an operation such as a rolling update, and measures the slowest
+ * send.
+ */
 import { type Clock, sleep } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 

@@ -1,4 +1,7 @@
-/** Reconciles a Kafka and its KafkaNodePools: observes the cluster, takes the step that `decide` returns, and repeats until it has to wait. */
+/**
+ * Reconciles a Kafka and its KafkaNodePools: observes the cluster, takes the step that `decide` returns, and repeats
+ * until it has to wait.
+ */
 import { type Attempts, type Decision, decide, pickFirstStep } from '../../core/cluster/decide/decide.ts';
 import { launchPods } from '../../core/cluster/decide/pod-creation.ts';
 import { KAFKA_FIELDS } from '../../core/cluster/field-support.ts';
@@ -27,7 +30,10 @@ import { perform } from './perform.ts';
 const [READY_MS, WAITING_MS, FAILED_MS] = [5000, 1000, 10_000];
 /** The maximum age of the Kafka state on which a decision is based. */
 const LIVE_MS = 1000;
-/** How often one reconciliation may decide on the same step. A step that keeps coming up has had no effect yet, so the operator waits instead of repeating it. */
+/**
+ * How often one reconciliation may decide on the same step. A step that keeps coming up has had no effect yet, so the
+ * operator waits instead of repeating it.
+ */
 const MAX_REPEATS = 5;
 
 export const kafkaController: Controller<KafkaResource> = {
@@ -61,7 +67,8 @@ async function reconcile(resource: KafkaResource, context: ReconcileContext): Pr
 
   const decision = await takeSteps(resource, context, async (attempts, isLiveStale) => {
     const latest = objects.get(KAFKA, namespace, name);
-    // The resource has changed since this reconciliation began. Stop, so that the next one validates the new version first.
+    // The resource has changed since this reconciliation began. Stop, so that the next one validates the new version
+    // first.
     if (spec !== undefined && !isUnchanged(latest, resource)) return { waits: [CHANGED], warnings: [] };
     const pools = objects
       .list(POOL, namespace)
@@ -127,7 +134,8 @@ async function takeSteps(
     }
 
     counts.set(text, (counts.get(text) ?? 0) + 1);
-    // Don't repeat a change to Kafka in this reconciliation: brokers see it a moment after the controller, so it may not be visible yet.
+    // Don't repeat a change to Kafka in this reconciliation: brokers see it a moment after the controller, so it may
+    // not be visible yet.
     if (hasChangedKafka || counts.get(text)! >= MAX_REPEATS) attempts.set(text, '');
     if (reason === undefined) context.logger.debug({ cluster: resource.metadata.name }, text);
     else await context.event({ reason, message: `${text}.` }, reason === 'Unavailable' ? 'Warning' : 'Normal');

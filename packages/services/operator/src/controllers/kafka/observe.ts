@@ -1,4 +1,6 @@
-/** Collects the Kubernetes side of a cluster's observed state: its objects, certificate authorities and listener keys. */
+/**
+ * Collects the Kubernetes side of a cluster's observed state: its objects, certificate authorities and listener keys.
+ */
 import { randomUuid } from '@skarab/base';
 import { Cron } from 'croner';
 import type { CaName } from '../../core/cluster/names.ts';
@@ -31,7 +33,9 @@ export const OWNED_KINDS = [
   kinds.TLS_ROUTE,
 ];
 
-/** Observes only what is needed to recreate pods. It works even if the Kafka resource or one of its pools is invalid. */
+/**
+ * Observes only what is needed to recreate pods. It works even if the Kafka resource or one of its pools is invalid.
+ */
 export async function observePods(resource: KafkaResource, context: ReconcileContext): Promise<ObservedState> {
   const { objects, namespace, clock, random } = context;
   const kubernetesNodes = new Map<string, kinds.KubernetesNode>();
@@ -60,7 +64,8 @@ export async function observePods(resource: KafkaResource, context: ReconcileCon
 }
 
 /**
- * Combines `live` with the cluster's Kubernetes objects. The objects are read last, so that they are no older than `live`.
+ * Combines `live` with the cluster's Kubernetes objects. The objects are read last, so that they are no older than
+ * `live`.
  *
  * @throws InvalidResourceError
  */
@@ -95,7 +100,8 @@ async function observeCa(
   const [key, certificate] = await Promise.all(
     [names.ca(which).key, names.ca(which).certificate].map((name) => objects.fetch(kinds.SECRET, namespace, name)),
   );
-  // Check the Secret's owner. Otherwise, anyone who can create a Secret of this name could plant a CA in a cluster that is meant to generate its own.
+  // Check the Secret's owner. Otherwise, anyone who can create a Secret of this name could plant a CA in a cluster that
+  // is meant to generate its own.
   for (const secret of [key, certificate]) if (isGenerated && secret !== undefined) checkOwner(secret, resource);
   return { state, given: parseSigner(secretText(key, 'ca.key'), secretText(certificate, 'ca.crt')) };
 }
@@ -134,7 +140,8 @@ async function readStrimziObjects(
 }
 
 /**
- * Whether the current minute lies in a maintenance window, or no window is configured. Windows are Quartz cron expressions in UTC.
+ * Whether the current minute lies in a maintenance window, or no window is configured. Windows are Quartz cron
+ * expressions in UTC.
  *
  * @throws InvalidResourceError
  */

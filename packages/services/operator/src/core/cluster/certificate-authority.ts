@@ -27,7 +27,10 @@ export interface CertificateAuthority {
   /** The values of Strimzi's annotations `ca-cert-generation` and `ca-key-generation`, which some tools watch. */
   readonly certificateGeneration: number;
   readonly keyGeneration: number;
-  /** The force-renew or force-replace annotation that has been acted on but not yet removed. Storing it keeps the annotation from taking effect twice. */
+  /**
+   * The force-renew or force-replace annotation that has been acted on but not yet removed. Storing it keeps the
+   * annotation from taking effect twice.
+   */
   readonly forcedBy?: string | undefined;
 }
 

@@ -1,4 +1,7 @@
-/** The state that the operator must keep about a cluster. It is stored in a ConfigMap. A copy is kept in an annotation on each PVC, so that the state survives the deletion of the Kafka resource. */
+/**
+ * The state that the operator must keep about a cluster. It is stored in a ConfigMap. A copy is kept in an annotation
+ * on each PVC, so that the state survives the deletion of the Kafka resource.
+ */
 import type { NodeName } from './names.ts';
 import type { Role } from './resources.ts';
 
@@ -9,7 +12,10 @@ export interface VolumeState {
 }
 
 export interface NodeState extends NodeName {
-  /** A node keeps the broker role until it has no replicas, and the controller role until it is no longer a voter. A node without roles is being deleted. */
+  /**
+   * A node keeps the broker role until it has no replicas, and the controller role until it is no longer a voter. A
+   * node without roles is being deleted.
+   */
   readonly roles: readonly Role[];
   /** A volume that was removed from the pool stays in this list until it has no replicas. */
   readonly volumes: readonly VolumeState[];
@@ -24,15 +30,22 @@ export interface ClusterState {
   /** Incremented on every change, so that the newest of the copies on the PVCs can be found. */
   readonly revision: number;
   readonly clusterId: string;
-  /** Set until a new cluster has formed its quorum and has its dynamic configurations. Until then, the bootstrap Service selects no pods. */
+  /**
+   * Set until a new cluster has formed its quorum and has its dynamic configurations. Until then, the bootstrap Service
+   * selects no pods.
+   */
   readonly isNew?: true | undefined;
   /**
    * The value of `--initial-controllers` with which new volumes are formatted.
    *
-   * It is cleared once the quorum has a leader. A controller that loses its volume after that has forgotten its votes, so it must not return with its old directory ID.
+   * It is cleared once the quorum has a leader. A controller that loses its volume after that has forgotten its votes,
+   * so it must not return with its old directory ID.
    */
   readonly initialVoters?: string | undefined;
-  /** The value of `controller.quorum.voters`. It is set only for a cluster that was taken over from Strimzi, which has a static quorum. */
+  /**
+   * The value of `controller.quorum.voters`. It is set only for a cluster that was taken over from Strimzi, which has a
+   * static quorum.
+   */
   readonly voters?: string | undefined;
   readonly isTakingOver?: true | undefined;
   /** The names of the dynamic configurations that the operator has set. It removes no others. */

@@ -1,4 +1,6 @@
-/** The names, ports and paths of a cluster. They are Strimzi's, because clients, dashboards and volumes depend on them. */
+/**
+ * The names, ports and paths of a cluster. They are Strimzi's, because clients, dashboards and volumes depend on them.
+ */
 import type { StringMap } from '../objects.ts';
 import { CLUSTER_LABEL } from '../ownership.ts';
 import type { Listener } from './resources.ts';
@@ -8,7 +10,10 @@ export const REPLICATION_PORT = 9091;
 export const METRICS_PORT = 9404;
 export const CONTROLLER_LISTENER = `CONTROLPLANE-${CONTROLLER_PORT}`;
 export const REPLICATION_LISTENER = `REPLICATION-${REPLICATION_PORT}`;
-/** The organization (O) in the certificate subjects of the nodes and the operator. KafkaUser certificates never have it, so they cannot impersonate either. */
+/**
+ * The organization (O) in the certificate subjects of the nodes and the operator. KafkaUser certificates never have it,
+ * so they cannot impersonate either.
+ */
 export const ORGANIZATION = 'io.strimzi';
 export const OPERATOR_NAME = 'cluster-operator';
 
@@ -19,7 +24,10 @@ export interface NodeName {
   readonly pool: string;
 }
 
-/** Whether this is the `external` listener on port 9094, whose objects keep the names from before Strimzi supported several external listeners. */
+/**
+ * Whether this is the `external` listener on port 9094, whose objects keep the names from before Strimzi supported
+ * several external listeners.
+ */
 const isLegacy = ({ name, port, type }: Listener): boolean =>
   name === 'external' && port === 9094 && type !== 'internal' && type !== 'cluster-ip';
 
@@ -36,7 +44,10 @@ export const logDirOf = (volume: string, nodeId: number): string => `${mountPath
 export class Names {
   readonly cluster: string;
   readonly namespace: string;
-  /** `CLUSTER-kafka`: the name of the service account and the PodDisruptionBudget, and the common name in the node certificates. */
+  /**
+   * `CLUSTER-kafka`: the name of the service account and the PodDisruptionBudget, and the common name in the node
+   * certificates.
+   */
   readonly component: string;
   readonly bootstrap: string;
   readonly brokers: string;
@@ -71,7 +82,10 @@ export class Names {
     return `${this.pod(node)}.${this.serviceHost(this.brokers)}`;
   }
 
-  /** Returns the name of the Service that exposes a non-internal listener for one broker, or for bootstrapping if `node` is undefined. */
+  /**
+   * Returns the name of the Service that exposes a non-internal listener for one broker, or for bootstrapping if `node`
+   * is undefined.
+   */
   listenerService(listener: Listener, node: NodeName | undefined): string {
     if (node === undefined) return `${this.component}-${listener.name}-bootstrap`;
     return isLegacy(listener) ? this.pod(node) : `${this.cluster}-${node.pool}-${listener.name}-${node.id}`;
@@ -82,7 +96,10 @@ export class Names {
     return node === undefined && isLegacy(listener) ? this.bootstrap : this.listenerService(listener, node);
   }
 
-  /** Returns the names of a CA's Secrets: Strimzi's key and certificate Secrets, and the one in which the operator stores the CA's state. */
+  /**
+   * Returns the names of a CA's Secrets: Strimzi's key and certificate Secrets, and the one in which the operator
+   * stores the CA's state.
+   */
   ca(which: CaName): { readonly key: string; readonly certificate: string; readonly state: string } {
     const key = `${this.cluster}-${which}-ca`;
     return { key, certificate: `${key}-cert`, state: `${key}-state` };

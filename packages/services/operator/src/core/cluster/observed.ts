@@ -50,13 +50,19 @@ export interface KafkaState {
   readonly isMoving: boolean;
 }
 
-/** What the running nodes report. `quorum` is undefined if the controllers do not respond, and `kafka` if the brokers do not. */
+/**
+ * What the running nodes report. `quorum` is undefined if the controllers do not respond, and `kafka` if the brokers do
+ * not.
+ */
 export interface LiveState {
   readonly quorum?: QuorumState | undefined;
   readonly kafka?: KafkaState | undefined;
   /** The error that explains why `quorum` or `kafka` is undefined. */
   readonly problem?: string | undefined;
-  /** The serial number of the TLS certificate that each running node presents, by node ID; '' if the node does not respond. */
+  /**
+   * The serial number of the TLS certificate that each running node presents, by node ID; '' if the node does not
+   * respond.
+   */
   readonly serials: ReadonlyMap<number, string>;
 }
 

@@ -8,7 +8,10 @@ import type { Role } from './resources.ts';
 
 /** A pod annotation with the digests of the image, configuration and pod spec that the pod was created with. */
 export const STARTED_WITH = 'skarab.io/started-with';
-/** A pod annotation with the properties that depend on the Kubernetes node: the rack and the node port addresses. Kafka does not start until it is set. */
+/**
+ * A pod annotation with the properties that depend on the Kubernetes node: the rack and the node port addresses. Kafka
+ * does not start until it is set.
+ */
 export const PLACEMENT = 'skarab.io/placement';
 /** A pod annotation that is set once the restarted broker leads its preferred partitions again. */
 export const LEADERSHIP_RESTORED = 'skarab.io/leads';
@@ -25,7 +28,10 @@ export const isReady = (pod: Pod | undefined): boolean =>
   pod?.metadata.deletionTimestamp === undefined &&
   pod?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
 
-/** Whether the pod still lacks the placement annotation, which the operator sets after creating the pod. Kafka does not start without the annotation. */
+/**
+ * Whether the pod still lacks the placement annotation, which the operator sets after creating the pod. Kafka does not
+ * start without the annotation.
+ */
 export const awaitsPlacement = (pod: Pod): boolean =>
   annotationOf(pod, STARTED_WITH) !== undefined && annotationOf(pod, PLACEMENT) === undefined;
 

@@ -1,4 +1,7 @@
-/** The types of the Kafka and KafkaNodePool resources, with only the fields that the operator reads. `field-support.ts` lists all fields. */
+/**
+ * The types of the Kafka and KafkaNodePool resources, with only the fields that the operator reads. `field-support.ts`
+ * lists all fields.
+ */
 import type { ConfigValues } from '../config-values.ts';
 import { STRIMZI_API } from '../kinds.ts';
 import { defineKind, type Resource, type StringMap } from '../objects.ts';

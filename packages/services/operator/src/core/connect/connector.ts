@@ -43,7 +43,10 @@ export function buildConnector(name: string, spec: ConnectorSpec = {}): Connecto
   return { name, spec, config, state: (spec.state ?? 'running').toUpperCase() as Connector['state'] };
 }
 
-/** Whether the worker has the desired configuration. `shown` is the configuration that the worker reports, with its secrets masked. The secrets are therefore taken from `written`, the configuration that this operator has last sent. */
+/**
+ * Whether the worker has the desired configuration. `shown` is the configuration that the worker reports, with its
+ * secrets masked. The secrets are therefore taken from `written`, the configuration that this operator has last sent.
+ */
 export function hasConfig({ config }: Connector, shown: StringMap, written: StringMap | undefined): boolean {
   const unmasked = Object.entries(shown).map(([name, value]) => [name, value === MASK ? written?.[name] : value]);
   return Object.keys(shown).length === Object.keys(config).length && isSame(Object.fromEntries(unmasked), config);
@@ -69,7 +72,10 @@ export function findConnectorProblem(
   return { reason: 'ConnectorState', message: `Waiting for the connector ${name} and its tasks to be ${state}.` };
 }
 
-/** Decides whether a failed connector is restarted now. It uses Strimzi's backoff: after n restarts, the next one waits n² + n minutes, at most an hour. The count is reset if the connector is healthy when that time has passed. */
+/**
+ * Decides whether a failed connector is restarted now. It uses Strimzi's backoff: after n restarts, the next one waits
+ * n² + n minutes, at most an hour. The count is reset if the connector is healthy when that time has passed.
+ */
 export function decideAutoRestart(
   { name, spec }: Connector,
   status: ConnectorStatus,

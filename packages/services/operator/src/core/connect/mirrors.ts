@@ -1,4 +1,7 @@
-/** Builds the workers and connectors of a KafkaMirrorMaker2. The connectors have the same names as with Strimzi, so that they continue from the existing offsets. */
+/**
+ * Builds the workers and connectors of a KafkaMirrorMaker2. The connectors have the same names as with Strimzi, so that
+ * they continue from the existing offsets.
+ */
 import { InvalidResourceError, type Notice } from '../conditions.ts';
 import { toConfigStrings } from '../config-values.ts';
 import { digestOf, type StringMap } from '../objects.ts';
@@ -48,7 +51,8 @@ export function buildMirrorMaker(
     clusters.map((cluster) => [fileOf(cluster.alias), buildSecurityConfig(cluster, secrets)]),
   );
 
-  // Connector configurations are stored in a Kafka topic, so they get config provider placeholders instead of keys and passwords.
+  // Connector configurations are stored in a Kafka topic, so they get config provider placeholders instead of keys and
+  // passwords.
   const clientOf = (cluster: (typeof clusters)[number], found: Notice[]): StringMap => {
     const file = fileOf(cluster.alias);
     const security = Object.entries(files[file]!).map(([name, value]) => [

@@ -21,11 +21,15 @@ const FILE_CONNECTORS = /^connect-file\b/;
 const BUILT_IN =
   /^(confluentinc-)?(debezium-connector-(postgres|jdbc)|kafka-connect-(jdbc|s3|(avro|protobuf|json-schema)-converter)|postgresql|connect-(file|mirror|transforms|json))($|-\d|\.)/;
 
-/** Returns the user's configurations without those that the operator manages itself, and adds a warning that names the dropped ones. */
+/**
+ * Returns the user's configurations without those that the operator manages itself, and adds a warning that names the
+ * dropped ones.
+ */
 export function allowedConfig({ config }: Pick<GroupSpec, 'config'>, warnings: Notice[]): StringMap {
   const entries = Object.entries(toConfigStrings(config));
   const reserved = entries.map(([name]) => name).filter((name) => RESERVED.test(name) && !TUNABLE.test(name));
-  // Strimzi silently drops these too. They are rejected here, because the user would believe that the REST API requires authentication.
+  // Strimzi silently drops these too. They are rejected here, because the user would believe that the REST API requires
+  // authentication.
   const authenticationKey = reserved.find((name) =>
     /^rest\.extension\.classes$|^listeners\..*client\.auth$/.test(name),
   );
@@ -69,7 +73,8 @@ export function workerProperties(
   ]);
 
   return Object.assign(
-    // `connector.allowed.paths` also limits the config providers, so that no connector can read the worker's own credentials.
+    // `connector.allowed.paths` also limits the config providers, so that no connector can read the worker's own
+    // credentials.
     {
       'connector.allowed.paths': paths,
       // As in Strimzi. The workers get their own credentials from files, not from environment variables.

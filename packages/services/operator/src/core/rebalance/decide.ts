@@ -1,4 +1,7 @@
-/** The state machine of a KafkaRebalance. The state is stored as the type of its first condition, and is always written before the work of that state begins. */
+/**
+ * The state machine of a KafkaRebalance. The state is stored as the type of its first condition, and is always written
+ * before the work of that state begins.
+ */
 import { annotationOf, isAnnotated } from '../objects.ts';
 import type { RebalanceResource } from './resource.ts';
 
@@ -10,21 +13,29 @@ export type State = 'PendingProposal' | 'ProposalReady' | 'Rebalancing' | 'Stopp
 
 export type RebalanceStep =
   | { readonly type: 'enter'; readonly state: State; readonly reason?: string }
-  /** `consume` removes the annotation with the user's command, `follow` reports the progress, and `rest` does nothing. */
+  /**
+   * `consume` removes the annotation with the user's command, `follow` reports the progress, and `rest` does nothing.
+   */
   | { readonly type: 'propose' | 'start' | 'follow' | 'stop' | 'consume' | 'rest' };
 
 type Execution = { readonly state: string; readonly isOpen: boolean };
 
 const enter = (state: State): RebalanceStep => ({ type: 'enter', state });
 
-/** Reads the state from the status. It is undefined for a new or paused resource. A rejected proposal counts as PendingProposal, so that it is retried. */
+/**
+ * Reads the state from the status. It is undefined for a new or paused resource. A rejected proposal counts as
+ * PendingProposal, so that it is retried.
+ */
 export function stateOf({ status }: RebalanceResource): State | undefined {
   const { type, reason } = status?.conditions?.[0] ?? {};
   if (type === 'NotReady') return reason === FAILED ? type : 'PendingProposal';
   return type === 'ReconciliationPaused' ? undefined : (type as State | undefined);
 }
 
-/** Returns the next step. `execution` is the execution with the resource's `sessionId`, or undefined if it has not started or a newer one has replaced it. */
+/**
+ * Returns the next step. `execution` is the execution with the resource's `sessionId`, or undefined if it has not
+ * started or a newer one has replaced it.
+ */
 export function decideRebalance(resource: RebalanceResource, execution: Execution | undefined): RebalanceStep {
   const [state, command] = [stateOf(resource), annotationOf(resource, COMMAND)];
   const { generation } = resource.metadata;

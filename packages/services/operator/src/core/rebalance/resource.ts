@@ -19,7 +19,10 @@ export interface RebalanceSpec {
 }
 
 export interface RebalanceStatus {
-  /** `GENERATION.UUID`, where GENERATION is the resource generation for which the proposal was computed. It is also the execution ID. */
+  /**
+   * `GENERATION.UUID`, where GENERATION is the resource generation for which the proposal was computed. It is also the
+   * execution ID.
+   */
   readonly sessionId?: string;
   readonly optimizationResult?: object;
   readonly progress?: { readonly rebalanceProgressConfigMap: string };

@@ -4,7 +4,10 @@ import { labelOf, type StringMap } from '../objects.ts';
 import { CLUSTER_LABEL } from '../ownership.ts';
 import { isManaged, type TopicResource, topicNameOf } from './resource.ts';
 
-/** Whether a topic configuration is a replication throttle. The operator leaves those to the tool that reassigns the replicas. */
+/**
+ * Whether a topic configuration is a replication throttle. The operator leaves those to the tool that reassigns the
+ * replicas.
+ */
 export const isThrottle = (name: string): boolean => /^(leader|follower)\.replication\.throttled\.replicas$/.test(name);
 
 /** Returns the other KafkaTopics that manage, or want to manage, the same topic in the same cluster. */
@@ -20,7 +23,10 @@ export function conflictingResources(resource: TopicResource, all: readonly Topi
   );
 }
 
-/** A sort key that decides which of several KafkaTopics manages a topic. A KafkaTopic that already manages the topic comes first. Otherwise, the oldest comes first. */
+/**
+ * A sort key that decides which of several KafkaTopics manages a topic. A KafkaTopic that already manages the topic
+ * comes first. Otherwise, the oldest comes first.
+ */
 const rankOf = ({ status, metadata }: TopicResource): string =>
   `${status?.topicId === undefined ? 1 : 0} ${metadata.creationTimestamp} ${metadata.name}`;
 
@@ -40,7 +46,10 @@ export function checkTopicOwnership(resource: TopicResource, all: readonly Topic
     );
 }
 
-/** Returns the configurations to set and to delete, or undefined if nothing differs. `existing` holds only the topic's own overrides. */
+/**
+ * Returns the configurations to set and to delete, or undefined if nothing differs. `existing` holds only the topic's
+ * own overrides.
+ */
 export function configChange(wanted: StringMap, existing: StringMap): { set: StringMap; delete: string[] } | undefined {
   const set = Object.entries(wanted).filter(([name, value]) => !isThrottle(name) && existing[name] !== value);
   const stale = Object.keys(existing).filter((name) => !isThrottle(name) && !Object.hasOwn(wanted, name));
@@ -52,7 +61,10 @@ interface Replicas {
   readonly replicas: readonly number[];
 }
 
-/** Returns the replication factor that each partition will have after its reassignment. During one, the replica list has both the old and the new replicas. */
+/**
+ * Returns the replication factor that each partition will have after its reassignment. During one, the replica list has
+ * both the old and the new replicas.
+ */
 export function finalFactors(
   partitions: readonly Replicas[],
   moves: readonly (Replicas & { readonly removingReplicas: readonly number[] })[],

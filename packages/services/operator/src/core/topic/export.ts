@@ -13,7 +13,10 @@ export interface ExistingTopic {
 
 const OBJECT_NAME = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/;
 
-/** Returns a valid Kubernetes name for a topic. If the topic name has to be changed, a digest is appended, so that `Orders` and `orders_` do not collide. */
+/**
+ * Returns a valid Kubernetes name for a topic. If the topic name has to be changed, a digest is appended, so that
+ * `Orders` and `orders_` do not collide.
+ */
 function objectName(topic: string): string {
   if (OBJECT_NAME.test(topic)) return topic;
   const words =

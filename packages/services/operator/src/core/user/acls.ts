@@ -41,7 +41,10 @@ export interface AclStep {
   readonly acls: readonly AclBinding[];
 }
 
-/** Returns the ACL changes in a safe order. If both the old and the new ACLs forbid an operation, it is also forbidden after every step in between. */
+/**
+ * Returns the ACL changes in a safe order. If both the old and the new ACLs forbid an operation, it is also forbidden
+ * after every step in between.
+ */
 export function aclSteps(wanted: readonly AclBinding[], existing: readonly AclBinding[]): AclStep[] {
   const [added, removed] = [without(wanted, existing), without(existing, wanted)];
   const only = (acls: readonly AclBinding[], type: string) =>

@@ -5,12 +5,15 @@ import { InvalidResourceError } from '../conditions.ts';
 import { type DataObject, isAnnotated, labelOf } from '../objects.ts';
 import { CLUSTER_LABEL, ownerOf } from '../ownership.ts';
 
-/** A Kafka with this annotation treats its KafkaUsers as written by tenants, who must not become cluster administrators. */
+/**
+ * A Kafka with this annotation treats its KafkaUsers as written by tenants, who must not become cluster administrators.
+ */
 const RESTRICT_USERS = 'skarab.io/restrict-users';
 const HARMLESS_ON_CLUSTER = ['DESCRIBE', 'IDEMPOTENT_WRITE'];
 
 /**
- * Checks that a Secret is meant to hold a password. Its value is copied into the user's Secret, so a KafkaUser could otherwise read any Secret in the namespace.
+ * Checks that a Secret is meant to hold a password. Its value is copied into the user's Secret, so a KafkaUser could
+ * otherwise read any Secret in the namespace.
  *
  * @throws InvalidResourceError
  */

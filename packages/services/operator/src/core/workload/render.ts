@@ -1,4 +1,7 @@
-/** Renders the Kubernetes objects that run a service. The pods are in a StatefulSet, because a restarted Kafka Connect worker only gets its tasks back if its address stays the same. */
+/**
+ * Renders the Kubernetes objects that run a service. The pods are in a StatefulSet, because a restarted Kafka Connect
+ * worker only gets its tasks back if its address stays the same.
+ */
 import { formatProperties } from '@skarab/config';
 import { type Rendered, rendered } from '../cluster/render/rendered.ts';
 import { JWKS_URL } from '../cluster/spec/authentication.ts';
@@ -14,7 +17,10 @@ import { STATEFUL_SET, type WorkloadSpec } from './spec.ts';
 
 export const CONFIG_PATH = '/opt/kafka/custom-config';
 export const MAIN_FILE = 'service.properties';
-/** An annotation that changes with the configuration files, and so restarts the pods. Its value is random, because a digest would help an attacker to guess the passwords in the files. */
+/**
+ * An annotation that changes with the configuration files, and so restarts the pods. Its value is random, because a
+ * digest would help an attacker to guess the passwords in the files.
+ */
 export const FILES_REVISION = 'skarab.io/files';
 
 export interface Component {
@@ -32,7 +38,10 @@ export interface Workload extends Component {
   readonly spec: WorkloadSpec;
   /** The properties files to mount, by file name. The service is started with `MAIN_FILE`. */
   readonly files: Readonly<Record<string, StringMap>>;
-  /** The NetworkPolicy peers that may reach the REST API besides the service's own pods and the operator. If undefined, no policy is created. */
+  /**
+   * The NetworkPolicy peers that may reach the REST API besides the service's own pods and the operator. If undefined,
+   * no policy is created.
+   */
   readonly peers: readonly object[] | undefined;
   readonly https?: boolean | undefined;
   readonly warnings: readonly Notice[];
@@ -43,7 +52,10 @@ export const nameOf = ({ metadata }: KubeObject, { suffix }: Component): string 
 export const urlOf = (resource: KubeObject, component: Component, https = false): string =>
   `${https ? 'https' : 'http'}://${nameOf(resource, component)}-api.${resource.metadata.namespace}.svc:${component.port}`;
 
-/** Returns the `allowed.hosts` setting. It lists the Service's names that lack `.svc`. Without the setting, a service without authentication would reject these names in the Host header. */
+/**
+ * Returns the `allowed.hosts` setting. It lists the Service's names that lack `.svc`. Without the setting, a service
+ * without authentication would reject these names in the Host header.
+ */
 export function allowedHostsConfig(resource: KubeObject, component: Component): StringMap {
   const [name, { namespace }] = [nameOf(resource, component), resource.metadata];
   return { 'allowed.hosts': `${name}-api.${namespace},${name}.${namespace},*.${name},*.${name}.${namespace}` };
@@ -85,7 +97,10 @@ export function checkWorkload(workload: Workload): void {
 const containerTemplate = ({ spec: { template } }: Workload) => template?.connectContainer ?? template?.container;
 const propertiesOf = ({ files }: Workload) => Object.values(files).flatMap((file) => Object.entries(file));
 
-/** Renders all objects except the configuration Secret. The StatefulSet comes last, so that no pod runs before its NetworkPolicy exists. */
+/**
+ * Renders all objects except the configuration Secret. The StatefulSet comes last, so that no pod runs before its
+ * NetworkPolicy exists.
+ */
 export function renderWorkload(workload: Workload, filesRevision: string, installation: Installation): Rendered[] {
   const { port, peers, spec } = workload;
   const { apiService, headlessService, serviceAccount, podDisruptionBudget, podSet, pod } = spec.template ?? {};
@@ -153,7 +168,8 @@ function podSpec(workload: Workload, installation: Installation): object {
 
   return {
     serviceAccountName: name,
-    // Only the config providers that read Secrets and ConfigMaps call the Kubernetes API. The user must grant them the RBAC permissions.
+    // Only the config providers that read Secrets and ConfigMaps call the Kubernetes API. The user must grant them the
+    // RBAC permissions.
     automountServiceAccountToken: propertiesOf(workload).some(([, value]) =>
       value.startsWith('io.strimzi.kafka.Kubernetes'),
     ),

@@ -1,4 +1,7 @@
-/** The spec fields that are common to the resources whose pods are Kafka clients: Connect, MirrorMaker, the schema registry and the gateway. */
+/**
+ * The spec fields that are common to the resources whose pods are Kafka clients: Connect, MirrorMaker, the schema
+ * registry and the gateway.
+ */
 import type { IpFamilies } from '../cluster/resources.ts';
 import type { ConfigValues } from '../config-values.ts';
 import { type FieldSupportMap, ignored, nestedIn, rejected, supported } from '../field-support.ts';

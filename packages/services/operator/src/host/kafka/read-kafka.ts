@@ -11,7 +11,10 @@ export const READ_TIMEOUT_MS = 3000;
 const LIMITS = { timeoutMs: READ_TIMEOUT_MS };
 /** Listing and describing all topics of a large cluster needs a longer timeout. */
 const TOPIC_LIMITS = { timeoutMs: 15_000 };
-/** A quorum member counts as caught up if it was so within this time. It is the default of `controller.quorum.fetch.timeout.ms`. */
+/**
+ * A quorum member counts as caught up if it was so within this time. It is the default of
+ * `controller.quorum.fetch.timeout.ms`.
+ */
 const CAUGHT_UP_MS = 2000;
 const FETCHING_MS = 10_000;
 const REBALANCER_TOPIC = '__skarab_rebalancer';
@@ -19,7 +22,8 @@ const GONE = ['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'];
 
 export async function readQuorum(controllers: Admin): Promise<QuorumState> {
   const { leaderId, voters, observers } = await controllers.describeMetadataQuorum(LIMITS);
-  // These timestamps come from the leader's clock. The leader is always caught up, so the latest one is the current time on that clock.
+  // These timestamps come from the leader's clock. The leader is always caught up, so the latest one is the current
+  // time on that clock.
   const nowMs = Math.max(...voters.map(({ lastCaughtUpTimestamp = 0 }) => lastCaughtUpTimestamp));
   const memberOf =
     (isVoter: boolean) =>
@@ -33,7 +37,10 @@ export async function readQuorum(controllers: Admin): Promise<QuorumState> {
   return { leaderId, members: [...voters.map(memberOf(true)), ...observers.map(memberOf(false))] };
 }
 
-/** Reads the brokers, partitions and dynamic configurations. Only the brokers whose IDs are in `running` are asked directly. */
+/**
+ * Reads the brokers, partitions and dynamic configurations. Only the brokers whose IDs are in `running` are asked
+ * directly.
+ */
 export async function readKafka(
   connection: ClusterConnection,
   spec: ClusterSpec,
@@ -82,7 +89,10 @@ export async function readKafka(
   };
 }
 
-/** Returns whether a rebalance is in progress. If an earlier operator process left an automatic rebalance unfinished, this also resumes it. Otherwise, its throttles would never be removed. */
+/**
+ * Returns whether a rebalance is in progress. If an earlier operator process left an automatic rebalance unfinished,
+ * this also resumes it. Otherwise, its throttles would never be removed.
+ */
 async function isExecuting(connection: ClusterConnection): Promise<boolean> {
   const { executions } = await connection.rebalancer();
   const status = (await executions.latest().catch(() => undefined))?.status;
@@ -101,7 +111,10 @@ function valuesOf({ configs }: DescribedResource, wanted: string): StringMap {
   );
 }
 
-/** Returns the results of an Admin call for many topics, ignoring the topics that have been deleted since they were listed. */
+/**
+ * Returns the results of an Admin call for many topics, ignoring the topics that have been deleted since they were
+ * listed.
+ */
 function ignoringDeletedTopics<Result>(results: Promise<Result[]>): Promise<Result[]> {
   return results.catch((error: unknown) => {
     if (error instanceof AdminError && error.failures.values().every(({ code }) => GONE.includes(code)))

@@ -114,7 +114,10 @@ class TlsConnection implements ClusterConnection, NodeClient {
     return ca;
   }
 
-  /** Returns the cluster's rebalancer, and replaces it if its settings have changed. An unfinished execution stays open, so that the new instance can resume it. */
+  /**
+   * Returns the cluster's rebalancer, and replaces it if its settings have changed. An unfinished execution stays open,
+   * so that the new instance can resume it.
+   */
   async rebalancer(): Promise<Rebalancer> {
     const { objects, clock, random, logger } = this.#context;
     const settings = parseRebalancerSettings(objects.get(KAFKA, this.#names.namespace, this.#names.cluster));
@@ -126,7 +129,10 @@ class TlsConnection implements ClusterConnection, NodeClient {
     return rebalancer;
   }
 
-  /** Issues the operator a client certificate from the current cluster CA, and renews it daily. It is only kept in memory. Resolves with false if the CA does not exist yet. */
+  /**
+   * Issues the operator a client certificate from the current cluster CA, and renews it daily. It is only kept in
+   * memory. Resolves with false if the CA does not exist yet.
+   */
   async ensureCertificate(): Promise<boolean> {
     const { objects, pki, clock } = this.#context;
     const ca = readCaState(objects, this.#names, 'cluster');
@@ -193,7 +199,10 @@ class TlsConnection implements ClusterConnection, NodeClient {
     );
   }
 
-  /** Resolves a node's host name to its pod IP from the cache. DNS would return the old address for half a minute after a restart. */
+  /**
+   * Resolves a node's host name to its pod IP from the cache. DNS would return the old address for half a minute after
+   * a restart.
+   */
   #addressOf(host: string, port: number): string {
     const [label] = host.split('.');
     const pods = this.#pods().filter((pod) =>
@@ -205,7 +214,10 @@ class TlsConnection implements ClusterConnection, NodeClient {
     return choices[this.#bootstraps++ % choices.length]?.status?.podIP ?? UNREACHABLE_ADDRESS;
   }
 
-  /** Returns the serial number of the certificate that a node presents, or '' if it does not respond. The certificate is not verified, so that an expired one can still be seen and replaced. */
+  /**
+   * Returns the serial number of the certificate that a node presents, or '' if it does not respond. The certificate is
+   * not verified, so that an expired one can still be seen and replaced.
+   */
   async #serialOf(pod: Pod): Promise<string> {
     const port = rolesOf(pod).includes('controller') ? CONTROLLER_PORT : REPLICATION_PORT;
     const socket = connect({ host: pod.status!.podIP, port, secureContext: this.#tls, rejectUnauthorized: false });
@@ -220,7 +232,10 @@ class TlsConnection implements ClusterConnection, NodeClient {
   }
 }
 
-/** The address used for a node without a running pod. Nothing in the operator's pod listens on the Kafka ports, so the connection fails at once. The node's name is not looked up, because DNS would cache it as missing. */
+/**
+ * The address used for a node without a running pod. Nothing in the operator's pod listens on the Kafka ports, so the
+ * connection fails at once. The node's name is not looked up, because DNS would cache it as missing.
+ */
 const UNREACHABLE_ADDRESS = '127.0.0.1';
 
 const idOf = ({ metadata }: Pod): number => Number(metadata.name.split('-').at(-1));

@@ -1,4 +1,7 @@
-/** Tracks anomalies across snapshots, and decides when each is reported and when self-healing starts. Times are milliseconds since the epoch. */
+/**
+ * Tracks anomalies across snapshots, and decides when each is reported and when self-healing starts. Times are
+ * milliseconds since the epoch.
+ */
 import type { AnomalySettings } from '../anomaly-settings.ts';
 import { ANOMALY_KINDS, type AnomalyKind, type DetectedAnomaly } from './find-anomalies.ts';
 
@@ -22,7 +25,10 @@ const SWITCHES = {
 export const keyOf = ({ kind, subject }: DetectedAnomaly): string => `${kind}/${subject}`;
 
 export class AnomalyTracker {
-  /** Counts the self-healing attempts. `waitedMs` is the total time that the started attempts have waited, each from the detection of its anomaly to its start. */
+  /**
+   * Counts the self-healing attempts. `waitedMs` is the total time that the started attempts have waited, each from the
+   * detection of its anomaly to its start.
+   */
   readonly healings = { started: 0, failed: 0, waitedMs: 0 };
   /** For each kind of anomaly: how many have been reported, and when the first and the latest were detected. */
   readonly history = new Map<AnomalyKind, { count: number; firstMs: number; lastMs: number }>();
@@ -42,7 +48,10 @@ export class AnomalyTracker {
     return this.#settings.heals && this.#settings[SWITCHES[kind]];
   }
 
-  /** Records the findings of a new snapshot. Returns the anomalies that are due to be reported now, and the reported ones that have ended. */
+  /**
+   * Records the findings of a new snapshot. Returns the anomalies that are due to be reported now, and the reported
+   * ones that have ended.
+   */
   update(findings: readonly DetectedAnomaly[], nowMs: number): { found: Anomaly[]; ended: Anomaly[] } {
     const before = this.#current;
     this.#current = new Map();

@@ -26,7 +26,10 @@ export interface DetectedAnomaly {
   readonly fix?: RebalanceRequest | undefined;
 }
 
-/** `given.request` must be a plain rebalance request; the fixes are derived from it. Goal violations are not reported while any partition is being reassigned. */
+/**
+ * `given.request` must be a plain rebalance request; the fixes are derived from it. Goal violations are not reported
+ * while any partition is being reassigned.
+ */
 export function* findAnomalies(given: ProposalInputs, settings: AnomalySettings): Steps<DetectedAnomaly[]> {
   const inputs = withGoals(given, settings.healingGoals);
   const { snapshot, request } = inputs;
@@ -50,7 +53,8 @@ export function* findAnomalies(given: ProposalInputs, settings: AnomalySettings)
     ...slowBrokers(snapshot, request, settings),
     ...(stats.isMoving ? [] : yield* violatedGoals(given, settings, request)),
   ];
-  // Fix nothing else while a broker is dead. It may only be restarting, and other fixes would treat the cluster as smaller than it is.
+  // Fix nothing else while a broker is dead. It may only be restarting, and other fixes would treat the cluster as
+  // smaller than it is.
   return [...findings, ...others.map((finding) => (dead.length === 0 ? finding : { ...finding, fix: undefined }))];
 }
 
@@ -155,7 +159,10 @@ function slowBrokers(
   });
 }
 
-/** Detects violated goals with wider bounds than a proposal uses. A proposal leaves brokers right at their bounds, so any drift of the load would otherwise be an anomaly. */
+/**
+ * Detects violated goals with wider bounds than a proposal uses. A proposal leaves brokers right at their bounds, so
+ * any drift of the load would otherwise be an anomaly.
+ */
 function* violatedGoals(
   given: ProposalInputs,
   { violationMultiplier: multiplier, detectionGoals }: AnomalySettings,

@@ -1,4 +1,7 @@
-/** Derives traffic rates from two snapshots. Skarab brokers report counters; for other brokers, the rates are estimated from log sizes and offsets. */
+/**
+ * Derives traffic rates from two snapshots. Skarab brokers report counters; for other brokers, the rates are estimated
+ * from log sizes and offsets.
+ */
 import type { Steps } from '@skarab/base';
 import { type ClusterSnapshot, logOn, NO_TRAFFIC, type PartitionState, sizeOf, type Traffic } from './snapshot.ts';
 
@@ -7,7 +10,10 @@ type Intervals = ReadonlyMap<number, number>;
 
 const PARTITIONS_PER_STEP = 1000;
 
-/** Sets each broker's produce latency and utilization in `current`. A broker that has restarted between the snapshots is skipped, because its counters were reset. */
+/**
+ * Sets each broker's produce latency and utilization in `current`. A broker that has restarted between the snapshots is
+ * skipped, because its counters were reset.
+ */
 export function deriveBrokerRates(previous: ClusterSnapshot, current: ClusterSnapshot, weight = 1): Intervals {
   const earlier = new Map(previous.brokers.map((broker) => [broker.id, broker]));
   const intervals = new Map<number, number>();
@@ -26,7 +32,10 @@ export function deriveBrokerRates(previous: ClusterSnapshot, current: ClusterSna
   return intervals;
 }
 
-/** Sets all broker and partition rates in `current`. At first, a rate is the mean since the first snapshot. Once `windowMs` has passed, it is an exponential moving average. */
+/**
+ * Sets all broker and partition rates in `current`. At first, a rate is the mean since the first snapshot. Once
+ * `windowMs` has passed, it is an exponential moving average.
+ */
 export function* deriveRates(previous: ClusterSnapshot, current: ClusterSnapshot, windowMs: number): Steps<void> {
   const elapsedMs = Math.max(1, current.readMs - previous.readMs);
   current.observedMs = Math.min(previous.observedMs + elapsedMs, Math.max(windowMs, elapsedMs));
@@ -46,7 +55,10 @@ export function* deriveRates(previous: ClusterSnapshot, current: ClusterSnapshot
   }
 }
 
-/** Computes a partition's rates from the brokers' counters. It sums over all replicas, because the leader may have changed, and consumers may fetch from followers. */
+/**
+ * Computes a partition's rates from the brokers' counters. It sums over all replicas, because the leader may have
+ * changed, and consumers may fetch from followers.
+ */
 function measureRates(before: PartitionState, now: PartitionState, intervals: Intervals): Traffic | undefined {
   if (!intervals.has(now.leader)) return undefined;
   const sum = { ...NO_TRAFFIC };
@@ -60,7 +72,10 @@ function measureRates(before: PartitionState, now: PartitionState, intervals: In
   return sum;
 }
 
-/** Estimates a partition's rates from the growth of its log, assuming one consumer. If retention has deleted segments, it multiplies the number of new offsets by the mean record size instead. */
+/**
+ * Estimates a partition's rates from the growth of its log, assuming one consumer. If retention has deleted segments,
+ * it multiplies the number of new offsets by the mean record size instead.
+ */
 function estimateRates(before: PartitionState, now: PartitionState, seconds: number): Traffic | undefined {
   if (before.offsets === undefined || now.offsets === undefined) return undefined;
   const records = Math.max(0, now.offsets.end - before.offsets.end);

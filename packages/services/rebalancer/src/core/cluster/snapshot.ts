@@ -19,9 +19,15 @@ export interface BrokerState {
   readonly disks: readonly DiskState[];
   /** The load counters, which only Skarab brokers report. The load of other brokers is estimated. */
   readonly counters?: BrokerCounters | undefined;
-  /** The number of replicas on the broker whose topics are not in the snapshot, because they are new, deleted, or hidden by ACLs. */
+  /**
+   * The number of replicas on the broker whose topics are not in the snapshot, because they are new, deleted, or hidden
+   * by ACLs.
+   */
   readonly unknownReplicas?: number;
-  /** The mean latency of produce requests, or else that of a small probe request. Undefined if the broker has not responded. */
+  /**
+   * The mean latency of produce requests, or else that of a small probe request. Undefined if the broker has not
+   * responded.
+   */
   latencyMs?: number | undefined;
   /** The fraction of the time, from 0 to 1, for which a Skarab broker's event loop was busy. */
   utilization?: number | undefined;
@@ -76,13 +82,21 @@ export interface LogState {
   /** An index into the broker's `disks`. */
   readonly disk: number;
   readonly size: number;
-  /** Whether this is a future replica: the copy that a broker builds while a replica moves between its log directories. */
+  /**
+   * Whether this is a future replica: the copy that a broker builds while a replica moves between its log directories.
+   */
   readonly isFuture: boolean;
-  /** The replica's cumulative traffic since it was opened. Undefined if it has had none, or the broker does not report it. */
+  /**
+   * The replica's cumulative traffic since it was opened. Undefined if it has had none, or the broker does not report
+   * it.
+   */
   readonly counters?: Traffic | undefined;
 }
 
-/** The producer and consumer traffic of a partition, either cumulative or per second. Replication traffic is not included. */
+/**
+ * The producer and consumer traffic of a partition, either cumulative or per second. Replication traffic is not
+ * included.
+ */
 export interface Traffic {
   readonly bytesIn: number;
   readonly bytesOut: number;
@@ -109,7 +123,10 @@ export function targetReplicasOf({ replicas, reassignment }: PartitionState): re
   return reassignment === undefined ? replicas : replicas.filter((id) => !reassignment.removing.includes(id));
 }
 
-/** Returns how many more bytes fit on the disk until `threshold` of it is used. The result is negative if it is fuller than that. */
+/**
+ * Returns how many more bytes fit on the disk until `threshold` of it is used. The result is negative if it is fuller
+ * than that.
+ */
 export function freeBytesOn({ totalBytes, usedBytes }: DiskState, threshold: number): number {
   return totalBytes === 0 ? Number.POSITIVE_INFINITY : Math.floor(totalBytes * threshold) - usedBytes;
 }

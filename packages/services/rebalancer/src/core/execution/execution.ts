@@ -1,13 +1,18 @@
 /**
- * The state machine that executes a proposal. From the moves, a fresh snapshot and the time, it decides which requests to send next.
+ * The state machine that executes a proposal. From the moves, a fresh snapshot and the time, it decides which requests
+ * to send next.
  *
- * The cluster keeps changing while a proposal runs, so a move that was safe when it was planned may not be safe now. Every step checks again.
+ * The cluster keeps changing while a proposal runs, so a move that was safe when it was planned may not be safe now.
+ * Every step checks again.
  *
  * For example, a partition with min.insync.replicas=2 is to move from the replicas [1, 2, 3] to [1, 2, 4]:
  *
- * - If the ISR has shrunk to [3], the partition would have one in-sync replica afterwards, just as now, so the move may start. The rule is that a move never takes the ISR below the smaller of its current size and the minimum.
- * - If broker 4 dies during the copy, the move waits for 60 seconds (`execution.dead.broker.timeout.ms`), and is then cancelled.
- * - If the ISR is [1, 4] when a user stops the execution, the move is not cancelled, because that would remove replica 4 and leave only [1].
+ * - If the ISR has shrunk to [3], the partition would have one in-sync replica afterwards, just as now, so the move may
+ *   start. The rule is that a move never takes the ISR below the smaller of its current size and the minimum.
+ * - If broker 4 dies during the copy, the move waits for 60 seconds (`execution.dead.broker.timeout.ms`), and is then
+ *   cancelled.
+ * - If the ISR is [1, 4] when a user stops the execution, the move is not cancelled, because that would remove replica
+ *   4 and leave only [1].
  * - If another tool reassigns the partition, the move fails, and the partition is left alone.
  */
 import type { Steps } from '@skarab/base';
@@ -18,13 +23,18 @@ import { ClusterView, type MovePhase } from './phase.ts';
 
 /** The requests that the executor is to send next, once it has set the throttles. */
 export interface ExecutionStep {
-  /** The moves that are copying data between brokers, including those that start in this step. They must be throttled. */
+  /**
+   * The moves that are copying data between brokers, including those that start in this step. They must be throttled.
+   */
   readonly copying: Move[];
   /** Whether any replica is moving between the disks of a broker. */
   hasDiskMoves: boolean;
   /** The log directories to request with AlterReplicaLogDirs, for replicas that a broker has or is about to get. */
   readonly placements: (readonly [Move, ReplicaDisk])[];
-  /** The intra-broker moves to cancel. Each has an entry in `placements` that names the replica's current directory, which cancels the move. */
+  /**
+   * The intra-broker moves to cancel. Each has an entry in `placements` that names the replica's current directory,
+   * which cancels the move.
+   */
   readonly reverted: Move[];
   readonly reassignments: Move[];
   readonly cancellations: Move[];
@@ -46,12 +56,18 @@ export interface Progress {
 
 type MoveResult = 'done' | 'obsolete' | 'failed' | 'cancelled';
 
-/** What the execution tracks about an unfinished move. It is only kept in memory, and can be rebuilt from the cluster after a restart. */
+/**
+ * What the execution tracks about an unfinished move. It is only kept in memory, and can be rebuilt from the cluster
+ * after a restart.
+ */
 interface MoveState {
   isRequested?: boolean;
   /** Whether the controller has accepted the move's reassignment. */
   isStarted?: boolean;
-  /** When the partition was first seen with unexpected replicas. That may only be stale metadata, so the move fails only if it lasts. */
+  /**
+   * When the partition was first seen with unexpected replicas. That may only be stale metadata, so the move fails only
+   * if it lasts.
+   */
   unexpectedSinceMs?: number | undefined;
   outageMs?: number | undefined;
   leastMissing?: number;
@@ -122,7 +138,8 @@ export class Execution {
 
   /**
    * Decides the next requests. `moves` must come from `watched`, and `snapshot` must have been read after that call.
-   * Code path: rebalance, step 4 — reads each move's progress from a new snapshot, and starts the moves that have disk space and enough in-sync replicas.
+   * Code path: rebalance, step 4 — reads each move's progress from a new snapshot, and starts the moves that have disk
+   * space and enough in-sync replicas.
    */
   *step(moves: readonly Move[], snapshot: ClusterSnapshot, nowMs: number): Steps<ExecutionStep> {
     const view = new ClusterView(snapshot);
@@ -181,7 +198,8 @@ export class Execution {
   /**
    * Returns the move's phase, and records when the move last made progress.
    *
-   * If a started move looks pending again, its phase is `changed`. This may only be stale metadata, so it is tolerated for a while.
+   * If a started move looks pending again, its phase is `changed`. This may only be stale metadata, so it is tolerated
+   * for a while.
    */
   #observe(move: Move, view: ClusterView, nowMs: number): MovePhase {
     const moveState = this.#open.get(move)!;
@@ -284,7 +302,10 @@ export class Execution {
         step.placements.push([move, copy]);
   }
 
-  /** Describes the failed broker, disk or leader that has blocked the move for longer than `deadBrokerMs`. Returns undefined if there is none. */
+  /**
+   * Describes the failed broker, disk or leader that has blocked the move for longer than `deadBrokerMs`. Returns
+   * undefined if there is none.
+   */
   #lastingOutage(move: Move, { view, nowMs }: StepContext): string | undefined {
     const moveState = this.#open.get(move)!;
     const outage = view.outage(move);

@@ -1,7 +1,10 @@
 /**
- * Decides whether another move may start in one step of an execution, given the concurrency limits and the free disk space.
+ * Decides whether another move may start in one step of an execution, given the concurrency limits and the free disk
+ * space.
  *
- * A disk's reported usage does not include the bytes that moves in flight have yet to copy. For example, a disk has 50 GiB free below its threshold, and a 40 GiB partition has copied 10 GiB to it so far. 30 GiB are then reserved, so another move of 25 GiB must wait, although 50 GiB look free.
+ * A disk's reported usage does not include the bytes that moves in flight have yet to copy. For example, a disk has 50
+ * GiB free below its threshold, and a 40 GiB partition has copied 10 GiB to it so far. 30 GiB are then reserved, so
+ * another move of 25 GiB must wait, although 50 GiB look free.
  */
 
 import { freeBytesOn } from '../cluster/snapshot.ts';
@@ -20,7 +23,10 @@ export class MoveAdmission {
   readonly #limits: ExecutionLimits;
   readonly #taken = new Map<string, number>();
   readonly #reserved = new Map<string, number>();
-  /** The bytes, by disk, that postponed moves will need. Later moves must not use that space, because only the proposal's order is known to fit. */
+  /**
+   * The bytes, by disk, that postponed moves will need. Later moves must not use that space, because only the
+   * proposal's order is known to fit.
+   */
   readonly #promised = new Map<string, number>();
 
   constructor(view: ClusterView, limits: ExecutionLimits) {
@@ -39,7 +45,10 @@ export class MoveAdmission {
     for (const copy of move.copies) add(this.#promised, diskKey(copy), this.#view.missingOn(move, copy));
   }
 
-  /** Describes a disk that is too full for the move even if no other move reserves space on it. Returns undefined if the move fits. */
+  /**
+   * Describes a disk that is too full for the move even if no other move reserves space on it. Returns undefined if the
+   * move fits.
+   */
   findFullDisk(move: Move): string | undefined {
     const copy = this.#tooFull(move, () => 0);
     const missing = copy && formatBytes(this.#view.missingOn(move, copy));

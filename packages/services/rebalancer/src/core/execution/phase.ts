@@ -1,4 +1,7 @@
-/** Determines a move's phase from the cluster's state alone. That is why an execution can resume after a restart without storing the progress of each move. */
+/**
+ * Determines a move's phase from the cluster's state alone. That is why an execution can resume after a restart without
+ * storing the progress of each move.
+ */
 import {
   type BrokerState,
   type ClusterSnapshot,
@@ -12,7 +15,10 @@ import {
 } from '../cluster/snapshot.ts';
 import { addedBy, type Move, type ReplicaDisk } from '../proposal/proposal.ts';
 
-/** The phases of a move in their normal order, from `pending` to `done`. The last three mean that something else has happened to the partition. */
+/**
+ * The phases of a move in their normal order, from `pending` to `done`. The last three mean that something else has
+ * happened to the partition.
+ */
 export type MovePhase =
   | 'pending'
   | 'reassigning'
@@ -36,7 +42,9 @@ export class ClusterView {
     this.#topics = new Map(topics.map((topic) => [topic.id, topic]));
   }
 
-  /** Returns the move's partition, or undefined if its topic has been deleted, even if a new topic has the same name. */
+  /**
+   * Returns the move's partition, or undefined if its topic has been deleted, even if a new topic has the same name.
+   */
   partitionOf({ topicId, partition }: Move): PartitionState | undefined {
     return this.#topics.get(topicId)?.partitions[partition];
   }
@@ -49,7 +57,10 @@ export class ClusterView {
     return (this.#brokers.get(brokerId)?.disks.length ?? 0) > 1;
   }
 
-  /** Returns the log directory that holds the partition's replica on a broker, or its future replica if `isFuture` is set. */
+  /**
+   * Returns the log directory that holds the partition's replica on a broker, or its future replica if `isFuture` is
+   * set.
+   */
   pathOf(state: PartitionState, brokerId: number, isFuture = false): string | undefined {
     const log = logOn(state, brokerId, isFuture);
     return log && this.#brokers.get(brokerId)!.disks[log.disk]!.path;
@@ -85,7 +96,9 @@ export class ClusterView {
     return sizeOf(state) - (isThere ? logOn(state, copy.brokerId, isFuture)!.size : 0);
   }
 
-  /** Describes a leader, broker or disk that the move needs but that is unavailable. Returns undefined if there is none. */
+  /**
+   * Describes a leader, broker or disk that the move needs but that is unavailable. Returns undefined if there is none.
+   */
   outage(move: Move): string | undefined {
     if (move.copies.length > 0 && this.partitionOf(move)!.leader === NO_BROKER) return 'it has no leader';
     const needed = [
@@ -99,7 +112,8 @@ export class ClusterView {
   }
 
   /**
-   * Whether the partition would keep enough in-sync replicas. The check assumes that only the replicas `kept` remain, and that `joining` new replicas have caught up.
+   * Whether the partition would keep enough in-sync replicas. The check assumes that only the replicas `kept` remain,
+   * and that `joining` new replicas have caught up.
    *
    * "Enough" means min.insync.replicas. If the current ISR is smaller, its size is enough.
    */

@@ -7,12 +7,18 @@ export interface ExecutionStatus {
   readonly operation: string;
   /** Who started the execution, and why. */
   readonly origin: Origin;
-  /** The state of the execution. It is `succeeded` only if every move was completed and all throttles have been restored. Moves of deleted topics do not count. */
+  /**
+   * The state of the execution. It is `succeeded` only if every move was completed and all throttles have been
+   * restored. Moves of deleted topics do not count.
+   */
   readonly state: 'running' | 'stopping' | 'succeeded' | 'stopped' | 'failed';
   /** The start time, in milliseconds since the epoch. */
   readonly startedMs: number;
   readonly progress: Progress;
-  /** The current throttle in bytes per second. It and the estimated remaining time `leftMs` are 0 once the execution has ended. */
+  /**
+   * The current throttle in bytes per second. It and the estimated remaining time `leftMs` are 0 once the execution has
+   * ended.
+   */
   readonly throttle: number;
   readonly leftMs: number;
   /** Sentences that describe failed and skipped moves, and other problems. */
@@ -31,7 +37,8 @@ export const hasEnded = ({ state }: ExecutionStatus): boolean => state !== 'runn
 /**
  * Estimates the remaining time from the progress since `start`.
  *
- * The assumed speed is never higher than the speed in the proposal's estimate. The measured speed can be too high, because brokers copy their first bytes faster than the throttle allows.
+ * The assumed speed is never higher than the speed in the proposal's estimate. The measured speed can be too high,
+ * because brokers copy their first bytes faster than the throttle allows.
  */
 export function timeLeftMs(now: Progress, start: Progress, elapsedMs: number, estimatedMs: number): number {
   const share = ({ moves, done, obsolete, failed, cancelled, bytes, copiedBytes }: Progress): number => {

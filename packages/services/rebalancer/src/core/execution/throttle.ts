@@ -1,9 +1,14 @@
 /**
- * Computes the replication throttles of an execution: a rate that adapts to the clients' latency, and the lists of throttled replicas.
+ * Computes the replication throttles of an execution: a rate that adapts to the clients' latency, and the lists of
+ * throttled replicas.
  *
- * Too high a throttle slows down clients, but with too low a throttle a new replica never catches up with the producers.
+ * Too high a throttle slows down clients, but with too low a throttle a new replica never catches up with the
+ * producers.
  *
- * For example, with a maximum of 100 MiB/s, an execution starts at 50 MiB/s, and raises that by 25% at each check. A broker whose latency was 5 ms before the execution counts as slow above 25 ms, and the rate is then halved at each check. But if producers write 20 MiB/s to the partitions that one broker is receiving, the rate stays at 30 MiB/s or more.
+ * For example, with a maximum of 100 MiB/s, an execution starts at 50 MiB/s, and raises that by 25% at each check. A
+ * broker whose latency was 5 ms before the execution counts as slow above 25 ms, and the rate is then halved at each
+ * check. But if producers write 20 MiB/s to the partitions that one broker is receiving, the rate stays at 30 MiB/s or
+ * more.
  */
 import { getOrInsert } from '@skarab/base';
 import type { BrokerState } from '../cluster/snapshot.ts';
@@ -37,7 +42,10 @@ export class ThrottleRate {
     this.#changedMs = nowMs;
   }
 
-  /** Halves the rate if any of the `brokers` is slow, and otherwise raises it by 25%. The rate changes at most once per check interval. */
+  /**
+   * Halves the rate if any of the `brokers` is slow, and otherwise raises it by 25%. The rate changes at most once per
+   * check interval.
+   */
   follow(brokers: readonly BrokerState[], copying: readonly Move[], nowMs: number): void {
     const { minThrottle, maxThrottle, checkIntervalMs } = this.#settings;
     if (nowMs - this.#changedMs < checkIntervalMs) return;
@@ -48,7 +56,11 @@ export class ThrottleRate {
   }
 }
 
-/** Returns the throttled traffic of the busiest broker, counting only traffic that producers cause. Produced records must be replicated to the new replicas too, and this uses up part of the throttle. A leader's traffic includes what it sends to all its followers. */
+/**
+ * Returns the throttled traffic of the busiest broker, counting only traffic that producers cause. Produced records
+ * must be replicated to the new replicas too, and this uses up part of the throttle. A leader's traffic includes what
+ * it sends to all its followers.
+ */
 function highestProducerRate(copying: readonly Move[]): number {
   const rates = new Map<number, number>();
   const add = (id: number, rate: number) => rates.set(id, (rates.get(id) ?? 0) + rate);
@@ -67,7 +79,10 @@ export interface ThrottledReplicas {
   readonly followers: string[];
 }
 
-/** Returns the replicas to throttle, by topic. All old replicas get the leader throttle, because any of them may become the leader during the move. */
+/**
+ * Returns the replicas to throttle, by topic. All old replicas get the leader throttle, because any of them may become
+ * the leader during the move.
+ */
 export function throttledReplicas({ copying }: ExecutionStep): Map<string, ThrottledReplicas> {
   const topics = new Map<string, ThrottledReplicas>();
   for (const move of copying) {

@@ -14,7 +14,10 @@ function capacityBounds(model: ClusterModel, resource: Resource, limitOf: (broke
   return { resource, lower: new Float64Array(upper.length), upper, isAroundMean: false };
 }
 
-/** Returns a goal with the same `limit` for every broker. `setting` names the setting that the error message advises raising. */
+/**
+ * Returns a goal with the same `limit` for every broker. `setting` names the setting that the error message advises
+ * raising.
+ */
 export function capacityGoal(model: ClusterModel, resource: Resource, limit: number, setting: string): LoadBoundsGoal {
   return new LoadBoundsGoal(
     model,
@@ -23,7 +26,10 @@ export function capacityGoal(model: ClusterModel, resource: Resource, limit: num
   );
 }
 
-/** Limits the bytes on each broker to the total capacity of its disks, and also checks that each new replica fits on a single disk. */
+/**
+ * Limits the bytes on each broker to the total capacity of its disks, and also checks that each new replica fits on a
+ * single disk.
+ */
 export class DiskCapacityGoal extends LoadBoundsGoal {
   constructor(model: ClusterModel) {
     const limitOf = ({ disks }: Broker): number =>

@@ -61,7 +61,8 @@ export const GOALS: Readonly<Record<string, GoalFactory>> = {
 };
 
 /**
- * Returns a goal's canonical name. The given name may be in any letter case, or be Cruise Control's full Java class name.
+ * Returns a goal's canonical name. The given name may be in any letter case, or be Cruise Control's full Java class
+ * name.
  *
  * @throws RebalanceError
  */

@@ -4,7 +4,10 @@ import type { ClusterModel } from '../model/model.ts';
 import { Resource } from '../model/resources.ts';
 import { LoadBoundsGoal } from './load-bounds.ts';
 
-/** Returns the integer bounds within which a load counts as balanced. They always include `share` rounded down and up, so that the goal can be met. */
+/**
+ * Returns the integer bounds within which a load counts as balanced. They always include `share` rounded down and up,
+ * so that the goal can be met.
+ */
 export function boundsAround(share: number, threshold: number, minGap: number): [number, number] {
   const gap = Math.max(share * (threshold - 1), minGap);
   return [
@@ -15,7 +18,11 @@ export function boundsAround(share: number, threshold: number, minGap: number): 
 
 const LEADER_RESOURCES: readonly Resource[] = [Resource.LEADERS, Resource.NETWORK_OUT, Resource.LEADER_BYTES_IN];
 
-/** Returns each broker's weight in the distribution. A broker that takes no part has the weight 0, and the others normally have the weight 1. For disk usage, they are weighted by their disk capacities instead, if all capacities are known. */
+/**
+ * Returns each broker's weight in the distribution. A broker that takes no part has the weight 0, and the others
+ * normally have the weight 1. For disk usage, they are weighted by their disk capacities instead, if all capacities are
+ * known.
+ */
 function weightsFor({ brokers }: ClusterModel, resource: Resource): number[] {
   const takesPart = (broker: Broker): boolean =>
     (LEADER_RESOURCES.includes(resource) ? broker.canLead : broker.isMember) &&

@@ -12,7 +12,8 @@ import { type ClusterModel, ReplicaFlag } from '../model/model.ts';
 import { type BrokerGoal, NO_PROBLEMS } from './goal.ts';
 
 export function* evacuationGoal(model: ClusterModel): Steps<BrokerGoal> {
-  // Place large replicas first, while there is the most free space. Bucketing by powers of two is precise enough, and needs no sort.
+  // Place large replicas first, while there is the most free space. Bucketing by powers of two is precise enough, and
+  // needs no sort.
   const byMagnitude = Array.from({ length: 64 }, (): number[] => []);
   for (const replicas of model.replicasOn) {
     for (const replica of replicas)

@@ -1,4 +1,7 @@
-/** The interface between the goals and the search. A goal measures how far the model is from meeting it as an integer, called its violation. */
+/**
+ * The interface between the goals and the search. A goal measures how far the model is from meeting it as an integer,
+ * called its violation.
+ */
 import type { Action, MovementType } from '../model/action.ts';
 import type { Disk } from '../model/brokers.ts';
 import type { Resource } from '../model/resources.ts';
@@ -20,7 +23,10 @@ export interface BrokerProblem extends Problem {
 }
 
 interface GoalChecks<Found extends Problem> {
-  /** The number of indexes that `problemsAt` accepts. Depending on the goal, they stand for brokers, topics, partitions or replicas. */
+  /**
+   * The number of indexes that `problemsAt` accepts. Depending on the goal, they stand for brokers, topics, partitions
+   * or replicas.
+   */
   readonly checkCount: number;
   problemsAt(place: number): readonly Found[];
   /** A sentence that tells the user what to do if the goal cannot be met. */
@@ -38,7 +44,9 @@ export interface BrokerGoal extends GoalChecks<BrokerProblem> {
   change(action: Action): number;
 }
 
-/** An intra-broker goal: it is met by moving replicas between the disks of a broker. `problemsAt` takes a broker index. */
+/**
+ * An intra-broker goal: it is met by moving replicas between the disks of a broker. `problemsAt` takes a broker index.
+ */
 export interface DiskGoal extends GoalChecks<Problem> {
   readonly level: 'disks';
   /** Returns the lower and upper bound of a disk's load, in bytes. */

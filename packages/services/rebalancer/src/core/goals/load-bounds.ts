@@ -1,16 +1,21 @@
 /**
- * The base of the capacity goals and the distribution goals: it keeps each broker's load of one resource between a lower and an upper bound.
+ * The base of the capacity goals and the distribution goals: it keeps each broker's load of one resource between a
+ * lower and an upper bound.
  *
- * Aiming for exactly the mean would move replicas forever, since loads drift and replicas cannot be split. So any load within the bounds is good enough, and the goal's violation is the sum of all distances from the bounds.
+ * Aiming for exactly the mean would move replicas forever, since loads drift and replicas cannot be split. So any load
+ * within the bounds is good enough, and the goal's violation is the sum of all distances from the bounds.
  *
- * For example, three brokers have 130, 100 and 70 replicas. The mean is 100, and a balance threshold of 1.1 gives the bounds 90 and 110:
+ * For example, three brokers have 130, 100 and 70 replicas. The mean is 100, and a balance threshold of 1.1 gives the
+ * bounds 90 and 110:
  *
  *     broker   load   violation
  *     0        130    20 (surplus)
  *     1        100     0
  *     2         70    20 (shortage)
  *
- * Moving a replica from broker 0 to broker 2 changes the violation by -2, from 0 to 1 by -1, and from 2 to 1 by +1. The search only takes moves that lower it, so 20 moves end at 110, 100 and 90. Later goals may then move anything, as long as the violation does not rise again.
+ * Moving a replica from broker 0 to broker 2 changes the violation by -2, from 0 to 1 by -1, and from 2 to 1 by +1. The
+ * search only takes moves that lower it, so 20 moves end at 110, 100 and 90. Later goals may then move anything, as
+ * long as the violation does not rise again.
  *
  * A capacity goal is the same with a lower bound of 0 and the broker's capacity as the upper bound.
  */
@@ -52,7 +57,10 @@ export class LoadBoundsGoal implements BrokerGoal {
   readonly bounds: LoadBounds;
   readonly movementTypes: readonly MovementType[];
   readonly advice: string;
-  /** Two checks for each broker: first all brokers for a surplus, and then all for a shortage. A move that removes a surplus often fixes a shortage too. */
+  /**
+   * Two checks for each broker: first all brokers for a surplus, and then all for a shortage. A move that removes a
+   * surplus often fixes a shortage too.
+   */
   readonly checkCount: number;
   protected readonly model: ClusterModel;
 

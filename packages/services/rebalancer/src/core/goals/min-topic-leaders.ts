@@ -1,4 +1,7 @@
-/** Makes every broker lead some partitions of certain topics, such as a canary topic with which clients monitor each broker. */
+/**
+ * Makes every broker lead some partitions of certain topics, such as a canary topic with which clients monitor each
+ * broker.
+ */
 import { formatCount } from '../format.ts';
 import type { Action } from '../model/action.ts';
 import { type ClusterModel, NONE } from '../model/model.ts';
@@ -16,7 +19,10 @@ export class MinTopicLeadersGoal implements BrokerGoal {
   readonly #topics: readonly number[];
   readonly #isWatched: Uint8Array;
 
-  /** `names` selects the topics. A `minimum` of 0 means each topic's partition count divided by the number of brokers that can lead. */
+  /**
+   * `names` selects the topics. A `minimum` of 0 means each topic's partition count divided by the number of brokers
+   * that can lead.
+   */
   constructor(model: ClusterModel, names: ReadonlySet<string>, minimum: number) {
     this.#model = model;
     const leading = Math.max(1, model.brokers.filter(({ canLead }) => canLead).length);

@@ -1,4 +1,7 @@
-/** Spreads the replicas of each partition over the racks. It measures a partition's rack collisions: the number of pairs of its replicas that share a rack. A replica that must leave its broker counts as being in no rack. */
+/**
+ * Spreads the replicas of each partition over the racks. It measures a partition's rack collisions: the number of pairs
+ * of its replicas that share a rack. A replica that must leave its broker counts as being in no rack.
+ */
 import type { Action } from '../model/action.ts';
 import { type ClusterModel, NONE, ReplicaFlag } from '../model/model.ts';
 import { type BrokerGoal, type BrokerProblem, NO_PROBLEMS } from './goal.ts';
@@ -10,7 +13,10 @@ export class RackGoal implements BrokerGoal {
   readonly advice: string;
   readonly #model: ClusterModel;
   readonly #rackOf: Int32Array;
-  /** The number of rack collisions that cannot be avoided, indexed by replication factor. It is undefined in strict mode, which allows none. */
+  /**
+   * The number of rack collisions that cannot be avoided, indexed by replication factor. It is undefined in strict
+   * mode, which allows none.
+   */
   readonly #least: readonly number[] | undefined;
 
   /** With `isStrict`, no two replicas may share a rack. Otherwise they are spread as evenly as the racks allow. */
@@ -73,7 +79,10 @@ export class RackGoal implements BrokerGoal {
     return count;
   }
 
-  /** Returns how many avoidable rack collisions the partition would have with `added` more. Collisions between two pinned replicas do not count. */
+  /**
+   * Returns how many avoidable rack collisions the partition would have with `added` more. Collisions between two
+   * pinned replicas do not count.
+   */
   #excess(partition: number, added: number): number {
     const { firstReplica, brokerOf, flags } = this.#model;
     const start = firstReplica[partition]!;
@@ -86,13 +95,17 @@ export class RackGoal implements BrokerGoal {
         if ((flags[one]! & flags[other]! & ReplicaFlag.PINNED) === 0) pairs++;
       }
     }
-    // The partition may have more replicas than there are brokers that can receive one. The minimum is then unknown, and no collision counts as avoidable.
+    // The partition may have more replicas than there are brokers that can receive one. The minimum is then unknown,
+    // and no collision counts as avoidable.
     const least = this.#least === undefined ? 0 : (this.#least[end - start] ?? Number.POSITIVE_INFINITY);
     return Math.max(0, pairs - least);
   }
 }
 
-/** Computes the fewest possible rack collisions for each replication factor. It fills the racks round-robin: a replica placed in round n shares its rack with n - 1 others. */
+/**
+ * Computes the fewest possible rack collisions for each replication factor. It fills the racks round-robin: a replica
+ * placed in round n shares its rack with n - 1 others.
+ */
 function minRackCollisions({ brokers }: ClusterModel): number[] {
   const racks = Map.groupBy(
     brokers.filter(({ isMember, disks }) => isMember && disks.some(({ canReceive }) => canReceive)),

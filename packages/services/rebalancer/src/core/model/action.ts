@@ -1,4 +1,7 @@
-/** A candidate movement between two brokers. The search reuses one mutable object for millions of candidates, to avoid allocations. */
+/**
+ * A candidate movement between two brokers. The search reuses one mutable object for millions of candidates, to avoid
+ * allocations.
+ */
 import { type ClusterModel, NONE, type Reason, ReplicaFlag } from './model.ts';
 import { RESOURCES, type Resource, ROWS, Row } from './resources.ts';
 

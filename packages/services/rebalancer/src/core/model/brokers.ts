@@ -1,4 +1,7 @@
-/** The brokers and disks of a cluster model, with what the request allows for each. Both are identified by their indexes in the model. */
+/**
+ * The brokers and disks of a cluster model, with what the request allows for each. Both are identified by their indexes
+ * in the model.
+ */
 import type { BrokerState, DiskState } from '../cluster/snapshot.ts';
 
 /** The restrictions that a request places on brokers, as sets of broker IDs. */
@@ -40,7 +43,10 @@ export interface Broker {
   readonly canLead: boolean;
 }
 
-/** A placeholder broker. It holds the replicas that a higher replication factor adds, until the search has found real brokers for them. */
+/**
+ * A placeholder broker. It holds the replicas that a higher replication factor adds, until the search has found real
+ * brokers for them.
+ */
 const UNASSIGNED_BROKER: BrokerState = { id: -1, host: '', rack: null, isAlive: false, disks: [] };
 
 /** Returns the model's brokers in the order of `states`, followed by the placeholder broker for unassigned replicas. */

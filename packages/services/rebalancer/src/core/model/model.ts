@@ -1,6 +1,7 @@
 /**
  * The cluster model in which the search moves replicas and leaders. It uses typed arrays for speed.
- * Brokers, disks, topics, partitions and replicas are identified by their indexes, not by their Kafka IDs. The partitions of a topic have consecutive indexes, and so do the replicas of a partition.
+ * Brokers, disks, topics, partitions and replicas are identified by their indexes, not by their Kafka IDs. The
+ * partitions of a topic have consecutive indexes, and so do the replicas of a partition.
  */
 import { logOn, type PartitionState, type TopicState } from '../cluster/snapshot.ts';
 import { type Broker, type Disk, diskWithMostFreeSpace } from './brokers.ts';
@@ -43,16 +44,28 @@ export class ClusterModel {
   /** The index of each replica's disk, or `NONE` if it is unknown. */
   readonly diskOf: Int32Array;
   readonly flags: Uint8Array;
-  /** The resource usage of each partition, as `ROWS` rows of `RESOURCES` numbers (see `Row`). A final row of zeros stands for "no replica". */
+  /**
+   * The resource usage of each partition, as `ROWS` rows of `RESOURCES` numbers (see `Row`). A final row of zeros
+   * stands for "no replica".
+   */
   readonly weights: Float64Array;
   /** The current load of each broker, as one row of `RESOURCES` numbers. */
   readonly loads: Float64Array;
-  /** The replica indexes on each broker. They are kept sorted, so that the search depends only on the current state and not on the order of earlier moves. */
+  /**
+   * The replica indexes on each broker. They are kept sorted, so that the search depends only on the current state and
+   * not on the order of earlier moves.
+   */
   readonly replicasOn: readonly number[][];
-  /** The reason for each replica's first move, by replica index, and for each partition's first leader change, by partition index. */
+  /**
+   * The reason for each replica's first move, by replica index, and for each partition's first leader change, by
+   * partition index.
+   */
   readonly replicaReasons = new Map<number, Reason>();
   readonly leaderReasons = new Map<number, Reason>();
-  /** The replica count on each broker, cached for large topics only. The replicas of a small topic are counted on demand. */
+  /**
+   * The replica count on each broker, cached for large topics only. The replicas of a small topic are counted on
+   * demand.
+   */
   readonly #topicCounts: (Int32Array | undefined)[];
 
   constructor(brokers: readonly Broker[], topics: readonly TopicState[], partitions: number, replicas: number) {
@@ -86,7 +99,10 @@ export class ClusterModel {
     return this.leaderOf[this.partitionOf[replica]!] === replica;
   }
 
-  /** Returns the index in `weights` at which the replica's row starts: the leader row or the follower row of its partition. */
+  /**
+   * Returns the index in `weights` at which the replica's row starts: the leader row or the follower row of its
+   * partition.
+   */
   rowOf(replica: number): number {
     const partition = this.partitionOf[replica]!;
     return (partition * ROWS + (this.leaderOf[partition] === replica ? Row.LEADER : Row.FOLLOWER)) * RESOURCES;
@@ -155,7 +171,10 @@ export class ClusterModel {
     if (this.diskOf[replica] !== NONE) this.disks[this.diskOf[replica]!]!.load += sign * this.sizeOf(replica);
   }
 
-  /** Returns the disk that the replica would use on the broker: the one that already has its log, or else the one with the most free space. */
+  /**
+   * Returns the disk that the replica would use on the broker: the one that already has its log, or else the one with
+   * the most free space.
+   */
   diskFor(replica: number, broker: number): Disk {
     const target = this.brokers[broker]!;
     if (target.disks.length === 1) return target.disks[0]!;
@@ -184,7 +203,10 @@ export class ClusterModel {
     if (!this.replicaReasons.has(replica)) this.replicaReasons.set(replica, reason);
   }
 
-  /** Makes the partition's replica on the broker both its leader and its preferred leader, because Kafka can only be asked to elect the preferred replica. */
+  /**
+   * Makes the partition's replica on the broker both its leader and its preferred leader, because Kafka can only be
+   * asked to elect the preferred replica.
+   */
   moveLeader(partition: number, broker: number, reason: Reason): void {
     const row = (partition * ROWS + Row.LEADERSHIP) * RESOURCES;
     this.#addRow(this.brokerOf[this.leaderOf[partition]!]!, row, -1);

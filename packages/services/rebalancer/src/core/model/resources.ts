@@ -1,4 +1,7 @@
-/** The resources that a replica uses on its broker. All loads are integers, so that sums are exact regardless of the order of the moves. */
+/**
+ * The resources that a replica uses on its broker. All loads are integers, so that sums are exact regardless of the
+ * order of the moves.
+ */
 import type { Steps } from '@skarab/base';
 import { type ClusterSnapshot, NO_TRAFFIC, type PartitionState, sizeOf, type Traffic } from '../cluster/snapshot.ts';
 
@@ -19,15 +22,24 @@ export type Resource = (typeof Resource)[keyof typeof Resource];
 export const RESOURCES = 8;
 export const WHOLE_CPU = 1e9;
 
-/** A partition's three rows in `weights`. The first is the load of a follower, and the second is the load of the leader. The third is the difference between the two, which is the load that a leader change moves. */
+/**
+ * A partition's three rows in `weights`. The first is the load of a follower, and the second is the load of the leader.
+ * The third is the difference between the two, which is the load that a leader change moves.
+ */
 export const Row = { FOLLOWER: 0, LEADER: 1, LEADERSHIP: 2 } as const;
 export const ROWS = 3;
 
-/** The CPU cost of sending or replicating a byte, relative to that of receiving it from a producer. The ratio is Cruise Control's. */
+/**
+ * The CPU cost of sending or replicating a byte, relative to that of receiving it from a producer. The ratio is Cruise
+ * Control's.
+ */
 const COPY_COST = 0.15 / 0.7;
 /** The fixed CPU cost of one append, expressed as an equivalent number of produced bytes. */
 const APPEND_BYTES = 4096;
-/** The lower limit of the estimated CPU capacity. If brokers are busier than their traffic explains, moving partitions would not help. */
+/**
+ * The lower limit of the estimated CPU capacity. If brokers are busier than their traffic explains, moving partitions
+ * would not help.
+ */
 const SLOWEST_BYTES_PER_SECOND = 20e6;
 
 /** Estimates the CPU cost of a replica's traffic, as an equivalent rate of produced bytes per second. */
@@ -36,7 +48,10 @@ function estimateCpuCost({ bytesIn, bytesOut, appends }: Traffic, isLeader: bool
   return isLeader ? produced + (bytesOut + bytesIn * followers) * COPY_COST : produced * COPY_COST;
 }
 
-/** Estimates the rate of produced bytes that would saturate a broker's CPU, from the brokers' traffic and utilization. Returns `assumed` if no broker reports any utilization. */
+/**
+ * Estimates the rate of produced bytes that would saturate a broker's CPU, from the brokers' traffic and utilization.
+ * Returns `assumed` if no broker reports any utilization.
+ */
 export function* estimateCpuCapacity({ brokers, topics }: ClusterSnapshot, assumed: number): Steps<number> {
   const reporting = new Set(brokers.filter(({ utilization }) => utilization !== undefined).map(({ id }) => id));
   const busy = brokers.reduce((sum, { utilization = 0 }) => sum + utilization, 0);

@@ -8,7 +8,10 @@ import type { Move, ReplicaDisk } from './proposal.ts';
 
 const PARTITIONS_PER_STEP = 256;
 
-/** Returns one move for each changed partition. Brokers that are being demoted go to the end of the replica lists. `fallback` is the reason given for changes that the search has not made. */
+/**
+ * Returns one move for each changed partition. Brokers that are being demoted go to the end of the replica lists.
+ * `fallback` is the reason given for changes that the search has not made.
+ */
 export function* computeMoves(model: ClusterModel, options: OptimizationOptions, fallback: Reason): Steps<Move[]> {
   const byId = new Map(model.brokers.map((broker) => [broker.state.id, broker]));
   const moves: Move[] = [];

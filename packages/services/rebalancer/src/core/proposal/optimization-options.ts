@@ -37,7 +37,8 @@ export function* buildOptimizationOptions(
   checkDisks(snapshot, disks);
   const leaving = new Set(leavingBrokers(snapshot, operation));
 
-  // When disks are removed, exclude all other brokers. Otherwise, a full disk on another broker could prevent emptying a failing disk.
+  // When disks are removed, exclude all other brokers. Otherwise, a full disk on another broker could prevent emptying
+  // a failing disk.
   const others = snapshot.brokers.flatMap(({ id }) =>
     disks.length > 0 && !disks.some(({ brokerId }) => brokerId === id) ? [id] : [],
   );

@@ -1,9 +1,12 @@
 /**
  * Orders the moves of a proposal so that no disk exceeds its capacity threshold at any time.
  *
- * The search only guarantees that the final state fits. A move frees its old disk only after the copy is complete, so the order matters too.
+ * The search only guarantees that the final state fits. A move frees its old disk only after the copy is complete, so
+ * the order matters too.
  *
- * For example, disk A has 10 GiB free and disk B has 50 GiB. Partition p (30 GiB) moves from B to A, and q (40 GiB) from A to B. p does not fit yet, so q goes first. That leaves 50 GiB free on A, and p follows. If B had only 20 GiB free, neither could start. Both would be returned as `stuck`, and `propose` would search again without moving them.
+ * For example, disk A has 10 GiB free and disk B has 50 GiB. Partition p (30 GiB) moves from B to A, and q (40 GiB)
+ * from A to B. p does not fit yet, so q goes first. That leaves 50 GiB free on A, and p follows. If B had only 20 GiB
+ * free, neither could start. Both would be returned as `stuck`, and `propose` would search again without moving them.
  */
 import { getOrInsert, type Steps } from '@skarab/base';
 import { type ClusterSnapshot, freeBytesOn } from '../cluster/snapshot.ts';
@@ -12,7 +15,10 @@ import type { Priority } from './request.ts';
 
 export interface Ordering {
   readonly ordered: Move[];
-  /** The moves that cannot start because they wait for each other's disk space, each with a disk that is too full for it. */
+  /**
+   * The moves that cannot start because they wait for each other's disk space, each with a disk that is too full for
+   * it.
+   */
   readonly stuck: readonly (readonly [Move, ReplicaDisk])[];
 }
 

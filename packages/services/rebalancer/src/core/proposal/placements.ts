@@ -1,4 +1,7 @@
-/** The operations that change replica lists before the search starts: changing the replication factor, and undoing an execution. */
+/**
+ * The operations that change replica lists before the search starts: changing the replication factor, and undoing an
+ * execution.
+ */
 import type { Steps } from '@skarab/base';
 import {
   type BrokerState,
@@ -77,7 +80,8 @@ function checkFactor(topic: TopicState, state: PartitionState, factor: number, b
 }
 
 /**
- * Scores how valuable a replica is. The replica with the lowest score is dropped first. These criteria raise the score, most important first:
+ * Scores how valuable a replica is. The replica with the lowest score is dropped first. These criteria raise the score,
+ * most important first:
  *
  * 1. The replica is the leader.
  * 2. It is in sync.
@@ -121,7 +125,8 @@ export function* undoPlacements({ brokers, topics }: ClusterSnapshot, moves: rea
     }
 
     checkFactor(topic!, state, move.from.length, brokers);
-    // Only the preferred leader can be elected. So if the old leader was not the preferred one, it cannot be restored, and the current leader stays.
+    // Only the preferred leader can be elected. So if the old leader was not the preferred one, it cannot be restored,
+    // and the current leader stays.
     const keepsLeader = move.oldLeader !== move.from[0] && move.from.includes(state.leader);
     placements.set(state, {
       replicas: move.from,

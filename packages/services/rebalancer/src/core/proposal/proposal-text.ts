@@ -1,4 +1,7 @@
-/** Formats a proposal for the terminal: a table of brokers with load bars, the goals before and after, and the moves with their reasons. */
+/**
+ * Formats a proposal for the terminal: a table of brokers with load bars, the goals before and after, and the moves
+ * with their reasons.
+ */
 import { formatBytes, formatCount, formatDuration, formatPercent, formatRate } from '../format.ts';
 import { type BrokerLoad, type BrokerReport, type GoalState, type Move, nameOf, type Proposal } from './proposal.ts';
 
@@ -50,7 +53,10 @@ export function proposalLines(proposal: Proposal, maxMoves: number): string[] {
   return sections.filter((lines) => lines.length > 0).flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]));
 }
 
-/** Returns the table of brokers. In a bar, `█` is load that stays, `▒` is load that is added, and `░` is load that is removed. */
+/**
+ * Returns the table of brokers. In a bar, `█` is load that stays, `▒` is load that is added, and `░` is load that is
+ * removed.
+ */
 export function brokerLines(brokers: readonly BrokerReport[]): string[] {
   const largest = COLUMNS.map(({ field }) =>
     brokers.reduce((most, { before, after }) => Math.max(most, before[field], after[field]), 0),

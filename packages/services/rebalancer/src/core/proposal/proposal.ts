@@ -1,4 +1,6 @@
-/** A rebalance proposal. It is plain data that can be stored as JSON. Sizes are in bytes, and rates in bytes per second. */
+/**
+ * A rebalance proposal. It is plain data that can be stored as JSON. Sizes are in bytes, and rates in bytes per second.
+ */
 import type { Reason } from '../model/model.ts';
 
 export interface Proposal {

@@ -32,13 +32,17 @@ interface Assessment {
   readonly loads: readonly BrokerLoad[];
 }
 
-/** The maximum number of searches. The search is repeated if its moves wait for each other's disk space, with those partitions pinned. */
+/**
+ * The maximum number of searches. The search is repeated if its moves wait for each other's disk space, with those
+ * partitions pinned.
+ */
 const MAX_ATTEMPTS = 6;
 const BALANCING_OPERATIONS: readonly Operation['kind'][] = ['rebalance', 'rebalance-disks', 'add-brokers'];
 
 /**
  * Computes a proposal. The same inputs always give the same proposal.
- * Code path: rebalance, step 2 — builds the cluster model, optimizes the goals in priority order, and orders the moves so that each fits on its disk.
+ * Code path: rebalance, step 2 — builds the cluster model, optimizes the goals in priority order, and orders the moves
+ * so that each fits on its disk.
  *
  * @throws RebalanceError
  */
@@ -121,7 +125,10 @@ export function* assessGoals(given: ProposalInputs): Steps<ReadonlyMap<string, G
   return (yield* assess(yield* buildModel(snapshot, options, given.settings), given)).goals;
 }
 
-/** Hides the state topic from balancing. The first execution creates it, which would otherwise unbalance a small cluster that has just been balanced. */
+/**
+ * Hides the state topic from balancing. The first execution creates it, which would otherwise unbalance a small cluster
+ * that has just been balanced.
+ */
 function withoutStateTopic({ snapshot, request, settings }: ProposalInputs): ClusterSnapshot {
   if (!BALANCING_OPERATIONS.includes(request.operation.kind)) return snapshot;
   return { ...snapshot, topics: snapshot.topics.filter(({ name }) => name !== settings.stateTopic) };

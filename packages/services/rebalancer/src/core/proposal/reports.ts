@@ -10,7 +10,10 @@ import { Resource, WHOLE_CPU } from '../model/resources.ts';
 import type { BrokerLoad, BrokerReport, GoalState, Move, Proposal, Totals } from './proposal.ts';
 
 const CHECKS_PER_STEP = 64;
-/** The estimated time that every batch of moves takes, even if it copies nothing. It covers the requests, and the time until the new replicas join the ISR. */
+/**
+ * The estimated time that every batch of moves takes, even if it copies nothing. It covers the requests, and the time
+ * until the new replicas join the ISR.
+ */
 const BATCH_MS = 1000;
 
 export function* evaluateGoal(model: ClusterModel, goal: Goal): Steps<GoalState> {
@@ -62,7 +65,10 @@ export function loadSourceOf(snapshot: ClusterSnapshot): Proposal['load'] {
   return isEstimated(snapshot) ? 'estimated' : 'measured';
 }
 
-/** Counts the moves and estimates the execution time, which is set by the broker that has the most to send, receive or copy. */
+/**
+ * Counts the moves and estimates the execution time, which is set by the broker that has the most to send, receive or
+ * copy.
+ */
 export function* computeTotals(moves: readonly Move[], settings: ExecutionSettings): Steps<Totals> {
   const totals = { replicaMoves: 0, replicaBytes: 0, diskMoves: 0, diskBytes: 0, leaderMoves: 0, estimatedMs: 0 };
   const busyMs = new Map<string, number>();

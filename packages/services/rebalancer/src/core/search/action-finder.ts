@@ -1,7 +1,9 @@
 /**
- * Finds an action that reduces one problem of a goal. It tries leadership movements before replica movements, and single movements before swaps.
+ * Finds an action that reduces one problem of a goal. It tries leadership movements before replica movements, and
+ * single movements before swaps.
  *
- * Whether it finds an action depends only on the state of the model, which is why a second run on the result proposes nothing. Which action it finds also depends on where its previous scan ended.
+ * Whether it finds an action depends only on the state of the model, which is why a second run on the result proposes
+ * nothing. Which action it finds also depends on where its previous scan ended.
  */
 import { getOrInsert, type Steps } from '@skarab/base';
 import type { BrokerGoal, BrokerProblem } from '../goals/goal.ts';
@@ -21,11 +23,16 @@ export interface SearchTask {
   readonly scope: Scope;
   /** The smallest reduction of the violation that justifies an action. */
   readonly minGain: number;
-  /** Whether to try all brokers before giving up, as for a hard goal. Otherwise only the most promising ones are tried. */
+  /**
+   * Whether to try all brokers before giving up, as for a hard goal. Otherwise only the most promising ones are tried.
+   */
   readonly isThorough: boolean;
 }
 
-/** A scan ends when it has found this many acceptable actions, or has found at least one and has tried `MAX_TRIES` candidates. */
+/**
+ * A scan ends when it has found this many acceptable actions, or has found at least one and has tried `MAX_TRIES`
+ * candidates.
+ */
 const MAX_ACCEPTED = 48;
 const MAX_TRIES = 1024;
 const FEW_PARTNERS = 3;
@@ -88,9 +95,11 @@ export class ActionFinder {
   }
 
   /**
-   * Finds a leadership swap that prepares a later improvement. The swap does not reduce the problem itself. It moves the brokers' other loads toward the middle of their bounds.
+   * Finds a leadership swap that prepares a later improvement. The swap does not reduce the problem itself. It moves
+   * the brokers' other loads toward the middle of their bounds.
    *
-   * This helps because a broker at the edge of one goal's bounds cannot give up a leader for another goal. The task must protect all goals, or the search might not terminate.
+   * This helps because a broker at the edge of one goal's bounds cannot give up a leader for another goal. The task
+   * must protect all goals, or the search might not terminate.
    */
   *findBalancingSwap(task: SearchTask): Steps<Action | undefined> {
     const change = (action: Action): number => -this.#scorer.gainOf(action);
@@ -146,7 +155,9 @@ export class ActionFinder {
     }
   }
 
-  /** Tries leadership swaps. Two brokers can swap leadership if each is a follower of a partition that the other leads. */
+  /**
+   * Tries leadership swaps. Two brokers can swap leadership if each is a follower of a partition that the other leads.
+   */
   *#swapLeaders(): Steps<void> {
     const { firstReplica, partitionOf, leaderOf, brokerOf, replicasOn } = this.#model;
     const given = new Map<number, number[]>();
@@ -215,7 +226,9 @@ export class ActionFinder {
   }
 }
 
-/** Returns the element for a scan position. Any `list.length` consecutive positions visit every element exactly once. */
+/**
+ * Returns the element for a scan position. Any `list.length` consecutive positions visit every element exactly once.
+ */
 function pick(list: readonly number[], position: number): number {
   const { length } = list;
   return list[((position % length) * (length % STRIDE === 0 ? 1 : STRIDE)) % length]!;

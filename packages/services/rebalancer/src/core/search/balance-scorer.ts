@@ -1,4 +1,7 @@
-/** Scores the actions that the goals accept, so that the search can pick the best. An action scores high if it improves all distribution goals at once, because fewer bytes then have to be copied in total. */
+/**
+ * Scores the actions that the goals accept, so that the search can pick the best. An action scores high if it improves
+ * all distribution goals at once, because fewer bytes then have to be copied in total.
+ */
 import type { LoadBounds } from '../goals/goal.ts';
 import type { Action } from '../model/action.ts';
 import { type ClusterModel, NONE, ReplicaFlag } from '../model/model.ts';
@@ -7,7 +10,10 @@ import type { Resource } from '../model/resources.ts';
 interface Axis {
   readonly resource: Resource;
   readonly middle: Float64Array;
-  /** For each broker, the factor that normalizes a load. After normalization, the bounds are at a distance of 1 from `middle`. The factor is 0 for a broker without bounds. */
+  /**
+   * For each broker, the factor that normalizes a load. After normalization, the bounds are at a distance of 1 from
+   * `middle`. The factor is 0 for a broker without bounds.
+   */
   readonly scale: Float64Array;
 }
 
@@ -29,7 +35,10 @@ export class BalanceScorer {
     }));
   }
 
-  /** Returns a broker's normalized load, summed over all distribution goals. It is 0 for an average broker, and positive for a busier one. */
+  /**
+   * Returns a broker's normalized load, summed over all distribution goals. It is 0 for an average broker, and positive
+   * for a busier one.
+   */
   relativeLoadOn(broker: number): number {
     let relativeLoad = 0;
     for (const { resource, middle, scale } of this.#axes)

@@ -9,7 +9,10 @@ export const EVACUATION = 'EvacuationGoal';
 
 /** How many replicas of each disk are tried for swaps. */
 const SWAP_CANDIDATES = 32;
-/** A swap must reduce the violation by at least this fraction of the bytes that it copies, unless it fully solves the disk's problem. */
+/**
+ * A swap must reduce the violation by at least this fraction of the bytes that it copies, unless it fully solves the
+ * disk's problem.
+ */
 const MIN_GAIN_FRACTION = 0.05;
 
 interface DiskMove {
@@ -42,7 +45,10 @@ export function* evacuateDisks(model: ClusterModel): Steps<void> {
   }
 }
 
-/** Optimizes one intra-broker goal without making any of the `protectedGoals` worse. Returns whether any replica has moved. */
+/**
+ * Optimizes one intra-broker goal without making any of the `protectedGoals` worse. Returns whether any replica has
+ * moved.
+ */
 export function* improveDisks(
   model: ClusterModel,
   { name, goal }: RankedGoal<DiskGoal>,
@@ -67,7 +73,10 @@ export function* improveDisks(
   return hasMoved;
 }
 
-/** Returns the single move with the best score: its reduction of the violation, minus half the bytes that it has to copy. */
+/**
+ * Returns the single move with the best score: its reduction of the violation, minus half the bytes that it has to
+ * copy.
+ */
 function bestMove(
   model: ClusterModel,
   broker: Broker,
@@ -97,7 +106,9 @@ function bestMove(
   return best;
 }
 
-/** Returns the swap that reduces the violation most. One of its replicas must fit before the other has freed any space. */
+/**
+ * Returns the swap that reduces the violation most. One of its replicas must fit before the other has freed any space.
+ */
 function* bestSwap(
   model: ClusterModel,
   broker: Broker,
@@ -132,7 +143,10 @@ function* bestSwap(
   return best;
 }
 
-/** Whether a swap fits in this order: first `size` bytes move from `second` to `first`, and then `backSize` bytes move the other way. */
+/**
+ * Whether a swap fits in this order: first `size` bytes move from `second` to `first`, and then `backSize` bytes move
+ * the other way.
+ */
 const fitsInTurn = (first: Disk, size: number, second: Disk, backSize: number): boolean =>
   first.load + size <= first.limit && second.load - size + backSize <= second.limit;
 
@@ -144,7 +158,10 @@ function swapCandidates(model: ClusterModel, disk: Disk): number[] {
   return replicas.filter((_, rank) => rank % Math.ceil(replicas.length / SWAP_CANDIDATES) === 0);
 }
 
-/** Returns a function that computes how moving `size` bytes between two of the broker's disks changes the goal's violation. */
+/**
+ * Returns a function that computes how moving `size` bytes between two of the broker's disks changes the goal's
+ * violation.
+ */
 function changeFunction({ disks }: Broker, goal: DiskGoal): (source: Disk, target: Disk, size: number) => number {
   const bounds = disks.map(goal.boundsOf);
   const changeAt = ({ index, load }: Disk, added: number): number => {

@@ -1,4 +1,7 @@
-/** Selects the partner brokers with which a problem's broker could exchange load. The selection depends only on the state of the model. */
+/**
+ * Selects the partner brokers with which a problem's broker could exchange load. The selection depends only on the
+ * state of the model.
+ */
 import type { BrokerGoal, BrokerProblem } from '../goals/goal.ts';
 import type { ClusterModel } from '../model/model.ts';
 import type { BalanceScorer } from './balance-scorer.ts';
@@ -23,7 +26,10 @@ export class PartnerSelector {
     return this.#eligible;
   }
 
-  /** Ranks the possible partners. If the problem is a shortage, the most loaded partner comes first. If it is a surplus, the least loaded partner comes first. */
+  /**
+   * Ranks the possible partners. If the problem is a shortage, the most loaded partner comes first. If it is a surplus,
+   * the least loaded partner comes first.
+   */
   rank({ bounds }: BrokerGoal, { broker, isShortage }: BrokerProblem, scope: Scope): void {
     const model = this.#model;
     this.#rack = model.brokers[broker]!.rack;
@@ -40,7 +46,11 @@ export class PartnerSelector {
     }
   }
 
-  /** Returns the best `count` brokers in the rack of the broker that has the problem, and the best `count` brokers in other racks. The same rack is searched separately, because the other racks often have a replica of each partition already. */
+  /**
+   * Returns the best `count` brokers in the rack of the broker that has the problem, and the best `count` brokers in
+   * other racks. The same rack is searched separately, because the other racks often have a replica of each partition
+   * already.
+   */
   best(count: number): readonly number[] {
     if (this.#eligible.length <= count * 2) return this.#eligible;
     const { brokers } = this.#model;

@@ -12,7 +12,9 @@ export const EVERYTHING: Scope = { permits: () => true, connects: () => true };
 
 export const ONLY_LEADERS: Scope = { permits: ({ movementType }) => movementType === 'leader', connects: () => false };
 
-/** The scope of `add-brokers`: replicas may only move to the new brokers, or back to where they are in the real cluster. */
+/**
+ * The scope of `add-brokers`: replicas may only move to the new brokers, or back to where they are in the real cluster.
+ */
 export function ontoBrokers(model: ClusterModel, brokerIds: readonly number[]): Scope {
   const isNew = model.brokers.map(({ state }) => brokerIds.includes(state.id));
   const connects = (one: number, other: number): boolean => isNew[one]! || isNew[other]!;
@@ -25,7 +27,10 @@ export function ontoBrokers(model: ClusterModel, brokerIds: readonly number[]): 
   };
 }
 
-/** A scope that copies no additional data. A replica may be redirected only if it is moving anyway. A partition may change its leader only if it has such a replica. */
+/**
+ * A scope that copies no additional data. A replica may be redirected only if it is moving anyway. A partition may
+ * change its leader only if it has such a replica.
+ */
 export function onlyMovingReplicas(model: ClusterModel): Scope {
   const isMoving = (partition: number): boolean => {
     for (let replica = model.firstReplica[partition]!; replica < model.firstReplica[partition + 1]!; replica++)

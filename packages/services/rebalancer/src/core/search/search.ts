@@ -21,13 +21,19 @@ import { EVERYTHING, type Scope } from './scope.ts';
 export interface GoalPlan {
   /** The goals in priority order, hard goals first. */
   readonly goals: readonly RankedGoal[];
-  /** Whether the search tries to improve a goal. A goal that is not optimized is still protected from being made worse by later goals. */
+  /**
+   * Whether the search tries to improve a goal. A goal that is not optimized is still protected from being made worse
+   * by later goals.
+   */
   readonly isOptimized: (goal: RankedGoal) => boolean;
   readonly scope: Scope;
 }
 
 const CHECKS_PER_STEP = 64;
-/** For a soft goal, an action must gain at least this fraction of an average replica's load, unless it fully solves the problem. */
+/**
+ * For a soft goal, an action must gain at least this fraction of an average replica's load, unless it fully solves the
+ * problem.
+ */
 const MIN_GAIN_FRACTION = 0.25;
 
 const isBrokerGoal = (ranked: RankedGoal): ranked is RankedGoal<BrokerGoal> => ranked.goal.level === 'brokers';
@@ -61,7 +67,8 @@ function* improve(
   const rank = all.indexOf(ranked);
   const earlier = all.slice(0, rank).map((other) => other.goal);
 
-  // First try not to harm the later hard goals either. If that is impossible, they get their own turn to repair the harm.
+  // First try not to harm the later hard goals either. If that is impossible, they get their own turn to repair the
+  // harm.
   const laterHard = all.slice(rank + 1).flatMap((other) => (other.isHard ? [other.goal] : []));
   const attempts = laterHard.length === 0 ? [earlier] : [[...earlier, ...laterHard], earlier];
   const scope = isHard ? EVERYTHING : softScope;

@@ -1,4 +1,7 @@
-/** The parsed view of a request that endpoints work with. The schema context comes from the path, as in `/contexts/.staging/subjects/…`, or from a qualified subject name. */
+/**
+ * The parsed view of a request that endpoints work with. The schema context comes from the path, as in
+ * `/contexts/.staging/subjects/…`, or from a qualified subject name.
+ */
 
 import { check, type Refuse, type RouteDetails, type Schema } from '@skarab/http/api';
 import { contextFromPath, contextOf, DEFAULT_CONTEXT, inContext } from '../qualified-subject.ts';
@@ -28,7 +31,10 @@ const refuse: Refuse = ({ kind, path: [field], reason }) => {
     : new RestError(400, 'The request body must be a JSON object');
 };
 
-/** One call to the REST API. Its parameters and body are validated lazily, on first use, which is after the caller has been authorized. */
+/**
+ * One call to the REST API. Its parameters and body are validated lazily, on first use, which is after the caller has
+ * been authorized.
+ */
 export class ApiCall<Body = unknown> {
   readonly #declaration: Declaration<Body>;
   readonly #request: RawRequest;
@@ -58,7 +64,8 @@ export class ApiCall<Body = unknown> {
   /**
    * The validated body.
    *
-   * @throws RestError 422 if there is no body, 400 if it does not match its schema; any error that the schema itself throws.
+   * @throws RestError 422 if there is no body, 400 if it does not match its schema; any error that the schema itself
+   * throws.
    */
   get body(): Body {
     this.#body ??= check(this.#declaration.body!, this.#request.body, refuse);
@@ -103,13 +110,19 @@ export class ApiCall<Body = unknown> {
     return this.pathPart('guid').toLowerCase();
   }
 
-  /** Returns the prefix of the subjects to list. The prefix includes a context, or `:*:` for all contexts. If the query has no prefix and the path has no context, `whole` is the default. */
+  /**
+   * Returns the prefix of the subjects to list. The prefix includes a context, or `:*:` for all contexts. If the query
+   * has no prefix and the path has no context, `whole` is the default.
+   */
   subjectPrefix(whole: string): string {
     const prefix = this.query.subjectPrefix ?? (this.#contextOfPath === undefined ? whole : '');
     return prefix.startsWith(ALL_CONTEXTS) ? prefix : inContext(this.context, prefix);
   }
 
-  /** Returns a call by the same caller for another subject, such as a subject named in the body. `subject` must include its context. */
+  /**
+   * Returns a call by the same caller for another subject, such as a subject named in the body. `subject` must include
+   * its context.
+   */
   about<Other>(subject: string, declaration: Declaration<Other> = {}, body?: object): ApiCall<Other> {
     return new ApiCall(
       declaration,

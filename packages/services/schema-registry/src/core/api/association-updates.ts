@@ -35,7 +35,8 @@ interface Change {
 }
 
 /**
- * Creates or updates the associations of a resource. With `isCreate`, changing an existing association is an error. The response lists the new and changed associations.
+ * Creates or updates the associations of a resource. With `isCreate`, changing an existing association is an error. The
+ * response lists the new and changed associations.
  *
  * @throws RestError
  */
@@ -86,7 +87,8 @@ function* changeFor(
     old === undefined || isCreate ? newAssociation(resource, requested, isCreate) : changedAssociation(old, requested);
   const { subject, resourceName, associationType, lifecycle, frozen } = association;
   checkOperation(call.access, 'Write', subject);
-  // A new association needs Write on the topic's default subject. Otherwise the owner of any subject could direct every topic's serializers to that subject.
+  // A new association needs Write on the topic's default subject. Otherwise the owner of any subject could direct every
+  // topic's serializers to that subject.
   for (const named of old === undefined ? [resource, ...present] : [])
     checkOperation(call.access, 'Write', `${named.resourceName}-${associationType}`);
   checkChangeable(state, association);

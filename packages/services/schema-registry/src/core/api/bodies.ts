@@ -1,4 +1,7 @@
-/** The validators for request bodies that contain a schema or a data contract. Like Confluent's registry, they ignore unknown fields. */
+/**
+ * The validators for request bodies that contain a schema or a data contract. Like Confluent's registry, they ignore
+ * unknown fields.
+ */
 import { describedAs, INTEGER, integer, mapOf, maybe, type Schema, titled, tolerantObject } from '@skarab/http/api';
 import type { SchemaType } from '@skarab/schemas';
 import * as v from 'valibot';
@@ -26,7 +29,10 @@ const TEXT: Schema<string> = v.pipe(
 );
 const STRINGS = v.array(TEXT);
 
-/** The `metadata` field. Its types are checked strictly, because clients in typed languages could not parse a response with other values. */
+/**
+ * The `metadata` field. Its types are checked strictly, because clients in typed languages could not parse a response
+ * with other values.
+ */
 export const METADATA = withSingleMessage(
   'an object with tags, properties and sensitive',
   v.pipe(
@@ -122,7 +128,10 @@ export const RETAGGING = tolerantObject({
 });
 export type Retagging = v.InferOutput<typeof RETAGGING>;
 
-/** Converts a request body to a `NewSchema` with its defaults. Clients send -1 or 0 as the ID, and 0 as the version, to let the registry choose. */
+/**
+ * Converts a request body to a `NewSchema` with its defaults. Clients send -1 or 0 as the ID, and 0 as the version, to
+ * let the registry choose.
+ */
 export function toNewSchema(body: SchemaBody): NewSchema {
   const { schema = '', schemaType = 'AVRO', references = [], metadata, ruleSet, id = 0, version = 0 } = body;
   const chosen = { id: id > 0 ? id : undefined, version: version > 0 || version === -1 ? version : undefined };

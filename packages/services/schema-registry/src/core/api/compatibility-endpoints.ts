@@ -43,7 +43,10 @@ export const compatibilityEndpoints: readonly Endpoint[] = [
   }),
 ];
 
-/** Checks the request's schema against `versions`, by default those of the subject. With the parameter `verbose`, an invalid schema is reported as incompatible instead of as an error. */
+/**
+ * Checks the request's schema against `versions`, by default those of the subject. With the parameter `verbose`, an
+ * invalid schema is reported as incompatible instead of as an error.
+ */
 function* check(
   dependencies: RegistryDependencies,
   call: ApiCall<SchemaBody>,

@@ -6,7 +6,10 @@ import type { RegistryDecision } from '../registry-decision.ts';
 import type { RegistryDependencies } from '../schema-lookup.ts';
 import type { ApiCall, Declaration } from './api-call.ts';
 
-/** An endpoint. Its functions throw a `RestError` to send the client an error. A function that may run long returns `Steps`, so that it can yield to the event loop. */
+/**
+ * An endpoint. Its functions throw a `RestError` to send the client an error. A function that may run long returns
+ * `Steps`, so that it can yield to the event loop.
+ */
 export interface Endpoint<Body = unknown> extends Declaration<Body>, Pick<RouteDetails, 'statuses'> {
   readonly method: string;
   /** The path, with parameters such as `:subject`. */
@@ -15,11 +18,19 @@ export interface Endpoint<Body = unknown> extends Declaration<Body>, Pick<RouteD
   readonly summary: string;
   /** Serves a read, and returns the response body: a value to serialize as JSON, or a `RawText`. */
   readonly read?: (dependencies: RegistryDependencies, call: ApiCall<Body>) => unknown;
-  /** Returns true if later changes cannot alter a successful result of `read`. The node then responds without first reading to the end of the topic. */
+  /**
+   * Returns true if later changes cannot alter a successful result of `read`. The node then responds without first
+   * reading to the end of the topic.
+   */
   readonly isImmutable?: (dependencies: RegistryDependencies, call: ApiCall<Body>) => boolean;
-  /** Returns the response if the requested change has already been made, so that any node can respond. Returns undefined if the leader must decide. */
+  /**
+   * Returns the response if the requested change has already been made, so that any node can respond. Returns undefined
+   * if the leader must decide.
+   */
   readonly known?: (dependencies: RegistryDependencies, call: ApiCall<Body>) => unknown;
-  /** Returns true if the request is not idempotent. A node must not retry such a request when its outcome is unknown. */
+  /**
+   * Returns true if the request is not idempotent. A node must not retry such a request when its outcome is unknown.
+   */
   readonly isNonIdempotent?: (call: ApiCall<Body>) => boolean;
   /** Decides on a change, and runs only on the leader. An undefined `result` gives a response without a body. */
   readonly write?: (

@@ -1,7 +1,9 @@
 /** `/v1/metadata`: identifies the registry. */
 import type { Endpoint } from './endpoint.ts';
 
-/** The release of Confluent's registry whose API this registry implements. Some tools use it to choose their requests. */
+/**
+ * The release of Confluent's registry whose API this registry implements. Some tools use it to choose their requests.
+ */
 const API_VERSION = '8.3.1';
 
 export const metadataEndpoints: readonly Endpoint[] = [

@@ -165,7 +165,8 @@ function readableContexts(state: RegistryDependencies['state'], { access }: ApiC
 /**
  * Returns whether a node that lags may answer a lookup by ID.
  *
- * It must not answer if it has not seen the ID in the named subject. The schema may then be in another context, and the node would wrongly return the default context's schema with the same ID.
+ * It must not answer if it has not seen the ID in the named subject. The schema may then be in another context, and the
+ * node would wrongly return the default context's schema with the same ID.
  */
 function isImmutableId({ state }: RegistryDependencies, call: ApiCall): boolean {
   const { id, subjectParameter: subject } = call;
@@ -178,10 +179,11 @@ function hasRule({ ruleSet = {} }: StoredSchema, ruleType: string): boolean {
 }
 
 /**
- * Returns a version whose schema has the requested ID. Deserializers name a record's subject but not its context, so the search first tries that subject in
- * every context.
+ * Returns a version whose schema has the requested ID. Deserializers name a record's subject but not its context, so
+ * the search first tries that subject in every context.
  *
- * @throws RestError 40403, with `shownId` in its message, if there is no such schema or the caller may read none of its subjects.
+ * @throws RestError 40403, with `shownId` in its message, if there is no such schema or the caller may read none of its
+ * subjects.
  */
 function findVersionById(state: RegistryState, call: ApiCall, shownId?: number): SubjectVersion {
   const { id, subjectParameter: given } = call;

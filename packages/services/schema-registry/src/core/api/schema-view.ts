@@ -11,8 +11,8 @@ import { asRestError } from '../schema-parser.ts';
 import type { ApiCall } from './api-call.ts';
 
 /**
- * Returns the schema's text in `format`, the value of the query parameter. If the schema's type lacks that format, it returns the stored text, because clients
- * request the same format for schemas of all types.
+ * Returns the schema's text in `format`, the value of the query parameter. If the schema's type lacks that format, it
+ * returns the stored text, because clients request the same format for schemas of all types.
  */
 export function schemaText(
   { parser }: RegistryDependencies,
@@ -29,7 +29,10 @@ export function schemaText(
   });
 }
 
-/** Parses the version's schema in advance, in steps, if the query parameter `format` will need it. Returns `found` unchanged. */
+/**
+ * Parses the version's schema in advance, in steps, if the query parameter `format` will need it. Returns `found`
+ * unchanged.
+ */
 export function* parsedForView(
   { parser }: RegistryDependencies,
   found: SubjectVersion,
@@ -68,7 +71,10 @@ export function contentView({ schemaType, references, metadata, ruleSet, schema 
   return { schemaType, ...(references.length > 0 && { references }), metadata, ruleSet, schema };
 }
 
-/** Returns the records and fields that have a tag listed in the query parameter `findTags`. The value `*` matches every tag. */
+/**
+ * Returns the records and fields that have a tag listed in the query parameter `findTags`. The value `*` matches every
+ * tag.
+ */
 export function tagsView({ parser }: RegistryDependencies, { subject, stored }: SubjectVersion, call: ApiCall): object {
   const wanted = new Set(call.query.findTags);
   if (wanted.size === 0) return {};
@@ -77,7 +83,10 @@ export function tagsView({ parser }: RegistryDependencies, { subject, stored }: 
   return schemaTags.length === 0 ? {} : { schemaTags };
 }
 
-/** Builds the response to a registration. Its metadata and rules may be inherited from earlier versions, so only a caller who may read the subject gets the content. */
+/**
+ * Builds the response to a registration. Its metadata and rules may be inherited from earlier versions, so only a
+ * caller who may read the subject gets the content.
+ */
 export function registeredView(
   dependencies: RegistryDependencies,
   { content, found, ...identity }: RegisteredSchema,

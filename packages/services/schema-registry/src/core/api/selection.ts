@@ -13,7 +13,8 @@ import { checkOperation } from './subject-access.ts';
 /**
  * Returns the schema in the body of a request.
  *
- * @throws RestError 40301 unless the caller may read every referenced subject, because a response could reveal their schemas; 42201 if a reference to the version -1 names an unknown subject.
+ * @throws RestError 40301 unless the caller may read every referenced subject, because a response could reveal their
+ * schemas; 42201 if a reference to the version -1 names an unknown subject.
  */
 export function parseRequestSchema(state: RegistryState, call: ApiCall<SchemaBody>, subject = call.subject): NewSchema {
   const newSchema = toNewSchema(call.body);
@@ -27,15 +28,18 @@ export function checkReferencedSubjects({ access }: ApiCall, subject: string, { 
 }
 
 /**
- * Returns the schema to register. If the request has no schema text, its metadata and rules apply to the subject's latest schema.
+ * Returns the schema to register. If the request has no schema text, its metadata and rules apply to the subject's
+ * latest schema.
  *
  * @throws the same errors as `parseRequestSchema`.
- * @throws RestError 42210 for invalid rules; 40301 if the request has an ID and the caller may not write to the whole context.
+ * @throws RestError 42210 for invalid rules; 40301 if the request has an ID and the caller may not write to the whole
+ * context.
  */
 export function schemaToRegister(state: RegistryState, call: ApiCall<SchemaBody>): NewSchema {
   const given = parseRequestSchema(state, call);
   checkRules(given.ruleSet);
-  // Importing with an ID needs Write on the whole context, because it can harm other subjects. The ID may belong to a deleted schema that records still use. A very high ID may also exhaust the context's IDs.
+  // Importing with an ID needs Write on the whole context, because it can harm other subjects. The ID may belong to a
+  // deleted schema that records still use. A very high ID may also exhaust the context's IDs.
   if (given.id !== undefined) checkOperation(call.access, 'Write', inContext(contextOf(call.subject), ''));
   const latest = state.latestSchema(call.subject);
   if (given.schema !== '' || latest === undefined) return given;
@@ -44,7 +48,10 @@ export function schemaToRegister(state: RegistryState, call: ApiCall<SchemaBody>
   return { ...given, schemaType, schema, references, ...contract };
 }
 
-/** Returns the subjects that have the prefix and that the caller may read, including subjects whose versions are all soft-deleted. */
+/**
+ * Returns the subjects that have the prefix and that the caller may read, including subjects whose versions are all
+ * soft-deleted.
+ */
 export function selectedSubjects(state: RegistryState, call: ApiCall, prefix: string): string[] {
   return state.subjects().filter((subject) => hasPrefix(subject, prefix) && call.access('Read', subject));
 }
@@ -58,7 +65,8 @@ export function hasPrefix(subject: string, prefix: string): boolean {
 /**
  * Returns the subjects that a lookup searches, in order.
  *
- * Serializers name no context. So for a subject in the default context, the lookup also searches the subjects with the same name in other contexts. Subjects that the caller may not read are left out of this wider search.
+ * Serializers name no context. So for a subject in the default context, the lookup also searches the subjects with the
+ * same name in other contexts. Subjects that the caller may not read are left out of this wider search.
  */
 export function searchedSubjects(state: RegistryState, call: ApiCall, subject: string): string[] {
   if (contextOf(subject) !== DEFAULT_CONTEXT) return [subject];
@@ -69,7 +77,10 @@ export function searchedSubjects(state: RegistryState, call: ApiCall, subject: s
   ];
 }
 
-/** Returns the versions of a subject. The query parameter `deleted` includes soft-deleted versions, and `deletedOnly` selects only those. */
+/**
+ * Returns the versions of a subject. The query parameter `deleted` includes soft-deleted versions, and `deletedOnly`
+ * selects only those.
+ */
 export function selectedVersions(state: RegistryState, subject: string, call: ApiCall): SubjectVersion[] {
   const isOnlyDeleted = call.query.deletedOnly;
   const withDeleted = isOnlyDeleted || call.query.deleted;

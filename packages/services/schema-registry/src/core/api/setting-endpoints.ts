@@ -161,11 +161,14 @@ export const settingEndpoints: readonly Endpoint[] = [...configEndpoints, ...mod
 
 const ALL_SETTINGS = inContext(GLOBAL_CONTEXT, '');
 
-/** Whether the subject stands for the default context or for the global settings, both of which always have settings. */
+/**
+ * Whether the subject stands for the default context or for the global settings, both of which always have settings.
+ */
 const hasDefaults = (subject: string): boolean => subject === '' || subject === ALL_SETTINGS;
 
 /**
- * Drops the null fields that don't mean "remove this setting". Some clients send every setting that they know, with null for those that they do not mean to change.
+ * Drops the null fields that don't mean "remove this setting". Some clients send every setting that they know, with
+ * null for those that they do not mean to change.
  *
  * @throws RestError 422.
  */

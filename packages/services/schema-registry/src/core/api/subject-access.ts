@@ -12,8 +12,9 @@
  * | `GET` of `/config`, `/mode`, with and without a subject; `/compatibility/…` | ReadCompatibility |
  * | changes of `/config` and `/mode`, with and without a subject; `DELETE /contexts/C` | WriteCompatibility |
  *
- * Settings without a subject belong to the subject '', or to a context such as `:.staging:`. Lists contain the subjects that the caller may read, and a
- * schema is found by its ID if the caller may read one of its subjects. A schema in a request may only reference subjects that the caller may read.
+ * Settings without a subject belong to the subject '', or to a context such as `:.staging:`. Lists contain the subjects
+ * that the caller may read, and a schema is found by its ID if the caller may read one of its subjects. A schema in a
+ * request may only reference subjects that the caller may read.
  */
 import { RestError } from '../rest-error.ts';
 

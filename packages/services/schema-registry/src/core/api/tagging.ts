@@ -1,4 +1,6 @@
-/** Registrations that change the tags in a schema. Each creates a new version, whose number is recorded in its metadata. */
+/**
+ * Registrations that change the tags in a schema. Each creates a new version, whose number is recorded in its metadata.
+ */
 
 import { type SchemaTags, type TagChange, tagsOf, withTags } from '@skarab/schemas';
 import { changedRules, withVersionProperty } from '../data-contract.ts';
@@ -12,7 +14,8 @@ import type { Registration, Retagging } from './bodies.ts';
 import { checkReferencedSubjects, schemaToRegister } from './selection.ts';
 
 /**
- * Returns the schema to register, with `schemaTagsToAdd` and `schemaTagsToRemove` applied. `propagateSchemaTags` then adds the tags of the latest version.
+ * Returns the schema to register, with `schemaTagsToAdd` and `schemaTagsToRemove` applied. `propagateSchemaTags` then
+ * adds the tags of the latest version.
  *
  * @throws the same errors as `schemaToRegister`.
  * @throws RestError 42201 for a path that the schema does not have.

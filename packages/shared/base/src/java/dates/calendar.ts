@@ -52,7 +52,8 @@ export function zoneOffsets(timeZone: string | undefined): (timeMs: number) => n
   if (timeZone === 'UTC') return () => 0;
   if (timeZone === undefined) return (timeMs) => -new Date(timeMs).getTimezoneOffset() * MINUTE_MS;
   const name = zoneNames(timeZone, 'longOffset');
-  // Cache the offset of the last minute that was looked up, because Intl is slow and zones change their offsets only at whole minutes.
+  // Cache the offset of the last minute that was looked up, because Intl is slow and zones change their offsets only at
+  // whole minutes.
   let [lastMinute, lastOffsetMs] = [Number.NaN, 0];
   return (timeMs) => {
     if (Math.floor(timeMs / MINUTE_MS) === lastMinute) return lastOffsetMs;

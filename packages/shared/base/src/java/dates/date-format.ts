@@ -1,4 +1,7 @@
-/** Formats times by a Java pattern, such as `yyyy-MM-dd HH:mm:ss:SSS`, with the names and weeks of the USA. Source: java.text.SimpleDateFormat. */
+/**
+ * Formats times by a Java pattern, such as `yyyy-MM-dd HH:mm:ss:SSS`, with the names and weeks of the USA. Source:
+ * java.text.SimpleDateFormat.
+ */
 import {
   DAY_MS,
   dateOf,

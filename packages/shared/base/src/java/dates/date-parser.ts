@@ -79,7 +79,8 @@ function daysOf(fields: ReadonlyMap<string, number>): number {
 }
 
 /**
- * Returns a function that parses a time into milliseconds since 1970, or returns undefined if the string does not begin as the pattern says. As in Java, the rest of the string is ignored, and a number beyond its range rolls over.
+ * Returns a function that parses a time into milliseconds since 1970, or returns undefined if the string does not begin
+ * as the pattern says. As in Java, the rest of the string is ignored, and a number beyond its range rolls over.
  *
  * @throws StateError for an invalid pattern or an unknown zone.
  * @example
@@ -94,7 +95,8 @@ export function dateParser(
     typeof part === 'object' && wordsOf(part) === undefined;
   const parts = parseDatePattern(pattern).map((part, index, all) => {
     if (typeof part === 'string') return part;
-    // If another numeric field follows directly, as in `yyyyMMdd`, the current field has at most as many digits as it has letters in the pattern.
+    // If another numeric field follows directly, as in `yyyyMMdd`, the current field has at most as many digits as it
+    // has letters in the pattern.
     const digits = `-?\\d{1,${isNumber(all[index + 1]) ? part.width : 15}}`;
     return { ...part, syntax: new RegExp(`[ \\t]*(${wordsOf(part) ?? digits})`, 'iy') };
   });
@@ -122,7 +124,8 @@ export function dateParser(
     if (Number.isNaN(new Date(Math.abs(localMs) + 2 * DAY_MS).getTime())) return undefined;
     if (fields.has('Z')) return localMs - at('Z');
 
-    // At a daylight saving change, a local time that occurs twice gets the later offset, and one that is skipped gets the earlier offset.
+    // At a daylight saving change, a local time that occurs twice gets the later offset, and one that is skipped gets
+    // the earlier offset.
     const later = offsetAt(localMs + DAY_MS);
     return localMs - (offsetAt(localMs - later) === later ? later : offsetAt(localMs - DAY_MS));
   };

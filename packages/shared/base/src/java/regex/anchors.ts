@@ -23,7 +23,10 @@ export function lineStart(hasUnixLines: boolean): Anchor {
     !isWithinLineBreak(text, position, hasUnixLines);
 }
 
-/** `$` and `\Z` match at the end of the text, or before a line terminator. Without `(?m)`, that line terminator must be the last thing in the text. */
+/**
+ * `$` and `\Z` match at the end of the text, or before a line terminator. Without `(?m)`, that line terminator must be
+ * the last thing in the text.
+ */
 export function lineEnd(hasUnixLines: boolean, isMultiline: boolean): Anchor {
   return (text, position) => {
     if (position === text.length) return true;

@@ -138,7 +138,10 @@ function lower(codePoint: number, folding: CaseFolding): number {
   return folding === 'unicode' ? onlyCodePoint(String.fromCodePoint(codePoint).toLowerCase(), codePoint) : codePoint;
 }
 
-/** Returns the only code point of a case-mapped string, or `fallback` if it has several. Java maps one character to one: ß stays as it is, where JavaScript returns SS. */
+/**
+ * Returns the only code point of a case-mapped string, or `fallback` if it has several. Java maps one character to one:
+ * ß stays as it is, where JavaScript returns SS.
+ */
 function onlyCodePoint(text: string, fallback: number): number {
   return [...text].length === 1 ? text.codePointAt(0)! : fallback;
 }

@@ -1,8 +1,8 @@
 /**
  * Regular expressions with the meaning that they have in Java. Users bring them from Kafka's tools and configurations.
  *
- * JavaScript reads many Java patterns differently, without an error: `\Qkeep.me\E` becomes `Qkeep.meE`, and `\p{Alpha}` becomes
- * `p{Alpha}`. So a user's pattern is never passed to `RegExp`. Source: java.util.regex.Pattern, Matcher.
+ * JavaScript reads many Java patterns differently, without an error: `\Qkeep.me\E` becomes `Qkeep.meE`, and `\p{Alpha}`
+ * becomes `p{Alpha}`. So a user's pattern is never passed to `RegExp`. Source: java.util.regex.Pattern, Matcher.
  */
 import { Matcher } from './matcher.ts';
 import { type ParsedPattern, parsePattern } from './parser.ts';
@@ -15,7 +15,8 @@ interface JavaPatternOptions {
 }
 
 /**
- * A compiled pattern. These constructs are rejected: the flags `x`, `U` and `c`, `\G`, `\X`, `\N`, Unicode blocks, and a lookbehind with a repeated group or without a maximum length.
+ * A compiled pattern. These constructs are rejected: the flags `x`, `U` and `c`, `\G`, `\X`, `\N`, Unicode blocks, and
+ * a lookbehind with a repeated group or without a maximum length.
  *
  * Every method that matches throws a `PatternLimitError` if an input needs more than about two million steps.
  *

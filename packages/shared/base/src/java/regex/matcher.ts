@@ -1,9 +1,10 @@
 /**
  * Translates the tree of a pattern into functions that match it by backtracking, in the same order as Java.
  *
- * JavaScript's own regex engine cannot be used instead. It forgets groups between iterations, lacks possessive quantifiers and scoped
- * flags in Node 22, and can only be stopped by a timer. This matcher limits the number of steps of each match, so that a pattern such as
- * `(a|a){1,99}b` fails in the same way on every machine, however busy the machine is.
+ * JavaScript's own regex engine cannot be used instead. It forgets groups between iterations, lacks possessive
+ * quantifiers and scoped flags in Node 22, and can only be stopped by a timer. This matcher limits the number of steps
+ * of each match, so that a pattern such as `(a|a){1,99}b` fails in the same way on every machine, however busy the
+ * machine is.
  */
 import { fold } from './character-sets.ts';
 import type { ParsedPattern, PatternNode, Repetition } from './parser.ts';
@@ -16,7 +17,10 @@ export class PatternLimitError extends Error {
 /** Returns whether the rest of the pattern matches from this position on. */
 type Step = (position: number) => boolean;
 
-/** The step limit, which takes some tens of milliseconds to reach. Matching a topic name usually needs a few hundred steps. */
+/**
+ * The step limit, which takes some tens of milliseconds to reach. Matching a topic name usually needs a few hundred
+ * steps.
+ */
 const MAX_STEPS = 2_000_000;
 const MORE_STEPS_PER_CHARACTER = 100;
 const UNSET = -1;
@@ -133,7 +137,10 @@ export class Matcher {
     };
   }
 
-  /** Translates a general repetition. Like Java, it remembers failed positions where it can, so `(a+)+b` takes polynomial instead of exponential time. */
+  /**
+   * Translates a general repetition. Like Java, it remembers failed positions where it can, so `(a+)+b` takes
+   * polynomial instead of exponential time.
+   */
   #loop({ body: node, min, max, isGreedy }: Repetition, next: Step, isMemoryless: boolean): Step {
     const deadEnds = isMemoryless && !Number.isFinite(max) ? new Set<number>() : undefined;
     if (deadEnds !== undefined) this.#deadEnds.push(deadEnds);
@@ -164,7 +171,10 @@ export class Matcher {
     return (position) => choose(0, position);
   }
 
-  /** Translates a lookaround or an atomic group. Its body matches only once: a failure later in the pattern never backtracks into it. */
+  /**
+   * Translates a lookaround or an atomic group. Its body matches only once: a failure later in the pattern never
+   * backtracks into it.
+   */
   #lookaround(node: Extract<PatternNode, { kind: 'atomic' | 'lookahead' | 'lookbehind' }>, next: Step): Step {
     let end = UNSET;
     const body = this.#translate(
@@ -196,7 +206,10 @@ export class Matcher {
     };
   }
 
-  /** Matches a backreference. Returns the position after the repeated text of the group, or -1 if the input does not repeat that text here. */
+  /**
+   * Matches a backreference. Returns the position after the repeated text of the group, or -1 if the input does not
+   * repeat that text here.
+   */
   #afterCopy({ group, folding }: Extract<PatternNode, { kind: 'reference' }>, start: number): number {
     const [from = UNSET, to = UNSET] = this.bounds.slice(2 * group, 2 * group + 2);
     let position = from === UNSET ? UNSET : start;

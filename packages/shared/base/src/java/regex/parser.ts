@@ -1,5 +1,6 @@
 /**
- * Parses a pattern in Java's syntax into a tree. It rejects any construct whose meaning in Java it cannot reproduce with certainty.
+ * Parses a pattern in Java's syntax into a tree. It rejects any construct whose meaning in Java it cannot reproduce
+ * with certainty.
  *
  * Source: java.util.regex.Pattern.
  */

@@ -81,7 +81,10 @@ export class PatternReader {
   }
 }
 
-/** Replaces `\Q…\E` by escaped characters before parsing, as Java does. A leading digit is written in hexadecimal, so that it cannot continue an earlier escape. */
+/**
+ * Replaces `\Q…\E` by escaped characters before parsing, as Java does. A leading digit is written in hexadecimal, so
+ * that it cannot continue an earlier escape.
+ */
 function withoutQuotes(pattern: string): string {
   return pattern.replace(/\\Q(.*?)(?:\\E|$)|\\./gs, (sequence, quoted?: string) =>
     quoted === undefined ? sequence : quoted.replace(/[^a-zA-Z0-9\u0080-\uffff]/g, '\\$&').replace(/^\d/, '\\x3$&'),

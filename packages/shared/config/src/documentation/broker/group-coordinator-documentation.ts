@@ -2,7 +2,10 @@ import type { BrokerConfigValues } from '../../generated/broker-configs.ts';
 import type { Documentation } from '../documentation.ts';
 import { groupDocumentation } from '../group-documentation.ts';
 
-/** Groups and committed offsets. A broker configuration that is the default of a group configuration has the same description as that group configuration. */
+/**
+ * Groups and committed offsets. A broker configuration that is the default of a group configuration has the same
+ * description as that group configuration.
+ */
 export const groupCoordinatorDocumentation = {
   'group.consumer.assignment.interval.ms': groupDocumentation['consumer.assignment.interval.ms'],
   'group.consumer.assignors':

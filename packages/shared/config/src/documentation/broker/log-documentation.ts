@@ -2,7 +2,10 @@ import type { BrokerConfigValues } from '../../generated/broker-configs.ts';
 import type { Documentation } from '../documentation.ts';
 import { topicDocumentation } from '../topic-documentation.ts';
 
-/** Log files, retention and compaction. A broker configuration that is the default of a topic configuration has the same description as that topic configuration. */
+/**
+ * Log files, retention and compaction. A broker configuration that is the default of a topic configuration has the same
+ * description as that topic configuration.
+ */
 export const logDocumentation = {
   'compression.gzip.level': topicDocumentation['compression.gzip.level'],
   'compression.lz4.level': topicDocumentation['compression.lz4.level'],

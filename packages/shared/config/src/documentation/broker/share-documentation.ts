@@ -2,7 +2,10 @@ import type { BrokerConfigValues } from '../../generated/broker-configs.ts';
 import type { Documentation } from '../documentation.ts';
 import { groupDocumentation } from '../group-documentation.ts';
 
-/** Share groups and their persisted state. A broker configuration that is the default of a group configuration has the same description as that group configuration. */
+/**
+ * Share groups and their persisted state. A broker configuration that is the default of a group configuration has the
+ * same description as that group configuration.
+ */
 export const shareDocumentation = {
   'group.share.assignment.interval.ms': groupDocumentation['share.assignment.interval.ms'],
   'group.share.assignors': 'Assignor that distributes partitions in share groups.',

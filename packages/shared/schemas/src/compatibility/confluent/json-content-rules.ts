@@ -20,7 +20,10 @@ interface RuleEvaluator {
   readonly search: (steps: number) => void;
 }
 
-/** The schema for the members that an object or array schema does not declare. True allows all such members, and false allows none. */
+/**
+ * The schema for the members that an object or array schema does not declare. True allows all such members, and false
+ * allows none.
+ */
 type Rest = JsonShape | boolean;
 
 export class JsonContentRules {
@@ -113,7 +116,10 @@ export class JsonContentRules {
     });
   }
 
-  /** Returns the schema for a property that an object schema does not declare. A schema with `patternProperties` counts as closed for the names that none of its patterns matches. */
+  /**
+   * Returns the schema for a property that an object schema does not declare. A schema with `patternProperties` counts
+   * as closed for the names that none of its patterns matches.
+   */
   #restOfObject(shape: JsonShape, name: string): Rest {
     const patterns = membersOf(shape.keywords, 'patternProperties');
     this.#judge.search(patterns.size);

@@ -1,6 +1,6 @@
 /**
- * Decides whether Confluent's registry accepts a change of a JSON Schema. It compares keywords one by one and skips several, so it also accepts changes
- * after which records cannot be read.
+ * Decides whether Confluent's registry accepts a change of a JSON Schema. It compares keywords one by one and skips
+ * several, so it also accepts changes after which records cannot be read.
  *
  * Source: the behaviour of Confluent's Schema Registry 8.3.1.
  */
@@ -17,7 +17,10 @@ import { type JsonShape, JsonShapes } from './json-shape.ts';
 
 const REFUSED: readonly Incompatibility[] = [{ type: 'REFUSED', message: '', path: '' }];
 
-/** The limits of each kind of schema. An upper limit may only be raised or removed, and a lower limit only lowered or removed. */
+/**
+ * The limits of each kind of schema. An upper limit may only be raised or removed, and a lower limit only lowered or
+ * removed.
+ */
 const LIMITS: Readonly<Record<string, readonly [upper: readonly string[], lower: readonly string[]]>> = {
   string: [['maxLength'], ['minLength']],
   number: [
@@ -36,10 +39,16 @@ export class ConfluentJsonRules {
   readonly #shapes = new JsonShapes(this.#references, new JsonIdentity(this.#references));
   readonly #comparisons = new Comparisons();
   readonly #content: JsonContentRules;
-  /** The writer's schemas that are being compared. Confluent's registry accepts a recursive use of such a schema without comparing it again. */
+  /**
+   * The writer's schemas that are being compared. Confluent's registry accepts a recursive use of such a schema without
+   * comparing it again.
+   */
   readonly #open = new Set<JsonShape>();
 
-  /** `knowsUnevaluated` says whether to honour `unevaluatedProperties` and `unevaluatedItems`. In Confluent's registry, that depends on a library's version. */
+  /**
+   * `knowsUnevaluated` says whether to honour `unevaluatedProperties` and `unevaluatedItems`. In Confluent's registry,
+   * that depends on a library's version.
+   */
   constructor(isLenient: boolean, knowsUnevaluated: boolean) {
     this.#content = new JsonContentRules({
       isLenient,
@@ -73,7 +82,8 @@ export class ConfluentJsonRules {
     if (choices?.some((choice) => this.#accepts(choice, writer))) return true;
     const demands = writer.kind === 'allOf' || writer.members?.length === 1 ? writer.members : undefined;
     if (demands?.some((demand) => this.#accepts(reader, demand))) return true;
-    // Accept a change of type between two decimals of Kafka Connect, because Connect has changed the type with which it writes them.
+    // Accept a change of type between two decimals of Kafka Connect, because Connect has changed the type with which it
+    // writes them.
     return [reader, writer].every(({ keywords }) => keywords.get('connect.type') === 'bytes');
   }
 
@@ -130,7 +140,10 @@ export class ConfluentJsonRules {
     return this.#countPairs(members, written) === Math.min(members.length, written.length);
   }
 
-  /** Pairs each of the writer's members with a reader's member that accepts it, and uses each reader's member at most once. Returns the largest possible number of pairs, which is the size of a maximum matching. */
+  /**
+   * Pairs each of the writer's members with a reader's member that accepts it, and uses each reader's member at most
+   * once. Returns the largest possible number of pairs, which is the size of a maximum matching.
+   */
   #countPairs(members: readonly JsonShape[], written: readonly JsonShape[]): number {
     const partners = new Map<number, number>();
     const pair = (index: number, tried: Set<number>): boolean => {

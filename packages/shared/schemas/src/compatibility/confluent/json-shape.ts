@@ -1,6 +1,6 @@
 /**
- * A JSON Schema as Confluent's registry models it for comparisons. Each schema has exactly one kind. A schema with keywords of several kinds becomes an `allOf`
- * with one member for each kind.
+ * A JSON Schema as Confluent's registry models it for comparisons. Each schema has exactly one kind. A schema with
+ * keywords of several kinds becomes an `allOf` with one member for each kind.
  */
 import { getOrInsert } from '@skarab/base';
 import type { JsonReferences } from '../../json/json-references.ts';

@@ -1,5 +1,6 @@
 /**
- * Decides whether Confluent's registry accepts a change of a Protobuf schema. Confluent's rules have these special cases:
+ * Decides whether Confluent's registry accepts a change of a Protobuf schema. Confluent's rules have these special
+ * cases:
  * - All enums are treated as numbers.
  * - Groups are skipped.
  * - Labels are compared only if the text gives both fields a label.

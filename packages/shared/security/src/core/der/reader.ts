@@ -1,5 +1,6 @@
 /**
- * Reads ASN.1 values in the encodings DER and BER. BER is needed because some programs write PKCS #12 stores with indefinite lengths.
+ * Reads ASN.1 values in the encodings DER and BER. BER is needed because some programs write PKCS #12 stores with
+ * indefinite lengths.
  *
  * Source: ITU-T X.690.
  */

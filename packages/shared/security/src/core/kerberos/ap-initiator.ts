@@ -1,5 +1,6 @@
 /**
- * Authenticates to a service with a ticket (AP-REQ), and checks the service's proof of its identity (AP-REP). RFC 4120, section 3.2; RFC 4121, section 4.1.
+ * Authenticates to a service with a ticket (AP-REQ), and checks the service's proof of its identity (AP-REP). RFC 4120,
+ * section 3.2; RFC 4121, section 4.1.
  */
 import { Buffer } from 'node:buffer';
 import { StateError } from '@skarab/base';
@@ -39,7 +40,9 @@ interface Authentication {
   readonly checksum: { readonly type: number; readonly value: Uint8Array };
 }
 
-/** Builds the AP-REQ for a GSS-API service. `confounder` is 16 random bytes. The client's sequence numbers begin with 0. */
+/**
+ * Builds the AP-REQ for a GSS-API service. `confounder` is 16 random bytes. The client's sequence numbers begin with 0.
+ */
 export function serviceRequest(ticket: ServiceTicket, nowMs: number, confounder: Uint8Array): Uint8Array {
   const flags = Buffer.alloc(24);
   flags.writeUInt32LE(16);

@@ -23,7 +23,10 @@ import {
 export interface KerberosPeer {
   /** The client principal, such as `alice@REALM`. */
   readonly principal: string;
-  /** The encrypted authenticator. It identifies the request for replay detection, because an attacker can change the request's other bytes. */
+  /**
+   * The encrypted authenticator. It identifies the request for replay detection, because an attacker can change the
+   * request's other bytes.
+   */
   readonly authenticator: Uint8Array;
   /** The key that protects the messages after the authentication. */
   readonly key: KerberosKey;
@@ -99,7 +102,10 @@ function checkTimes(
   if (!(skewMs <= MAX_CLOCK_SKEW_MS)) throw new CorruptDataError(`the clock of the client differs by ${skewMs} ms`);
 }
 
-/** Builds the AP-REP: the request's timestamp, encrypted with the session key. Only the real service can read that key from the ticket. */
+/**
+ * Builds the AP-REP: the request's timestamp, encrypted with the session key. Only the real service can read that key
+ * from the ticket.
+ */
 function respond(
   key: KerberosKey,
   authenticator: ReadonlyMap<number, DerValue>,
@@ -118,7 +124,10 @@ function respond(
   });
 }
 
-/** Converts a sequence number to an unsigned one, because some clients encode large sequence numbers as negative numbers. */
+/**
+ * Converts a sequence number to an unsigned one, because some clients encode large sequence numbers as negative
+ * numbers.
+ */
 function unsigned(value: number): number {
   return value < 0 ? value + 2 ** 32 : value;
 }

@@ -1,7 +1,9 @@
 /**
- * The encryption types of Kerberos that use AES: 17 and 18 with HMAC-SHA1 (RFC 3962), 19 and 20 with HMAC-SHA2 (RFC 8009).
+ * The encryption types of Kerberos that use AES: 17 and 18 with HMAC-SHA1 (RFC 3962), 19 and 20 with HMAC-SHA2 (RFC
+ * 8009).
  *
- * Each purpose of a key has a number, its usage, from which the keys for encryption, integrity and checksums are derived (RFC 3961).
+ * Each purpose of a key has a number, its usage, from which the keys for encryption, integrity and checksums are
+ * derived (RFC 3961).
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError, crypto } from '@skarab/base';
@@ -36,7 +38,9 @@ const BLOCK_BYTES = 16;
 const NO_IV = Buffer.alloc(BLOCK_BYTES);
 const Purpose = { ENCRYPTION: 0xaa, INTEGRITY: 0x55, CHECKSUM: 0x99 } as const;
 
-/** @throws CorruptDataError if the bytes were not encrypted with this key for this usage, or the type is not supported. */
+/**
+ * @throws CorruptDataError if the bytes were not encrypted with this key for this usage, or the type is not supported.
+ */
 export function decrypt(key: KerberosKey, usage: number, bytes: Uint8Array): Uint8Array {
   const { digest, checksumBytes } = typeOf(key);
   const end = bytes.length - checksumBytes;

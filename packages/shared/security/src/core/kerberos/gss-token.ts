@@ -1,6 +1,6 @@
 /**
- * The tokens of the GSS-API with Kerberos: those that establish a context (RFC 4121, section 4.1), and wrapped messages without confidentiality
- * (section 4.2.6.2).
+ * The tokens of the GSS-API with Kerberos: those that establish a context (RFC 4121, section 4.1), and wrapped messages
+ * without confidentiality (section 4.2.6.2).
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError, crypto } from '@skarab/base';

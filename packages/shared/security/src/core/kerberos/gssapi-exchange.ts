@@ -1,5 +1,6 @@
 /**
- * The server side of GSSAPI (RFC 4752). After Kerberos has authenticated the client, both sides agree to use no SASL security layer.
+ * The server side of GSSAPI (RFC 4752). After Kerberos has authenticated the client, both sides agree to use no SASL
+ * security layer.
  *
  * Source: com.sun.security.sasl.gsskerb.GssKrb5Server, with Kafka's callback, which ignores the authorization ID.
  */
@@ -26,7 +27,10 @@ export interface GssapiOptions extends Pick<AcceptorOptions, 'service'> {
 /** The size of the replay cache, which takes about 30 MB when full. Only clients with a valid ticket add entries. */
 const MAX_REQUESTS = 200_000;
 
-/** The replay cache. It remembers each AP-REQ for as long as it is valid, so that an attacker cannot authenticate by replaying one. When it is full, the oldest entries are dropped. */
+/**
+ * The replay cache. It remembers each AP-REQ for as long as it is valid, so that an attacker cannot authenticate by
+ * replaying one. When it is full, the oldest entries are dropped.
+ */
 export class RequestReplays {
   readonly #maxRequests: number;
   /** The expiry time of each request, by its digest, in order of arrival. */

@@ -1,5 +1,6 @@
 /**
- * Maps Kerberos principals to user names by `sasl.kerberos.principal.to.local.rules`, such as `RULE:[2:$1](app.*)/L` and `DEFAULT`.
+ * Maps Kerberos principals to user names by `sasl.kerberos.principal.to.local.rules`, such as `RULE:[2:$1](app.*)/L`
+ * and `DEFAULT`.
  *
  * Source: org.apache.kafka.common.security.kerberos.KerberosShortNamer, KerberosRule.
  */
@@ -7,14 +8,18 @@
 import { StateError } from '@skarab/base';
 import { JavaPattern, PatternLimitError } from '@skarab/base/java-regex';
 
-/** Returns the user name for the realm and the one or two components of a principal; undefined if the rule does not apply. */
+/**
+ * Returns the user name for the realm and the one or two components of a principal; undefined if the rule does not
+ * apply.
+ */
 type Rule = (realm: string, ...components: readonly string[]) => string | undefined;
 
 const RULE = /^(?:DEFAULT|RULE:\[(\d*):([^\]]*)\](?:\(([^)]*)\))?(?:s\/([^/]*)\/([^/]*)\/(g)?)?\/?([LU])?)$/;
 const PRINCIPAL = /^([^/@]*)(?:\/([^/@]*))?@([^/@]*)$/;
 
 /**
- * Returns a function that maps a principal such as `kafka/host@REALM` to a user name. That function returns undefined if the principal is malformed or no rule applies.
+ * Returns a function that maps a principal such as `kafka/host@REALM` to a user name. That function returns undefined
+ * if the principal is malformed or no rule applies.
  *
  * @throws StateError with Kafka's text.
  */

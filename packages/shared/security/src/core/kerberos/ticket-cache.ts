@@ -1,7 +1,8 @@
 /**
  * Reads ticket caches, in which kinit stores the tickets of a user.
  *
- * Layout: the version 0x0504, a header, the user, then one entry per ticket. Source: MIT Kerberos, "The Kerberos Credential Cache and Keytab File Formats".
+ * Layout: the version 0x0504, a header, the user, then one entry per ticket. Source: MIT Kerberos, "The Kerberos
+ * Credential Cache and Keytab File Formats".
  */
 
 import { Buffer } from 'node:buffer';

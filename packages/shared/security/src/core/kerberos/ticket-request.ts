@@ -1,7 +1,8 @@
 /**
  * Requests a service ticket from the KDC (RFC 4120, section 3).
  *
- * A client with a key gets the ticket directly from the authentication service (AS-REQ), because a node needs only a few services. A client that has only a ticket-granting ticket, as after kinit, sends a TGS-REQ.
+ * A client with a key gets the ticket directly from the authentication service (AS-REQ), because a node needs only a
+ * few services. A client that has only a ticket-granting ticket, as after kinit, sends a TGS-REQ.
  */
 import { StateError } from '@skarab/base';
 import { DerTag, readInteger, readUntrustedDer } from '../der/reader.ts';

@@ -1,7 +1,9 @@
 /**
  * The server side of OAUTHBEARER (RFC 7628): the client sends a token, which a `BearerCheck` validates.
  *
- * After a rejected token, the server sends the reason as JSON, and fails the authentication at the client's next message. JVM Kafka instead treats that message as another token and checks it, without the delay for a failed authentication. SASL extensions are accepted and ignored.
+ * After a rejected token, the server sends the reason as JSON, and fails the authentication at the client's next
+ * message. JVM Kafka instead treats that message as another token and checks it, without the delay for a failed
+ * authentication. SASL extensions are accepted and ignored.
  * Source: org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslServer.
  */
 import { Buffer } from 'node:buffer';

@@ -1,9 +1,9 @@
 /**
- * Checks and creates tokens without a signature, with which a client can claim any name. Kafka accepts them unless a validator is configured; they are
- * for development only.
+ * Checks and creates tokens without a signature, with which a client can claim any name. Kafka accepts them unless a
+ * validator is configured; they are for development only.
  *
- * Source: org.apache.kafka.common.security.oauthbearer.internals.unsecured, OAuthBearerUnsecuredValidatorCallbackHandler and
- * OAuthBearerUnsecuredLoginCallbackHandler.
+ * Source: org.apache.kafka.common.security.oauthbearer.internals.unsecured,
+ * OAuthBearerUnsecuredValidatorCallbackHandler and OAuthBearerUnsecuredLoginCallbackHandler.
  */
 import { Buffer } from 'node:buffer';
 import type { BearerRejection, BearerToken } from './bearer-exchange.ts';

@@ -1,7 +1,9 @@
 /**
- * The server side of SCRAM: the client proves that it knows the password, then the server proves that it knows the credential.
+ * The server side of SCRAM: the client proves that it knows the password, then the server proves that it knows the
+ * credential.
  *
- * As in Kafka, the exchange with an unknown user ends after the client's first message, with the same text as for a wrong password.
+ * As in Kafka, the exchange with an unknown user ends after the client's first message, with the same text as for a
+ * wrong password.
  * Source: org.apache.kafka.common.security.scram.internals.ScramSaslServer.
  */
 import { Buffer } from 'node:buffer';
@@ -41,11 +43,16 @@ interface Challenge {
   readonly user: string;
   readonly isToken: boolean;
   readonly nonce: string;
-  /** The client's first message and the server's first message, in the form in which the SCRAM signatures cover them. */
+  /**
+   * The client's first message and the server's first message, in the form in which the SCRAM signatures cover them.
+   */
   readonly messages: string;
 }
 
-/** The size limit for a SCRAM message. It is far more than a name, extensions and a nonce need, and a larger message would take long to parse. */
+/**
+ * The size limit for a SCRAM message. It is far more than a name, extensions and a nonce need, and a larger message
+ * would take long to parse.
+ */
 const MAX_TOKEN_BYTES = 8 * 1024;
 const FAILED: SaslResult = { state: 'failed' };
 const OTHER_ID: SaslResult = {
@@ -80,7 +87,8 @@ export function scramExchange({ mechanism, find, newNonce }: ScramServerOptions)
     });
   };
 
-  // Completes the exchange. It must look the account up again, because the account may have been changed or deleted since the client's first message.
+  // Completes the exchange. It must look the account up again, because the account may have been changed or deleted
+  // since the client's first message.
   const finish = (sent: Challenge, message: string, onEvaluated: (result: SaslResult) => void): void =>
     find(sent.user, sent.isToken, (account) =>
       onEvaluated(account === undefined ? FAILED : verify(mechanism, account, sent, message)),

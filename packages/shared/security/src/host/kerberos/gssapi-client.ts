@@ -1,5 +1,6 @@
 /**
- * The client side of GSSAPI (RFC 4752). It obtains service tickets with a key from a keytab, or with a ticket-granting ticket.
+ * The client side of GSSAPI (RFC 4752). It obtains service tickets with a key from a keytab, or with a ticket-granting
+ * ticket.
  *
  * Tickets are reused until shortly before they expire. Source: com.sun.security.sasl.gsskerb.GssKrb5Client.
  */
@@ -83,7 +84,10 @@ function newExchange(
   };
 }
 
-/** Obtains a service ticket, starting at the KDC of the client's realm. Each cross-realm ticket leads to the next realm, until the service's realm is reached. */
+/**
+ * Obtains a service ticket, starting at the KDC of the client's realm. Each cross-realm ticket leads to the next realm,
+ * until the service's realm is reached.
+ */
 async function requestTicket(host: string, options: GssapiClientOptions): Promise<ServiceTicket> {
   const { serviceName, conf, clock, random } = options;
   let credential = options.credential();

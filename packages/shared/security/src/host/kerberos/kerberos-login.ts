@@ -1,7 +1,9 @@
 /**
- * The Kerberos login of a JAAS login module with a keytab. It both authenticates clients to this node, and authenticates connections to other nodes.
+ * The Kerberos login of a JAAS login module with a keytab. It both authenticates clients to this node, and
+ * authenticates connections to other nodes.
  *
- * The keytab is read at each authentication, so that its keys can be rotated. Source: com.sun.security.auth.module.Krb5LoginModule.
+ * The keytab is read at each authentication, so that its keys can be rotated. Source:
+ * com.sun.security.auth.module.Krb5LoginModule.
  */
 
 import { type Clock, ConfigError, KafkaError, type Logger, type Random } from '@skarab/base';
@@ -23,7 +25,10 @@ export interface KerberosLoginOptions {
 }
 
 const CONFOUNDER_BYTES = 16;
-/** All listeners of the process share one replay cache, because an AP-REQ that an attacker has recorded on one listener is valid on all listeners with the same principal. */
+/**
+ * All listeners of the process share one replay cache, because an AP-REQ that an attacker has recorded on one listener
+ * is valid on all listeners with the same principal.
+ */
 const replays = new RequestReplays();
 
 export class KerberosLogin {
@@ -55,7 +60,8 @@ export class KerberosLogin {
   }
 
   /**
-   * Returns a function that begins the exchange with a client. `rules` are those of `sasl.kerberos.principal.to.local.rules`.
+   * Returns a function that begins the exchange with a client. `rules` are those of
+   * `sasl.kerberos.principal.to.local.rules`.
    *
    * @throws ConfigError for a malformed rule.
    */

@@ -73,7 +73,10 @@ function textOf(file: string, depth = 0): string {
   );
 }
 
-/** Returns the configuration files in an included directory. Other names are skipped, because editors and package managers leave backup files. */
+/**
+ * Returns the configuration files in an included directory. Other names are skipped, because editors and package
+ * managers leave backup files.
+ */
 function filesIn(directory: string): string[] {
   try {
     const names = readdirSync(directory).filter((name) => /^[\w-]+$|^[^.].*\.conf$/.test(name));

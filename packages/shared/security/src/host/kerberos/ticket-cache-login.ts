@@ -1,7 +1,8 @@
 /**
  * Logs in with the tickets that kinit has stored, as a login module with `useTicketCache=true` does.
  *
- * The cache is read for each new ticket, so that kinit can be repeated. Source: com.sun.security.auth.module.Krb5LoginModule.
+ * The cache is read for each new ticket, so that kinit can be repeated. Source:
+ * com.sun.security.auth.module.Krb5LoginModule.
  */
 
 import { StateError } from '@skarab/base';

@@ -1,5 +1,6 @@
 /**
- * Caches the OAuth access token with which a node authenticates, and refreshes it before it expires. JVM Kafka refreshes the token in a background thread, whereas this class refreshes it during the next authentication.
+ * Caches the OAuth access token with which a node authenticates, and refreshes it before it expires. JVM Kafka
+ * refreshes the token in a background thread, whereas this class refreshes it during the next authentication.
  *
  * Source: org.apache.kafka.common.security.oauthbearer.internals.expiring.ExpiringCredentialRefreshingLogin.
  */
@@ -76,7 +77,8 @@ export class AccessToken {
     const wantedMs = lifetimeMs * (refresh.windowFactor + refresh.windowJitter * random.next());
     const latestMs = lifetimeMs - refresh.bufferSeconds * 1000;
     const earliestMs = refresh.minPeriodSeconds * 1000;
-    // `sasl.login.refresh.*` sets two limits: a minimum time before the refresh, and a minimum time between the refresh and the expiry. If the token's lifetime is too short for both limits, neither applies.
+    // `sasl.login.refresh.*` sets two limits: a minimum time before the refresh, and a minimum time between the refresh
+    // and the expiry. If the token's lifetime is too short for both limits, neither applies.
     const isLimited = earliestMs <= latestMs;
     const refreshMs = isLimited ? Math.max(earliestMs, Math.min(wantedMs, latestMs)) : wantedMs;
     return { text, expiresAtMs, refreshAtMs: nowMs + refreshMs };

@@ -1,7 +1,9 @@
 /**
- * Creates the OAUTHBEARER client for connections to nodes. Its tokens come from an identity provider or a file, or are unsecured JWTs.
+ * Creates the OAUTHBEARER client for connections to nodes. Its tokens come from an identity provider or a file, or are
+ * unsecured JWTs.
  *
- * Source: org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler, DefaultJwtRetriever, AssertionSupplierFactory.
+ * Source: org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler, DefaultJwtRetriever,
+ * AssertionSupplierFactory.
  */
 import { fileURLToPath } from 'node:url';
 import { type Clock, ConfigError, type Logger, type Random, StateError } from '@skarab/base';

@@ -6,7 +6,8 @@
  * - When they are older than the refresh interval.
  * - When a token names an unknown key.
  *
- * Authentications wait until the keys are loaded. While the provider is unreachable, the last known keys remain in use. Source: org.apache.kafka.common.security.oauthbearer.internals.secured.RefreshingHttpsJwks.
+ * Authentications wait until the keys are loaded. While the provider is unreachable, the last known keys remain in
+ * use. Source: org.apache.kafka.common.security.oauthbearer.internals.secured.RefreshingHttpsJwks.
  */
 
 import { Buffer } from 'node:buffer';
@@ -22,7 +23,10 @@ export interface KeySetOptions {
   readonly url: URL;
   readonly fetch: ProviderFetch;
   readonly refreshMs: number;
-  /** The backoff after failed loads, which doubles from `initialMs`. An unknown key causes a reload at most every `maxMs`. */
+  /**
+   * The backoff after failed loads, which doubles from `initialMs`. An unknown key causes a reload at most every
+   * `maxMs`.
+   */
   readonly retry: { readonly initialMs: number; readonly maxMs: number };
   readonly clock: Clock;
   readonly logger: Logger;
@@ -66,7 +70,10 @@ export class KeySet {
     }
   };
 
-  /** Whether a key that `find` has returned is still among the provider's last known keys. If those keys are stale, this reloads them in the background. */
+  /**
+   * Whether a key that `find` has returned is still among the provider's last known keys. If those keys are stale, this
+   * reloads them in the background.
+   */
   isPublished(key: object): boolean {
     if (this.#isStale) void this.#refresh();
     const exported = () =>
@@ -134,7 +141,10 @@ export class KeySet {
   }
 }
 
-/** Returns the public number of a JWK, such as its RSA modulus, which identifies the key regardless of its key ID and padding. */
+/**
+ * Returns the public number of a JWK, such as its RSA modulus, which identifies the key regardless of its key ID and
+ * padding.
+ */
 function numberOf({ n, x, pub }: { readonly n?: unknown; readonly x?: unknown; readonly pub?: unknown }): string {
   return Buffer.from(String(n ?? x ?? pub), 'base64url')
     .toString('hex')

@@ -16,7 +16,9 @@ const PROTOCOLS: ReadonlySet<string> = new Set(['http:', 'https:', 'file:']);
 /** Returns the value of a configuration. */
 export type ConfigReader = <K extends keyof BrokerConfigValues & string>(name: K) => BrokerConfigValues[K];
 
-/** Returns the URLs or files that Kafka's system properties allow for OAuth, or undefined if the property is not set. */
+/**
+ * Returns the URLs or files that Kafka's system properties allow for OAuth, or undefined if the property is not set.
+ */
 export function allowedByKafkaOpts(
   system: ReadonlyMap<string, string>,
   what: keyof typeof ALLOWED,
@@ -30,7 +32,10 @@ export function allowedByKafkaOpts(
 interface OAuthContext {
   /** Java's system properties, which list the URLs and files that are allowed. */
   readonly systemProperties: ReadonlyMap<string, string>;
-  /** If true, an allowlist that is not set allows nothing, as on Kafka's brokers. By default, an allowlist that is not set allows everything. */
+  /**
+   * If true, an allowlist that is not set allows nothing, as on Kafka's brokers. By default, an allowlist that is not
+   * set allows everything.
+   */
   readonly needsAllowlists?: boolean;
   /** Returns a property that Kafka 4.3 does not define. Default: there are none. */
   readonly original?: (name: string) => string | undefined;

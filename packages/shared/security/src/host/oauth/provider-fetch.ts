@@ -1,5 +1,6 @@
 /**
- * Sends requests to an identity provider. The login module's `ssl.*` options name the provider's CA, and a client certificate if one is needed.
+ * Sends requests to an identity provider. The login module's `ssl.*` options name the provider's CA, and a client
+ * certificate if one is needed.
  *
  * Source: org.apache.kafka.common.security.oauthbearer.internals.secured.JaasOptionsUtils.
  */
@@ -14,7 +15,10 @@ export type ProviderFetch = (
   request: { method?: 'POST'; headers?: Record<string, string>; body?: string; signal: AbortSignal },
 ) => Promise<{ readonly ok: boolean; readonly status: number; json(): unknown }>;
 
-/** The timeout here is only a fallback. Each request also has an abort signal with the configured timeout, which is usually much shorter. */
+/**
+ * The timeout here is only a fallback. Each request also has an abort signal with the configured timeout, which is
+ * usually much shorter.
+ */
 const LIMITS = { timeoutMs: 3_600_000, maxResponseBytes: 16 << 20 };
 
 /**

@@ -1,5 +1,6 @@
 /**
- * Checks signed tokens (JWT): signature, lifetime, issuer and audience. The platform verifies signatures outside of the event loop.
+ * Checks signed tokens (JWT): signature, lifetime, issuer and audience. The platform verifies signatures outside of the
+ * event loop.
  *
  * Source: org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator.
  */

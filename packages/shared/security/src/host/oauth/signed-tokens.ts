@@ -56,7 +56,11 @@ export function signedTokens(
   });
 }
 
-/** Requires the operator to opt out explicitly if the issuer or the audience is not to be checked. Skipping these checks is dangerous, because a provider signs the tokens of all its tenants and applications with the same keys (CVE-2026-110952). */
+/**
+ * Requires the operator to opt out explicitly if the issuer or the audience is not to be checked. Skipping these checks
+ * is dangerous, because a provider signs the tokens of all its tenants and applications with the same keys
+ * (CVE-2026-110952).
+ */
 function requireWaiver(claim: 'issuer' | 'audience', configs: OAuthConfigs, logger: Logger): void {
   const name = `sasl.oauthbearer.expected.${claim}`;
   if (!configs.allowsUnverified(claim)) {

@@ -1,8 +1,8 @@
 /**
  * Requests tokens from the token endpoint of an identity provider, and retries until the timeout.
  *
- * Source: org.apache.kafka.common.security.oauthbearer.internals.secured.HttpJwtRetriever, ClientSecretRequestFormatter,
- * ClientAssertionRequestFormatter, JwtBearerRequestFormatter.
+ * Source: org.apache.kafka.common.security.oauthbearer.internals.secured.HttpJwtRetriever,
+ * ClientSecretRequestFormatter, ClientAssertionRequestFormatter, JwtBearerRequestFormatter.
  */
 import { Buffer } from 'node:buffer';
 import { backoffMs, foregroundClock, StateError, sleep } from '@skarab/base';

@@ -1,4 +1,6 @@
-/** A bounded cache of authorization decisions that expire. When it is full, the least recently used decision is dropped. */
+/**
+ * A bounded cache of authorization decisions that expire. When it is full, the least recently used decision is dropped.
+ */
 
 interface CachedDecision {
   readonly isAllowed: boolean;

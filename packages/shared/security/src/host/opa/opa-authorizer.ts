@@ -1,8 +1,10 @@
 /**
  * Asks Open Policy Agent whether actions are allowed, and caches its decisions.
  *
- * Cached decisions are returned immediately, others as promises. Requests about the same action share one query. Failed queries are not cached.
- * Source: org.openpolicyagent.kafka.OpaAuthorizer 1.5.1, whose cache key is also only the principal, the address and the action.
+ * Cached decisions are returned immediately, others as promises. Requests about the same action share one query. Failed
+ * queries are not cached.
+ * Source: org.openpolicyagent.kafka.OpaAuthorizer 1.5.1, whose cache key is also only the principal, the address and
+ * the action.
  */
 import { type Clock, type Logger, StateError, stackOf } from '@skarab/base';
 import type { AccessDecision, Action, Authorizer } from '../../authorizer.ts';
@@ -32,7 +34,10 @@ interface OpaAuthorizerOptions {
 
 /** The maximum number of concurrent queries. Further queries are queued. */
 const MAX_RUNNING_QUERIES = 32;
-/** Beyond this many pending queries, new ones fail. The limit is high, because a client that lists thousands of topics causes a query for each. */
+/**
+ * Beyond this many pending queries, new ones fail. The limit is high, because a client that lists thousands of topics
+ * causes a query for each.
+ */
 const MAX_PENDING_QUERIES = 200_000;
 /** Queries that have been queued for longer fail, so that requests get a response even while OPA is unresponsive. */
 const MAX_WAIT_MS = 10_000;

@@ -18,7 +18,9 @@ interface PolicyEndpointOptions {
 /** The limits of a query. A response with a decision is much smaller than `maxResponseBytes`. */
 const LIMITS = { timeoutMs: 5000, maxResponseBytes: 64 << 10, maxConnections: 32 };
 
-/** Returns a function that resolves with the decision about an input document. A response without a result is a denial. */
+/**
+ * Returns a function that resolves with the decision about an input document. A response without a result is a denial.
+ */
 export function policyEndpoint({ url, token, trustStore }: PolicyEndpointOptions): (input: object) => Promise<boolean> {
   const ca = trustStore === null ? undefined : trustedCertificatesIn(trustStore.bytes, trustStore.password);
   const client = new HttpClient({ ...LIMITS, tls: { ca } });

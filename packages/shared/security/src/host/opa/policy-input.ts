@@ -1,5 +1,6 @@
 /**
- * The document that Open Policy Agent receives as `input`: the same as from the authorizer plugin of JVM Kafka, so that policies work with both.
+ * The document that Open Policy Agent receives as `input`: the same as from the authorizer plugin of JVM Kafka, so that
+ * policies work with both.
  *
  * Source: org.openpolicyagent.kafka.OpaAuthorizer 1.5.1.
  */
@@ -7,7 +8,10 @@ import { requestHeaderVersion } from '@skarab/protocol';
 import type { Action } from '../../authorizer.ts';
 import { clientHostOf } from '../../client-host.ts';
 
-/** A query to the policy. `resourceName` is undefined if the query is whether the operation is allowed on any resource of the type. */
+/**
+ * A query to the policy. `resourceName` is undefined if the query is whether the operation is allowed on any resource
+ * of the type.
+ */
 export type PolicyQuery = Omit<Action, 'resourceName'> & { readonly resourceName: string | undefined };
 
 export function policyInput({ principal, host, operation, resourceType, resourceName, request, audit }: PolicyQuery) {

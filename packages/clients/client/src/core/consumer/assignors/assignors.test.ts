@@ -34,7 +34,10 @@ test('static members keep their place', () => {
   assert.deepEqual(shown(assignRanges(new Map([['t', 3]]), members)), { a: 't-2', z: 't-0 t-1' });
 });
 
-/** Repeats the rebalance until no member has revoked anything, as members do. Returns the number of partitions that have moved. */
+/**
+ * Repeats the rebalance until no member has revoked anything, as members do. Returns the number of partitions that have
+ * moved.
+ */
 function settle(counts: ReadonlyMap<string, number>, owned: Map<string, TopicPartition[]>): number {
   let moved = 0;
   for (let round = 0; round < 3; round++) {

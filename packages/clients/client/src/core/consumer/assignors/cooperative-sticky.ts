@@ -1,6 +1,7 @@
 /**
- * The cooperative sticky assignor. It moves as few partitions as a balanced assignment allows. Each partition moves in two steps: its owner first gives it up, and the next rebalance gives it to the
- * new owner. Partitions that do not move are read without a pause.
+ * The cooperative sticky assignor. It moves as few partitions as a balanced assignment allows. Each partition moves in
+ * two steps: its owner first gives it up, and the next rebalance gives it to the new owner. Partitions that do not move
+ * are read without a pause.
  *
  * Source: org.apache.kafka.clients.consumer.CooperativeStickyAssignor, KIP-429.
  */
@@ -53,7 +54,8 @@ export const assignCooperatively: PartitionAssignor = (counts, members) => {
 /**
  * Returns the current owner of each partition.
  *
- * Several members may report that they own the same partition. The member with the latest generation then wins. If two members have the latest generation, the partition has no owner.
+ * Several members may report that they own the same partition. The member with the latest generation then wins. If two
+ * members have the latest generation, the partition has no owner.
  */
 function ownersOf(members: readonly MemberSubscription[], counts: PartitionCounts): Map<string, string> {
   const claims = new Map<string, { readonly generation: number; readonly memberId: string | undefined }>();

@@ -1,4 +1,7 @@
-/** The interface of assignors, which distribute partitions among the members of a classic group. The group leader calls them. */
+/**
+ * The interface of assignors, which distribute partitions among the members of a classic group. The group leader calls
+ * them.
+ */
 import type { TopicPartition } from '../assignment.ts';
 
 export interface MemberSubscription {
@@ -27,7 +30,10 @@ export interface EncodedSubscription {
   readonly subscription: Uint8Array;
 }
 
-/** The partitions that a `CustomAssignor` gives to one member, encoded as a ConsumerProtocolAssignment after its int16 version. */
+/**
+ * The partitions that a `CustomAssignor` gives to one member, encoded as a ConsumerProtocolAssignment after its int16
+ * version.
+ */
 export interface EncodedAssignment {
   /** The `memberId` of one of the subscriptions. */
   readonly memberId: string;
@@ -36,15 +42,22 @@ export interface EncodedAssignment {
 }
 
 /**
- * An assignor that the application supplies, for groups of the classic protocol. All members must have an assignor with the same name.
- * Source: members exchange the messages ConsumerProtocolSubscription and ConsumerProtocolAssignment, each preceded by its version.
+ * An assignor that the application supplies, for groups of the classic protocol. All members must have an assignor with
+ * the same name.
+ * Source: members exchange the messages ConsumerProtocolSubscription and ConsumerProtocolAssignment, each preceded by
+ * its version.
  */
 export interface CustomAssignor {
-  /** The name of the protocol in the group, such as `range`. The coordinator selects a name that all members support. */
+  /**
+   * The name of the protocol in the group, such as `range`. The coordinator selects a name that all members support.
+   */
   readonly name: string;
   /** Returns the encoded subscription of this member. */
   subscribe(topics: readonly string[]): Uint8Array;
-  /** Assigns the partitions of `topics`, to which some member has subscribed. Called on the leader of the group. Must call `onDone` or `onFailed`. */
+  /**
+   * Assigns the partitions of `topics`, to which some member has subscribed. Called on the leader of the group. Must
+   * call `onDone` or `onFailed`.
+   */
   assign(
     members: readonly EncodedSubscription[],
     topics: readonly string[],
@@ -53,7 +66,10 @@ export interface CustomAssignor {
   ): void;
 }
 
-/** Sorts the members. Static members come first, so that they keep their partitions. Source: org.apache.kafka.clients.consumer.internals.AbstractPartitionAssignor.MemberInfo. */
+/**
+ * Sorts the members. Static members come first, so that they keep their partitions. Source:
+ * org.apache.kafka.clients.consumer.internals.AbstractPartitionAssignor.MemberInfo.
+ */
 export function inOrder(members: readonly MemberSubscription[]): MemberSubscription[] {
   const rankOf = ({ instanceId, memberId }: MemberSubscription): string =>
     instanceId === null ? `1${memberId}` : `0${instanceId}`;

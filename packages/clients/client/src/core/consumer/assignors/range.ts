@@ -1,7 +1,8 @@
 import { emptyAssignment, inOrder, type PartitionAssignor } from './partition-assignor.ts';
 
 /**
- * Gives each member a consecutive range of each topic's partitions. Topics with the same partition count and subscribers are divided in the same way.
+ * Gives each member a consecutive range of each topic's partitions. Topics with the same partition count and
+ * subscribers are divided in the same way.
  * Source: org.apache.kafka.clients.consumer.RangeAssignor.
  */
 export const assignRanges: PartitionAssignor = (counts, members) => {

@@ -1,11 +1,16 @@
 /**
  * Decides whether a node can be stopped without making a partition or the KRaft quorum unavailable.
  *
- * Pod readiness cannot answer that: a restarted broker is ready long before its replicas are back in the ISR. So the decision uses the ISRs and the quorum state that Kafka reports.
+ * Pod readiness cannot answer that: a restarted broker is ready long before its replicas are back in the ISR. So the
+ * decision uses the ISRs and the quorum state that Kafka reports.
  *
- * For example, a partition has the replicas 0, 1 and 2, and min.insync.replicas=2. Broker 0 has just restarted and is ready, but the ISR is still [1, 2]. Stopping broker 1 would leave one in-sync replica, and producers with acks=all would fail. So brokers 1 and 2 must wait until the ISR is [0, 1, 2] again. Likewise, one of 3 voters may stop only while the other 2 have caught up with the leader.
+ * For example, a partition has the replicas 0, 1 and 2, and min.insync.replicas=2. Broker 0 has just restarted and is
+ * ready, but the ISR is still [1, 2]. Stopping broker 1 would leave one in-sync replica, and producers with acks=all
+ * would fail. So brokers 1 and 2 must wait until the ISR is [0, 1, 2] again. Likewise, one of 3 voters may stop only
+ * while the other 2 have caught up with the leader.
  *
- * Waiting never helps a partition that has no more replicas than its minimum, or a quorum of one or two voters. Such a node may stop once all replicas or voters are in sync, and `describeOutage` words the warning.
+ * Waiting never helps a partition that has no more replicas than its minimum, or a quorum of one or two voters. Such a
+ * node may stop once all replicas or voters are in sync, and `describeOutage` words the warning.
  */
 
 import { isAnnotated } from '../../objects.ts';
@@ -17,7 +22,10 @@ import { DELETE_POD_AND_PVC, pvcsOf } from './restart-reasons.ts';
 export const partitionName = ({ topic, partition }: PartitionState): string => `${topic}-${partition}`;
 export const majorityOf = (count: number): number => Math.floor(count / 2) + 1;
 
-/** Whether a restart would erase the node's metadata log, because its volume is ephemeral or its PVC is about to be deleted. */
+/**
+ * Whether a restart would erase the node's metadata log, because its volume is ephemeral or its PVC is about to be
+ * deleted.
+ */
 function losesVolume(view: ClusterView, node: NodeState): boolean {
   return (
     node.volumes.some(({ name, isPersistent }) => name === node.metadataVolume && !isPersistent) ||
@@ -26,13 +34,17 @@ function losesVolume(view: ClusterView, node: NodeState): boolean {
   );
 }
 
-/** Returns why the node must not be stopped now, as a clause for a status message, or undefined if it can be stopped safely. */
+/**
+ * Returns why the node must not be stopped now, as a clause for a status message, or undefined if it can be stopped
+ * safely.
+ */
 export function reasonNotToStop(view: ClusterView, node: NodeState): string | undefined {
   const { quorum, kafka, problem } = view.observed;
   if (quorum === undefined || kafka === undefined) return `Kafka does not respond (${problem})`;
 
   const needed = kafka.partitions.find(({ replicas, isr, minIsr }) => {
-    // The last test exempts a partition whose ISR is complete. Otherwise, a partition with no more replicas than min.insync.replicas would block restarts forever.
+    // The last test exempts a partition whose ISR is complete. Otherwise, a partition with no more replicas than
+    // min.insync.replicas would block restarts forever.
     return isr.includes(node.id) && isr.length <= minIsr && isr.length < replicas.length;
   });
   if (needed !== undefined)
@@ -53,7 +65,10 @@ export function reasonNotToStop(view: ClusterView, node: NodeState): string | un
   return undefined;
 }
 
-/** Describes the outage that restarting this node causes no matter how long the operator waits. Returns undefined if there is none. */
+/**
+ * Describes the outage that restarting this node causes no matter how long the operator waits. Returns undefined if
+ * there is none.
+ */
 export function describeOutage({ observed, clusterState }: ClusterView, node: NodeState): string | undefined {
   const short =
     observed.kafka?.partitions.filter(

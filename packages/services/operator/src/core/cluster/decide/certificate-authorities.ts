@@ -1,7 +1,9 @@
 /**
  * Creates, renews and replaces the cluster CA and the clients CA.
  *
- * Nodes load a changed Secret at different times. If one node presented a certificate from a new CA key before the others trusted that key, replication and the quorum would break. So a replacement has three steps, and the second and the third wait until every node presents the certificate from its newest Secret.
+ * Nodes load a changed Secret at different times. If one node presented a certificate from a new CA key before the
+ * others trusted that key, replication and the quorum would break. So a replacement has three steps, and the second and
+ * the third wait until every node presents the certificate from its newest Secret.
  *
  * For example, key 0 of the cluster CA is replaced by key 1:
  *
@@ -10,7 +12,8 @@
  *     2      1 and 0       1
  *     3      1             1
  *
- * The operator cannot see what clients have loaded. So the old key of the clients CA stays trusted for `renewalDays` (30 by default), or until it expires.
+ * The operator cannot see what clients have loaded. So the old key of the clients CA stays trusted for `renewalDays`
+ * (30 by default), or until it expires.
  */
 import { SECRET } from '../../kinds.ts';
 import { annotationOf, isAnnotated, type ObjectMeta, type StringMap } from '../../objects.ts';
@@ -58,7 +61,10 @@ function changeCaStep(
   });
 }
 
-/** Creates or adopts each CA, publishes it in Strimzi's key Secret and certificate Secret, and starts a renewal when one is due. */
+/**
+ * Creates or adopts each CA, publishes it in Strimzi's key Secret and certificate Secret, and starts a renewal when one
+ * is due.
+ */
 export function* maintainCas(view: ClusterView): Phase {
   for (const which of CA_NAMES) {
     const { state, given } = view.observed.certificateAuthorities[which];
@@ -156,7 +162,10 @@ function* renew(view: ClusterView, which: CaName, state: CertificateAuthority): 
     yield begin(replacesKey, state);
 }
 
-/** Takes the second and the third step of a CA key replacement (see the top of this file). Each step waits until all nodes have loaded the result of the previous step. */
+/**
+ * Takes the second and the third step of a CA key replacement (see the top of this file). Each step waits until all
+ * nodes have loaded the result of the previous step.
+ */
 export function* advanceCaReplacement(view: ClusterView): Phase {
   const { spec, clusterState, observed } = view;
   const late = clusterState.nodes.filter((node) => node.roles.length > 0 && !usesNewestCertificate(view, node));
@@ -188,7 +197,8 @@ export function* advanceCaReplacement(view: ClusterView): Phase {
       continue;
     }
 
-    // The operator cannot see when all clients have loaded their new certificates, so the old clients CA stays trusted for the whole renewal period.
+    // The operator cannot see when all clients have loaded their new certificates, so the old clients CA stays trusted
+    // for the whole renewal period.
     const hasGrace = which === 'clients' && !isAnnotated(spec.resource, DROP_OLD);
     const kept = old.filter(
       (one) =>

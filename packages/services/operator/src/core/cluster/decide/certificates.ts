@@ -1,7 +1,8 @@
 /**
  * Issues the nodes' TLS certificates.
  *
- * Every change to a node's Secret includes a new certificate. The serial number that a node presents therefore shows which version of the Secret the node has loaded.
+ * Every change to a node's Secret includes a new certificate. The serial number that a node presents therefore shows
+ * which version of the Secret the node has loaded.
  */
 import { POD, SECRET } from '../../kinds.ts';
 import { annotationOf, type DataObject, digestOf, type ObjectMeta, type StringMap } from '../../objects.ts';
@@ -17,7 +18,10 @@ import { DAY_MS } from '../spec/cluster-spec.ts';
 import { isSettled } from './restart-reasons.ts';
 import { applySteps, type Phase, step } from './step.ts';
 
-/** The annotations on a node's Secret. The serial number is also put on the pod, because a change to the pod makes the kubelet refresh the mounted files at once. */
+/**
+ * The annotations on a node's Secret. The serial number is also put on the pod, because a change to the pod makes the
+ * kubelet refresh the mounted files at once.
+ */
 export const SERIAL = 'skarab.io/serial';
 export const NOT_AFTER = 'skarab.io/not-after';
 const INPUTS = 'skarab.io/inputs';
@@ -37,7 +41,10 @@ export function relabel(view: ClusterView, metadata: ObjectMeta): Phase {
 const secretOf = ({ spec, observed }: ClusterView, node: NodeState) => find(observed, SECRET, spec.names.pod(node));
 const hostsIn = (secret: DataObject | undefined): string[] => annotationOf(secret, HOSTS)?.split(',') ?? [];
 
-/** Returns the signer, trust bundles and listener keys that go into a node's Secret, with a digest of them. Returns undefined until both CAs exist. */
+/**
+ * Returns the signer, trust bundles and listener keys that go into a node's Secret, with a digest of them. Returns
+ * undefined until both CAs exist.
+ */
 function collectSecretInputs({ observed }: ClusterView, node: NodeState) {
   const [cluster, clients] = [
     observed.certificateAuthorities.cluster.state,
@@ -55,7 +62,10 @@ function collectSecretInputs({ observed }: ClusterView, node: NodeState) {
   return { signer, files: { ...trust, ...keys }, digest };
 }
 
-/** Whether the node's Secret has the current trust bundles and listener keys, and a certificate that covers all of the node's host names. */
+/**
+ * Whether the node's Secret has the current trust bundles and listener keys, and a certificate that covers all of the
+ * node's host names.
+ */
 export function hasCurrentSecret(view: ClusterView, node: NodeState): boolean {
   const secret = secretOf(view, node);
   const digest = collectSecretInputs(view, node)?.digest;
@@ -85,7 +95,8 @@ export function* reconcileNodeSecret(view: ClusterView, node: NodeState): Phase 
   );
 
   if (isExpiring || !hasCurrentSecret(view, node)) {
-    // Until it restarts, a node still advertises its old host names and reads the keys of its old listeners. So the old names and keys stay in the Secret. A later renewal drops them, when no restart is pending.
+    // Until it restarts, a node still advertises its old host names and reads the keys of its old listeners. So the old
+    // names and keys stay in the Secret. A later renewal drops them, when no restart is pending.
     const isPruned = (isExpiring || annotationOf(secret, INPUTS) !== inputs.digest) && isSettled(view);
     const hosts = [...new Set([...subjectAltNames(view, node), ...(isPruned ? [] : hostsIn(secret))])];
     const earlier = Object.keys(secret?.data ?? {}).filter((file) => file.startsWith('listener-') && !isPruned);

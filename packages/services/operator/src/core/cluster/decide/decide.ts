@@ -1,5 +1,6 @@
 /**
- * Decides the next step for a cluster. It remembers nothing: all progress is in Kubernetes and in Kafka, so the operator can be killed at any time.
+ * Decides the next step for a cluster. It remembers nothing: all progress is in Kubernetes and in Kafka, so the
+ * operator can be killed at any time.
  */
 import type { Notice } from '../../conditions.ts';
 import { isSame } from '../../objects.ts';
@@ -24,7 +25,10 @@ export interface Decision {
   readonly warnings: readonly Notice[];
 }
 
-/** The steps that the current reconciliation must not repeat, keyed by step text. The value is the step's error message, or '' if it succeeded but its effect is not visible yet. */
+/**
+ * The steps that the current reconciliation must not repeat, keyed by step text. The value is the step's error message,
+ * or '' if it succeeded but its effect is not visible yet.
+ */
 export type Attempts = ReadonlyMap<string, string>;
 
 /**
@@ -58,7 +62,8 @@ function* phases(view: ClusterView): Phase {
   const settings = [...configure(view)];
   yield* settings;
   yield* scaleDown(view);
-  // Our configuration files leave out the dynamic configurations. So a pod that Strimzi started must not restart until they are set in Kafka.
+  // Our configuration files leave out the dynamic configurations. So a pod that Strimzi started must not restart until
+  // they are set in Kafka.
   yield* roll(view, settings.length === 0);
   if (view.observed.problem !== undefined) yield wait('Kafka', `Kafka does not respond: ${view.observed.problem}.`);
   yield* upgradeMetadata(view);
@@ -67,7 +72,10 @@ function* phases(view: ClusterView): Phase {
   yield* deleteUnused(view);
 }
 
-/** Returns the first step that has not been attempted yet, with the waits and warnings before it. A failed step does not block the later ones. */
+/**
+ * Returns the first step that has not been attempted yet, with the waits and warnings before it. A failed step does not
+ * block the later ones.
+ */
 export function pickFirstStep(results: Phase, attempts: Attempts): Decision {
   const waits: Notice[] = [];
   const warnings: Notice[] = [];

@@ -1,11 +1,16 @@
 /**
  * Decides which nodes a cluster has, and rejects storage and quorum changes that would lose data.
  *
- * This file only adds nodes, roles and volumes to the cluster state. `scale-down.ts` removes them, after they have been emptied.
+ * This file only adds nodes, roles and volumes to the cluster state. `scale-down.ts` removes them, after they have been
+ * emptied.
  *
- * For example, a pool has the nodes 0 to 4, and its `replicas` goes from 5 to 3. All five nodes stay in the state, and 3 and 4 are marked `isLeaving`. If `replicas` goes back to 5 before they are drained, the marks are removed and nothing is lost.
+ * For example, a pool has the nodes 0 to 4, and its `replicas` goes from 5 to 3. All five nodes stay in the state, and
+ * 3 and 4 are marked `isLeaving`. If `replicas` goes back to 5 before they are drained, the marks are removed and
+ * nothing is lost.
  *
- * Other changes cannot be made safe: shrinking a PVC from 100Gi to 50Gi, changing its storage class, moving the metadata log to another volume, or using a PVC that was formatted for another cluster ID. They are rejected before the first step, so the running cluster is left as it is.
+ * Other changes cannot be made safe: shrinking a PVC from 100Gi to 50Gi, changing its storage class, moving the
+ * metadata log to another volume, or using a PVC that was formatted for another cluster ID. They are rejected before
+ * the first step, so the running cluster is left as it is.
  */
 import { InvalidResourceError } from '../../conditions.ts';
 import { PVC } from '../../kinds.ts';

@@ -51,11 +51,15 @@ export function* writeObjects(view: ClusterView): Phase {
     yield* relabel(view, node);
   }
 
-  // Certificates come last. Issuing them depends on which nodes need a restart, and that depends on the ConfigMaps above.
+  // Certificates come last. Issuing them depends on which nodes need a restart, and that depends on the ConfigMaps
+  // above.
   for (const node of view.clusterState.nodes) if (node.roles.length > 0) yield* reconcileNodeSecret(view, node);
 }
 
-/** Updates a pod's labels, annotations and owner, which needs no restart. This is also how a pod that Strimzi created is adopted. */
+/**
+ * Updates a pod's labels, annotations and owner, which needs no restart. This is also how a pod that Strimzi created is
+ * adopted.
+ */
 function* relabel(view: ClusterView, node: NodeState): Phase {
   const [pod, wanted] = [podOf(view, node), podTemplateOf(view, node)?.pod];
   if (pod === undefined || wanted === undefined || pod.metadata.deletionTimestamp !== undefined) return;
@@ -89,7 +93,10 @@ export function* takeOver(view: ClusterView): Phase {
     yield step('End the take-over', saveAction(view, { ...clusterState, isTakingOver: undefined }));
 }
 
-/** Deletes the Services, Ingresses and routes of removed listeners and brokers, and the PVCs of removed volumes. It waits until no restart is pending, because a node uses them until then. */
+/**
+ * Deletes the Services, Ingresses and routes of removed listeners and brokers, and the PVCs of removed volumes. It
+ * waits until no restart is pending, because a node uses them until then.
+ */
 export function* deleteUnused(view: ClusterView): Phase {
   if (!isSettled(view)) return;
   for (const node of view.clusterState.nodes) {

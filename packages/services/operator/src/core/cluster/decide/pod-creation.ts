@@ -1,4 +1,7 @@
-/** Creates missing pods and lets their nodes start. It uses the pod templates stored in the nodes' ConfigMaps, so it also works while the resources are paused or invalid. */
+/**
+ * Creates missing pods and lets their nodes start. It uses the pod templates stored in the nodes' ConfigMaps, so it
+ * also works while the resources are paused or invalid.
+ */
 import { CONFIG_MAP, type KubernetesNode, POD, type Pod, PVC, SECRET, SERVICE_ACCOUNT } from '../../kinds.ts';
 import { canonicalJson, labelOf } from '../../objects.ts';
 import { isOwnedBy, withOwnership } from '../../ownership.ts';
@@ -42,7 +45,8 @@ function* create(view: PodView, node: NodeState, podTemplate: NodePodTemplate): 
     .map((volume) => find(view.observed, PVC, names.pvc(node, volume.name)));
   const needed = [find(view.observed, SECRET, name), find(view.observed, SERVICE_ACCOUNT, names.component), ...pvcs];
 
-  // Create the pod only if its Secret, service account and PVCs exist and belong to this cluster. An object of the same name may belong to someone else.
+  // Create the pod only if its Secret, service account and PVCs exist and belong to this cluster. An object of the same
+  // name may belong to someone else.
   if (
     needed.some(
       (object) =>
@@ -67,7 +71,10 @@ function* create(view: PodView, node: NodeState, podTemplate: NodePodTemplate): 
   });
 }
 
-/** Whether a pod of a new cluster must still wait for the other pods to get IP addresses. If the pod looked up their names too early, DNS would cache the names as missing for half a minute. */
+/**
+ * Whether a pod of a new cluster must still wait for the other pods to get IP addresses. If the pod looked up their
+ * names too early, DNS would cache the names as missing for half a minute.
+ */
 function awaitsInitialPods(view: PodView, pod: Pod, nodes: readonly NodeState[]): boolean {
   if (view.clusterState.initialVoters === undefined) return false;
   const pods = nodes.map((node) => podOf(view, node));

@@ -8,14 +8,20 @@ import { podTemplateOf } from './pod-creation.ts';
 
 export const MANUAL_ROLL = 'strimzi.io/manual-rolling-update';
 export const DELETE_POD_AND_PVC = 'strimzi.io/delete-pod-and-pvc';
-/** How long a file system resize may be pending before the pod is restarted for it. The kubelet resizes most file systems online. */
+/**
+ * How long a file system resize may be pending before the pod is restarted for it. The kubelet resizes most file
+ * systems online.
+ */
 const RESIZE_MS = 300_000;
 
 export function pvcsOf({ spec, observed }: PodView, node: NodeState): Pvc[] {
   return node.volumes.flatMap(({ name }) => find(observed, PVC, spec.names.pvc(node, name)) ?? []);
 }
 
-/** Returns why the pod needs a restart, as clauses that follow "because" in an event. The list is empty if the pod is up to date. */
+/**
+ * Returns why the pod needs a restart, as clauses that follow "because" in an event. The list is empty if the pod is up
+ * to date.
+ */
 export function reasonsToRestart(
   view: PodView,
   node: NodeState,

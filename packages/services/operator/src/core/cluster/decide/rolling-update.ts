@@ -1,9 +1,13 @@
 /**
  * Performs rolling updates, and maintains the PodDisruptionBudget that limits evictions.
  *
- * A StatefulSet restarts the next pod as soon as the previous one is ready, which can take a partition below min.insync.replicas. Here a node restarts only if `availability.ts` allows it, and brokers that share no partition restart together.
+ * A StatefulSet restarts the next pod as soon as the previous one is ready, which can take a partition below
+ * min.insync.replicas. Here a node restarts only if `availability.ts` allows it, and brokers that share no partition
+ * restart together.
  *
- * For example, 6 brokers and 3 controllers get a new image. A batch has at most 6 / 3 = 2 brokers and one controller. If broker 0 shares partitions with brokers 1 and 2 only, the first batch is a standby controller and the brokers 0 and 3. The next batch starts when:
+ * For example, 6 brokers and 3 controllers get a new image. A batch has at most 6 / 3 = 2 brokers and one controller.
+ * If broker 0 shares partitions with brokers 1 and 2 only, the first batch is a standby controller and the brokers 0
+ * and 3. The next batch starts when:
  *
  * 1. The three pods are ready.
  * 2. The two brokers are back in the ISRs of the partitions whose preferred leader they are.
@@ -33,14 +37,18 @@ import { hasCurrentSecret } from './certificates.ts';
 import { DELETE_POD_AND_PVC, MANUAL_ROLL, pvcsOf, reasonsToRestart } from './restart-reasons.ts';
 import { type Action, applySteps, deleteAction, type Phase, type Step, step, stepWithEvent, wait } from './step.ts';
 
-/** How long to wait for a restarted broker to rejoin the ISRs of its preferred partitions. A replica that needs longer may be broken, and must not block the rolling update forever. */
+/**
+ * How long to wait for a restarted broker to rejoin the ISRs of its preferred partitions. A replica that needs longer
+ * may be broken, and must not block the rolling update forever.
+ */
 const CATCH_UP_MS = 600_000;
 
 const activeNodes = ({ clusterState }: ClusterView): NodeState[] =>
   clusterState.nodes.filter(({ roles }) => roles.length > 0);
 
 /**
- * Writes the PodDisruptionBudget. It allows one eviction while every node could be stopped safely. It allows no eviction in these cases:
+ * Writes the PodDisruptionBudget. It allows one eviction while every node could be stopped safely. It allows no
+ * eviction in these cases:
  *
  * - A pod is not ready.
  * - A pod needs a restart.
@@ -85,7 +93,10 @@ export function* propagateManualRolls(view: ClusterView): Phase {
   }
 }
 
-/** Takes the next step of a rolling update. `isConfigured` says whether Kafka has the dynamic configurations. Until it does, ready pods that Strimzi has started are not restarted. */
+/**
+ * Takes the next step of a rolling update. `isConfigured` says whether Kafka has the dynamic configurations. Until it
+ * does, ready pods that Strimzi has started are not restarted.
+ */
 export function* roll(view: ClusterView, isConfigured: boolean): Phase {
   const nodes = activeNodes(view);
   const stale = nodes.filter((node) => reasonsToRestart(view, node).length > 0 && hasCurrentSecret(view, node));
@@ -113,7 +124,10 @@ export function* roll(view: ClusterView, isConfigured: boolean): Phase {
   yield wait('Availability', `${view.spec.names.pod(next)} needs a restart, but ${reasonNotToStop(view, next)}.`);
 }
 
-/** Whether a broker is in log recovery: it fetches the metadata log, but is still fenced. A restart would start the recovery again. */
+/**
+ * Whether a broker is in log recovery: it fetches the metadata log, but is still fenced. A restart would start the
+ * recovery again.
+ */
 function isRecoveringLogs(view: ClusterView, node: NodeState): boolean {
   const { quorum, kafka } = view.observed;
   const isFetching = quorum?.members.some(({ id, isFetching }) => id === node.id && isFetching) === true;
@@ -125,7 +139,8 @@ function isRecoveringLogs(view: ClusterView, node: NodeState): boolean {
 /**
  * Whether an outdated pod that is not ready may be restarted at once. The pending change may be what fixes the pod.
  *
- * This does not apply to a pod that runs and fetches metadata. Such a pod may still serve clients, so it gets the usual availability checks.
+ * This does not apply to a pod that runs and fetches metadata. Such a pod may still serve clients, so it gets the usual
+ * availability checks.
  */
 function mayReplaceUnready(view: ClusterView, node: NodeState): boolean {
   const pod = podOf(view, node)!;
@@ -139,7 +154,9 @@ function mayReplaceUnready(view: ClusterView, node: NodeState): boolean {
   return others.every(isReady) && reasonNotToStop(view, node) === undefined;
 }
 
-/** Runs a preferred leader election for each restarted broker, once its pod is ready and clients can therefore reach it. */
+/**
+ * Runs a preferred leader election for each restarted broker, once its pod is ready and clients can therefore reach it.
+ */
 function* restorePreferredLeaders(view: ClusterView, nodes: readonly NodeState[]): Phase {
   const { kafka } = view.observed;
 
@@ -168,7 +185,10 @@ function* restorePreferredLeaders(view: ClusterView, nodes: readonly NodeState[]
   }
 }
 
-/** Chooses the next nodes to restart together. They share no partition, and include at most one controller and a third of the brokers. The active controller goes last. */
+/**
+ * Chooses the next nodes to restart together. They share no partition, and include at most one controller and a third
+ * of the brokers. The active controller goes last.
+ */
 function nextRestartBatch(view: ClusterView, stale: readonly NodeState[]): NodeState[] {
   const { quorum, kafka } = view.observed;
   const isActive = ({ id }: NodeState): boolean => id === quorum?.leaderId;

@@ -1,12 +1,14 @@
 /**
  * Removes roles, volumes and whole nodes from a cluster, but only once they hold no replicas and no vote.
  *
- * Deleting a broker that still has replicas reduces their redundancy, and loses the partitions of which it has the only copy. Checking once is not enough, because a new topic may get a replica on the broker after the check.
+ * Deleting a broker that still has replicas reduces their redundancy, and loses the partitions of which it has the only
+ * copy. Checking once is not enough, because a new topic may get a replica on the broker after the check.
  *
  * For example, a pool shrinks from 4 brokers to 3, and broker 3 has 120 replicas:
  *
  * 1. Broker 3 is cordoned (`cordoned.log.dirs=*`, from metadata version 4.3 on), so that it gets no new replicas.
- * 2. With `autoRebalance`, the rebalancer moves the 120 replicas. Otherwise the Kafka reports BrokerNotEmpty until a user has moved them.
+ * 2. With `autoRebalance`, the rebalancer moves the 120 replicas. Otherwise the Kafka reports BrokerNotEmpty until a
+ *    user has moved them.
  * 3. When no partition lists broker 3, the node loses its roles in the cluster state, and its pod is deleted.
  * 4. If it has received a replica after all, it gets its roles back. Otherwise it is unregistered once it is fenced.
  * 5. Only then are its Secret and ConfigMap deleted, and its PVCs if they have `deleteClaim`.
@@ -71,13 +73,17 @@ export function* scaleDown(view: ClusterView): Phase {
   });
 }
 
-/** Keeps `cordoned.log.dirs` equal to the log directories that are being removed, so that Kafka places no new replicas on them. */
+/**
+ * Keeps `cordoned.log.dirs` equal to the log directories that are being removed, so that Kafka places no new replicas
+ * on them.
+ */
 function* cordon(view: ClusterView, kafka: KafkaState, node: NodeState): Phase {
   const config = kafka.brokers.find(({ id }) => id === node.id)?.config;
   if (config === undefined || !isBroker(node) || kafka.metadataLevel < CORDON_LEVEL) return;
   const pathOf = ({ name }: VolumeState): string => logDirOf(name, node.id);
   const current = config[CORDON]?.split(',');
-  // Keep removed volumes cordoned: the broker uses them until it restarts. After that, it no longer reports them in this setting.
+  // Keep removed volumes cordoned: the broker uses them until it restarts. After that, it no longer reports them in
+  // this setting.
   const removed = current?.filter((path) => path.startsWith('/') && !node.volumes.map(pathOf).includes(path)) ?? [];
   const paths = [...removed, ...removedVolumes(view.spec, node).map(pathOf)];
   const wanted = losesBroker(view, node) ? '*' : paths.sort().join();
@@ -131,7 +137,10 @@ function* dropVolumes(view: ClusterView, kafka: KafkaState, node: NodeState): Ph
   yield stepWithEvent('Scale', `Remove the volume ${volume.name} from ${name}`, saveAction(view, clusterState));
 }
 
-/** Completes a scale-down: deletes the pod of a node without roles, unregisters a former broker, and drops the node from the cluster state. */
+/**
+ * Completes a scale-down: deletes the pod of a node without roles, unregisters a former broker, and drops the node from
+ * the cluster state.
+ */
 function* finishRemoval(view: ClusterView, kafka: KafkaState, node: NodeState): Phase {
   const { clusterState } = view;
   const name = view.spec.names.pod(node);

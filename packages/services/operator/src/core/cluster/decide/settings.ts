@@ -5,7 +5,10 @@ import { metadataVersionOf } from '../spec/versions.ts';
 import { isSettled } from './restart-reasons.ts';
 import { type Phase, saveAction, step, stepWithEvent, warn } from './step.ts';
 
-/** With eligible leader replicas (ELR) enabled, Kafka does not allow deleting this cluster-wide configuration. It is set to Kafka's default instead. */
+/**
+ * With eligible leader replicas (ELR) enabled, Kafka does not allow deleting this cluster-wide configuration. It is set
+ * to Kafka's default instead.
+ */
 const UNDELETABLE: Readonly<Record<string, string>> = { 'min.insync.replicas': '1' };
 
 /** Compares two configuration values loosely, because Kafka normalizes them: it returns `0.5` for `.50`. */
@@ -24,7 +27,8 @@ export function* configure(view: ClusterView): Phase {
   if (keys.length > clusterState.configKeys.length)
     return yield step('Record the new dynamic configurations', saveAction(view, { ...clusterState, configKeys: keys }));
 
-  // These keys were removed from the resource, or now contain a `${…}` variable. A value with a variable goes into the configuration files, and takes effect after a restart.
+  // These keys were removed from the resource, or now contain a `${…}` variable. A value with a variable goes into the
+  // configuration files, and takes effect after a restart.
   const gone = keys.filter((name) => !(name in dynamic));
   const restored = gone.flatMap((name) => (name in UNDELETABLE ? [[name, UNDELETABLE[name]!] as const] : []));
   const set = [...Object.entries(dynamic), ...restored].filter(([name, value]) => !isEqual(kafka.config[name], value));
@@ -91,7 +95,10 @@ function* setQuotas(view: ClusterView, { defaultQuotas }: KafkaState): Phase {
     yield step('Forget the quotas', saveAction(view, { ...clusterState, hasQuotas: undefined }));
 }
 
-/** Raises `metadata.version`. It waits until all nodes run the new image, because older nodes cannot read newer metadata. */
+/**
+ * Raises `metadata.version`. It waits until all nodes run the new image, because older nodes cannot read newer
+ * metadata.
+ */
 export function* upgradeMetadata(view: ClusterView): Phase {
   const { metadataLevel: level } = view.spec;
   const current = view.observed.kafka?.metadataLevel ?? level;

@@ -1,4 +1,7 @@
-/** The actions that the operator can take on a cluster, as plain values that the pure core returns and the controller performs. */
+/**
+ * The actions that the operator can take on a cluster, as plain values that the pure core returns and the controller
+ * performs.
+ */
 import type { Notice } from '../../conditions.ts';
 import { INSTALLATION_KEY } from '../../installation.ts';
 import { CONFIG_MAP } from '../../kinds.ts';
@@ -28,7 +31,10 @@ export type CertificateAction =
       readonly which: CaName;
       readonly metadata: ObjectMeta;
       readonly ca: CertificateAuthority | undefined;
-      /** What to generate before the Secret is written: the first CA key, a renewed certificate for the current key, or the next key. */
+      /**
+       * What to generate before the Secret is written: the first CA key, a renewed certificate for the current key, or
+       * the next key.
+       */
       readonly make?: 'first' | 'renewed' | 'next';
     }
   | { readonly type: 'publish'; readonly metadata: ObjectMeta; readonly bundle: string }
@@ -60,14 +66,20 @@ export type Action = KubernetesAction | CertificateAction | KafkaAction;
 
 /** Actions that are performed in order. They are not atomic: the operator may be killed between any two of them. */
 export interface Step {
-  /** What the step does, as an imperative sentence for logs and events. It also identifies the step within a reconciliation. */
+  /**
+   * What the step does, as an imperative sentence for logs and events. It also identifies the step within a
+   * reconciliation.
+   */
   readonly text: string;
   readonly actions: readonly Action[];
   /** The reason of the Kubernetes event to record. Without it, the step is only logged. */
   readonly reason?: string | undefined;
 }
 
-/** What a phase of `decide` yields: a step to take, a reason to wait, or a warning. Each phase checks its own preconditions, because a step of an earlier phase may have failed. */
+/**
+ * What a phase of `decide` yields: a step to take, a reason to wait, or a warning. Each phase checks its own
+ * preconditions, because a step of an earlier phase may have failed.
+ */
 export type PhaseResult = Step | { readonly wait: Notice } | { readonly warning: Notice };
 export type Phase = Iterable<PhaseResult>;
 

@@ -1,11 +1,15 @@
 /**
  * Adds and removes KRaft voters, one at a time, until they are the controllers that the pools ask for.
  *
- * A quorum is available only while a majority of its voters has caught up. So a controller becomes a voter only after it has caught up as an observer, and all new voters are added before any old one is removed.
+ * A quorum is available only while a majority of its voters has caught up. So a controller becomes a voter only after
+ * it has caught up as an observer, and all new voters are added before any old one is removed.
  *
- * For example, the controllers move from the nodes 0, 1 and 2 to a new pool with 3, 4 and 5. The quorum grows from 3 voters to 6, and then shrinks to 3. The step from 6 to 5 waits until 3 of the remaining 5 have caught up. Lagging voters are removed first, and the leader last.
+ * For example, the controllers move from the nodes 0, 1 and 2 to a new pool with 3, 4 and 5. The quorum grows from 3
+ * voters to 6, and then shrinks to 3. The step from 6 to 5 waits until 3 of the remaining 5 have caught up. Lagging
+ * voters are removed first, and the leader last.
  *
- * A controller that has lost its volume returns as an observer with a new directory ID. Its old voter entry is removed, and it is added again like a new controller.
+ * A controller that has lost its volume returns as an observer with a new directory ID. Its old voter entry is removed,
+ * and it is added again like a new controller.
  */
 import { isController } from '../cluster-state.ts';
 import type { ClusterView, QuorumMember } from '../observed.ts';

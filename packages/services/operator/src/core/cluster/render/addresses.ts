@@ -49,7 +49,8 @@ function assignedAddress(view: ClusterView, listener: Listener, node: NodeName |
 /**
  * Returns the address for `advertised.listeners`.
  *
- * A node port listener without `advertisedHost` gets a variable as its host. The broker resolves the variable from its placement file at startup.
+ * A node port listener without `advertisedHost` gets a variable as its host. The broker resolves the variable from its
+ * placement file at startup.
  */
 export function advertisedAddress(view: ClusterView, listener: Listener, node: NodeName): Address {
   const { advertisedHost, advertisedPort } = brokerExposure(listener, view.spec.names, node);
@@ -72,7 +73,10 @@ export function bootstrapAddresses(view: ClusterView, listener: Listener): Addre
   return [...new Map(addresses.map((address) => [addressText(address), address])).values()];
 }
 
-/** Returns the subject alternative names for a node's certificate: all DNS names and IP addresses at which it can be reached. */
+/**
+ * Returns the subject alternative names for a node's certificate: all DNS names and IP addresses at which it can be
+ * reached.
+ */
 export function subjectAltNames(view: ClusterView, node: NodeState): string[] {
   const { names, installation, kafka } = view.spec;
   const forms = (service: string): string[] => {
@@ -84,7 +88,8 @@ export function subjectAltNames(view: ClusterView, node: NodeState): string[] {
     ...(listener.type === 'cluster-ip'
       ? [undefined, node].flatMap((one) => forms(names.listenerService(listener, one)))
       : []),
-    // The bootstrap node port on any Kubernetes node can forward to any broker, so every certificate needs all these addresses.
+    // The bootstrap node port on any Kubernetes node can forward to any broker, so every certificate needs all these
+    // addresses.
     ...bootstrapAddresses(view, listener).map(({ host }) => host),
     assignedAddress(view, listener, node).host,
     brokerExposure(listener, names, node).advertisedHost,

@@ -48,12 +48,18 @@ export function renderNetwork(view: ClusterView): Rendered[] {
   ];
 }
 
-/** Returns the pod selector of the bootstrap Services. It matches no pod until a new cluster has its dynamic configurations, such as `min.insync.replicas`. */
+/**
+ * Returns the pod selector of the bootstrap Services. It matches no pod until a new cluster has its dynamic
+ * configurations, such as `min.insync.replicas`.
+ */
 function bootstrapSelector({ spec, clusterState }: ClusterView) {
   return { ...spec.names.selector, 'strimzi.io/broker-role': clusterState.isNew ? 'pending' : 'true' };
 }
 
-/** Renders the objects that expose a listener for one broker: the Service, and possibly an Ingress or route. If `node` is undefined, the objects are for bootstrapping. */
+/**
+ * Renders the objects that expose a listener for one broker: the Service, and possibly an Ingress or route. If `node`
+ * is undefined, the objects are for bootstrapping.
+ */
 function expose(view: ClusterView, listener: Listener, node: NodeState | undefined): Rendered[] {
   const { names, kafka, pools } = view.spec;
   const { type, configuration: config = {} } = listener;

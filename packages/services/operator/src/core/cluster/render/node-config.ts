@@ -32,7 +32,10 @@ function tlsConfig(listener: string, keyFile: string, trustFile: string | undefi
   return { ...store('keystore', keyFile), ...store('truststore', trustFile), [`${prefix}.client.auth`]: 'required' };
 }
 
-/** Returns the node's static configuration, any change of which needs a restart. Returns undefined until Kubernetes has assigned all listener addresses. */
+/**
+ * Returns the node's static configuration, any change of which needs a restart. Returns undefined until Kubernetes has
+ * assigned all listener addresses.
+ */
 export function nodeConfig(view: ClusterView, node: NodeState): StringMap | undefined {
   const { names, kafka, configuration } = view.spec;
   const listeners = isBroker(node) ? kafka.listeners : [];
@@ -102,7 +105,10 @@ function brokerConfig({ spec }: ClusterView): StringMap {
   };
 }
 
-/** Returns the configuration by which a node finds the quorum. A change needs no restart, because a running node learns about new voters from the metadata log. */
+/**
+ * Returns the configuration by which a node finds the quorum. A change needs no restart, because a running node learns
+ * about new voters from the metadata log.
+ */
 export function quorumConfig({ spec, clusterState }: ClusterView): StringMap {
   if (clusterState.voters !== undefined) return { 'controller.quorum.voters': clusterState.voters };
   const controllers = clusterState.nodes

@@ -13,19 +13,31 @@ import { nodeConfig, quorumConfig } from './node-config.ts';
 import { renderPod } from './pod.ts';
 import { type Rendered, rendered } from './rendered.ts';
 
-/** Everything that is needed to create a node's pod. It is stored in the node's ConfigMap. The operator can therefore recreate a deleted pod even while the custom resources are invalid. */
+/**
+ * Everything that is needed to create a node's pod. It is stored in the node's ConfigMap. The operator can therefore
+ * recreate a deleted pod even while the custom resources are invalid.
+ */
 export interface NodePodTemplate {
   readonly pod: Manifest;
-  /** Digests of the image, the configuration and the pod spec. The pod needs a restart if one differs from the digest that it was created with. */
+  /**
+   * Digests of the image, the configuration and the pod spec. The pod needs a restart if one differs from the digest
+   * that it was created with.
+   */
   readonly digests: StringMap;
   /** The Kubernetes node label whose value becomes `broker.rack`. */
   readonly rackLabel?: string | undefined;
-  /** The preferred Kubernetes node address type of each node port listener, keyed by its placement property; '' if there is no preference. */
+  /**
+   * The preferred Kubernetes node address type of each node port listener, keyed by its placement property; '' if there
+   * is no preference.
+   */
   readonly addressTypes: StringMap;
 }
 
 const POD_TEMPLATE_KEY = 'pod-template.json';
-/** Caches the parsed templates, because one decision reads each many times. Cached Kubernetes objects are immutable, so no entry gets stale. */
+/**
+ * Caches the parsed templates, because one decision reads each many times. Cached Kubernetes objects are immutable, so
+ * no entry gets stale.
+ */
 const parsed = new WeakMap<DataObject, NodePodTemplate>();
 
 export function parsePodTemplate(configMap: DataObject | undefined): NodePodTemplate | undefined {

@@ -42,7 +42,8 @@ export function renderPod(view: ClusterView, node: NodeState, pool: Pool): Manif
     hostname: name,
     subdomain: names.brokers,
     serviceAccountName: names.component,
-    // Only the config providers that read Secrets and ConfigMaps call the Kubernetes API. The user must grant them the RBAC permissions.
+    // Only the config providers that read Secrets and ConfigMaps call the Kubernetes API. The user must grant them the
+    // RBAC permissions.
     automountServiceAccountToken: Object.values(configuration.fixed).some((value) =>
       value.startsWith('io.strimzi.kafka.Kubernetes'),
     ),
@@ -67,7 +68,10 @@ export function renderPod(view: ClusterView, node: NodeState, pool: Pool): Manif
   return rendered(POD, buildMetadata(name, labels, template, VERSION), { spec }).object;
 }
 
-/** Returns the pod's affinity. With rack awareness, brokers prefer different racks, unless the template has its own `podAntiAffinity`. */
+/**
+ * Returns the pod's affinity. With rack awareness, brokers prefer different racks, unless the template has its own
+ * `podAntiAffinity`.
+ */
 function renderAffinity({ kafka, names }: ClusterSpec, node: NodeState, own: object | undefined): object | undefined {
   const topologyKey = kafka.rack?.topologyKey;
   if (topologyKey === undefined || !isBroker(node)) return own;
@@ -136,7 +140,8 @@ function renderEnvironment({ spec, clusterState }: ClusterView, node: NodeState,
     .map(([, url]) => url);
   const allowed = urls.length === 0 ? [] : [`-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=${urls.join()}`];
 
-  // Turn automatic config providers off. A KafkaUser can grant itself ALTER_CONFIGS, and could otherwise configure a provider that reads the node's private keys.
+  // Turn automatic config providers off. A KafkaUser can grant itself ALTER_CONFIGS, and could otherwise configure a
+  // provider that reads the node's private keys.
   const options = [
     '-Dorg.apache.kafka.automatic.config.providers=none',
     ...allowed,
@@ -152,7 +157,8 @@ function renderEnvironment({ spec, clusterState }: ClusterView, node: NodeState,
     ...logLevels(spec.kafka.logging?.loggers),
   };
 
-  // These values only matter when a new volume is formatted. They come from the ConfigMap, so that changing them does not change the pod and restart it.
+  // These values only matter when a new volume is formatted. They come from the ConfigMap, so that changing them does
+  // not change the pod and restart it.
   const fromConfigMap = {
     SKARAB_INITIAL_CONTROLLERS: 'initial.controllers',
     SKARAB_RELEASE_VERSION: 'metadata.version',
@@ -168,7 +174,10 @@ function renderEnvironment({ spec, clusterState }: ClusterView, node: NodeState,
   ];
 }
 
-/** Converts the Log4j 2 keys `rootLogger.level`, `logger.X.name` and `logger.X.level` into the image's environment variables. */
+/**
+ * Converts the Log4j 2 keys `rootLogger.level`, `logger.X.name` and `logger.X.level` into the image's environment
+ * variables.
+ */
 function logLevels(loggers: StringMap = {}): StringMap {
   const levels = Object.entries(loggers).flatMap(([key, level]) => {
     const id = /^logger\.(.+)\.level$/.exec(key)?.[1];

@@ -19,7 +19,10 @@ const OAUTH_OPTIONS: Readonly<Record<string, (value: string) => StringMap>> = {
     'sasl.oauthbearer.jwks.endpoint.refresh.ms': String(Number(seconds) * 1000),
   }),
 };
-/** Options of Strimzi's OAuth handler that are accepted without an entry in `OAUTH_OPTIONS`. Some are handled separately by `oauthConfig`. The others are safe to ignore. */
+/**
+ * Options of Strimzi's OAuth handler that are accepted without an entry in `OAUTH_OPTIONS`. Some are handled separately
+ * by `oauthConfig`. The others are safe to ignore.
+ */
 const OTHER_ACCEPTED_OPTIONS =
   /^(unsecuredLogin.*|oauth\.(ssl\.truststore\.(location|type|password)|client\.id|check\.(audience|issuer|access\.token\.type)|enable\.metrics|config\.id|fail\.fast|http\.retr.*|(connect|read)\.timeout\.seconds|jwks\.refresh\.min\.pause\.seconds))$/;
 

@@ -14,7 +14,9 @@ import { resolveMetadataLevel } from './versions.ts';
 
 export interface CaPolicy {
   readonly isGenerated: boolean;
-  /** Whether the CA's Secrets have an owner reference, so that Kubernetes deletes them together with the Kafka resource. */
+  /**
+   * Whether the CA's Secrets have an owner reference, so that Kubernetes deletes them together with the Kafka resource.
+   */
   readonly isOwned: boolean;
   readonly replacesKey: boolean;
   readonly validityMs: number;

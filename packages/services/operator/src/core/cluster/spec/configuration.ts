@@ -11,18 +11,27 @@ import { authenticationConfig } from './authentication.ts';
 export interface Configuration {
   /** The static configurations. They are written to each node's file, so changing one restarts the nodes. */
   readonly fixed: StringMap;
-  /** The configurations that are set as cluster-wide dynamic defaults. They are left out of the files, so that removing one does not uncover an older value. */
+  /**
+   * The configurations that are set as cluster-wide dynamic defaults. They are left out of the files, so that removing
+   * one does not uncover an older value.
+   */
   readonly dynamic: StringMap;
   /** The listener and tiered storage configurations, which only brokers get. */
   readonly brokerOnly: StringMap;
 }
 
-/** The configurations that the operator manages itself. As in Strimzi, setting one in `spec.kafka.config` has no effect and causes a warning. */
+/**
+ * The configurations that the operator manages itself. As in Strimzi, setting one in `spec.kafka.config` has no effect
+ * and causes a warning.
+ */
 const RESERVED =
   /^(listeners$|advertised\.|broker\.|listener\.|inter\.broker\.listener|sasl\.|ssl\.|security\.|log\.dir|authorizer\.|super\.user|node\.id|process\.roles|controller\.|metadata\.log\.dir|cordoned\.|config\.providers\.strimzi)/;
 const ALLOWED =
   /^(sasl\.server\.max\.receive\.size|ssl\.(cipher\.suites|protocol|enabled\.protocols)|broker\.(session\.timeout|heartbeat\.interval)\.ms|controller\.(socket\.timeout|quorum\.(election\.backoff\.max|election\.timeout|fetch\.timeout))\.ms|listener\.name\.(?!controlplane|replication)[^.]+\.(connections\.max\.reauth\.ms|max\.connections.*|max\.connection\.creation\.rate))$/;
-/** The reserved configurations that restrict access. Ignoring one would leave the cluster more open than the user believes, so the resource is rejected. */
+/**
+ * The reserved configurations that restrict access. Ignoring one would leave the cluster more open than the user
+ * believes, so the resource is rejected.
+ */
 const RESTRICTING =
   /(^|\.)(ssl\.client\.auth|sasl\.oauthbearer\.expected\.\w+)$|^config\.providers\.strimzi.*\.param\./;
 /** Thread counts are treated as static, because Kafka only lets a dynamic update double or halve them. */
@@ -32,7 +41,10 @@ const OAUTH_PRINCIPALS = 'io.strimzi.kafka.oauth.server.OAuthKafkaPrincipalBuild
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 const PROVIDERS = 'org.apache.kafka.common.config.provider';
 
-/** @throws InvalidResourceError if Kafka would reject the configuration, or if ignoring a part of it would weaken security. */
+/**
+ * @throws InvalidResourceError if Kafka would reject the configuration, or if ignoring a part of it would weaken
+ * security.
+ */
 export function buildBrokerConfig(kafka: KafkaSection, names: Names, warnings: Notice[]): Configuration {
   const given = Object.entries(toConfigStrings(kafka.config)).filter(([name, value]) => {
     const reason = RESERVED.test(name) && !ALLOWED.test(name) ? 'the operator sets it' : inertReason(name);
@@ -81,7 +93,8 @@ function check(config: StringMap): void {
     );
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    // Values with variables were left out above, because only a node can resolve them. So ignore an error that is about one of them.
+    // Values with variables were left out above, because only a node can resolve them. So ignore an error that is about
+    // one of them.
     if (Object.entries(config).some(([name, value]) => hasVariable(value) && error.message.includes(name))) return;
     throw new InvalidResourceError(
       `Kafka would reject the configuration: ${error.message}`,
@@ -106,7 +119,8 @@ function authorization({ authorization }: KafkaSection, names: Names): StringMap
   const { type, authorizerClass, superUsers = [] } = authorization;
   if (type === 'custom' && !authorizerClass)
     throw new InvalidResourceError('The authorization of the type custom needs authorizerClass.');
-  // The nodes and the operator are super users. No KafkaUser can have these principals, because its certificate has no organization.
+  // The nodes and the operator are super users. No KafkaUser can have these principals, because its certificate has no
+  // organization.
   const own = [names.component, OPERATOR_NAME].map((name) => `CN=${name},O=${ORGANIZATION}`);
   return {
     'authorizer.class.name': type === 'custom' ? authorizerClass! : STANDARD_AUTHORIZER,

@@ -9,7 +9,10 @@ type Type = Listener['type'];
 const ROUTED: readonly Type[] = ['ingress', 'route', 'tlsroute'];
 const WITH_SERVICES: readonly Type[] = ['cluster-ip', 'nodeport', 'loadbalancer', ...ROUTED];
 
-/** The fields that apply only to some listener types. On other types they are rejected, because silently ignoring a restriction could leave a listener open. */
+/**
+ * The fields that apply only to some listener types. On other types they are rejected, because silently ignoring a
+ * restriction could leave a listener open.
+ */
 const LISTENER_TYPES_BY_FIELD: { readonly [Field in keyof ListenerConfiguration]?: readonly Type[] } = {
   class: ['ingress', 'loadbalancer'],
   externalTrafficPolicy: ['nodeport', 'loadbalancer'],

@@ -1,4 +1,7 @@
-/** Converts `spec.cruiseControl.config` into settings for the built-in rebalancer, which uses Cruise Control's setting names. */
+/**
+ * Converts `spec.cruiseControl.config` into settings for the built-in rebalancer, which uses Cruise Control's setting
+ * names.
+ */
 import { ConfigError } from '@skarab/base';
 import { readSettings } from '@skarab/config/settings';
 import { checkIgnoredSettings, engineSettings } from '@skarab/rebalancer/engine';
@@ -6,7 +9,10 @@ import { InvalidResourceError, type Notice } from '../../conditions.ts';
 import { toConfigStrings } from '../../config-values.ts';
 import type { KafkaResource } from '../resources.ts';
 
-/** The settings that users may set. `state.topic` is excluded, because the operator looks for the default topic to find unfinished rebalances. */
+/**
+ * The settings that users may set. `state.topic` is excluded, because the operator looks for the default topic to find
+ * unfinished rebalances.
+ */
 const NAMES = new Set(Object.values(engineSettings).map(({ kafkaName }) => kafkaName)).difference(
   new Set(['state.topic']),
 );
