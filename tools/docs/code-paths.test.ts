@@ -33,14 +33,23 @@ test('renders the steps of a code path in the order of their numbers', () => {
 });
 
 test('fails on gaps, duplicates, empty code paths and code paths without a place', () => {
-  assert.throws(() => render(marked('a', 'produce, step 1 — x') + marked('b', 'produce, step 3 — x')), /produce: no step 2/);
-  assert.throws(() => render(marked('a', 'produce, step 1 — x') + marked('b', 'produce, step 1 — x')), /produce: 2 steps 1/);
+  assert.throws(
+    () => render(marked('a', 'produce, step 1 — x') + marked('b', 'produce, step 3 — x')),
+    /produce: no step 2/,
+  );
+  assert.throws(
+    () => render(marked('a', 'produce, step 1 — x') + marked('b', 'produce, step 1 — x')),
+    /produce: 2 steps 1/,
+  );
   assert.throws(() => render(''), /produce: no steps/);
   assert.throws(() => render(marked('a', 'fetch, step 1 — x') + marked('b', 'produce, step 1 — x')), /fetch: no place/);
 });
 
 test('fails on a mark without a number or a declaration', () => {
-  assert.throws(() => stepsOf('a.ts', marked('a', 'produce — x')), /a\.ts:3: expected "Code path: name, step number — text"/);
+  assert.throws(
+    () => stepsOf('a.ts', marked('a', 'produce — x')),
+    /a\.ts:3: expected "Code path: name, step number — text"/,
+  );
   assert.throws(() => stepsOf('a.ts', '/** Code path: produce, step 1 — x */\n\n'), /a\.ts:1: expected/);
 });
 

@@ -68,7 +68,9 @@ export function stepsOf(file: string, source: string): Step[] {
         .replaceAll('\n', ' '),
     );
     if (parts === null || name === undefined)
-      throw new Error(`${file}:${i + 1}: expected "Code path: name, step number — text" in the docstring of a function`);
+      throw new Error(
+        `${file}:${i + 1}: expected "Code path: name, step number — text" in the docstring of a function`,
+      );
     return [{ codePath: parts[1]!, position: Number(parts[2]), text: parts[3]!, name, file }];
   });
 }
