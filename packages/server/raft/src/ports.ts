@@ -18,16 +18,17 @@ export interface RaftLog {
    */
   readonly lastEpoch: number;
   /**
-   * Stages one batch; all batches of an event-loop turn are written together. The batch must already contain its base
-   * offset and epoch.
+   * Stages one batch. All batches of an event loop iteration are written together. The batch must already contain its
+   * epoch and its base offset, which must equal `endOffset`.
    *
-   * @throws StorageError; asserts that the batch starts at `endOffset`.
+   * @throws StorageError if a disk operation fails.
    */
   append(batch: Uint8Array, epoch: number): void;
   /**
-   * Stages whole batches fetched from the leader of `epoch`; none may have a later epoch.
+   * Stages whole batches fetched from the leader of `epoch`. No batch may have a later epoch, and the first must start
+   * at `endOffset`.
    *
-   * @throws the same errors as `append`.
+   * @throws StorageError if a disk operation fails.
    */
   appendFetched(batches: Uint8Array, epoch: number): void;
   /**
@@ -41,13 +42,16 @@ export interface RaftLog {
    */
   read(offset: number, maxBytes: number): Uint8Array;
   updateHighWatermark(offset: number): void;
-  /** A new epoch begins at `startOffset`. */
+  /** Records that a new epoch begins at `startOffset`. */
   beginEpoch(epoch: number, startOffset: number): void;
-  /** Returns the greatest epoch that is at most `epoch` and its end offset, or null if the log has no such epoch. */
+  /**
+   * Finds the log's latest epoch that is not greater than `epoch`. Returns that epoch with its end offset, or null if
+   * the log has no such epoch.
+   */
   endOffsetForEpoch(epoch: number): OffsetAndEpoch | null;
   /** Removes all records from `offset` on, and the epochs that began there. */
   truncateTo(offset: number): void;
-  /** Deletes whole segments before `offset`; a snapshot covers them. */
+  /** Deletes the whole segments before `offset`. A snapshot must already cover their records. */
   deleteBefore(offset: number): void;
   /** Empties the log and restarts it at `offset`, the end of a snapshot that is ahead of the log. */
   truncateFullyAndStartAt(offset: number): void;
@@ -58,12 +62,13 @@ export interface RaftLog {
 /** Sends requests to the controller listeners of other nodes. */
 export interface RaftTransport {
   /**
-   * Sends a request at most once and resolves with the response.
+   * Sends a request at most once and resolves with the response. Any error not listed here means that the node is
+   * unreachable or that the connection broke.
    *
-   * @throws ApiError of UNSUPPORTED_VERSION when the node supports no version that can express the request (a pre-vote
-   * needs Vote 2), and of REQUEST_TIMED_OUT after `timeoutMs`. Rejects with a `KafkaError` of code REFUSED when the
-   * address refuses the connection, which counts as evidence that the process has ended. Rejects with any other error
-   * when the node is unreachable or the connection breaks.
+   * @throws ApiError UNSUPPORTED_VERSION if the node supports no version that can express the request (a pre-vote needs
+   * Vote version 2).
+   * @throws ApiError REQUEST_TIMED_OUT if no response arrives within `timeoutMs`.
+   * @throws KafkaError REFUSED if the address refuses the connection, which suggests that the process has ended.
    */
   send(destination: NodeAddress, request: RaftRequest, timeoutMs: number): Promise<RaftResponse>;
 }

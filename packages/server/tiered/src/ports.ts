@@ -22,8 +22,8 @@ export interface TieredReplica {
    */
   readonly isAwaitingHistory: boolean;
   /**
-   * Brings the replica online with a new log that continues after `history`, or with its existing log if `history` is
-   * null.
+   * Lets a leader that `isAwaitingHistory` serve requests again. If `history` is null, the existing log is kept.
+   * Otherwise the log restarts after the remote records that `history` describes.
    */
   resumeAfter(history: LogHistory | null): Promise<void>;
   /**
@@ -38,8 +38,8 @@ export interface TieredReplica {
 /** The cluster, as far as this broker knows it. */
 export interface TieringCluster {
   /**
-   * Returns the ID of the metadata topic and the leader of each of its partitions (-1 for none); undefined unless the
-   * topic exists.
+   * Returns the ID of the metadata topic and the leader of each of its partitions, or -1 for a partition without a
+   * leader. Returns undefined if the topic does not exist.
    */
   metadataTopic(): { readonly id: Uuid; readonly leaders: readonly number[] } | undefined;
   /**

@@ -31,7 +31,7 @@ const ALL_METRICS = '*';
 /** The metrics that a client must push, and how often. */
 export interface InstanceSubscription {
   readonly id: number;
-  /** Prefixes of metric names, `['*']` for all metrics, or none. */
+  /** The prefixes of the metric names to push. `['*']` means all metrics, and an empty list means no metrics. */
   readonly metrics: readonly string[];
   readonly intervalMs: number;
 }
@@ -39,7 +39,10 @@ export interface InstanceSubscription {
 /** The attributes of a client that subscription patterns are matched against. */
 export interface MetricsClient {
   readonly connectionId: string;
-  /** Values by attribute, such as `client_id`. Unknown attributes are missing and match no pattern. */
+  /**
+   * Maps each attribute name, such as `client_id`, to its value. An attribute whose value is unknown has no entry, and
+   * matches no pattern.
+   */
   readonly attributes: ReadonlyMap<string, string>;
 }
 

@@ -9,13 +9,13 @@ import { delimited, encodeAttributes } from '@skarab/telemetry';
 
 interface Field {
   readonly number: number;
-  /** The field with its tag. */
+  /** The bytes of the whole field, including its tag. */
   readonly raw: Buffer;
   /** The bytes of a length-delimited field; undefined for numbers. */
   readonly value: Buffer | undefined;
 }
 
-/** Field numbers of MetricsData, ResourceMetrics, Resource and KeyValue. */
+/** Protocol Buffers field numbers in the messages MetricsData, ResourceMetrics, Resource and KeyValue. */
 const RESOURCE_METRICS = 1;
 const RESOURCE = 1;
 const SCOPE_METRICS = 2;
@@ -67,7 +67,7 @@ export function withResourceAttributes(metrics: Uint8Array, attributes: Readonly
   );
 }
 
-/** Returns the fields of a resource without the attributes that are replaced. */
+/** Returns the fields of a resource, except for the attributes that the broker replaces with its own. */
 function keptFields(
   fields: FieldReader,
   resource: Buffer | undefined,

@@ -30,7 +30,10 @@ export interface ResourceAlteration {
   readonly configs: readonly Alteration[];
 }
 
-/** A decision made without the controller: an error with Kafka's code and message, or NONE for success. */
+/**
+ * The result of an alteration that this node decides without the controller: an error code with a message, or NONE for
+ * success.
+ */
 export interface AlterationOutcome {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;
@@ -49,7 +52,7 @@ export interface AlterationCheckDependencies {
    * replace the whole configuration.
    */
   readonly stored: (resourceName: string) => ReadonlyMap<string, string>;
-  /** Alters logger levels immediately; absent where they cannot be altered. */
+  /** Alters logger levels immediately. Not set if this node does not allow altering them. */
   readonly alterLoggers?: (resource: ResourceAlteration) => AlterationOutcome;
 }
 

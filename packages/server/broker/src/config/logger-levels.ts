@@ -1,8 +1,9 @@
 /**
- * BROKER_LOGGER resources: the loggers of this process as configurations, their levels as values (KIP-412).
+ * Describes and alters BROKER_LOGGER resources (KIP-412). Each logger of this process appears as a configuration whose
+ * value is its log level.
  *
- * Changed levels take effect immediately and last until the process exits. Source:
- * kafka.server.logger.RuntimeLoggerManager, LoggingController.
+ * Changed levels take effect immediately and last until the process exits.
+ * Source: kafka.server.logger.RuntimeLoggerManager, LoggingController.
  */
 import { LOGGER_LEVELS, type LoggerLevel, type LogLevels, ROOT_LOGGER } from '@skarab/base';
 import { ConfigSource, type DescribedConfig } from '@skarab/config';
@@ -41,7 +42,7 @@ interface LoggerAlterationDependencies {
   readonly validateOnly: boolean;
 }
 
-/** Alters all levels of a resource, or none if one alteration is invalid. */
+/** Applies the logger level changes of a resource. If any change is invalid, no level is changed. */
 export function alterLoggerLevels(deps: LoggerAlterationDependencies, resource: ResourceAlteration): AlterationOutcome {
   const { nodeId, levels, mayAlter, validateOnly } = deps;
   if (!mayAlter()) return reject(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, 'Cluster authorization failed.');

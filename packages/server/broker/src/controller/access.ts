@@ -1,6 +1,4 @@
-/**
- * Translates the context and the authorizations of a request for the controller.
- */
+/** Helpers that tell the controller who sent a request and what that client is authorized to do. */
 import { ConfigResourceType } from '@skarab/config';
 import type {
   AlterConfigsAccess,
@@ -23,7 +21,7 @@ export function controllerContext(context: RequestContext): ControllerRequestCon
   return { requestVersion: context.apiVersion, origin: originOf(context) };
 }
 
-/** Returns the client of a request. */
+/** Returns the principal, host and client ID of the client that sent a request. */
 export function originOf({ principal, host, clientId }: RequestContext): RequestOrigin {
   return { principal, host, clientId };
 }

@@ -28,7 +28,7 @@ interface ActiveControllerChannelOptions {
   readonly attemptTimeoutMs: number;
   /** Timeout of a request, including all attempts. */
   readonly timeoutMs: number;
-  /** Pause before the next attempt. */
+  /** The delay before a failed attempt is retried. */
   readonly retryBackoffMs: number;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -43,7 +43,7 @@ const MAX_PENDING = 10_000;
 export class ActiveControllerChannel implements ControllerChannel {
   readonly #options: ActiveControllerChannelOptions;
   readonly #channels = new Map<number, Channel>();
-  /** Resolves when the last request has completed. */
+  /** Resolves when the most recently queued request has completed. */
   #lastRequest: Promise<unknown> = Promise.resolve();
   #pendingCount = 0;
   #isClosed = false;

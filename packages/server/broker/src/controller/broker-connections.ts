@@ -1,10 +1,10 @@
 /**
- * The connections on which brokers send their heartbeats to this controller. When one is closed, its broker may have
- * failed.
+ * Tracks the connections on which brokers send heartbeats to this controller. A closed connection suggests that its
+ * broker has failed.
  *
  * The operating system closes the connections of a dead process immediately, long before the broker's session times
  * out. A closed connection proves nothing by itself, so `BrokerFailureDetector` checks the broker. After a host or
- * network failure, connections stay open until the session times out. Not in Kafka.
+ * network failure, connections stay open until the session times out. JVM Kafka has no such mechanism.
  */
 import type { BrokerIdAndEpoch } from '@skarab/metadata';
 import type { PeerConnection } from '@skarab/network';

@@ -35,7 +35,7 @@ export class BrokerFailureDetector {
   readonly #controller: SessionController;
   readonly #dialer: Dialer;
   readonly #clock: Clock;
-  /** Epochs of the brokers that are being checked, by ID. */
+  /** Maps the ID of each broker that is being checked to its broker epoch. */
   readonly #checked = new Map<number, number>();
 
   constructor(controller: SessionController, dialer: Dialer, clock: Clock) {
@@ -44,13 +44,15 @@ export class BrokerFailureDetector {
     this.#clock = clock;
   }
 
-  /** Checks the broker that is currently registered with this ID. */
+  /** Starts checking whether the broker that is registered with this ID has failed. */
   suspectRegistered(id: number): void {
     const epoch = this.#controller.image.cluster.brokers.get(id)?.epoch;
     if (epoch !== undefined) this.suspect({ id, epoch });
   }
 
-  /** Checks a broker, unless a check of the same broker epoch is running. */
+  /**
+   * Starts checking whether a broker has failed. Does nothing if a check for the same broker epoch is already running.
+   */
   suspect(broker: BrokerIdAndEpoch): void {
     if (this.#checked.get(broker.id) === broker.epoch) return;
     this.#checked.set(broker.id, broker.epoch);

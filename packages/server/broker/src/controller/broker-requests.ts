@@ -17,7 +17,10 @@ import {
   ErrorCode,
 } from '@skarab/protocol';
 
-/** API versions for the local controller. Requests to other nodes use the highest version that both sides support. */
+/**
+ * The API versions used to call the controller in this process. Requests to other nodes use the highest version that
+ * both sides support.
+ */
 const VERSIONS = { registerBroker: 4, heartbeat: 2, createTopics: 7 } as const;
 
 export class BrokerRequests {

@@ -1,8 +1,8 @@
 /**
  * Logs what clients change in the cluster, and who did it, on the active controller.
  *
- * Values of configurations and credentials are not logged, because they may be secret. Changes that clients don't
- * request are in cluster-events.ts.
+ * Values of configurations and credentials are not logged, because they may be secret. Changes that no client requested
+ * are logged by cluster-events.ts.
  */
 import { type Logger, listed } from '@skarab/base';
 import {
@@ -33,7 +33,10 @@ const isDone = ({ errorCode }: Outcome): boolean => errorCode === ErrorCode.NONE
 const done = <Item>(items: readonly Item[], results: readonly Outcome[]): Item[] =>
   items.filter((_, i) => results[i] !== undefined && isDone(results[i]));
 
-/** The resources of AlterConfigs and IncrementalAlterConfigs, with the names of the changed configurations. */
+/**
+ * Describes each resource that an AlterConfigs or IncrementalAlterConfigs request changed, and names its changed
+ * configurations.
+ */
 function changedConfigs(
   { resources, validateOnly }: ControllerRequest<'alterConfigs' | 'incrementalAlterConfigs'>,
   { responses }: ControllerResponse<'alterConfigs' | 'incrementalAlterConfigs'>,
@@ -151,7 +154,7 @@ function aclText(acl: Omit<AclCreation, 'resourcePatternType'>, patternType: num
   return `${PERMISSION_TYPES[acl.permissionType]} ${OPERATIONS[acl.operation]} to ${acl.principal} from ${acl.host} on ${resource}`;
 }
 
-/** Returns the same controller, which logs the changes that clients request. */
+/** Wraps the controller so that the changes that clients request are logged. */
 export function withChangeLog(controller: ControllerApi, logger: Logger): ControllerApi {
   return createControllerApi((name) => {
     const call = controller[name] as AnyControllerCall;

@@ -6,7 +6,8 @@
  *  WARN  broker 2 is fenced: it has stopped or sends no heartbeats, and other brokers lead its partitions
  *  INFO  leaders changed partitions="orders-0: 1 to 2; orders-3: 1 to 3 and 120 more"
  * ```
- * Changes of partitions are collected for a second, because a broker that stops changes thousands.
+ * Partition changes are collected for a second and logged together, because stopping one broker can change thousands of
+ * partitions.
  */
 import { type Clock, type Logger, listed, type Timer } from '@skarab/base';
 import {

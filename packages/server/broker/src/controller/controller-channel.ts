@@ -12,8 +12,9 @@ export interface ControllerChannel {
    * Sends a request in the highest version that both sides support. If the response has the error code NOT_CONTROLLER,
    * the request is retried.
    *
-   * @throws ApiError REQUEST_TIMED_OUT when no controller has responded in time; UNSUPPORTED_VERSION when the
-   * controller does not know the API; NOT_CONTROLLER when this node is the active controller.
+   * @throws ApiError REQUEST_TIMED_OUT if no controller has responded in time.
+   * @throws ApiError UNSUPPORTED_VERSION if the controller does not know the API.
+   * @throws ApiError NOT_CONTROLLER if this node is the active controller.
    */
   call<Request, Response extends { readonly errorCode?: ErrorCode }>(
     api: Api<Request, Response>,
@@ -26,10 +27,10 @@ export interface ControllerChannel {
  * for each other.
  */
 export interface ControllerChannels {
-  /** Registration and heartbeats, which must never wait for other requests. */
+  /** The channel for registration and heartbeats, which must never wait behind other requests. */
   readonly lifecycle: ControllerChannel;
   /** The channel for requests about in-sync replicas, log directories and producer IDs. */
   readonly replicas: ControllerChannel;
-  /** Requests of clients, in envelopes. */
+  /** The channel for client requests, which are forwarded in Envelope requests. */
   readonly forwarding: ControllerChannel;
 }

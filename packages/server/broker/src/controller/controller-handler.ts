@@ -18,7 +18,8 @@ import type { RequestContext } from '../dispatch/request-context.ts';
 import { controllerContext } from './access.ts';
 
 /**
- * Returns a handler that authorizes and forwards; `failure` returns the response to a request that failed as a whole.
+ * Returns a handler that authorizes a request and passes it to the controller. `failure` builds the response if the
+ * whole request fails.
  */
 export function controllerHandler<M extends ControllerMethodName>(
   controller: Pick<ControllerApi, M>,
@@ -31,9 +32,9 @@ export function controllerHandler<M extends ControllerMethodName>(
 }
 
 /**
- * Returns a controller method that checks `operation` on the cluster first.
+ * Wraps a controller method so that it first checks that the client is authorized for `operation` on the cluster.
  *
- * @throws ApiError CLUSTER_AUTHORIZATION_FAILED.
+ * @throws ApiError CLUSTER_AUTHORIZATION_FAILED if the client is not authorized.
  */
 export function authorizedCall<M extends ControllerMethodName>(
   controller: Pick<ControllerApi, M>,

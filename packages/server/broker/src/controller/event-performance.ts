@@ -29,7 +29,7 @@ export class EventPerformance {
     this.#arm();
   }
 
-  /** Returns the same controller, with each operation timed. */
+  /** Wraps the controller so that the duration of each operation is measured. */
   timed(controller: ControllerApi): ControllerApi {
     const { clock } = this.#options;
     return createControllerApi((name) => (...args) => {

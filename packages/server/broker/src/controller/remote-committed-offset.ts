@@ -3,7 +3,11 @@ import { ApiError, describeQuorumApi, newDescribeQuorumRequest } from '@skarab/p
 import { CLUSTER_METADATA_TOPIC } from '@skarab/raft';
 import type { ControllerChannel } from './controller-channel.ts';
 
-/** @throws ApiError, and those of `ControllerChannel.call`. */
+/**
+ * Returns the high watermark of the metadata log.
+ *
+ * @throws ApiError if `ControllerChannel.call` fails, or if the response has an error.
+ */
 export async function remoteCommittedOffset(channel: ControllerChannel): Promise<number> {
   const topics = [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }];
   const { errorCode, topics: results } = await channel.call(describeQuorumApi, newDescribeQuorumRequest({ topics }));

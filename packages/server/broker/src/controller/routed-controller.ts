@@ -9,9 +9,9 @@ interface ControllerRoutes {
   /** Returns this node's controller while it leads the quorum. */
   readonly own: () => ControllerApi | undefined;
   /**
-   * The active controller on another node; waits until there is one.
+   * The active controller on another node. Calls wait until a controller is active.
    *
-   * @throws ApiError NOT_CONTROLLER when this node leads.
+   * @throws ApiError NOT_CONTROLLER if this node leads the quorum.
    */
   readonly remote: ControllerApi;
   /** Maximum number of attempts per request. */
@@ -19,10 +19,11 @@ interface ControllerRoutes {
 }
 
 /**
- * Chooses the controller at every call, and again when the leadership moves during the call.
+ * Returns a controller that routes each call to the local or the remote controller. If the quorum leader changes during
+ * a call, the call is routed again.
  * Code path: create-topics, step 3 — uses the controller of this node if it is active, otherwise the remote one.
  *
- * @throws ApiError NOT_CONTROLLER after `maxAttempts`.
+ * @throws ApiError NOT_CONTROLLER if `maxAttempts` attempts have not reached the active controller.
  */
 export function routedController({ own, remote, maxAttempts }: ControllerRoutes): ControllerApi {
   return createControllerApi((name) => async (...args) => {

@@ -33,7 +33,7 @@ export interface VisibleChangesDependencies {
 const MAX_WAIT_MS = 10_000;
 
 /**
- * Returns the same controller, except that clients' changes resolve once this broker has published them.
+ * Wraps the controller so that a client's change resolves only after this broker has published it.
  * Code path: create-topics, step 2 — delays the response until this broker has applied the change, so that the client
  * finds its topics.
  */

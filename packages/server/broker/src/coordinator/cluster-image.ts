@@ -24,7 +24,7 @@ export function buildClusterImage({ topics, cluster, provenance }: MetadataImage
   };
 }
 
-/** Returns the topic changes of a delta; `image` is the result of the delta. */
+/** Returns the topic changes in a metadata delta. `image` is the metadata image after the delta has been applied. */
 export function buildClusterChange({ topics, image: previous }: MetadataDelta, image: MetadataImage): ClusterChange {
   if (topics === null) return { hasCreatedTopics: false, changedTopics: [], deletedTopics: [] };
   const [created] = topics.createdTopicIds;

@@ -1,6 +1,6 @@
 /**
- * Drives one coordinator: passes it requests, elections, commits and the time, and executes its effects on the log and
- * on the pending requests.
+ * Drives one coordinator. The driver feeds it inputs: requests, leader elections, commits and the current time. It then
+ * executes the effects that the coordinator returns, such as appending to the log or responding to a request.
  *
  * Coordinators are synchronous, so the driver owns all their promises and timers. All effects of an input are executed
  * before the next input.
@@ -19,14 +19,17 @@ interface AnyEffect {
   readonly type: string;
 }
 
-/** Resolves the request with this token. */
+/** An effect that tells the driver to respond to the pending request that has this token. */
 interface RespondEffect {
   readonly type: 'respond';
   readonly token: number;
   readonly response: unknown;
 }
 
-/** The interface of a coordinator to its driver; `E` are the effects that only this coordinator has. */
+/**
+ * The methods that the driver calls on a coordinator. `E` is the type of the effects that are specific to this
+ * coordinator.
+ */
 export interface DrivenCoordinator<E extends AnyEffect> {
   onElected(partition: number, leaderEpoch: number): void;
   onResigned(partition: number, leaderEpoch: number | null, nowMs: number): void;
@@ -43,10 +46,10 @@ export interface DrivenCoordinator<E extends AnyEffect> {
 interface CoordinatorDriverOptions<E extends AnyEffect> {
   readonly coordinator: DrivenCoordinator<E>;
   readonly log: CoordinatorLog;
-  /** Used in log messages. */
+  /** The coordinator's name in log messages. */
   readonly name: string;
   readonly compression: CompressionType;
-  /** Executes the effects that only this coordinator has. */
+  /** Executes an effect that is specific to this coordinator. */
   readonly execute: (effect: E) => void;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -62,7 +65,7 @@ export class CoordinatorDriver<E extends AnyEffect> {
   /** Durations of loading partitions, in milliseconds. */
   readonly loadMs = new Summary();
   readonly #options: CoordinatorDriverOptions<E>;
-  /** Resolve functions of pending requests, by token. */
+  /** Maps the token of each pending request to the function that resolves its promise. */
   readonly #pending = new Map<number, (response: never) => void>();
   #lastToken = 0;
   #timer: Timer | undefined;
@@ -165,7 +168,7 @@ export class CoordinatorDriver<E extends AnyEffect> {
     return nowMs;
   }
 
-  /** Executes effects until none is left, including the effects of inputs that occur during execution. */
+  /** Executes the coordinator's queued effects until the queue is empty, including effects that are added meanwhile. */
   #drain(): void {
     if (this.#isDraining) return;
     this.#isDraining = true;

@@ -17,8 +17,8 @@ export interface AppendedBatch {
 
 export interface CoordinatorLog {
   /**
-   * Appends one batch with acks=all as the leader of `leaderEpoch`. Returns the next offset without waiting for
-   * replication, or an error code if nothing was appended.
+   * Appends one batch with acks=all, provided that this broker is the leader in `leaderEpoch`. Returns the offset after
+   * the batch, without waiting for replication. Returns an error code if nothing was appended.
    */
   append(
     partition: number,
@@ -26,8 +26,8 @@ export interface CoordinatorLog {
     batch: AppendedBatch,
   ): { readonly nextOffset: number } | { readonly errorCode: ErrorCode };
   /**
-   * Calls `onBatch` for every batch of the log until it returns false. Yields to the event loop between reads. Rejects
-   * if the log cannot be read.
+   * Calls `onBatch` for every batch of the log, and stops early if `onBatch` returns false. Yields to the event loop
+   * between reads. Rejects if the log cannot be read.
    */
   readAll(
     partition: number,

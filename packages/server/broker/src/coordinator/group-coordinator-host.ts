@@ -1,6 +1,6 @@
 /**
- * Hosts the group coordinator: turns its requests into promises, and passes it metadata changes and transaction
- * markers.
+ * Runs the group coordinator in this broker. Offers its requests as async methods, and passes it metadata changes and
+ * transaction markers.
  *
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorService.
  */
@@ -34,7 +34,10 @@ interface GroupCoordinatorHostOptions {
   readonly log: CoordinatorLog;
   /** `offsets.topic.compression.codec`. */
   readonly compression: CompressionType;
-  /** Initializes share states at the share coordinator; resolves with whether all succeeded. */
+  /**
+   * Asks the share coordinator to initialize the states of share partitions. Resolves with true if every state was
+   * initialized.
+   */
   readonly initializeShareStates: (states: StatesToInitialize) => Promise<boolean>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -98,7 +101,7 @@ export class GroupCoordinatorHost {
     this.driver.apply((nowMs) => this.#groups.onShareStatesInitialized(states, true, nowMs));
   }
 
-  /** Returns the partitions for which the share coordinator has a state of this group. */
+  /** Returns the partitions for which the share coordinator stores this group's state. */
   shareGroupStates(groupId: string): Promise<StatesToDelete> {
     return this.driver.request((token, nowMs) => this.#groups.shareGroupStates(groupId, token, nowMs));
   }
@@ -122,7 +125,8 @@ export class GroupCoordinatorHost {
   }
 
   /**
-   * Never rejects. The response has the error NOT_COORDINATOR if this broker is not the group's coordinator.
+   * Sends a request to the group coordinator and resolves with its response. Never rejects. The response has the error
+   * NOT_COORDINATOR if this broker is not the group's coordinator.
    *
    * Code path: group-heartbeat, step 2 — submits the request to the coordinator core and awaits its response.
    */

@@ -1,5 +1,5 @@
 /**
- * Writes transaction markers through the leaders of their partitions, on this broker or others.
+ * Sends each transaction marker to the leader of its partition, which may be this broker or another one.
  *
  * Partitions that no longer exist need no marker. Partitions without a leader get NOT_LEADER_OR_FOLLOWER, after which
  * the coordinator retries.

@@ -56,8 +56,7 @@ export function soleProducerOf(batches: readonly TransactionalBatch[]): Transact
 }
 
 /**
- * Verifies the batches of one producer. Returns the verdict for each partition, under the key that `keyOf` gives the
- * partition.
+ * Verifies the batches of one producer. Returns a map from `keyOf(topic, partition)` to the result for that partition.
  */
 export async function verifyProduce(
   verification: TransactionVerification,

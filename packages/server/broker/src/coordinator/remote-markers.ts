@@ -60,7 +60,10 @@ function requestOf({ end, partitions }: Marker): WritableTxnMarker {
   });
 }
 
-/** Partitions missing in the response get a retriable error. */
+/**
+ * Extracts the result for each partition of a marker from the response. A partition that the response omits gets a
+ * retriable error.
+ */
 function resultsOf({ end, partitions }: Marker, results: readonly WritableTxnMarkerResult[] = []): MarkerResult[] {
   const topics = results.find(({ producerId }) => Number(producerId) === end.producerId)?.topics ?? [];
   return partitions.map(({ topic, partition }) => {

@@ -88,8 +88,8 @@ function errorsIn(
   { transactionalId, partitions }: TransactionPartitions,
 ): ErrorCode[] {
   if (errorCode !== ErrorCode.NONE) {
-    // CLUSTER_AUTHORIZATION_FAILED means that this broker lacks a permission, not the producer. So the producer must
-    // not see that error.
+    // CLUSTER_AUTHORIZATION_FAILED is about this broker's permissions, not the producer's. So the producer gets a
+    // different error.
     const isUnauthorized = errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
     return partitions.map(() => (isUnauthorized ? ErrorCode.INVALID_TXN_STATE : errorCode));
   }

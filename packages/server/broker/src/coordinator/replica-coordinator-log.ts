@@ -8,7 +8,7 @@ import { iterateBatches, type RecordBatch } from '@skarab/records';
 import type { ReplicaSet } from '../replica/replica-set.ts';
 import type { AppendedBatch, CoordinatorLog } from './coordinator-log.ts';
 
-/** The largest read in one turn of the event loop, even if `loadBufferBytes` is larger. */
+/** The maximum number of bytes to read in one event loop iteration, even if `loadBufferBytes` is larger. */
 const MAX_READ_BYTES = 1 << 20;
 const ALL_REPLICAS = -1;
 const PAUSED_RETRY_MS = 10;
@@ -19,7 +19,7 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
   readonly #clock: Clock;
   readonly #readBytes: number;
 
-  /** `loadBufferBytes` is the size of reads while loading. */
+  /** `loadBufferBytes` is the number of bytes to read at a time while a partition is loaded. */
   constructor(topic: string, replicas: ReplicaSet, clock: Clock, loadBufferBytes: number) {
     this.topic = topic;
     this.#replicas = replicas;
@@ -61,7 +61,7 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
     let offset = partition.log.logStartOffset;
 
     while (offset < partition.log.logEndOffset) {
-      // Looked up for each read, because a move to another log directory may replace the log.
+      // Get the log again for each read, because a move to another log directory may replace the log object.
       const { log } = partition;
       const read = log.read({
         startOffset: offset,

@@ -1,5 +1,6 @@
 /**
- * Hosts the share coordinator: turns its requests into promises, and prunes the log of `__share_group_state`.
+ * Runs the share coordinator in this broker. Offers its requests as async methods, and deletes obsolete records from
+ * `__share_group_state`.
  *
  * Source: org.apache.kafka.coordinator.share.ShareCoordinatorService.
  */
@@ -57,7 +58,10 @@ export class ShareCoordinatorHost {
     return this.#shares.partitionFor(key);
   }
 
-  /** Resolves with NOT_COORDINATOR errors if this broker is not the coordinator. */
+  /**
+   * Sends a request to the share coordinator and resolves with its response. The response has NOT_COORDINATOR errors if
+   * this broker is not the coordinator.
+   */
   async send<K extends ShareStateRequestKind>(kind: K, request: ShareStateRequest<K>): Promise<ShareStateResponse<K>> {
     const pieces = shareStatePieces(kind, request, MAX_PARTITIONS_PER_TURN);
     const responses: Promise<ShareStateResponse<K>>[] = [];

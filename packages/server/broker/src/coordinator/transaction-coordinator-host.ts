@@ -1,5 +1,6 @@
 /**
- * Hosts the transaction coordinator: turns its requests into promises, and has its markers written.
+ * Runs the transaction coordinator in this broker. Offers its requests as async methods, and writes the transaction
+ * markers that it asks for.
  *
  * Source: kafka.coordinator.transaction.TransactionCoordinator.
  */
@@ -51,7 +52,10 @@ export class TransactionCoordinatorHost {
     return this.#options.transactions.partitionFor(transactionalId);
   }
 
-  /** Resolves with NOT_COORDINATOR errors if this broker is not the coordinator. */
+  /**
+   * Sends a request to the transaction coordinator and resolves with its response. The response has NOT_COORDINATOR
+   * errors if this broker is not the coordinator.
+   */
   async send<K extends TransactionRequestKind>(
     kind: K,
     request: TransactionRequest<K>,
@@ -61,8 +65,8 @@ export class TransactionCoordinatorHost {
   }
 
   /**
-   * Waits until a producer ID is available, which saves new producers a retry. If no ID can be allocated, the
-   * coordinator returns the error to the producer.
+   * Waits until a producer ID is available, so that a new producer does not have to retry. If no ID can be allocated,
+   * the coordinator returns the error to the producer.
    */
   async #awaitProducerId(): Promise<void> {
     const { producerIds, logger } = this.#options;

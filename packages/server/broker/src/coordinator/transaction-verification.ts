@@ -97,7 +97,8 @@ export class TransactionVerification {
   }
 
   /**
-   * Verifies or adds the partitions for the batches of one producer; resolves with a result for each batch, in order.
+   * Verifies that the producer's transaction contains the partitions of its batches, or adds them if the client
+   * supports that. Resolves with a result for each batch, in order.
    */
   async verify(
     producer: TransactionalProducer,
@@ -161,7 +162,7 @@ export class TransactionVerification {
   }
 }
 
-/** Maps coordinator errors to those that the producer's version can handle. */
+/** Translates a coordinator error to an error that the producer's API version understands. */
 function forProducer(error: ErrorCode, support: TransactionSupport): ErrorCode {
   if (error === ErrorCode.PRODUCER_FENCED) return ErrorCode.INVALID_PRODUCER_EPOCH;
   if (error === ErrorCode.TRANSACTION_ABORTABLE && support === 'default') return ErrorCode.INVALID_TXN_STATE;

@@ -1,10 +1,8 @@
-/**
- * The interface of the files in `handlers/`, through which the dispatcher calls every API.
- */
+/** The interface that every API handler in `handlers/` implements, and that the dispatcher calls. */
 import type { Api, ErrorCode } from '@skarab/protocol';
 import type { RequestContext } from './request-context.ts';
 
-/** Serves one API in all versions of its descriptor. */
+/** Handles the requests of one API, in all of its versions. */
 export interface ApiHandler<Request extends object, Response extends object> {
   readonly api: Api<Request, Response>;
   /**
@@ -28,7 +26,9 @@ export interface ApiHandler<Request extends object, Response extends object> {
    * closes the connection if the handler has no `failure`.
    */
   handle(context: RequestContext, request: Request): Response | null | Promise<Response | null>;
-  /** Creates the response that carries a top-level error; absent for APIs without one. */
+  /**
+   * Builds the error response for a request that failed as a whole. Not defined for APIs that have no such response.
+   */
   failure?(request: Request, errorCode: ErrorCode, context: RequestContext, message: string | null): Response | null;
 }
 

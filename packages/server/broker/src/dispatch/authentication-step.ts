@@ -25,7 +25,8 @@ type Respond = (response: ResponseChunks | null) => void;
 
 export interface ApiFrameHandler extends FrameHandler {
   /**
-   * Returns the response that rejects a request as a whole, without handling it; null if its API has no such response.
+   * Builds an error response that rejects the whole request without handling it. Returns null if the API has no such
+   * response.
    */
   rejectionResponse?(connection: PeerConnection, frame: Buffer, errorCode: ErrorCode): ResponseChunks | null;
 }

@@ -1,6 +1,6 @@
 /**
- * Turns request frames into response frames: reads the header, checks the version, decodes the request, calls the
- * handler and encodes the response. Closes the connection if a request cannot get a response.
+ * Turns request frames into response frames. The dispatcher decodes a request, calls the handler of its API and encodes
+ * the response. It closes the connection if it cannot respond to a request.
  *
  * ApiVersions is the only API that the dispatcher treats specially: as in JVM Kafka, an ApiVersions request of an
  * unknown version gets a response of version 0.
@@ -37,7 +37,7 @@ interface DispatcherOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly metrics: MetricsRegistry;
-  /** Called for each request. For tests. */
+  /** Lets tests inject faults. Called for each request. */
   readonly intercept?: RequestInterceptor;
 }
 
@@ -145,7 +145,8 @@ export class Dispatcher implements FrameHandler {
   }
 
   /**
-   * Returns the response that rejects a request as a whole, without handling it; null if its API has no such response.
+   * Builds an error response that rejects the whole request without handling it. Returns null if the API has no such
+   * response.
    */
   rejectionResponse(connection: PeerConnection, frame: Buffer, errorCode: ErrorCode): ResponseChunks | null {
     const decoded = this.#decode(connection, frame, () => {});

@@ -38,7 +38,7 @@ const EMPTY_BY_DEFAULT: ReadonlySet<number> = new Set([
 /** Replaces the empty error messages in a response with null, and returns the response. */
 export function withoutEmptyErrorMessages(api: AnyApi, response: object): object {
   if (!EMPTY_BY_DEFAULT.has(api.key)) return response;
-  /** `path` has the names of the fields that lead to an error code. */
+  /** `path` is the sequence of property names from the response down to an error code. */
   const replaceBelow = (value: unknown, path: readonly string[], depth: number): void => {
     if (Array.isArray(value)) for (const element of value) replaceBelow(element, path, depth);
     else if (value != null) {

@@ -1,6 +1,6 @@
 /**
- * Logs failed authentications: the first one immediately, then at most one line in ten seconds, because clients with a
- * wrong password retry constantly.
+ * Logs failed authentications. The first failure is logged immediately. After that, at most one line is logged every
+ * ten seconds, because clients with a wrong password retry constantly.
  */
 import { type Clock, type Logger, listed } from '@skarab/base';
 import type { AuthenticationSource } from './authentication-step.ts';
@@ -13,7 +13,7 @@ const MAX_REASON_LENGTH = 300;
 export class FailedAuthentications {
   readonly #clock: Clock;
   readonly #logger: Logger;
-  /** Failures that were not logged yet, by address and reason. */
+  /** Counts the failures that have not been logged yet, for each address and reason. */
   readonly #failures = new Map<string, number>();
   #isWaiting = false;
 

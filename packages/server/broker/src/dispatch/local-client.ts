@@ -1,6 +1,6 @@
 /**
- * Calls a broker's APIs from its own process, without a connection: nothing pauses, throttles, authorizes or injects
- * faults into these requests.
+ * Calls a broker's APIs from its own process, without a connection. These requests bypass authorization, quotas, fault
+ * injection and `Dispatcher.pause`.
  */
 import { type Clock, type Logger, StateError } from '@skarab/base';
 import type { PeerConnection } from '@skarab/network';
@@ -18,7 +18,7 @@ export class LocalClient {
   readonly #logger: Logger;
   #requests = 0;
 
-  /** Responses name the addresses of the listener `listenerName`. */
+  /** Broker addresses in responses are those of the listener `listenerName`. */
   constructor(apis: ServedApis, listenerName: string, clock: Clock, logger: Logger) {
     this.#apis = apis;
     this.#connection = localConnection(listenerName);
@@ -29,7 +29,8 @@ export class LocalClient {
   /**
    * Handles a request in the latest version of its API. Resolves with null if it has no response.
    *
-   * @throws ApiError for a request that fails as a whole, `StateError` if the API is not served.
+   * @throws ApiError if the request fails as a whole.
+   * @throws StateError if the API is not served.
    */
   async call<Request extends object, Response extends object>(
     api: Api<Request, Response>,

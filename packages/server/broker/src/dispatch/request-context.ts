@@ -13,7 +13,7 @@ import {
 } from '@skarab/security';
 import { DecisionPending, RequestDecisions } from './request-decisions.ts';
 
-/** The client that sent a request which another node forwards in an envelope. */
+/** The original client of a request that another node has forwarded in an Envelope request. */
 interface ForwardedPeer {
   readonly principal: Principal;
   readonly host: string;
@@ -35,7 +35,7 @@ export class RequestContext implements RequestDetails {
   /** Logs failures that are not the client's fault. */
   readonly logger: Logger;
   readonly #authorizer: Authorizer;
-  /** Undefined unless the authorizer is remote. */
+  /** The remote authorizer's decisions about this request. Undefined if the authorizer is local. */
   readonly #decisions: RequestDecisions | undefined;
   readonly #forwarded: ForwardedPeer | undefined;
   #lastAction: Action | undefined;
@@ -108,8 +108,8 @@ export class RequestContext implements RequestDetails {
    * True if the client is authorized for `operation` on the named resource. Handlers may call this method for each
    * partition of a topic, because the authorizer is asked only once per resource.
    *
-   * @throws DecisionPending, after which the handler is run again. So a handler must authorize before it changes
-   * anything.
+   * @throws DecisionPending if a remote authorizer has not decided yet. The handler is then run again, so it must
+   * authorize before it changes anything.
    */
   isAuthorized(
     operation: AclOperation,
@@ -165,9 +165,9 @@ export class RequestContext implements RequestDetails {
   }
 
   /**
-   * Like `whenDecided`, for handlers that can safely be run again.
+   * Like `whenDecided`, but throws instead of returning a promise. Use it in handlers that can safely be run again.
    *
-   * @throws DecisionPending
+   * @throws DecisionPending if any decision is not known yet.
    */
   needDecisions(...resources: Parameters<RequestContext['whenDecided']>): void {
     const decided = this.whenDecided(...resources);

@@ -8,10 +8,10 @@
 import { KafkaError } from '@skarab/base';
 import type { AccessDecision, Action, Authorizer } from '@skarab/security';
 
-/** Thrown by the authorization of a request if the authorizer has not decided yet. */
+/** Thrown when a handler checks a permission that the remote authorizer has not decided yet. */
 export class DecisionPending extends KafkaError {
   override readonly name = 'DecisionPending';
-  /** Never rejects. */
+  /** Resolves when the authorizer has decided. Never rejects. */
   readonly decided: Promise<void>;
 
   constructor(decided: Promise<void>) {

@@ -90,7 +90,7 @@ class Totals {
   }
 }
 
-/** Returns the times of the requests of one API, such as `Produce`. */
+/** Returns the latency histogram for the requests of one API, such as `Produce`. */
 export function requestSeconds(registry: MetricsRegistry, request: string): Histogram {
   return registry.histogram('kafka_network_request_seconds', 'Time from receiving a request to its response.', {
     request,

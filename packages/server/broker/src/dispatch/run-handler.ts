@@ -74,8 +74,8 @@ export function runHandler(handled: HandledRequest, onResponse: OnResponse): voi
 }
 
 /**
- * Encodes the response to a failed request; undefined if the API has no top-level error, or if the error cannot be
- * encoded either.
+ * Encodes the error response to a failed request. Returns undefined if the API has no such response, or if encoding it
+ * fails.
  */
 function errorResponse(handled: HandledRequest, error: unknown): ResponseChunks | null | undefined {
   const { handler, context, request, encode } = handled;
@@ -93,7 +93,7 @@ function errorResponse(handled: HandledRequest, error: unknown): ResponseChunks 
   }
 }
 
-/** Closes the connection if `onResponse` throws. */
+/** Passes the outcome of a request to `onResponse`, and closes the connection if `onResponse` throws. */
 function deliver(
   handled: HandledRequest,
   onResponse: OnResponse,
@@ -113,7 +113,7 @@ function log({ context, logger }: HandledRequest, error: unknown, text: string):
   logger.error({ apiKey, apiVersion, error: stackOf(error) }, text);
 }
 
-/** Returns null if the message only repeats the error's code. */
+/** Returns the error's message, or null if the message only repeats the error code. */
 function textOf(error: ApiError): string | null {
   return error.message === error.code ? null : error.message;
 }

@@ -31,10 +31,10 @@ export interface FetchContext {
   conclude(outcomes: readonly FetchOutcome[]): { readonly sessionId: number; readonly included: readonly boolean[] };
 }
 
-/** A context, or the top-level error of the response. */
+/** Either the context for a fetch request, or the error code with which the whole request fails. */
 type FetchContextResult = { readonly context: FetchContext } | { readonly errorCode: ErrorCode };
 
-/** Returns the name of a topic ID, or null if it is unknown. */
+/** Returns the name of the topic with this ID, or null if the ID is unknown. */
 type TopicNames = (topicId: string) => string | null;
 
 export function resolveFetchContext(

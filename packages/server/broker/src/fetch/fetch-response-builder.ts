@@ -22,9 +22,9 @@ import type { FetchOutcome, FetchPartition } from './fetch-session.ts';
 
 interface FetchResponseOptions {
   readonly apiVersion: number;
-  /** The client's listener; leaders are reported with their address on it. */
+  /** The listener that the client is connected to. The response gives each leader's address on this listener. */
   readonly listenerName: string;
-  /** The offset limit up to which the client may read. */
+  /** Which offset the client may read up to, such as the high watermark. */
   readonly upperBound: UpperBound;
   readonly metadata: Pick<MetadataCache, 'topicById' | 'endpoint'>;
   /** The ID of the fetch session; 0 for a sessionless fetch. */
@@ -50,7 +50,7 @@ export function isRejected({ errorCode }: PartitionReadResult): boolean {
   return REJECTIONS.has(errorCode);
 }
 
-/** Returns the part of a result that fetch sessions need. */
+/** Returns the fields of a read result that a fetch session needs. */
 export function outcomeOf(result: PartitionReadResult): FetchOutcome {
   return {
     errorCode: result.errorCode,
@@ -86,7 +86,7 @@ export class FetchResponseBuilder {
     this.#response = newFetchResponse({ sessionId: options.sessionId });
   }
 
-  /** Adds the next partition. Consecutive partitions of a topic share its entry. */
+  /** Adds a partition to the response. Consecutive partitions of the same topic go into one topic entry. */
   add(requested: FetchPartition, result: PartitionReadResult): void {
     let topic = this.#response.responses.at(-1);
     if (topic === undefined || topic.topicId !== requested.topicId || topic.topic !== (requested.topic ?? '')) {

@@ -7,7 +7,7 @@
  */
 import { ErrorCode } from '@skarab/protocol';
 
-/** A partition as a client requests it. */
+/** One partition of a fetch request, with the client's fetch parameters for it. */
 export interface FetchPartition {
   readonly topicId: string;
   /** Null if the topic ID is unknown. */
@@ -15,7 +15,7 @@ export interface FetchPartition {
   readonly partition: number;
   fetchOffset: number;
   maxBytes: number;
-  /** -1 if the client did not send it. */
+  /** The leader epoch that the client knows, or -1 if the client did not send one. */
   currentLeaderEpoch: number;
   lastFetchedEpoch: number;
   logStartOffset: number;
@@ -27,7 +27,7 @@ export interface SessionPartition extends FetchPartition {
   sentLogStartOffset: number;
 }
 
-/** The part of a read result by which a session decides whether the response contains the partition. */
+/** The fields of a read result that a session uses to decide whether to include the partition in the response. */
 export interface FetchOutcome {
   readonly errorCode: ErrorCode;
   readonly highWatermark: number;
@@ -74,7 +74,7 @@ export class FetchSession {
     return this.#partitions.values();
   }
 
-  /** Adds or updates a partition. An updated one keeps its position. */
+  /** Adds a partition to the session, or updates it. An updated partition keeps its position in the serving order. */
   put(partition: FetchPartition): SessionPartition {
     const key = sessionKey(this.usesTopicIds, partition);
     const known = this.#partitions.get(key);
@@ -108,7 +108,10 @@ export class FetchSession {
     );
   }
 
-  /** Remembers an outcome that is being sent. A partition with data moves to the end. */
+  /**
+   * Records the offsets that are being sent to the client for a partition. If the partition returned records, moves it
+   * to the end of the serving order.
+   */
   commit(partition: SessionPartition, outcome: FetchOutcome): void {
     // A follower that gets a diverging epoch truncates its log and ignores the offsets in the response. So the session
     // must send those offsets again.

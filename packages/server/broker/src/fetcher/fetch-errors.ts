@@ -1,7 +1,7 @@
-/** The kinds of errors that a follower treats differently. */
+/** Groups the errors of a fetch response by how a follower reacts to them. */
 import { ErrorCode } from '@skarab/protocol';
 
-/** Errors that the next request resolves, because it starts a new session. */
+/** Fetch session errors. The follower recovers from them by starting a new session with its next request. */
 export const SESSION_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.FETCH_SESSION_ID_NOT_FOUND,
   ErrorCode.INVALID_FETCH_SESSION_EPOCH,

@@ -1,8 +1,9 @@
 /**
- * Runs one replica fetcher over one channel: sends its requests and passes on the responses until it is stopped.
+ * Does the network I/O for one `ReplicaFetcher`: sends the fetcher's requests to the leader and hands the responses
+ * back to it.
  *
- * `ReplicaFetcher` makes the decisions, and this class does the network I/O. At most one request is in flight. Source:
- * kafka.server.ReplicaFetcherThread, RemoteLeaderEndPoint.
+ * `ReplicaFetcher` makes all decisions. At most one request is in flight.
+ * Source: kafka.server.ReplicaFetcherThread, RemoteLeaderEndPoint.
  */
 import {
   type Clock,
@@ -29,8 +30,8 @@ interface FetcherHostOptions extends ReplicaFetcherOptions {
   readonly brokerEpoch: () => number;
   readonly channel: NodeChannel;
   /**
-   * `replica.fetch.wait.max.ms`, `replica.fetch.min.bytes`, `replica.fetch.response.max.bytes`,
-   * `replica.socket.timeout.ms`.
+   * This field and the next three are, in order, `replica.fetch.wait.max.ms`, `replica.fetch.min.bytes`,
+   * `replica.fetch.response.max.bytes` and `replica.socket.timeout.ms`.
    */
   readonly maxWaitMs: number;
   readonly minBytes: number;
@@ -101,7 +102,7 @@ export class FetcherHost {
 
   async #run(): Promise<void> {
     const { clock, logger } = this.#options;
-    // Partitions that are added in the same turn of the event loop share the first request.
+    // Yield once, so that all partitions added in this event loop iteration go into the first request.
     await nextTurn(clock);
     while (!this.#isStopped) {
       try {
@@ -148,9 +149,9 @@ export class FetcherHost {
   }
 
   /**
-   * Moves a follower's fetch offset to an offset that its leader has.
-   * While the leader is asked for its offsets, the whole fetcher waits. While remote storage is read, the fetcher
-   * continues with its other partitions.
+   * Resets an out-of-range fetch offset to an offset that the leader's log contains.
+   * All partitions of this fetcher wait while the leader is asked for its offsets. If remote storage must be read as
+   * well, only this partition waits for that.
    */
   async #reset(outOfRange: OutOfRange): Promise<void> {
     const { channel, nodeId, skipsTiered } = this.#options;

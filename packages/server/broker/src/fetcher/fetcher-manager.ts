@@ -79,7 +79,10 @@ export class FetcherManager implements FollowerFetchers {
   }
 }
 
-/** Spreads the partitions of a topic over the fetchers as Kafka does. */
+/**
+ * Returns the ID of the fetcher for a partition. Uses the same hash as JVM Kafka to spread a topic's partitions over
+ * the fetchers.
+ */
 function fetcherIdOf({ topic, index }: Partition, fetcherCount: number): number {
   return Math.abs((Math.imul(31, javaHashCode(topic)) + index) | 0) % fetcherCount;
 }

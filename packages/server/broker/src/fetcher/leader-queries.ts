@@ -12,7 +12,10 @@ import {
 } from '@skarab/protocol';
 import type { OutOfRange } from './replica-fetcher.ts';
 
-/** Errors of all methods: `ApiError` with the leader's error code, `TransportError`. */
+/**
+ * Every method rejects with `ApiError` if the leader returns an error code, and with `TransportError` if the request
+ * fails.
+ */
 export class LeaderQueries {
   readonly #channel: NodeChannel;
   readonly #replicaId: number;
@@ -24,7 +27,7 @@ export class LeaderQueries {
     this.#at = at;
   }
 
-  /** Returns the offset for a special timestamp of ListOffsets. */
+  /** Sends ListOffsets with a special timestamp, such as earliest or latest, and returns the offset. */
   async offset(timestamp: number): Promise<number> {
     const { partition, leaderEpoch } = this.#at;
     const requested = newListOffsetsPartition({

@@ -1,9 +1,8 @@
 /**
- * Finds the remote segment after which a follower starts its log, when the leader no longer has the follower's next
- * records on disk.
+ * Finds where a follower should restart its log when the records that it needs next are only in remote storage.
  *
- * The follower takes over the leader epochs and the producer state of that segment, and fetches only the records after
- * the segment.
+ * The follower starts right after a remote segment. It takes over that segment's leader epochs and producer state, and
+ * fetches only the later records.
  * Source: kafka.server.TierStateMachine; KIP-405, KIP-1023.
  */
 import { StateError } from '@skarab/base';
@@ -19,7 +18,9 @@ const EARLIEST_PENDING_UPLOAD_TIMESTAMP = -6;
  * leader's disk. If `skipsTiered` is set, an empty follower skips all records in remote storage, even those that are
  * still on the leader's disk.
  *
- * @throws StateError while no suitable segment is known, and errors of the requests to the leader.
+ * @throws StateError if no suitable segment is known yet.
+ * @throws ApiError if the leader returns an error.
+ * @throws TransportError if a request to the leader fails.
  */
 export async function findRemoteStart(
   partition: Partition,

@@ -59,7 +59,7 @@ interface FollowedPartition {
   lag: number | undefined;
   /** False until records that may diverge from the leader's have been truncated. */
   isPrepared: boolean;
-  /** True while the host waits for remote storage. */
+  /** True while the partition is left out of requests because `FetcherHost` is reading remote storage for it. */
   isSuspended: boolean;
   /**
    * How many more times this follower may try to skip the records in remote storage. If it skips them, its empty log
@@ -68,7 +68,7 @@ interface FollowedPartition {
   skipAttempts: number;
 }
 
-/** The next action of the host. */
+/** What `FetcherHost` must do next. */
 export type FetcherStep =
   /**
    * Send this fetch request. The request omits some partitions that become fetchable at `untilMs`. So the leader must
@@ -86,7 +86,7 @@ export interface OutOfRange {
   readonly isMoved?: boolean;
 }
 
-/** The bounds of a leader's log. */
+/** The start and end offsets of a leader's log. */
 export interface LeaderBounds {
   readonly startOffset: number;
   readonly endOffset: number;
@@ -122,7 +122,10 @@ export class ReplicaFetcher {
   readonly #followed = new Map<string, FollowedPartition>();
   #nextDenialMs = Number.NEGATIVE_INFINITY;
   #requested: ReadonlyMap<string, FetchPosition> = new Map();
-  /** The partitions of the last response, and until when the next request waits for their writes. */
+  /**
+   * The partitions to which the last response appended records. The next request waits until these records are written,
+   * but no longer than `untilMs`.
+   */
   #writing: { readonly partitions: readonly FollowedPartition[]; readonly untilMs: number } | undefined;
 
   constructor(options: ReplicaFetcherOptions) {
@@ -218,15 +221,17 @@ export class ReplicaFetcher {
     return { kind: 'fetch', request, untilMs };
   }
 
-  /** Call when the request of `next` failed. Starts a new session and delays all partitions. */
+  /**
+   * Call this when the request that `next` returned has failed. Starts a new fetch session and delays all partitions.
+   */
   onFailure(nowMs: number): void {
     this.#session.onFailure();
     for (const followed of this.#followed.values()) this.#delay(followed, nowMs, this.#options.backoffMs());
   }
 
   /**
-   * Applies the response to the request of `next`. Returns the partitions for which the host must request the leader's
-   * bounds.
+   * Applies the response to the request that `next` returned. Returns the partitions whose fetch offset is out of
+   * range. The caller must ask the leader for their start and end offsets.
    */
   onResponse(response: FetchResponse, nowMs: number): OutOfRange[] {
     if (!this.#session.onResponse(response.errorCode, response.sessionId)) {
@@ -279,8 +284,8 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Returns whether an empty follower should try to skip the records in remote storage. The follower cannot wait for an
-   * error to tell it so, because the leader returns no error while it still has its first record on disk.
+   * Returns whether an empty follower should try to skip the records in remote storage. The follower must decide this
+   * itself, because the leader reports no error as long as it still has the first record on disk.
    */
   #triesToSkip(
     { partition: { log }, fetchOffset, skipAttempts }: FollowedPartition,
@@ -301,8 +306,8 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Moves the fetch offset into the bounds of the leader's log. If the request for the bounds has failed, handles its
-   * error instead.
+   * Moves the fetch offset into the range between the leader's start and end offsets. If `bounds` is an error code,
+   * handles that error instead.
    */
   onLeaderBounds({ partition, leaderEpoch }: OutOfRange, bounds: LeaderBounds | ErrorCode, nowMs: number): void {
     const key = keyOf(partition.topicId, partition.index);

@@ -1,9 +1,9 @@
 /**
  * Computes where a follower must truncate its log, given where an epoch ends in its leader's log.
  *
- * After a leader change, a follower may have records that the new leader never got. Its high watermark cannot tell
- * which, because it lags: truncating to it could delete acknowledged records. Leader epochs can, because two logs with
- * the same epoch at an offset are identical up to that offset.
+ * After a leader change, a follower may have records that the new leader never got. The follower's high watermark lags
+ * behind the leader's, so truncating to it could delete acknowledged records. Leader epochs give the exact point,
+ * because two logs with the same epoch at an offset are identical up to that offset.
  *
  * ```
  *  offset     0 ……… 10 ……… 15 ……… 18

@@ -5,12 +5,15 @@
  * current leader; v11 TRANSACTION_ABORTABLE; v12 KIP-890 adds partitions to the transaction implicitly; v13 KIP-516
  * topic IDs. Versions 0-2 are advertised for librdkafka, but not served.
  *
- * acks=1 responds after the write, acks=all once the in-sync replicas have the records. acks=0 has no response, and any
- * error closes the connection. A batch that is expensive to check (more than 2 MiB decompressed, or megabytes to
- * recompress) is checked in slices, while later requests of its connection wait. If 500 requests or 256 MiB are waiting
- * for that, the next fails with NOT_ENOUGH_REPLICAS, which producers retry. With threads (`num.io.threads`), the
- * compressed batches of all requests in flight are checked in parallel, and appended in the order of their connection.
- * A client above producer_byte_rate is throttled after its records are appended (KIP-13, KIP-219).
+ * acks=1 responds after the write, and acks=all once the in-sync replicas have the records. acks=0 has no response, and
+ * any error closes the connection. A client above producer_byte_rate is throttled after its records are appended
+ * (KIP-13, KIP-219).
+ *
+ * A batch is expensive to validate if it decompresses to more than 2 MiB, or if megabytes must be recompressed. Such a
+ * batch is validated in slices, while later requests of its connection wait. Once 500 requests or 256 MiB are waiting
+ * for validation, further requests fail with NOT_ENOUGH_REPLICAS, which producers retry. With worker threads
+ * (`num.io.threads`), compressed batches are validated in parallel, but still appended in the order in which their
+ * connection sent them.
  */
 import { toBytes } from '@skarab/base';
 import {

@@ -64,7 +64,7 @@ interface FetchDependencies {
   readonly remoteWaitMs: () => number;
 }
 
-/** The limits that remain for a partition after the earlier partitions of the request have been read. */
+/** The read limits that are left for a partition, given what the earlier partitions of the request have used. */
 interface ReadLimits {
   readonly budget: number;
   readonly minOneMessage: boolean;
@@ -76,11 +76,11 @@ const READ_UNCOMMITTED = 0;
 const READ_COMMITTED = 1;
 /** The first version in which consumers can read from followers. */
 const RACK_VERSION = 11;
-/** Partitions that are read before the request yields to the event loop. */
+/** The number of partitions to read before yielding to the event loop. */
 const PARTITIONS_PER_SLICE = 500;
 /**
- * The maximum number of partitions with records in one response. Appending more would block the follower's event loop
- * for too long.
+ * The maximum number of partitions with records in one response. A follower that had to append to more partitions at
+ * once would block its event loop for too long.
  */
 const MAX_PARTITIONS_WITH_RECORDS = 500;
 /**
@@ -209,7 +209,8 @@ class FetchCall implements FetchWatcher {
       bytes += sizeOf(result);
       const isError = result.errorCode !== ErrorCode.NONE && !isRejected(result);
       if (isError || result.diverging !== undefined || result.preferredReadReplica >= 0) mustRespond = true;
-      // Respond as soon as remote records are available, because waiting for appends cannot add to them.
+      // Respond as soon as records from remote storage are available. Waiting for new appends would not enlarge this
+      // result.
       if (result.remote === 'read' && sizeOf(result) > 0) mustRespond = true;
       waitsForRemote ||= typeof result.remote === 'object';
     }

@@ -63,7 +63,7 @@ interface ListOffsetsDependencies {
   readonly remoteTimeoutMs: () => number;
 }
 
-/** The objects that search local and remote storage for one request. */
+/** The objects with which one request looks up offsets by timestamp in local and remote storage. */
 interface Searchers {
   readonly inspector: BatchInspector;
   readonly remote: RemoteSearches;
@@ -121,7 +121,10 @@ export function listOffsetsHandler(deps: ListOffsetsDependencies): HandlerOf<typ
   };
 }
 
-/** Keeps the last entry of each partition, so that duplicates are rejected with one result. */
+/**
+ * Removes duplicate partitions, keeping the last entry. A partition that is requested twice then gets only one error
+ * result.
+ */
 function onePerIndex(partitions: readonly ListOffsetsPartition[]): ListOffsetsPartition[] {
   return [...new Map(partitions.map((requested) => [requested.partitionIndex, requested])).values()];
 }

@@ -1,6 +1,6 @@
 /**
- * SyncGroup (14), versions 0-5: submits the assignment of a classic group if the member leads it, and returns the
- * member's part.
+ * SyncGroup (14), versions 0-5: the leader of a classic group submits the group's assignment, and each member receives
+ * its own part of it.
  *
  * v3 KIP-345 static members; v4 flexible; v5 KIP-559 requires protocol type and name.
  */

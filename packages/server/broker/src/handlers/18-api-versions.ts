@@ -2,8 +2,8 @@
  * ApiVersions (18), versions 0-4: returns the APIs and features that this listener serves.
  *
  * v3 flexible (KIP-482), KIP-511 client name and version, KIP-584 features; v4 features whose versions begin at 0
- * (KIP-896, KAFKA-17011), which older versions omit. An unknown version gets the supported ones in a response of
- * version 0.
+ * (KIP-896, KAFKA-17011), which older versions omit. A request of an unknown version gets a version 0 response that
+ * lists the supported versions.
  *
  * Clients need not be authenticated.
  */
@@ -19,7 +19,7 @@ interface SupportedFeature {
 interface ApiVersionsSource {
   readonly advertised: () => { apiKey: number; minVersion: number; maxVersion: number }[];
   readonly supportedFeatures: readonly SupportedFeature[];
-  /** Finalized levels, and the offset of the metadata image that they come from. */
+  /** Returns the finalized feature levels. `epoch` is the offset of the metadata image that they come from. */
   readonly finalized: () => { readonly epoch: number; readonly levels: ReadonlyMap<string, number> };
 }
 

@@ -2,8 +2,8 @@
  * DeleteRecords (21), versions 0-2: deletes the records before an offset, or before the high watermark if the offset is
  * -1 (KIP-107).
  *
- * v2 flexible. Responds once no live replica has the records, or with REQUEST_TIMED_OUT after timeoutMs. Deleted
- * records never reappear after a crash. In JVM Kafka they can, if the crash happens within a minute.
+ * v2 flexible. Responds once every live replica has deleted the records, or with REQUEST_TIMED_OUT after timeoutMs.
+ * Deleted records never reappear after a crash. In JVM Kafka they can, if the crash happens within a minute.
  */
 import type { LogManager } from '@skarab/log';
 import { reasonToKeepRecords } from '@skarab/metadata';

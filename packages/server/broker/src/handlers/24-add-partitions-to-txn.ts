@@ -1,9 +1,9 @@
 /**
- * AddPartitionsToTxn (24), versions 0-5: adds partitions to transactions. If one of them is rejected, no other is added
- * (OPERATION_NOT_ATTEMPTED).
+ * AddPartitionsToTxn (24), versions 0-5: adds partitions to transactions. If one partition is rejected, the others fail
+ * with OPERATION_NOT_ATTEMPTED.
  *
  * v2 PRODUCER_FENCED; v3 flexible; v4 KIP-890 several transactions, and verification without adding; v5
- * TRANSACTION_ABORTABLE. Producers use versions 0-3, brokers later ones.
+ * TRANSACTION_ABORTABLE. Producers use versions 0-3, and brokers use version 4 and later.
  */
 import {
   type AddPartitionsToTxnRequest,
@@ -53,7 +53,7 @@ export function addPartitionsToTxnHandler(deps: AddPartitionsDependencies): Hand
   };
 }
 
-/** The transactions of a request of any version. */
+/** Returns the request's transactions as a list, even for the older versions that carry only one transaction. */
 function transactionsOf(request: AddPartitionsToTxnRequest, context: RequestContext): AddPartitionsToTxnTransaction[] {
   if (context.apiVersion >= BROKER_VERSION) return request.transactions;
   return [

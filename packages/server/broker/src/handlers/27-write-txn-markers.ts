@@ -69,7 +69,7 @@ async function write(markers: TransactionMarkers, marker: WritableTxnMarker): Pr
   return resultOf(marker, () => results[next++]!.errorCode);
 }
 
-/** Calls `nextErrorCode` for each partition, in order. */
+/** Builds the result of a marker. Calls `nextErrorCode` once per partition, in order, to get its error code. */
 function resultOf(
   { producerId, topics }: Pick<WritableTxnMarker, 'producerId' | 'topics'>,
   nextErrorCode: () => ErrorCode,

@@ -1,6 +1,6 @@
 /**
- * DescribeAcls (29), versions 1-3: returns the ACLs that match a filter, by resource (KIP-140, KIP-290). Fails with
- * SECURITY_DISABLED without an authorizer that uses ACLs.
+ * DescribeAcls (29), versions 1-3: returns the ACLs that match a filter, grouped by resource (KIP-140, KIP-290). Fails
+ * with SECURITY_DISABLED unless an ACL authorizer is configured.
  *
  * v2 flexible; v3 USER resources.
  */

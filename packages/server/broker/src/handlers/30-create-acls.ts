@@ -1,6 +1,6 @@
 /**
- * CreateAcls (30), versions 1-3: adds ACLs (KIP-140, KIP-290, KIP-801). Fails with SECURITY_DISABLED without an
- * authorizer that uses ACLs. The controller handles it.
+ * CreateAcls (30), versions 1-3: adds ACLs (KIP-140, KIP-290, KIP-801). The controller handles it. Fails with
+ * SECURITY_DISABLED unless an ACL authorizer is configured.
  *
  * v2 flexible; v3 USER resources.
  */

@@ -38,7 +38,7 @@ import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
 
-/** Dependencies on a broker or on a controller (KIP-919). */
+/** The dependencies of the DescribeConfigs handler, which runs on both brokers and controllers (KIP-919). */
 export interface DescribeConfigsDependencies {
   readonly nodeId: number;
   readonly metadata: Pick<MetadataCache, 'image'>;
@@ -201,7 +201,11 @@ function describe(
   }
 }
 
-/** @throws ApiError for the loggers of another broker. */
+/**
+ * Checks that the name of a BROKER_LOGGER resource is this node's ID.
+ *
+ * @throws ApiError if the name is anything else.
+ */
 function checkLoggerName(name: string, nodeId: number): void {
   if (name === '') throw new ApiError(ErrorCode.INVALID_REQUEST, 'Broker id must not be empty');
   if (Number(name) !== nodeId) {

@@ -73,8 +73,8 @@ function move(
 
   const partition = replicas.get(topic, index);
   if (partition === undefined) {
-    // Remember the directory for a replica that this broker is about to get, so that it is created there and need not
-    // be moved.
+    // This broker does not have the replica yet. Remember the directory, so that the replica is created there if it is
+    // assigned later.
     logs.directories.prefer({ topic, partition: index }, path);
     const isKnown = metadata.topic(topic)?.partitions[index] !== undefined;
     return isKnown ? ErrorCode.REPLICA_NOT_AVAILABLE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;

@@ -1,8 +1,9 @@
 /**
- * SaslAuthenticate (36), versions 0-2: carries a token of the authentication that SaslHandshake has begun (KIP-152).
+ * SaslAuthenticate (36), versions 0-2: carries a SASL token for the authentication that SaslHandshake has begun
+ * (KIP-152).
  *
- * v1 the session's lifetime, for KIP-368; v2 flexible. `SaslAuthenticator` handles the request. It reaches this handler
- * only outside of an authentication.
+ * v1 the session's lifetime, for KIP-368; v2 flexible. `SaslAuthenticator` normally handles the request. The request
+ * reaches this handler only if no authentication is in progress.
  */
 import { ErrorCode, newSaslAuthenticateResponse, saslAuthenticateApi } from '@skarab/protocol';
 import type { HandlerOf } from '../dispatch/api-handler.ts';

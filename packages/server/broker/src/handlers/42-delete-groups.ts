@@ -35,7 +35,7 @@ export const deleteGroupsHandler = (groups: GroupCoordinatorHost, persister: Sha
     return newDeleteGroupsResponse({ results: [...unauthorized, ...kept, ...response.results] });
   });
 
-/** Deletes the persisted state of a share group. Groups of other types have none. */
+/** Deletes the persisted state of a share group. Other types of group have no such state. */
 async function deleteStates(
   groups: GroupCoordinatorHost,
   persister: SharePersister,

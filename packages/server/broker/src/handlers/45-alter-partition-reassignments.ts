@@ -1,6 +1,6 @@
 /**
- * AlterPartitionReassignments (45), versions 0-1: starts, changes or cancels the move of partitions to other replicas
- * (KIP-455). The controller handles it.
+ * AlterPartitionReassignments (45), versions 0-1: starts, changes or cancels partition reassignments (KIP-455). The
+ * controller handles it.
  *
  * v1 allowReplicationFactorChange.
  */

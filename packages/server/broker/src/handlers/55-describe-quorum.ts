@@ -28,7 +28,7 @@ export function describeQuorumHandler(controller: ControllerApi): HandlerOf<type
   };
 }
 
-/** Versions before 2 have no fields for directories and endpoints. */
+/** Removes the directory IDs and endpoints from a response, because versions before 2 have no fields for them. */
 function withoutDirectories(response: DescribeQuorumResponse): DescribeQuorumResponse {
   const plain = (states: DescribeQuorumResponseReplicaState[]): DescribeQuorumResponseReplicaState[] =>
     states.map((state) => ({ ...state, replicaDirectoryId: ZERO_UUID }));

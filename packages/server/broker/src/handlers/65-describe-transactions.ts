@@ -2,7 +2,7 @@
  * DescribeTransactions (65), version 0: returns the transactions of transactional IDs that this broker coordinates
  * (KIP-664).
  *
- * Topics without DESCRIBE are left out.
+ * The response omits topics that the client is not authorized to DESCRIBE.
  */
 import {
   describeTransactionsApi,

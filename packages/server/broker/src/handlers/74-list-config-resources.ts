@@ -11,7 +11,7 @@ import type { MetadataCache } from '../metadata/metadata-cache.ts';
 
 const { TOPIC, BROKER, BROKER_LOGGER, CLIENT_METRICS, GROUP } = ConfigResourceType;
 
-/** Resource types by version, in the order of the response. */
+/** The resource types that each API version lists, in the order in which they appear in the response. */
 const LISTED: readonly (readonly number[])[] = [
   [CLIENT_METRICS],
   [GROUP, CLIENT_METRICS, BROKER_LOGGER, BROKER, TOPIC],

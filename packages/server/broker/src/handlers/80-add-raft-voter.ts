@@ -1,5 +1,5 @@
 /**
- * AddRaftVoter (80), versions 0-1: makes a controller that is an observer a voter (KIP-853).
+ * AddRaftVoter (80), versions 0-1: promotes a controller from observer to voter (KIP-853).
  *
  * v1 KIP-1186 can respond before the change is committed.
  */

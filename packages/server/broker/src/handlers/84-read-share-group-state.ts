@@ -1,6 +1,6 @@
 /**
  * ReadShareGroupState (84), version 0: returns the persisted state of share partitions to their new leader, and stores
- * its epoch (KIP-932).
+ * that leader's epoch (KIP-932).
  */
 import { readShareGroupStateApi } from '@skarab/protocol';
 import type { ShareCoordinatorHost } from '../coordinator/share-coordinator-host.ts';

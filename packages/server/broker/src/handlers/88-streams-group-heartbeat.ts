@@ -26,7 +26,7 @@ import type { StreamsTopicCreation } from '../metadata/streams-topic-creation.ts
 import { topologyTopics } from './topology-topics.ts';
 
 const MISSING_INTERNAL_TOPICS = 3;
-/** The maximum number of topics whose creation errors a response names. */
+/** The maximum number of topic creation errors that one response lists. */
 const MAX_SHOWN_ERRORS = 3;
 
 interface StreamsGroupHeartbeatDependencies {

@@ -68,7 +68,10 @@ export function describeShareGroupOffsetsHandler(
   };
 }
 
-/** Describes all partitions that have a state, except those of topics for which the client is not authorized. */
+/**
+ * Describes the offsets of all partitions for which the group has share state. Leaves out topics for which the client
+ * is not authorized.
+ */
 async function describeAll(
   { groups, consumers, ...deps }: ShareOffsetsDependencies,
   context: RequestContext,

@@ -1,5 +1,5 @@
 /**
- * DeleteShareGroupOffsets (92), version 0: deletes the start offsets of an empty share group for topics (KIP-932).
+ * DeleteShareGroupOffsets (92), version 0: deletes an empty share group's start offsets for the given topics (KIP-932).
  *
  * Fails with UNSUPPORTED_VERSION if share.version is 0.
  */

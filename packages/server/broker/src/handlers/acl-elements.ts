@@ -1,4 +1,7 @@
-/** Rejects ACL requests with UNKNOWN elements. Source: DescribeAclsRequest, CreateAclsRequest, DeleteAclsRequest. */
+/**
+ * Rejects ACL requests in which a field, such as the resource type or the operation, is UNKNOWN.
+ * Source: DescribeAclsRequest, CreateAclsRequest, DeleteAclsRequest.
+ */
 import { ApiError, ErrorCode } from '@skarab/protocol';
 
 const UNKNOWN = 0;

@@ -19,7 +19,9 @@ interface GroupDescription<Group extends DescribedGroup> {
   readonly newGroup: (fields: Partial<DescribedGroup>) => Group;
   /** Returns the topics of a described group. The list may contain duplicates. */
   readonly topicsOf: (group: Group) => readonly string[];
-  /** Kafka's message if the client is not authorized for a topic of the group. */
+  /**
+   * The error message to return if the client is not authorized for one of the group's topics. It matches JVM Kafka's.
+   */
   readonly topicsMessage: string;
 }
 

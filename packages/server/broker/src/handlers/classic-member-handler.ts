@@ -6,7 +6,7 @@ import { groupHandler } from './group-handler.ts';
 
 type MemberRequestKind = 'joinGroup' | 'heartbeat' | 'leaveGroup' | 'syncGroup';
 
-/** Returns the handler of a request by a member of a classic group, which needs READ on the group. */
+/** Returns the handler for a request that members of a classic group send. The handler requires READ on the group. */
 export function classicMemberHandler<K extends MemberRequestKind>(
   api: Api<GroupRequest<K>, GroupResponse<K>>,
   kind: K,

@@ -8,7 +8,10 @@ import { type Api, ErrorCode } from '@skarab/protocol';
 import type { ShareCoordinatorHost } from '../coordinator/share-coordinator-host.ts';
 import type { ApiHandler } from '../dispatch/api-handler.ts';
 
-/** Returns the handler of a broker's request to the share coordinator, which needs CLUSTER_ACTION on the cluster. */
+/**
+ * Returns the handler for a request that brokers send to the share coordinator. The handler requires CLUSTER_ACTION on
+ * the cluster.
+ */
 export function shareStateHandler<K extends ShareStateRequestKind>(
   api: Api<ShareStateRequest<K>, ShareStateResponse<K>>,
   kind: K,

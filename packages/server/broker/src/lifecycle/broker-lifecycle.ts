@@ -29,8 +29,8 @@ export interface BrokerLifecycleOptions {
   /** Returns the IDs of failed log directories. */
   readonly offlineDirectories: () => Uuid[];
   /**
-   * Returns the IDs of log directories that get no new replicas; null if the cluster's metadata version does not
-   * support that.
+   * Returns the IDs of the cordoned log directories, which get no new replicas. Returns null if the cluster's metadata
+   * version does not support cordoning.
    */
   readonly cordonedDirectories: () => Uuid[] | null;
   /** `broker.heartbeat.interval.ms`. */
@@ -43,7 +43,7 @@ export interface BrokerLifecycleOptions {
 
 export type LifecycleState = 'starting' | 'registered' | 'running' | 'shuttingDown' | 'stopped';
 
-/** Explanations of registration errors that usually have the same cause. */
+/** Maps a registration error code to an explanation of its usual cause. */
 const EXPLANATIONS = new Map<number, string>([
   [ErrorCode.DUPLICATE_BROKER_REGISTRATION, 'another broker with this node ID is running'],
 ]);
@@ -64,7 +64,7 @@ const QUORUM_LOST_MS = 1500;
 export class BrokerLifecycle {
   readonly #options: BrokerLifecycleOptions;
   #state: LifecycleState = 'starting';
-  /** Whether the controller has fenced this broker since it was running. */
+  /** Whether the controller has fenced this broker after the broker had reached the running state. */
   #isFenced = false;
   #brokerEpoch = -1;
   #timer: Timer | undefined;
@@ -243,7 +243,7 @@ export class BrokerLifecycle {
       this.#hasFailed = false;
       this.#onResponse(response);
     } catch (error) {
-      // Only the first of successive failures is a warning.
+      // Log only the first of several consecutive failures as a warning.
       logger[this.#hasFailed ? 'debug' : 'warn']({ error: String(error) }, 'heartbeat failed');
       this.#hasFailed = true;
     }

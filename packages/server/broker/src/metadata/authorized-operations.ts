@@ -16,15 +16,15 @@ const SUPPORTED: Partial<Record<ResourceType, readonly AclOperation[]>> = {
 };
 
 /**
- * Requests the decisions for `authorizedOperations` of many resources at once.
+ * Asks the authorizer in advance, for many resources at once, for the decisions that `authorizedOperations` needs.
  *
- * @throws DecisionPending
+ * @throws DecisionPending if any decision is not known yet.
  */
 export function needAuthorizedOperations(context: RequestContext, type: ResourceType, names: () => string[]): void {
   for (const operation of SUPPORTED[type] ?? []) context.needDecisions(operation, type, names, 'never');
 }
 
-/** Returns the operations on a resource that the client is authorized for. */
+/** Returns a bit field of the operations that the client may perform on a resource. */
 export function authorizedOperations(context: RequestContext, type: ResourceType, name: string): number {
   let bits = 0;
   for (const operation of SUPPORTED[type] ?? [])

@@ -1,6 +1,6 @@
 /**
- * Applies committed metadata to the broker: configurations, replicas, coordinators, and last the image that requests
- * see.
+ * Applies committed metadata to the broker's configurations, replicas and coordinators, and makes it visible to
+ * clients.
  *
  * Updates are applied one after the other. Clients see an image only once its replicas exist, so a new topic can be
  * used as soon as it is visible.
@@ -21,7 +21,7 @@ interface BrokerMetadataPublisherDependencies {
   /** Called once clients see the image. */
   readonly onPublished: (image: MetadataImage, delta: MetadataDelta) => void;
   readonly onTopicsDeleted: (topics: readonly { readonly id: string; readonly name: string }[]) => void;
-  /** Called when another controller becomes active, or none is. */
+  /** Called when the active controller changes, including when the cluster is left without one. */
   readonly onControllerChange: (leader: LeaderAndEpoch) => void;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -32,7 +32,7 @@ interface Update {
   readonly image: MetadataImage;
 }
 
-/** Queued updates yield to the event loop after this time. */
+/** After applying queued updates for this long, the publisher yields to the event loop. */
 const SLICE_MS = 4;
 
 export class BrokerMetadataPublisher implements MetadataPublisher {
@@ -56,13 +56,16 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     this.#deps.onControllerChange(leader);
   }
 
-  /** Resolves once clients see the image of `offset` or a newer one. */
+  /** Resolves once the metadata up to `offset` is visible to clients. */
   whenPublished(offset: number): Promise<void> {
     if (this.#deps.cache.image.provenance.lastContainedOffset >= offset) return Promise.resolve();
     return new Promise((resolve) => this.#waiting.push({ offset, resolve }));
   }
 
-  /** Applies queued updates until one needs a later turn of the event loop, or the time slice is used up. */
+  /**
+   * Applies queued updates. Stops when the time slice is used up, or when an update cannot finish in this event loop
+   * iteration.
+   */
   #applyNext(): void {
     const { clock } = this.#deps;
     const start = clock.monotonicMs();
@@ -93,7 +96,9 @@ export class BrokerMetadataPublisher implements MetadataPublisher {
     isSameTurn = false;
   }
 
-  /** Logs a failure, so that the rest of the update and later updates still apply. */
+  /**
+   * Runs one part of an update. An error is only logged, so that the rest of the update and later updates still apply.
+   */
   #try(part: string, apply: () => void): void {
     try {
       apply();

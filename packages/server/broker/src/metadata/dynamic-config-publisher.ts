@@ -28,8 +28,8 @@ export class DynamicConfigPublisher implements MetadataPublisher {
 }
 
 /**
- * Applies the default configurations of all nodes (`name` is empty) or the configurations of this node. The
- * configurations of other nodes are ignored.
+ * Applies the dynamic configuration of the BROKER resource `name`. An empty name means the cluster-wide defaults. The
+ * resources of other nodes are ignored.
  */
 export function applyBrokerConfigs(
   config: DynamicBrokerConfig,

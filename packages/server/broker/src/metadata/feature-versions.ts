@@ -23,7 +23,7 @@ export function featureVersions(config: BrokerConfig, image: () => MetadataImage
   };
 }
 
-/** Returns all levels above 0, including those of metadata.version and kraft.version. */
+/** Returns the finalized level of each feature whose level is above 0, including metadata.version and kraft.version. */
 function finalizedLevels(features: FeaturesImage, kraftVersion: number): ReadonlyMap<string, number> {
   const levels = new Map(features.finalizedVersions);
   if (features.metadataVersion !== null) levels.set(METADATA_VERSION_FEATURE, features.metadataVersion);

@@ -5,7 +5,10 @@ import type { MetadataCache, NodeEndpoint } from './metadata-cache.ts';
 
 type HintedNode = Omit<NodeEndpoint, 'isFenced'>;
 
-/** Returns the leader of a partition, and adds its address on the listener to `nodeEndpoints`. */
+/**
+ * Returns the current leader of a partition. Also adds the leader's address on the client's listener to
+ * `nodeEndpoints`.
+ */
 export function leaderHint(
   metadata: Pick<MetadataCache, 'endpoint'>,
   listenerName: string,

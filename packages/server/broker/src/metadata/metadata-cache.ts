@@ -17,7 +17,10 @@ export interface NodeEndpoint {
 }
 
 export class MetadataCache {
-  /** The latest image, which the broker itself acts on. Clients see it later, once its replicas exist. */
+  /**
+   * The latest metadata image, which the broker uses internally. Clients see this image only after the broker has
+   * created the replicas in it.
+   */
   newestImage: MetadataImage = EMPTY_IMAGE;
   #image: MetadataImage = EMPTY_IMAGE;
 
@@ -38,7 +41,10 @@ export class MetadataCache {
     return this.#image.topics.byId.get(id);
   }
 
-  /** Returns the brokers that have the listener, ordered by ID; fenced ones only if `includeFenced` is set. */
+  /**
+   * Returns each broker's address on a listener, ordered by broker ID. Fenced brokers are included only if
+   * `includeFenced` is set.
+   */
   endpoints(listenerName: string, includeFenced = false): NodeEndpoint[] {
     const found: NodeEndpoint[] = [];
     for (const broker of this.#image.cluster.brokers.values()) {

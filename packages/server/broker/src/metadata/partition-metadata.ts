@@ -15,7 +15,7 @@ export interface PartitionMetadata {
   readonly offlineReplicas: number[];
 }
 
-/** How a response version reports brokers that are unavailable. */
+/** The rules for reporting unavailable brokers, which depend on the response version. */
 interface UnavailabilityRules {
   /** Version 0 omits replicas that are unavailable and returns an error. */
   readonly filterUnavailableEndpoints: boolean;

@@ -35,8 +35,8 @@ export class StreamsTopicCreation {
   }
 
   /**
-   * Starts the creation of `topics`, except those in flight and those that failed recently. Errors expire after
-   * `errorTtlMs`.
+   * Starts creating `topics`. Skips topics whose creation is in flight or has failed recently. A creation error is
+   * remembered for `errorTtlMs`.
    */
   request(topics: readonly CreatableTopic[], client: RequestOrigin, errorTtlMs: number): void {
     const wanted = topics.filter(({ name }) => this.#errorOf(name) === undefined && !this.#inFlight.has(name));

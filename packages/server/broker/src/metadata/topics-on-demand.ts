@@ -37,7 +37,7 @@ const MAX_WAIT_MS = 10_000;
 /** The internal topics, indexed by the key type of a FindCoordinator request. */
 const COORDINATOR_TOPICS = [CONSUMER_OFFSETS_TOPIC, TRANSACTION_STATE_TOPIC, SHARE_GROUP_STATE_TOPIC];
 
-/** Returns the names of the user topics that a request refers to, by API key. */
+/** Maps an API key to a function that returns the names of the user topics in a request of that API. */
 const REQUESTED_TOPICS: Readonly<Record<number, (request: object) => readonly (string | null)[] | null>> = {
   [ApiKey.METADATA]: (request) => {
     const { allowAutoTopicCreation, topics } = request as MetadataRequest;
@@ -66,7 +66,7 @@ export function withTopicsOnDemand(
   });
 }
 
-/** Returns the topics that a request needs, that do not exist, and that its client may create. */
+/** Returns the topics that a request needs but that do not exist. Leaves out topics that the client may not create. */
 function missingTopics(
   { metadata, creation }: TopicsOnDemandDependencies,
   context: RequestContext,
@@ -85,7 +85,7 @@ function missingTopics(
   return [...missing].filter((name) => reasonInvalidTopicName(name) === null && mayCreate(name));
 }
 
-/** Resolves once clients can use the topics, or after `MAX_WAIT_MS`. */
+/** Creates the topics. Resolves once clients can use them, or after `MAX_WAIT_MS`. */
 async function create(
   { creation, whenVisible, clock }: TopicsOnDemandDependencies,
   names: readonly string[],

@@ -29,7 +29,9 @@ export interface BrokerMetricsDependencies extends RequestPathDependencies {
   readonly clock: Clock;
 }
 
-/** Source: org.apache.kafka.metadata.BrokerState. */
+/**
+ * Maps each lifecycle state to its number in Kafka's BrokerState metric. Source: org.apache.kafka.metadata.BrokerState.
+ */
 const STATES: Readonly<Record<LifecycleState, number>> = {
   starting: 1,
   registered: 1,

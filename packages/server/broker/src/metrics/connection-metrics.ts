@@ -1,5 +1,6 @@
 /**
- * Counts queued requests, and open connections by the software of the client and by TLS version and cipher.
+ * Counts queued requests and open connections. Connections are broken down by client software, and by TLS version and
+ * cipher.
  *
  * Kafka's names: kafka.network:type=RequestChannel, kafka.server:type=socket-server-metrics.
  */

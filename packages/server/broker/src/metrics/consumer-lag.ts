@@ -1,7 +1,7 @@
 /**
  * Computes the lag, in records and in time, of the groups that this broker coordinates.
  *
- * The end offsets of the partitions are looked up before each scrape, from their leaders if necessary. Their history is
+ * Before each scrape, the end offset of each partition is looked up, from its leader if necessary. Past end offsets are
  * kept to estimate the age of an offset. Nothing is computed or stored unless metrics are scraped.
  */
 import { type Clock, nextTurn, withDeadline } from '@skarab/base';

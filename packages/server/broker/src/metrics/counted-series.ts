@@ -1,6 +1,6 @@
 import type { CollectedSeries, Labels } from '@skarab/telemetry';
 
-/** Counts the items that have the same labels. Items without labels are left out. */
+/** Groups items by their labels, and returns the number of items in each group. Items without labels are left out. */
 export function counted<Item>(
   items: Iterable<Item>,
   labelsOf: (item: Item) => Labels | undefined,

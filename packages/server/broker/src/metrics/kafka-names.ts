@@ -9,24 +9,27 @@
  */
 import type { MetricName } from '@skarab/telemetry';
 
-/** Returns the names of a JMX meter, whose name ends in PerSec. Under each name, the value is the meter's count. */
+/**
+ * Returns the Prometheus names of a JMX meter (an MBean whose name ends in PerSec). Each of these metrics reports the
+ * meter's count.
+ */
 export const meterName = (bean: string, name: string): MetricName => [
   `kafka_${bean}_${name}_total`,
   `kafka_${bean}_${name}persec`,
   `kafka_${bean}_${name}persec_total`,
 ];
 
-/** Returns the names of a JMX gauge whose name ends in Percent. */
+/** Returns the Prometheus names of a JMX gauge whose name ends in Percent. */
 export const percentName = (bean: string, name: string): MetricName => [
   `kafka_${bean}_${name}_percent`,
   `kafka_${bean}_${name}percent`,
 ];
 
-/** An attribute of `kafka.server:type=raft-metrics`. */
+/** Returns the Prometheus names of an attribute of `kafka.server:type=raft-metrics`. */
 export const raftName = (name: string) =>
   [`kafka_server_raftmetrics_${name}`, `kafka_server_raft_metrics_${name}`] as const satisfies MetricName;
 
-/** An attribute of `kafka.server:type=socket-server-metrics`. */
+/** Returns the Prometheus names of an attribute of `kafka.server:type=socket-server-metrics`. */
 export const socketServerName = (name: string): MetricName => [
   `kafka_server_socket_server_metrics_${name}`,
   `kafka_server_socketservermetrics_${name}`,

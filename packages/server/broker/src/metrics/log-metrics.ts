@@ -47,7 +47,7 @@ function addDirectories(metrics: MetricsRegistry, logs: LogManager): void {
   space('available', 'Free space on the volume that contains a log directory.', 'usableBytes');
 }
 
-/** Adds nothing if `log.cleaner.enable` is off. */
+/** Registers the log cleaner's metrics, unless `log.cleaner.enable` is off. */
 function addCleaner(metrics: MetricsRegistry, { cleaner }: LogManager, clock: Clock): void {
   if (cleaner === null) return;
   const gauge = (name: string, help: string, read: GaugeRead): void => metrics.gauge(`kafka_log_${name}`, help, read);

@@ -1,5 +1,6 @@
 /**
- * Registers every metric that a node can have, without a node, to generate docs/metrics.md. The values cannot be read.
+ * Registers every metric that a node can have, so that docs/metrics.md can be generated. No node runs behind these
+ * metrics, so their values cannot be read.
  */
 import { systemClock } from '@skarab/base';
 import { type AnyApi, produceApi } from '@skarab/protocol';

@@ -5,7 +5,7 @@
 import type { OpaMetrics } from '@skarab/security';
 import { Counter, type MetricsRegistry } from '@skarab/telemetry';
 
-/** `registry`: undefined if the metrics are not served. */
+/** Creates the OPA authorizer's metrics. `registry` is undefined if the node does not serve metrics. */
 export function opaMetrics(registry: MetricsRegistry | undefined): OpaMetrics {
   const counter = (name: string, help: string): Counter =>
     registry?.counter(`opa_authorizer_${name}`, help) ?? new Counter();

@@ -19,7 +19,7 @@ export function addQuotaMetrics(metrics: MetricsRegistry, quotas: ClientQuotas):
   }
 }
 
-/** Adds the metrics of controller mutation quotas. Only the active controller charges clients. */
+/** Adds the metrics of controller mutation quotas. Only the active controller counts mutations against these quotas. */
 export function addMutationMetrics(metrics: MetricsRegistry, usage: () => Iterable<MutationUsage>): void {
   const gauge = (name: string, help: string, read: (one: MutationUsage) => number): void =>
     addQuotaMetric(metrics, `controllermutation_${name}`, help, usage, read);

@@ -1,5 +1,5 @@
 /**
- * Counts of replicas and of ISR changes, and the rates of throttled replicas.
+ * Metrics for the number of replicas, for ISR changes, and for the rate of throttled replication.
  *
  * Kafka's names: kafka.server:type=ReplicaManager, ReplicaFetcherManager, LeaderReplication, FollowerReplication,
  * AlterLogDirsReplication.

@@ -1,9 +1,9 @@
 /**
- * Queues, parked requests and fetch sessions.
+ * Metrics for request queues, delayed requests and fetch sessions.
  *
  * Kafka's names: kafka.network:type=RequestChannel, Acceptor; kafka.server:type=DelayedOperationPurgatory,
- * FetchSessionCache. Some of Kafka's queues do not exist here. Their metrics are 0, because an empty panel on a
- * dashboard looks like an outage.
+ * FetchSessionCache. Some of Kafka's queues do not exist here. Their metrics are reported as 0, because an empty panel
+ * on a dashboard looks like an outage.
  */
 import type { MetricName, MetricsRegistry } from '@skarab/telemetry';
 import type { FetchSessionCache } from '../fetch/fetch-session-cache.ts';

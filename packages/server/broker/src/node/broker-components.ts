@@ -43,9 +43,9 @@ const FRAME_POOL_BYTES = 8 << 20;
 /**
  * Loads the logs and creates all components, but binds no port yet.
  *
- * @throws ConfigError
- * @throws StateError
- * @throws StorageError
+ * @throws ConfigError if the configuration is invalid.
+ * @throws StateError if the broker cannot start in the current state, for example because no controller responds.
+ * @throws StorageError if a disk operation fails.
  */
 export async function createBrokerComponents(options: BrokerOptions): Promise<BrokerComponents> {
   return withListeners(options, withCoordinators(options, await withReplicas(options, await openBrokerLogs(options))));

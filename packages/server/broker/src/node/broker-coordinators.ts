@@ -69,8 +69,8 @@ const SHARE_VERSION_FEATURE = 'share.version';
 /** The reconnect backoff is short, because callers also back off between requests. */
 const RECONNECT = { initialMs: 50, maxMs: 50 };
 /**
- * The limit on requests in flight to one share coordinator: one per group of a batch, for each of the five request
- * types.
+ * The maximum number of requests in flight to one share coordinator. A batch can need one request for each of its
+ * groups, and there are five request types.
  */
 const SHARE_STATE_REQUESTS_IN_FLIGHT = 5 * MAX_BATCH_ITEMS;
 

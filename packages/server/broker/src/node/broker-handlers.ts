@@ -1,6 +1,4 @@
-/**
- * The APIs of a broker listener: one line per handler file.
- */
+/** Lists the handlers of the APIs that a broker listener serves. */
 import type { DynamicBrokerConfig } from '@skarab/config';
 import { BatchInspector } from '@skarab/log';
 import { tokenHmac } from '@skarab/metadata';

@@ -1,5 +1,5 @@
 /**
- * The first stage of a broker's start: loads its logs according to the metadata committed at that time.
+ * The first stage of starting a broker. It loads the broker's logs, using the metadata that is committed at that time.
  */
 import { type Clock, ConfigError, type Random } from '@skarab/base';
 import {
@@ -51,9 +51,11 @@ export interface BrokerLogs {
 const TIERED = 'remote.storage.enable';
 
 /**
- * @throws ConfigError
- * @throws StateError
- * @throws StorageError
+ * Waits for the committed metadata, and loads the broker's logs.
+ *
+ * @throws ConfigError if the configuration is invalid.
+ * @throws StateError if the broker cannot start in the current state, for example because no controller responds.
+ * @throws StorageError if a disk operation fails.
  */
 export async function openBrokerLogs(options: BrokerLogsOptions): Promise<BrokerLogs> {
   const { config, storage, clock, dataClock = clock, random, logger, onFatal } = options;
@@ -112,10 +114,10 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
 }
 
 /**
- * Called when tiered storage is disabled. Stops the start if this broker has a replica of a tiered topic, because the
- * topic's remote records would appear lost.
+ * Checks that this broker has no replica of a tiered topic. Call this if tiered storage is disabled, because the
+ * topic's remote records would then appear lost.
  *
- * @throws ConfigError
+ * @throws ConfigError if the broker has such a replica.
  */
 function checkNoneIsTiered(image: MetadataImage, nodeId: number): void {
   for (const { name, partitions } of image.topics.byId.values()) {

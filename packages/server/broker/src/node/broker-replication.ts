@@ -1,5 +1,6 @@
 /**
- * Creates the replication of a broker: its replicas, their fetchers, ISR proposals and moves between log directories.
+ * Creates the components that manage a broker's replicas. They fetch from leaders, propose ISR changes and move
+ * replicas between log directories.
  */
 import type { Clock, Logger } from '@skarab/base';
 import type { BrokerConfig, DynamicBrokerConfig, TopicConfig } from '@skarab/config';
@@ -36,7 +37,7 @@ interface BrokerReplicationOptions {
   readonly lifecycle: BrokerLifecycle;
   readonly interNodeChannels: InterNodeChannels;
   readonly remote: ReplicationEnvironment['remote'];
-  /** Memory for the responses of leaders. */
+  /** The memory that holds fetch responses from leaders. */
   readonly frameMemory: FrameMemory;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -52,7 +53,7 @@ export class BrokerReplication implements LogListener {
   readonly manager: ReplicaManager;
   readonly quotas: ReplicationQuotas;
   readonly mover: DirectoryMover;
-  /** The number of committed and failed changes of ISRs. */
+  /** Counts the ISR expansions, the ISR shrinks and the failed ISR updates. */
   readonly isrUpdates: Record<IsrUpdate, number> = { expanded: 0, shrunk: 0, failed: 0 };
   readonly #options: BrokerReplicationOptions;
   readonly #assignments: DirectoryAssignments;

@@ -35,9 +35,9 @@ export class BrokerServer {
   /**
    * Loads the logs, but binds no port yet.
    *
-   * @throws ConfigError
-   * @throws StateError
-   * @throws StorageError
+   * @throws ConfigError if the configuration is invalid.
+   * @throws StateError if the broker cannot start in the current state, for example because no controller responds.
+   * @throws StorageError if a disk operation fails.
    */
   static async create(options: BrokerOptions): Promise<BrokerServer> {
     return new BrokerServer(options, await createBrokerComponents(options));
@@ -68,7 +68,7 @@ export class BrokerServer {
     return this.#components.tiering;
   }
 
-  /** The replicas that stay offline because their records are missing. They are not among `replicas`. */
+  /** The replicas that stay offline because their records are missing. `replicas` does not include them. */
   get missingReplicas(): LocalReplica[] {
     return this.#components.replication.manager.missing;
   }
@@ -100,7 +100,7 @@ export class BrokerServer {
 
   /**
    * For tests: removes all records and committed offsets of the given topics, which must have no followers. Their
-   * offsets start at 0 again. Consumers stay in their groups, and continue at their default position.
+   * offsets start at 0 again. Consumers stay in their groups, and continue where `auto.offset.reset` tells them to.
    */
   emptyTopics(topics: readonly { readonly id: string; readonly name: string }[]): void {
     this.#components.coordinators.groups.onTopicsDeleted(topics);
@@ -110,7 +110,7 @@ export class BrokerServer {
   /**
    * Binds the ports.
    *
-   * @throws TransportError LISTEN.
+   * @throws TransportError LISTEN if a port cannot be bound.
    */
   bind(): Promise<void> {
     return this.listeners.bind();

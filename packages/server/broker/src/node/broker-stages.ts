@@ -29,7 +29,7 @@ export interface BrokerOptions extends Omit<NodeEnvironment, 'directoryIds' | 'd
   /** Subscribes to committed metadata. The first update contains the whole image. */
   readonly subscribe: (publisher: MetadataPublisher) => void;
   readonly unsubscribe: (publisher: MetadataPublisher) => void;
-  /** The JAAS login contexts. Default: only those in `config`. */
+  /** The JAAS login contexts. Default: only the contexts that `config` defines. */
   readonly logins?: LoginContexts;
   /** Returns the level of kraft.version, which is stored in the raft log instead of the metadata image. */
   readonly kraftVersion: () => number;
@@ -65,7 +65,7 @@ export interface ReplicaDependencies extends BrokerLogs {
   readonly tiering: BrokerTiering | undefined;
 }
 
-/** Stage 3: the coordinators, and the publisher of metadata to replicas and coordinators. */
+/** Stage 3: the coordinators, and the publisher that applies metadata to the replicas and coordinators. */
 export interface CoordinatorDependencies extends ReplicaDependencies {
   readonly purgatory: Purgatory;
   readonly producerIds: ProducerIds;

@@ -1,6 +1,4 @@
-/**
- * The APIs of a controller listener: one line per handler file. Source: kafka.server.ControllerApis.
- */
+/** Lists the handlers of the APIs that a controller listener serves. Source: kafka.server.ControllerApis. */
 import type { Clock, LevelledLogger } from '@skarab/base';
 import type { DynamicBrokerConfig } from '@skarab/config';
 import { type ControllerApi, type MetadataImage, type MetadataNode, tokenHmac } from '@skarab/metadata';
@@ -140,7 +138,7 @@ export function controllerHandlers(deps: ControllerHandlerDependencies): AnyApiH
   ];
 }
 
-/** Returns the registered controllers that have the listener. */
+/** Returns the address of each registered controller on the given listener. */
 function endpointsOf({ cluster }: MetadataImage, listener: string): NodeEndpoint[] {
   const found: NodeEndpoint[] = [];
   for (const registration of cluster.controllers.values()) {

@@ -68,15 +68,18 @@ export class ControllerServer {
   }
 
   /**
-   * Binds the ports, which `advertised` needs.
+   * Binds the ports. Call this before `advertised`.
    *
-   * @throws TransportError LISTEN.
+   * @throws TransportError LISTEN if a port cannot be bound.
    */
   bind(): Promise<void> {
     return this.#listeners.bind();
   }
 
-  /** Begins to serve. `onBrokerLost` is called when the connection with a broker's heartbeats is closed. */
+  /**
+   * Starts serving requests. `onBrokerLost` is called when the connection on which a broker sends its heartbeats is
+   * closed.
+   */
   open(metadata: MetadataNode, controller: ControllerApi, onBrokerLost: (broker: BrokerIdAndEpoch) => void): void {
     const { config, metrics, clock, logger } = this.#options;
     const authorizer = nodeAuthorizer({
@@ -115,7 +118,10 @@ export class ControllerServer {
   }
 }
 
-/** Returns the ACLs, or undefined until the metadata is loaded. The controller's listeners open before that. */
+/**
+ * Returns the ACLs, or undefined if the metadata is not loaded yet. That case occurs because the controller's listeners
+ * open before the metadata is loaded.
+ */
 function aclsOf({ provenance, acls }: MetadataImage): AclsImage | undefined {
   return provenance.lastContainedOffset < 0 ? undefined : acls;
 }

@@ -1,9 +1,10 @@
 /**
- * Waits for the metadata with which a starting broker loads its logs: all records committed at that time.
+ * Waits until a starting broker has all metadata records that are committed at that moment. The broker needs them to
+ * load its logs.
  *
- * The local metadata log may be out of date, or may have lost its end in a power loss. With such metadata, the broker
- * would set aside the logs of new topics as strays and apply outdated configurations. Therefore the active controller
- * determines the offset to wait for.
+ * The local metadata log may be out of date, or may have lost its last records in a power loss. With such metadata, the
+ * broker would set aside the logs of new topics as strays and apply outdated configurations. Therefore the active
+ * controller determines the offset to wait for.
  */
 import { type Clock, type Logger, StateError, sleep } from '@skarab/base';
 import type { DynamicBrokerConfig } from '@skarab/config';

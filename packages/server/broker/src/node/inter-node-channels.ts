@@ -18,7 +18,7 @@ interface InterNodeChannelsOptions {
   readonly logger: Logger;
 }
 
-/** Settings of the channels that serve one purpose. */
+/** The channel settings that depend on what the channel is used for. */
 type ChannelPurpose = Pick<
   ChannelSettings,
   'clientId' | 'maxInFlight' | 'requestTimeoutMs' | 'reconnect' | 'onLost' | 'frameMemory'
@@ -45,9 +45,9 @@ export class InterNodeChannels {
   readonly #quietUntilMs = new Map<string, number>();
 
   /**
-   * `peers` are the nodes at the other end.
+   * `peers` selects the kind of node that the channels connect to.
    *
-   * @throws ConfigError if this node cannot authenticate to their listeners.
+   * @throws ConfigError if this node cannot authenticate to the listeners of those nodes.
    */
   constructor(peers: Peers, options: InterNodeChannelsOptions) {
     this.#options = options;

@@ -42,7 +42,7 @@ export interface KafkaNodeOptions {
   readonly logger: Logger;
   /** Resolves config provider variables in dynamic configurations. Variables in `config` must already be resolved. */
   readonly configProviders?: ConfigProviderFactory;
-  /** Java's system properties that take effect here, such as `java.security.auth.login.config`. */
+  /** The Java system properties that Skarab supports, such as `java.security.auth.login.config`. */
   readonly systemProperties?: ReadonlyMap<string, string>;
   /** How many cores the node may use. With four or more, TLS and compression run in worker threads. Default: 1. */
   readonly cores?: number;
@@ -70,7 +70,7 @@ export interface KafkaNodeOptions {
    * broker doesn't accept them.
    */
   readonly clientMetricsUrl?: URL;
-  /** Where the broker exports its spans of client traces. Default: tracing is off. */
+  /** Where the broker exports the spans that it adds to its clients' traces. Default: tracing is off. */
   readonly traces?: TraceSettings | undefined;
   /** Aborts the start. */
   readonly signal?: AbortSignal;
@@ -99,11 +99,11 @@ export class KafkaNode {
   /**
    * Starts the node that `config` describes. If that fails, nothing is left running.
    *
-   * @throws ConfigError
-   * @throws CorruptDataError
-   * @throws StateError
-   * @throws StorageError
-   * @throws TransportError
+   * @throws ConfigError if the configuration is invalid.
+   * @throws CorruptDataError if stored data is damaged.
+   * @throws StateError if the node cannot start in the current state, for example because a directory is not formatted.
+   * @throws StorageError if a disk operation fails.
+   * @throws TransportError if a port cannot be bound.
    */
   static async start(options: KafkaNodeOptions): Promise<KafkaNode> {
     const { config, cores = 1, dialer = tcpDialer, listen } = options;
@@ -176,16 +176,16 @@ export class KafkaNode {
   }
 
   /**
-   * Reads the keys and certificates of all listeners again. New connections use the new ones. Keys or certificates that
-   * cannot be used are logged.
+   * Reloads the TLS keys and certificates of all listeners, for use by new connections. Logs any key or certificate
+   * that cannot be used.
    */
   reloadCertificates(): void {
     this.#tls.reload();
   }
 
   /**
-   * What `/readyz` reports: why the node does not serve, or cannot take over from another node yet. Undefined if it is
-   * ready.
+   * The reason why this node is not ready, as `/readyz` reports it. Either the node does not serve requests, or it
+   * could not take over from another node yet. Undefined if the node is ready.
    */
   get reasonNotReady(): string | undefined {
     return this.#lifecycle.reasonNotReady();
@@ -194,7 +194,7 @@ export class KafkaNode {
   /**
    * Creates a topic unless it exists. Resolves once clients can use it.
    *
-   * @throws ApiError
+   * @throws ApiError if the controller rejects the topic.
    */
   async createTopic(name: string, numPartitions: number, configs: Readonly<Record<string, string>>): Promise<void> {
     const { metadata } = this;
@@ -216,7 +216,7 @@ export class KafkaNode {
     this.broker?.listeners.dropConnections();
   }
 
-  /** Controlled shutdown; a second call waits for the first. */
+  /** Performs a controlled shutdown. A second call waits for the same shutdown. */
   stop(): Promise<void> {
     return this.#lifecycle.stop();
   }
@@ -264,9 +264,9 @@ function openStorage({ processRoles, logDirs, metadataLogDir }: BrokerConfig, li
 }
 
 /**
- * Locks the metadata log directory against other processes, even during a start that later fails.
+ * Locks the metadata log directory, so that no other process can use it. Returns a function that releases the lock.
  *
- * @throws StateError
+ * @throws StateError if another process holds the lock.
  */
 function lockMetadata({ storage, config }: NodeEnvironment, lifecycle: NodeLifecycle): () => void {
   const { metadataLogDir } = config.current;

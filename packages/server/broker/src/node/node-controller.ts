@@ -40,7 +40,7 @@ export class NodeController implements MetadataPublisher {
   /**
    * Resolves with the high watermark of the metadata log, according to the active controller.
    *
-   * @throws the errors of `ControllerChannel.call`.
+   * @throws ApiError if the request to the controller fails.
    */
   readonly committedOffset: () => Promise<number>;
   /**

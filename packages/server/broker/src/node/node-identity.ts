@@ -1,10 +1,10 @@
 /**
  * Reads `meta.properties` of all log directories, and checks that they belong to this node and to the same cluster.
  *
- * A directory without that file stops the start: it is usually the mount point of a disk that is not mounted, and must
- * not be taken for an empty disk. A directory that cannot be read has failed. The node runs without it (KIP-112),
- * unless it holds the metadata log. Source: org.apache.kafka.metadata.properties.MetaPropertiesEnsemble,
- * kafka.server.KafkaRaftServer.
+ * If a directory lacks that file, the node does not start. Such a directory is usually the mount point of a disk that
+ * is not mounted, and must not be mistaken for an empty disk. A directory that cannot be read counts as failed. The
+ * node runs without it (KIP-112), unless it holds the metadata log.
+ * Source: org.apache.kafka.metadata.properties.MetaPropertiesEnsemble, kafka.server.KafkaRaftServer.
  */
 import {
   type Clock,
@@ -45,10 +45,11 @@ interface IdentityEnvironment {
 }
 
 /**
- * Identifies the directories, and gives an ID to those that were formatted without one.
+ * Reads the ID of each directory, and assigns an ID to directories that were formatted without one.
  *
- * @throws StateError if a directory is not formatted or does not match.
- * @throws StorageError or CorruptDataError if the metadata log directory cannot be read.
+ * @throws StateError if a directory is not formatted, or belongs to another node or cluster.
+ * @throws StorageError if the metadata log directory cannot be read.
+ * @throws CorruptDataError if its `meta.properties` is damaged.
  */
 export async function identifyDirectories(
   environment: IdentityEnvironment,

@@ -7,7 +7,7 @@ import { type Clock, keepingAlive, type Logger, StateError, systemClock } from '
 export interface StartLimits {
   /** `server.max.startup.time.ms`. */
   readonly maxMs: number;
-  /** Gives up the start once it is aborted. */
+  /** Aborting this signal cancels the start. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -33,16 +33,15 @@ export class NodeLifecycle {
   }
 
   /**
-   * Runs `begin`, and stops everything again if that fails.
+   * Starts the node by running `begin`. If `begin` fails, stops whatever it has started and rethrows its error.
    *
-   * @throws the errors of `begin`.
-   * @throws StateError if it exceeds the limits.
+   * @throws StateError if the start takes longer than `limits.maxMs` or is aborted.
    */
   start<Result>(begin: () => Promise<Result>, limits: StartLimits): Promise<Result> {
     return this.#keepingAlive(async () => {
       const starting = begin();
       try {
-        // Also wait for `ended`, because one component may fail while others are waiting for it.
+        // Also watch `ended`. Otherwise the start would hang if a component fails while other components wait for it.
         await this.#within(limits, Promise.race([starting, this.ended]));
         return await starting;
       } catch (error) {
@@ -67,14 +66,14 @@ export class NodeLifecycle {
     this.#end.reject(error);
   }
 
-  /** Stops the node; a second call waits for the first. */
+  /** Stops the node. A second call waits for the same shutdown. */
   stop(): Promise<void> {
     this.reasonNotReady = () => 'the node is stopping';
     this.#stopping ??= this.#keepingAlive(() => this.#unwind()).then(() => this.#end.resolve());
     return this.#stopping;
   }
 
-  /** Runs all steps, whether or not others fail. */
+  /** Runs all shutdown steps in reverse order, even if some of them fail. */
   async #unwind(): Promise<void> {
     for (let step = this.#stopSteps.pop(); step !== undefined; step = this.#stopSteps.pop()) {
       try {
@@ -85,7 +84,7 @@ export class NodeLifecycle {
     }
   }
 
-  /** Rejects with `StateError` if the start exceeds a limit. */
+  /** Waits for `start`. Rejects with `StateError` if it takes longer than `maxMs`, or if `signal` is aborted. */
   async #within({ maxMs, signal }: StartLimits, start: Promise<unknown>): Promise<void> {
     const { promise: exceeded, reject } = Promise.withResolvers<never>();
     const onTooLate = (): void => reject(new StateError(`the node has not started within ${maxMs} ms`));

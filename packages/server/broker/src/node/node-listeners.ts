@@ -1,5 +1,6 @@
 /**
- * The listeners of one role, with the connection limits of its configuration.
+ * Manages the network listeners of the broker role or the controller role, and enforces the configured connection
+ * limits.
  */
 
 import { hostname } from 'node:os';
@@ -71,7 +72,7 @@ export class NodeListeners {
   /** The network metrics by listener name. A listener that is removed and added again keeps its metrics. */
   readonly #probes = new Map<string, NetworkProbe>();
   #state: 'bound' | 'open' | 'stopping' = 'bound';
-  /** Changes of the listeners run one after the other. */
+  /** The promise of the latest listener update. Updates are chained to it, so that they run one at a time. */
   #updates: Promise<void> = Promise.resolve();
   // Shared by all listeners of the role.
   readonly #budget: RequestBudget;
@@ -119,9 +120,9 @@ export class NodeListeners {
   }
 
   /**
-   * Binds all ports, or none after an error.
+   * Binds all ports. If one port fails, the others are released again.
    *
-   * @throws TransportError LISTEN.
+   * @throws TransportError LISTEN if a port cannot be bound.
    */
   async bind(): Promise<void> {
     const results = await Promise.allSettled(this.#listeners.map((listener) => listener.bind()));

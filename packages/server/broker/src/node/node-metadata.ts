@@ -15,17 +15,17 @@ import { buildConfigSchema } from '../config/config-schema.ts';
 import type { NodeEnvironment } from './node-environment.ts';
 
 interface NodeMetadataOptions extends NodeEnvironment {
-  /** The advertised controller listeners; none without the controller role. */
+  /** The advertised controller listeners. Empty if the node does not have the controller role. */
   readonly endpoints: readonly RegisteredEndpoint[];
   readonly transport: RaftTransport;
   readonly onFault: (error: unknown) => void;
 }
 
 /**
- * Opens the log, which `start` then loads.
+ * Opens the metadata log. Its records are loaded later, by `start`.
  *
- * @throws CorruptDataError
- * @throws StorageError
+ * @throws CorruptDataError if the stored data is damaged.
+ * @throws StorageError if a disk operation fails.
  */
 export async function openNodeMetadata(options: NodeMetadataOptions): Promise<MetadataNode> {
   const { clusterId, storage, directoryIds, endpoints, transport, clock, random, logger, onFault } = options;

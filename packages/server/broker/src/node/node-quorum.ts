@@ -1,6 +1,6 @@
 /**
- * The first stage of a node's start: creates its replica of the metadata log, as a voter or an observer of the quorum,
- * and its route to the active controller.
+ * The stage of a node's start that joins the metadata quorum, as a voter or an observer. It creates the node's replica
+ * of the metadata log, and the means to call the active controller.
  */
 
 import type { Dialer } from '@skarab/connections';
@@ -40,10 +40,10 @@ const RAFT_RECONNECT = { initialMs: 20, maxMs: 500 };
 /**
  * Resolves once the committed metadata is loaded and the quorum has a leader.
  *
- * @throws CorruptDataError
- * @throws StateError
- * @throws StorageError
- * @throws TransportError
+ * @throws CorruptDataError if stored metadata is damaged.
+ * @throws StateError if the node cannot join the quorum in its current state.
+ * @throws StorageError if a disk operation fails.
+ * @throws TransportError if a controller port cannot be bound.
  */
 export async function joinQuorum(environment: NodeEnvironment, lifecycle: NodeLifecycle): Promise<NodeQuorum> {
   const { config, dialer, clock } = environment;

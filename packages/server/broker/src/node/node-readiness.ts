@@ -34,7 +34,10 @@ export function nodeReadiness(
   return () => broker?.reasonNotReady ?? reasonToWait();
 }
 
-/** Presents a replica that has lost its records as lagging, because it cannot take over as the leader either. */
+/**
+ * Describes a replica that has lost its records as an empty replica. The readiness check then treats it as lagging, and
+ * so as unable to become the leader.
+ */
 function asLagging({ topic, partition, registration }: LocalReplica) {
   return { topic, index: partition, registration, isOffline: false, log: { logEndOffset: 0 } };
 }

@@ -19,7 +19,7 @@ interface NodeThreadsOptions {
   /** How many cores the node may keep busy. */
   readonly cores: number;
   readonly config: DynamicBrokerConfig;
-  /** Called if a thread ends. */
+  /** Called if a worker thread exits unexpectedly. */
   readonly onFailed: (error: StateError) => void;
   readonly metrics: MetricsRegistry;
   readonly clock: Clock;

@@ -18,7 +18,7 @@ export class EventLoopBlocking {
     this.#lastCpuMs = cpuMs;
   }
 
-  /** Call on every tick, with the time and the CPU time that the thread has used in total. */
+  /** Call this on every timer tick, with the current time and the thread's total CPU time so far. */
   tick(nowMs: number, cpuMs: number): void {
     const blockedMs = Math.min(nowMs - this.#lastMs - this.#tickMs, cpuMs - this.#lastCpuMs);
     this.#longestMs = Math.max(this.#longestMs, blockedMs);
@@ -26,7 +26,7 @@ export class EventLoopBlocking {
     this.#lastCpuMs = cpuMs;
   }
 
-  /** Returns the longest blocking since the last call, in milliseconds. */
+  /** Returns the longest time for which the event loop was blocked since the last call, in milliseconds. */
   takeLongest(): number {
     const longest = this.#longestMs;
     this.#longestMs = 0;

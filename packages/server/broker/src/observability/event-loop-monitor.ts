@@ -1,7 +1,8 @@
 /**
  * Measures the event loop's delays and idle time.
  *
- * One event loop does the work of Kafka's network and request threads, so its idle time is reported as theirs.
+ * One event loop does the work of Kafka's network threads and request handler threads. So the idle metrics of both
+ * thread pools report the event loop's idle time.
  */
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { realTimers } from '@skarab/base';
@@ -14,7 +15,7 @@ const RESOLUTION_MS = 10;
 const NS_PER_S = 1e9;
 const NS_PER_MS = 1e6;
 const { clearInterval, monotonicNow, setInterval } = realTimers;
-/** Confluent's dashboards ask for the rate of the last minute. */
+/** The names of the request handlers' idle metric. Confluent's dashboards query its one-minute rate. */
 const HANDLER_IDLE: MetricName = [
   'kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent',
   'kafka_server_kafkarequesthandlerpool_requesthandleravgidlepercent_oneminuterate',

@@ -13,7 +13,7 @@ interface ObservabilityOptions {
   readonly port: number;
   /** See `HttpServerOptions`. */
   readonly allowedHosts?: readonly string[];
-  /** The names that the node advertises. */
+  /** The host names that the node advertises. */
   readonly ownHosts?: readonly string[];
   readonly metrics: MetricsRegistry;
   /** Why the node is not ready, or undefined when it is. */

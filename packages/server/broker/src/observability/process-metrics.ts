@@ -108,7 +108,9 @@ function addProcFiles(metrics: MetricsRegistry): void {
   });
 }
 
-/** Returns NaN for `unlimited`. */
+/**
+ * Returns the number that `pattern` captures in `text`, or NaN if there is no number, as for a limit of `unlimited`.
+ */
 function numberIn(text: string, pattern: RegExp): number {
   return Number(pattern.exec(text)?.[1] ?? Number.NaN);
 }

@@ -7,7 +7,7 @@ import type { Partition } from '../replica/partition.ts';
 import type { AppendedBatch } from '../replica/partition-append.ts';
 import type { ParkedOperation, Purgatory } from '../replica/purgatory.ts';
 
-/** A partition that has appended its batch, but has not acknowledged it yet. */
+/** A batch that has been appended to a partition, but not acknowledged yet. */
 interface Wait {
   readonly result: PartitionProduceResponse;
   isPending: boolean;

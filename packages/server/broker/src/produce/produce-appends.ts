@@ -32,7 +32,7 @@ export interface AppendDependencies {
 }
 
 export const TOPIC_IDS_VERSION = 13;
-/** Errors that Kafka reports without the log start offset. */
+/** For these errors, JVM Kafka's response does not include the log start offset. */
 const WITHOUT_LOG_START: ReadonlySet<number> = new Set([
   ErrorCode.CORRUPT_MESSAGE,
   ErrorCode.MESSAGE_TOO_LARGE,
@@ -46,7 +46,7 @@ const ADMIN_CLIENT_ID = '__admin_client';
 /** Returns the key of a topic in the response: its ID if the request uses IDs, otherwise its name. */
 const topicOf = ({ name, topicId }: TopicProduceResponse): string => (topicId === ZERO_UUID ? name : topicId);
 
-/** The ID is zero if the request names topics by name. */
+/** A topic as the request identifies it. `topicId` is the zero UUID if the request uses topic names. */
 type RequestedTopic = Pick<TopicProduceResponse, 'name' | 'topicId'>;
 
 /** A batch that could not be appended immediately. */
@@ -69,7 +69,7 @@ export class ProduceAppends {
   /** Results of the verification of transactional batches, by partition. */
   #verdicts: ReadonlyMap<string, ProduceVerdict> | undefined;
   readonly #delayed: Delayed[] = [];
-  /** The validation results from worker threads, keyed by the records of each partition in the request. */
+  /** Maps each partition's `records` field in the request to its validation result from a worker thread. */
   #inspections: Map<unknown, Inspection | null> | undefined;
   /** Created lazily, so that requests for a single partition do not read the clock. */
   #slice: TimeSlice | undefined;
@@ -235,7 +235,7 @@ export class ProduceAppends {
 
     result.logStartOffset = BigInt(WITHOUT_LOG_START.has(appended.errorCode) ? -1 : appended.logStartOffset);
     if ('errorMessage' in appended) {
-      // As in JVM Kafka, the result has an error message only if single records caused the error.
+      // As in JVM Kafka, the result has an error message only if the error can be traced to individual records.
       fail(result, appended.errorCode, appended.recordErrors.length > 0 ? appended.errorMessage : null);
       result.recordErrors = appended.recordErrors.map(({ batchIndex, message }) => ({
         batchIndex,

@@ -14,7 +14,7 @@ type Channel = Pick<NodeChannel, 'send' | 'close'>;
 
 interface Peer {
   readonly channel: Channel;
-  /** The address in the last request; used for new connections. */
+  /** The address to which the latest request was sent. New connections use this address. */
   address: Address;
 }
 
@@ -68,7 +68,10 @@ export class RaftChannels implements RaftTransport {
   }
 }
 
-/** Converts the errors that raft distinguishes: an unsupported API version and a timeout. */
+/**
+ * Converts an unsupported-version error or a timeout to the error that the Raft layer expects. Other errors pass
+ * through.
+ */
 function errorFor(error: unknown): unknown {
   if (!(error instanceof KafkaError)) return error;
   if (error.code === 'UNSUPPORTED_VERSION') return new ApiError(ErrorCode.UNSUPPORTED_VERSION, error.message);

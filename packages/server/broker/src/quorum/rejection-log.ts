@@ -1,10 +1,13 @@
-/** Logs why other nodes reject this node's raft requests. Raft only retries them, so the node would wait silently. */
+/**
+ * Logs why other nodes reject this node's Raft requests. The Raft layer just retries rejected requests, so without this
+ * log the node would hang with no explanation.
+ */
 import type { Clock, Logger } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
 
 const LOG_INTERVAL_MS = 10_000;
 
-/** The errors that only an operator can fix. */
+/** Maps each error that only an operator can fix to advice for the operator. */
 const ADVICE: ReadonlyMap<ErrorCode, string> = new Map([
   [
     ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
@@ -16,7 +19,7 @@ const ADVICE: ReadonlyMap<ErrorCode, string> = new Map([
   ],
 ]);
 
-/** Returns a rate-limited function that takes the error code of each response. */
+/** Returns a function to call with the error code of each response. The function logs rejections at a limited rate. */
 export function createRejectionLog(clock: Clock, logger: Logger): (nodeId: number, errorCode: ErrorCode) => void {
   let nextMs = Number.NEGATIVE_INFINITY;
   return (nodeId, errorCode) => {

@@ -28,7 +28,10 @@ export class AddressRates {
     );
   }
 
-  /** Counts a connection. Returns 0, or the milliseconds after which the listener must close it. */
+  /**
+   * Counts a new connection against the quota of its address. Returns 0 if the connection is allowed. Otherwise returns
+   * the throttle time in milliseconds, after which the listener must close the connection.
+   */
   record(image: ClientQuotasImage, remoteAddress: string, nowMs: number): number {
     if (image !== this.#image) this.#readLimits(image);
     const address = canonicalAddress(remoteAddress);

@@ -15,11 +15,11 @@ interface ClientQuotaManagerOptions {
   readonly key: string;
   /** `quota.window.num` and `quota.window.size.seconds`. */
   readonly windows: RateWindows;
-  /** Upper bound of throttle times. */
+  /** The longest throttle time that a client can get. */
   readonly maxThrottleMs?: number;
 }
 
-/** The usage of one quota by the clients that share it. */
+/** How much of one quota is used by all the clients that share it. */
 export interface QuotaUsage {
   /** Null if the quota is shared by all users. */
   readonly user: string | null;
@@ -31,11 +31,11 @@ export interface QuotaUsage {
 }
 
 class MeasuredRate extends SampledRate {
-  /** Undefined until the first throttling. */
+  /** The throttle times of this quota. Undefined until a client is first throttled. */
   throttleMs: Summary | undefined;
 }
 
-/** A throttle time is an int32 in responses. */
+/** The largest throttle time that fits into the int32 field of a response. */
 const MAX_THROTTLE_MS = 2 ** 31 - 1;
 
 export class ClientQuotaManager {
@@ -50,7 +50,10 @@ export class ClientQuotaManager {
     this.#rates = new RateTable(() => new MeasuredRate(options.windows));
   }
 
-  /** Counts usage. Returns the throttle time in milliseconds, 0 within the quota. */
+  /**
+   * Adds `value` to the client's usage. Returns the throttle time in milliseconds, or 0 if the client is within its
+   * quota.
+   */
   charge(image: ClientQuotasImage, client: QuotaClient, value: number, nowMs: number): number {
     const found = this.#limitsOf(image).find(client);
     if (found === undefined) return 0;
@@ -79,7 +82,7 @@ export class ClientQuotaManager {
     if (found !== undefined) this.#rates.get(found.sharedBy)?.record(-value, nowMs);
   }
 
-  /** Returns the largest charge that does not throttle a client without recent usage. */
+  /** Returns the largest amount that an idle client can use at once without being throttled. */
   maxBurst(image: ClientQuotasImage, client: QuotaClient): number {
     const { count, sizeMs } = this.#options.windows;
     const limit = this.#limitsOf(image).find(client)?.limit ?? Number.POSITIVE_INFINITY;

@@ -1,9 +1,9 @@
 /**
- * Client quotas of requests: bytes produced, bytes fetched, and time on the event loop.
+ * Enforces the client quotas on bytes produced, bytes fetched, and request handling time.
  *
- * A throttled client gets its throttle time in the response, and its connection is muted for that time (KIP-219).
- * Each kind of quota has its own `ClientQuotaManager`. Source: kafka.server.QuotaFactory.QuotaManagers,
- * kafka.server.ClientRequestQuotaManager.
+ * A throttled client gets its throttle time in the response, and its connection is muted for that time (KIP-219). Each
+ * kind of quota has its own `ClientQuotaManager`.
+ * Source: kafka.server.QuotaFactory.QuotaManagers, kafka.server.ClientRequestQuotaManager.
  */
 import type { Clock } from '@skarab/base';
 import type { ClientQuotasImage, QuotaClient } from '@skarab/metadata';
@@ -44,7 +44,7 @@ export class ClientQuotas {
     return managers[kind].usage(this.#deps.clock.monotonicMs());
   }
 
-  /** Charges a produce request. Returns the throttle time in milliseconds. */
+  /** Counts a produce request against the client's quota. Returns the throttle time in milliseconds. */
   onProduced(context: RequestContext): number {
     const { image, clock } = this.#deps;
     return this.#produce.charge(image(), clientOf(context), context.frameBytes, clock.monotonicMs());
@@ -63,7 +63,10 @@ export class ClientQuotas {
     return throttleMs;
   }
 
-  /** Charges fetched records that are sent in any case. Returns the throttle time in milliseconds. */
+  /**
+   * Counts fetched records against the client's quota, for callers that send the records even if the client is
+   * throttled. Returns the throttle time in milliseconds.
+   */
   onFetched(context: RequestContext, bytes: number): number {
     const { image, clock } = this.#deps;
     return this.#fetch.charge(image(), clientOf(context), bytes, clock.monotonicMs());

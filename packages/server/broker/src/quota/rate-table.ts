@@ -1,6 +1,9 @@
 const MIN_PURGE_SIZE = 64;
 
-/** Rates by key. Idle rates are purged whenever the table has doubled in size since the last purge. */
+/**
+ * A map from keys to measured rates. Idle rates are removed whenever the map has doubled in size since the last
+ * cleanup.
+ */
 export class RateTable<Rate extends { isIdle(nowMs: number): boolean }> {
   readonly #create: (key: string) => Rate;
   readonly #rates = new Map<string, Rate>();

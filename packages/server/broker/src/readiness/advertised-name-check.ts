@@ -1,11 +1,13 @@
 /**
  * Decides whether other nodes and clients can be expected to reach a started node under its advertised host names.
  *
- * A restarted pod has a new address, while DNS caches keep the old address, or the answer "no such name", for 30 s. A
- * node cannot see the caches of other machines, and its own lookups may not even reach DNS, because a pod has its own
- * name in /etc/hosts. So a node stores the addresses that its names resolved to. If the addresses have changed after a
- * restart, the node waits until the caches have expired. This class has no timers. Each call of `reasonToWait` starts a
- * round of lookups, unless a round is already in flight.
+ * A restarted pod has a new address, but DNS caches keep the old address, or the answer "no such name", for 30 s. A
+ * node cannot see the caches of other machines. Its own lookups may not even reach DNS, because a pod has its own name
+ * in /etc/hosts.
+ *
+ * So a node stores the addresses that its names resolved to. If the addresses have changed after a restart, the node
+ * waits until the caches have expired. This class has no timers. Each call of `reasonToWait` starts a round of lookups,
+ * unless a round is already in flight.
  */
 import { Buffer } from 'node:buffer';
 import { isIP } from 'node:net';
@@ -39,11 +41,11 @@ interface AdvertisedNameCheckOptions {
   readonly logger: Logger;
 }
 
-/** The file has one line for each name: the name, a space, and its resolution. */
+/** The file that stores the lookup results. Each line holds a host name, a space, and what that name resolved to. */
 const FILE = 'advertised-addresses';
 /**
- * A name normally resolves to a list of this machine's addresses. If it does not, one of these two markers is stored
- * instead of the list.
+ * Markers that are stored in place of a name's addresses. `ELSEWHERE` means that the name resolves to another machine,
+ * and `NOWHERE` that it does not resolve.
  */
 const ELSEWHERE = 'elsewhere';
 const NOWHERE = 'nowhere';
@@ -60,8 +62,8 @@ export class AdvertisedNameCheck {
   readonly #names: readonly string[];
   readonly #startedAtMs: number;
   /**
-   * The resolution of each name when this node last became ready. `#now` holds the resolution according to the latest
-   * lookup.
+   * Maps each host name to what it resolved to when this node last became ready. `#now` holds the results of the latest
+   * lookups.
    */
   readonly #before: ReadonlyMap<string, string>;
   readonly #now = new Map<string, string>();

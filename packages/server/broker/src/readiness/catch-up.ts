@@ -14,8 +14,8 @@ export interface LocalReplica {
 }
 
 /**
- * A replica that receives no records for this long counts as stuck. Readiness does not wait for stuck replicas, because
- * that would keep clients away from the broker's other partitions.
+ * A replica that receives no records for this long counts as stuck. The readiness check ignores stuck replicas, because
+ * an unready broker gets no clients, even for its healthy partitions.
  */
 const STUCK_MS = 60_000;
 

@@ -1,5 +1,5 @@
 /**
- * Keeps a started node from being ready until it can take over from another node. This matters because a rolling
+ * Reports a restarted node as not ready until it could take over from another node. This matters because a rolling
  * restart stops the next node as soon as this node is ready.
  *
  * Once the node has rejoined, the check passes permanently, because a later lag or DNS failure must not take a serving

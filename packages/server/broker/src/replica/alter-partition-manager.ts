@@ -1,9 +1,9 @@
 /**
- * Sends the ISR changes that this broker's leaders propose to the controller, batched, with one AlterPartition request
- * in flight.
+ * Sends the ISR changes that this broker proposes as a partition leader to the controller. Proposals are batched, and
+ * one AlterPartition request is in flight at a time.
  *
- * A request that fails as a whole is retried until a controller accepts it. Errors of single partitions go to the
- * leader that made the proposal. Each partition has at most one proposal pending.
+ * A request that fails as a whole is retried until a controller accepts it. An error for a single partition is passed
+ * to that partition's callback. Each partition has at most one proposal pending.
  * Source: org.apache.kafka.server.AlterPartitionManager (DefaultAlterPartitionManager); KIP-497.
  */
 import type { Clock, Logger, Timer } from '@skarab/base';
@@ -21,7 +21,7 @@ import type { IsrProposal, IsrProposalResult } from './isr-state.ts';
 interface AlterPartitionManagerOptions {
   readonly nodeId: number;
   readonly brokerEpoch: () => number;
-  /** Rejects when the request fails as a whole. */
+  /** Sends an AlterPartition request to the controller. Rejects if the request fails as a whole. */
   readonly send: (request: AlterPartitionRequest) => Promise<AlterPartitionResponse>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -127,7 +127,10 @@ export class AlterPartitionManager {
     return request;
   }
 
-  /** Passes on the results. Partitions that are missing in the response stay pending and are sent again. */
+  /**
+   * Passes each partition's result to the callback of its proposal. Proposals that the response omits stay pending and
+   * are sent again.
+   */
   #deliver(sent: readonly PendingProposal[], response: AlterPartitionResponse): void {
     const results = new Map<string, IsrProposalResult>();
     for (const { topicId, partitions } of response.topics) {

@@ -1,6 +1,6 @@
 /**
- * Reports to the controller which log directory holds each replica (KIP-858), batched, with one AssignReplicasToDirs
- * request in flight.
+ * Reports to the controller which log directory holds each replica (KIP-858). Reports are batched, and one
+ * AssignReplicasToDirs request is in flight at a time.
  *
  * Only the latest directory of a replica is reported. A request that fails as a whole is retried; errors of single
  * replicas are ignored.

@@ -26,7 +26,7 @@ interface DirectoryMoverOptions {
   readonly assign: (partition: Partition, directoryId: Uuid, onAssigned?: () => void) => void;
   /** Limits the rate of all moves together. */
   readonly quota: Pick<ReplicationQuota, 'record' | 'isExceeded'>;
-  /** Pause while the quota is exceeded: `replica.fetch.backoff.ms`. */
+  /** How long copying pauses when the quota is exceeded (`replica.fetch.backoff.ms`). */
   readonly backoffMs: () => number;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -35,7 +35,7 @@ interface DirectoryMoverOptions {
 interface Move {
   readonly partition: Partition;
   readonly future: PartitionLog;
-  /** Whether the new directory has been reported to, and accepted by, the controller. */
+  /** How far the report of the new directory to the controller has got: not sent, sent, or accepted. */
   assignment: 'none' | 'reported' | 'accepted';
   /** True once most of the future log has been flushed to disk. */
   isSettled: boolean;
@@ -70,10 +70,11 @@ export class DirectoryMover {
   }
 
   /**
-   * Starts moving a replica; cancels its move to another directory.
+   * Starts moving a replica to `directory`. If the replica is already being moved to a different directory, cancels
+   * that move.
    *
-   * @throws StateError
-   * @throws StorageError
+   * @throws StateError if the move cannot be started.
+   * @throws StorageError if a disk operation fails, or if any log directory is offline.
    */
   move(partition: Partition, directory: string): void {
     const { logs } = this.#options;
@@ -89,7 +90,10 @@ export class DirectoryMover {
     this.#add(partition, future);
   }
 
-  /** Stops copying; the next start resumes the moves. Resolves once no operation on logs is running. */
+  /**
+   * Stops copying. Unfinished moves resume when the broker next starts. Resolves once all running log operations have
+   * finished.
+   */
   async stop(): Promise<void> {
     this.#isStopped = true;
     // Rejections are ignored here, because each operation's caller handles them.
@@ -124,14 +128,14 @@ export class DirectoryMover {
     this.#startMoves();
   }
 
-  /** Returns whether the replica has moved; false if the move failed or was cancelled. */
+  /** Runs a move to its end. Returns true if the replica has moved, and false if the move failed or was cancelled. */
   async #complete(move: Move): Promise<boolean> {
     const { logger } = this.#options;
     const { topic, index: partition } = move.partition;
     try {
       while (this.#isCurrent(move)) if (await this.#advance(move)) return true;
     } catch (error) {
-      // Any error fails only this move; the queued ones continue.
+      // An error fails only this move. The queued moves still run.
       const isExpected = error instanceof StateError || error instanceof StorageError;
       logger.error({ topic, partition, error: isExpected ? error.message : stackOf(error) }, 'cannot move a replica');
       // If the directory has failed, its future log is gone already.

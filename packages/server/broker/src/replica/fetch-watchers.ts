@@ -2,8 +2,8 @@
  * The delayed fetches that wait for more data of one partition. Followers wait for written records, and consumers wait
  * for replicated records.
  *
- * Counts the bytes that are written but not yet replicated, so that each watcher learns how many more bytes it can
- * read.
+ * This class counts the bytes that are written but not yet replicated, so that it can tell each fetch how many more
+ * bytes have become readable.
  */
 
 /** A delayed fetch of a consumer or follower. */
@@ -23,7 +23,9 @@ interface UnreplicatedWrite {
   readonly bytes: number;
 }
 
-/** The maximum number of tracked writes. Further writes are merged into the last entry. */
+/**
+ * The maximum number of unreplicated writes that are tracked separately. Further writes are merged into the last entry.
+ */
 const MAX_WRITES = 1024;
 
 export class FetchWatchers {
@@ -73,7 +75,10 @@ export class FetchWatchers {
     notify(this.#ofReplicated, Math.max(1, bytes));
   }
 
-  /** Called when the high watermark of a follower has advanced. Followers don't count bytes. */
+  /**
+   * Called when this replica is a follower and its high watermark has advanced. The number of newly readable bytes is
+   * unknown, because only leaders count them.
+   */
   onFollowerHighWatermark(): void {
     notify(this.#ofReplicated, Number.POSITIVE_INFINITY);
   }

@@ -10,7 +10,7 @@
  * This class does no I/O, and gets the time as an argument. Source: org.apache.kafka.server.replica.Replica.
  */
 
-/** Smaller than every offset. */
+/** Stands for an offset that is not known yet. It compares as smaller than every real offset. */
 const UNKNOWN_OFFSET = -1;
 
 /** One fetch of a follower. */
@@ -21,7 +21,7 @@ export interface FollowerFetch {
   readonly logStartOffset: number;
   /** The leader's log end offset before the fetch. */
   readonly leaderEndOffset: number;
-  /** -1 if the request has none. */
+  /** The follower's broker epoch, or -1 if the request does not include it. */
   readonly brokerEpoch: number;
   readonly nowMs: number;
 }
@@ -39,7 +39,7 @@ export class FollowerState {
     this.brokerId = brokerId;
   }
 
-  /** -1 before the first fetch. */
+  /** The follower's log end offset, or -1 before its first fetch. */
   get logEndOffset(): number {
     return this.#logEndOffset;
   }

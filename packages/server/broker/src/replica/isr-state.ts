@@ -53,17 +53,17 @@ export interface IsrState {
   readonly pending: IsrProposal | undefined;
 }
 
-/** The state without a pending change. */
+/** Returns the state of an ISR that has no pending change. */
 export function committedIsr(isr: readonly number[]): IsrState {
   return { isr, maximalIsr: isr, pending: undefined };
 }
 
-/** The state while the controller decides whether `brokerId` joins. */
+/** Returns the state for the time in which the controller decides on adding `brokerId` to the ISR. */
 export function pendingExpansion({ isr }: IsrState, brokerId: number, proposal: IsrProposal): IsrState {
   return { isr, maximalIsr: [...isr, brokerId], pending: proposal };
 }
 
-/** The state while the controller decides whether some replicas leave. */
+/** Returns the state for the time in which the controller decides on removing replicas from the ISR. */
 export function pendingShrink({ isr }: IsrState, proposal: IsrProposal): IsrState {
   return { isr, maximalIsr: isr, pending: proposal };
 }

@@ -1,12 +1,12 @@
 /**
- * The leader's view of a partition: its followers, its in-sync replicas, and the high watermark that results from both.
+ * The leader's view of a partition: its followers, its in-sync replicas, and the high watermark.
  *
  * A record is acknowledged to an `acks=all` producer once it is below the high watermark, so every replica that may
  * become the leader must have it by then. Suppose that the leader's log ends at offset 120, and its in-sync followers
- * have fetched up to 120 and 100. The high watermark is 100. If the slow follower stops, it stays there until the
- * controller has removed that follower from the ISR, and then moves to 120.
+ * have fetched up to 120 and 100. The high watermark is 100. If the slow follower stops, the high watermark stays at
+ * 100 until the controller has removed that follower from the ISR, and then moves to 120.
  *
- * Proposes changes of the ISR, one at a time. The caller sends them to the controller and passes the results back.
+ * This class proposes ISR changes, one at a time. The caller sends them to the controller and passes the results back.
  *
  * The high watermark is the lowest log end offset in the maximal ISR and among followers that are about to join it. It
  * does not advance while the ISR is smaller than `min.insync.replicas` (KIP-966).
@@ -42,8 +42,8 @@ interface LedPartition {
 }
 
 /**
- * What became of a proposal after the controller's result. A superseded proposal changes nothing, and a failed proposal
- * is dropped.
+ * The outcome of applying the controller's response to an ISR proposal. 'superseded' means that the proposal was no
+ * longer pending, so nothing changed. 'failed' means that the proposal was dropped.
  */
 type ProposalOutcome = 'superseded' | 'committed' | 'failed' | 'retry';
 

@@ -1,7 +1,8 @@
 /**
- * The low watermark of a partition, and the DeleteRecords requests that wait for it. The low watermark is the lowest
- * log start offset of the replicas on unfenced brokers. `OffsetWaiters` cannot hold these requests, because their
- * offsets do not arrive in ascending order.
+ * The low watermark of a partition, and the DeleteRecords requests that wait for it to advance. The low watermark is
+ * the lowest log start offset of the replicas on unfenced brokers.
+ *
+ * This class does not use `OffsetWaiters`, which requires waiters to be added in ascending offset order.
  */
 import type { PartitionLog } from '@skarab/log';
 import { ErrorCode } from '@skarab/protocol';

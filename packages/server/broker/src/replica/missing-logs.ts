@@ -1,6 +1,5 @@
 /**
- * Detects replicas whose log is missing or truncated, so that a broker does not mistake the remainder for the whole
- * log.
+ * Detects replicas whose log is missing or has lost records, so that the broker does not treat such a log as complete.
  *
  * Suppose that a broker has `orders-0` on its second disk, and starts while that disk is not mounted. A start script
  * formats the mount point, or the operator removes it from `log.dirs`. The metadata still names the ID of the old
@@ -40,7 +39,7 @@ export function lacksCommittedLog({ byId }: TopicsImage, logs: Logs, nodeId: num
   return false;
 }
 
-/** A replica that has lost committed records while its broker was shut down cleanly. */
+/** A replica whose log lost committed records after a clean shutdown, while the broker was not running. */
 export interface ShortenedReplica {
   readonly topic: string;
   readonly topicId: Uuid;
@@ -51,7 +50,10 @@ export interface ShortenedReplica {
   readonly logEndOffset: number | null;
 }
 
-/** Compares the logs that have just been loaded with their checkpoints. */
+/**
+ * Returns the replicas that have lost committed records since the last shutdown. Compares the logs that have just been
+ * loaded with their checkpoints.
+ */
 export function findShortenedReplicas({ byId }: TopicsImage, logs: Logs, nodeId: number): ShortenedReplica[] {
   const committedOffsetOf = logs.directories.takeCommittedOffsets();
   const found: ShortenedReplica[] = [];
@@ -93,7 +95,12 @@ export function hasGapThatOthersMayFill(replica: LocalReplica, logs: Logs): bool
   return replica.registration.replicas.length > 1 || (log.config.isTiered && log.tier.hasLocalGap());
 }
 
-/** True if a replica has no log, its directory is not among those of the broker, and no other replica is complete. */
+/**
+ * True if the only complete copy of a partition is on a disk that is missing. That is the case if all of these hold:
+ * - This broker has no log for the replica.
+ * - The replica's assigned directory is not one of the broker's log directories.
+ * - No other replica is complete.
+ */
 export function isLastCopyOnMissingDisk(replica: LocalReplica, logs: Logs, nodeId: number): boolean {
   const { registration } = replica;
   const assigned = assignedDirectory(registration, nodeId);

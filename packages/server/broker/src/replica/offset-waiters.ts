@@ -3,8 +3,8 @@
  * (acks=all).
  *
  * A queue suffices, because offsets are added in ascending order. A cancelled waiter leaves an empty slot. Empty slots
- * are removed when they make up more than half of the queue, so it stays within twice the number of waiters even if no
- * offset is ever reached.
+ * are removed when they make up more than half of the queue. So the queue is never longer than twice the number of
+ * waiters, even if no offset is ever reached.
  */
 import type { ErrorCode } from '@skarab/protocol';
 

@@ -84,7 +84,7 @@ export function appendAsLeader(
 /**
  * Stages records fetched from the leader of epoch `leaderEpoch`.
  *
- * @throws StorageError
+ * @throws StorageError if the log directory fails.
  */
 export function appendAsFollower(log: PartitionLog, bytes: Uint8Array, leaderEpoch: number): AppendResult {
   const result = log.appendAsFollower(bytes, { leaderEpoch });
@@ -92,15 +92,15 @@ export function appendAsFollower(log: PartitionLog, bytes: Uint8Array, leaderEpo
   const end = log.stagedEndOffset;
   const containsEnd = errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && firstOffset < end && lastOffset >= end;
   if (!containsEnd || !log.isEmpty) return result;
-  // This replica's first batch begins before the leader's log start offset, so restart the log at the batch's base
-  // offset.
+  // The log is empty, and the first fetched batch begins before the fetch offset. Restart the log at the batch's base
+  // offset, so that the batch fits.
   log.truncateFullyAndStartAt(firstOffset);
   return log.appendAsFollower(bytes, { leaderEpoch });
 }
 
 /**
- * Returns the error code for an acks=-1 request whose records are replicated: the ISR may have become too small after
- * the append.
+ * Returns the error code for an acks=all request whose records have been replicated. The request can still fail,
+ * because the ISR may have become too small since the append.
  */
 export function checkReplicated(leadership: Leadership | undefined, minInsyncReplicas: number): ErrorCode {
   if (leadership === undefined) return ErrorCode.NOT_LEADER_OR_FOLLOWER;

@@ -18,7 +18,7 @@ interface Divergence {
 /** The follower that reads, as described in its request. */
 export interface ReadingFollower {
   readonly replicaId: number;
-  /** -1 if the request has none. */
+  /** The follower's broker epoch, or -1 if the request does not include it. */
   readonly brokerEpoch: number;
   readonly logStartOffset: number;
   /**
@@ -40,9 +40,9 @@ export interface PartitionReadRequest {
    * partition.
    */
   readonly mayReadRemote?: boolean;
-  /** -1 if the request has none. */
+  /** The leader epoch that the reader knows, or -1 if the request does not include it. */
   readonly currentLeaderEpoch: number;
-  /** -1 if the request has none. */
+  /** The epoch of the last batch that the reader has fetched, or -1 if the request does not include it. */
   readonly lastFetchedEpoch: number;
   /** False for consumers that may read from followers (KIP-392). */
   readonly fromLeaderOnly: boolean;
@@ -115,7 +115,7 @@ function planRead(replica: Replica, request: PartitionReadRequest): PartitionRea
   return isRemote && request.mayReadRemote !== false ? withRemoteRecords(result, replica, request) : result;
 }
 
-/** Adds the records from remote storage to a result without records, if they are ready. */
+/** Fills an empty read result with records from remote storage, if the remote read has completed. */
 function withRemoteRecords(
   result: PartitionReadResult & { readonly read: ReadResult },
   replica: Replica,
@@ -167,7 +167,7 @@ export function releaseRecords({ read }: PartitionReadResult): void {
   if (read !== undefined) releaseBytes(read.records);
 }
 
-/** Returns the result with empty records; releases the original ones. */
+/** Releases the records of a result, and returns a copy of the result without them. */
 export function withoutRecords(result: PartitionReadResult): PartitionReadResult {
   return result.read === undefined ? result : { ...result, read: emptied(result.read) };
 }

@@ -61,7 +61,10 @@ export class Partition {
   #leaderHighWatermark = 0;
   #durableLogStart: DurableLogStart;
   #isOffline = false;
-  /** Whether the local log is known to reach the end of the partition's remote segments. See `isAwaitingHistory`. */
+  /**
+   * Whether the local log is known to be at least as recent as the partition's segments in remote storage. See
+   * `isAwaitingHistory`.
+   */
   #history: 'unknown' | 'doubted' | 'restoring' | 'known' = 'unknown';
   /** Size of the log after the last append. */
   #lastSize: number;
@@ -96,8 +99,8 @@ export class Partition {
   }
 
   /**
-   * The log start offset that a follower reports to its leader. It is durable, so the log does not start earlier after
-   * a crash.
+   * The log start offset that a follower reports to its leader. This offset has been persisted, so the deleted records
+   * below it cannot reappear after a crash.
    */
   get durableLogStartOffset(): number {
     return this.#durableLogStart.offsetFor(this.log.logStartOffset);
@@ -130,10 +133,10 @@ export class Partition {
   }
 
   /**
-   * Brings the replica online with a new log that continues after `history`, or with its existing log if `history` is
-   * null.
+   * Lets a leader that `isAwaitingHistory` serve requests again. If `history` is null, the existing log is kept.
+   * Otherwise the log restarts after the remote records that `history` describes.
    *
-   * @throws StorageError
+   * @throws StorageError if the log directory fails.
    */
   async resumeAfter(history: LogHistory | null): Promise<void> {
     const { log } = this;
@@ -227,8 +230,8 @@ export class Partition {
   }
 
   /**
-   * Returns the guard that must accompany the first batch of a transaction, null if the batch needs none, or an error
-   * code.
+   * Starts the verification of a producer's transaction. Returns the verification guard to append the transaction's
+   * first batch with, null if no verification is needed, or an error code.
    */
   startTransactionVerification(
     producerId: number,
@@ -256,16 +259,16 @@ export class Partition {
   }
 
   /**
-   * Removes all records of a leader without followers; offsets start at 0 again. For tests.
+   * For tests: removes all records, so that offsets start at 0 again. The partition must have no followers.
    *
-   * @throws StorageError
+   * @throws StorageError if the log directory fails.
    */
   restartAtZero(): void {
     this.log.truncateFullyAndStartAt(0);
     this.#lastSize = 0;
     this.#history = 'known';
-    // Start a new leadership, so that waiting consumers get OFFSET_OUT_OF_RANGE instead of a diverging epoch, which
-    // some clients ignore.
+    // Reset the leader state, so that waiting consumers get OFFSET_OUT_OF_RANGE. Otherwise they would get a diverging
+    // epoch, which some clients ignore.
     this.#leadership = undefined;
     this.#lead(false);
     this.log.startLeaderEpoch(this.leaderEpoch);
@@ -289,8 +292,8 @@ export class Partition {
   onWritten(): void {
     const { log } = this;
     const { size } = log;
-    // If records have been deleted since the last append, the growth of the log does not show the number of new bytes.
-    // Watchers then read the log again.
+    // If records were deleted since the last append, the change in log size is not the number of new bytes. Report an
+    // unknown size, which makes the waiting fetches read the log again.
     const bytes = size > this.#lastSize ? size - this.#lastSize : Number.POSITIVE_INFINITY;
     this.#lastSize = size;
     this.#written.reach(log.logEndOffset, ErrorCode.NONE);
@@ -314,8 +317,8 @@ export class Partition {
   }
 
   /**
-   * Proposes to remove lagging followers from the ISR. A lagging follower that was about to join the ISR no longer
-   * holds back the high watermark either. Must be called periodically.
+   * Proposes to remove lagging followers from the ISR. Also stops the high watermark from waiting for a follower that
+   * was about to join the ISR but has fallen behind. Call this method periodically.
    */
   shrinkIsr(): void {
     const proposal = this.leadership?.proposeShrink(this.log.logEndOffset);
@@ -324,8 +327,8 @@ export class Partition {
   }
 
   /**
-   * Called when brokers are registered, unregistered, fenced or unfenced: a follower that delayed the high watermark
-   * may no longer count.
+   * Called when brokers are registered, unregistered, fenced or unfenced. Recomputes the high watermark, because a
+   * follower that held it back may no longer be eligible for the ISR.
    */
   onBrokersChanged(): void {
     this.#onReplicationChanged();
@@ -423,8 +426,8 @@ export class Partition {
   }
 
   /**
-   * Raises the leader's log start offset for a DeleteRecords request. `lowWatermark` reports when the followers have
-   * done the same.
+   * Raises the leader's log start offset for a DeleteRecords request. Use `lowWatermark` to wait until the followers
+   * have deleted the records too.
    */
   deleteRecordsBefore(offset: number): ErrorCode {
     const errorCode = orStorageError(() => this.log.maybeIncrementLogStartOffset(offset));
@@ -438,7 +441,7 @@ export class Partition {
     );
   }
 
-  /** Applies the current registration, in which this broker is the leader. */
+  /** Acts as the leader according to the current partition registration. */
   #lead(isElected: boolean): void {
     const isNewLeader = this.#leadership === undefined;
     this.#leadership ??= new Leadership(this.topicId, this.index, this.#environment);

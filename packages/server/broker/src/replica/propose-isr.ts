@@ -4,8 +4,8 @@ import type { Leadership } from './leadership.ts';
 import type { ReplicationEnvironment } from './replication-environment.ts';
 
 /**
- * Sends an ISR proposal, and retries until the controller has decided or the proposal is superseded. `replica` may stop
- * being the leader meanwhile.
+ * Sends an ISR proposal, and retries until the controller has decided or the proposal is superseded. It is safe for
+ * `replica` to lose its leadership while the proposal is in flight.
  */
 export function proposeIsr(
   environment: ReplicationEnvironment,

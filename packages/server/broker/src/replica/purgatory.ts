@@ -20,12 +20,15 @@ export class ParkedOperation {
     this.#onExpired = onExpired;
   }
 
-  /** True once completed or expired. */
+  /** True once the operation has been completed or has expired. */
   get isDone(): boolean {
     return this.#isDone;
   }
 
-  /** Ends the wait; returns false if the operation was already completed or has expired. */
+  /**
+   * Marks the operation as completed, so that it does not expire. Returns false if it was already completed or has
+   * expired.
+   */
   complete(): boolean {
     if (this.#isDone) return false;
     this.#isDone = true;

@@ -61,7 +61,10 @@ export interface ReplicaManagerOptions {
   readonly replicas: ReplicaSet;
   readonly logs: LogManager;
   readonly configFor: (topic: string) => TopicConfig;
-  /** Called when a replica is in a different directory than the metadata says, or the metadata has none yet. */
+  /**
+   * Called when the controller must be told a replica's log directory, because the metadata names a different directory
+   * or no directory.
+   */
   readonly onDirectoryChosen: (partition: Pick<Partition, 'topicId' | 'index'>, directoryId: string) => void;
   readonly shortened: readonly ShortenedReplica[];
   /**
@@ -91,7 +94,7 @@ const LOG_WITH_GAP =
 
 export class ReplicaManager {
   readonly #options: ReplicaManagerOptions;
-  /** The listeners by topic name. Only the coordinators' internal topics have any. */
+  /** Maps a topic name to its partition listener. Only the coordinators' internal topics have a listener. */
   readonly #listeners = new Map<string, PartitionListener>();
   /** The replicas that stay offline because their records are missing, by topic and partition. */
   readonly #missing = new Map<string, Map<number, LocalReplica>>();
@@ -158,8 +161,8 @@ export class ReplicaManager {
   }
 
   /**
-   * Called once the first metadata is applied. Logs without a replica in the metadata are strays and are set aside. All
-   * other logs now have their topic's configuration, so retention and compaction may start.
+   * Called once the first metadata has been applied. Sets aside stray logs, which have no replica in the metadata. Then
+   * starts retention and compaction, because all other logs now have their topic's configuration.
    */
   onFirstMetadata(): void {
     const { logs, replicas } = this.#options;

@@ -16,7 +16,7 @@ export interface ReplicaView {
   readonly lagMs: number;
 }
 
-/** Selects a replica for a consumer in `rack`; returns undefined for the leader. */
+/** Selects the replica that a consumer in `rack` should read from. Returns undefined to select the leader. */
 export type ReplicaSelector = (
   rack: string,
   leader: ReplicaView,
@@ -46,7 +46,7 @@ export function createReplicaSelector(className: string | null): ReplicaSelector
   throw new ConfigError('replica.selector.class', className, `only ${RACK_AWARE} is supported`);
 }
 
-/** The configured selector and its sources. */
+/** The configured replica selector, and the functions that supply its inputs. */
 interface ReplicaSelection {
   readonly select: ReplicaSelector;
   /**

@@ -26,5 +26,5 @@ export interface ReplicationEnvironment {
   onIsrUpdate(update: IsrUpdate): void;
 }
 
-/** A committed change, or a failed proposal. */
+/** The outcome of an ISR proposal: the ISR was expanded, the ISR was shrunk, or the proposal failed. */
 export type IsrUpdate = 'expanded' | 'shrunk' | 'failed';

@@ -1,8 +1,8 @@
 /**
- * A limit for the replication rate of throttled replicas, measured over a sliding series of windows.
+ * Limits the replication rate of throttled replicas. The rate is measured over several consecutive time windows.
  *
- * Callers apply it only to replicas that are out of sync, so throttling never removes a replica from the ISR. This
- * class does no I/O, and gets the time as an argument.
+ * Callers apply the limit only to replicas that are out of sync, so throttling never removes a replica from the ISR.
+ * This class does no I/O, and gets the time as an argument.
  * Source: KIP-73, kafka.server.ReplicationQuotaManager, org.apache.kafka.common.metrics.stats.SimpleRate.
  */
 import type { ThrottledReplicas } from '@skarab/config';
@@ -32,8 +32,8 @@ export class ReplicationQuota {
   }
 
   /**
-   * `leader.replication.throttled.rate`, `follower.replication.throttled.rate` or
-   * `replica.alter.log.dirs.io.max.bytes.per.second`.
+   * Sets the limit. Depending on the quota, it comes from `leader.replication.throttled.rate`,
+   * `follower.replication.throttled.rate` or `replica.alter.log.dirs.io.max.bytes.per.second`.
    */
   setRate(bytesPerSecond: number): void {
     this.#bytesPerSecond = bytesPerSecond;

@@ -36,12 +36,12 @@ export class Traffic {
   }
 }
 
-/** The name of a count. */
+/** The name of one of the counters in `Traffic`. */
 export type TrafficCount = { [K in keyof Traffic]: Traffic[K] extends number ? K : never }[keyof Traffic];
 
 /**
- * Errors that clients cause, or that they resolve by finding the new leader. Source: ReplicaManager.appendToLocalLog,
- * readFromLog.
+ * Errors that do not count as failed requests, because clients cause them or resolve them by finding the new leader.
+ * Source: ReplicaManager.appendToLocalLog, readFromLog.
  */
 const EXPECTED: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,

@@ -12,7 +12,9 @@ interface HandshakeError extends Error {
 const untrusted =
   "the client does not trust this node's certificate; check its trust store, and that the certificate has the name the client connects to";
 
-/** Explanations of handshake errors, each with a substring of the error code that it applies to. */
+/**
+ * Pairs of a substring of an error code, and the explanation for handshake errors whose code contains that substring.
+ */
 const meanings: readonly (readonly [string, string])[] = [
   [
     'NO_SHARED_CIPHER',

@@ -33,9 +33,10 @@ interface InterNodeSaslOptions {
 }
 
 /**
- * Returns undefined if the listeners of the other nodes do not use SASL.
+ * Returns the SASL settings with which this node authenticates to its peers, or undefined if their listeners do not use
+ * SASL.
  *
- * @throws ConfigError
+ * @throws ConfigError if the SASL configuration is invalid.
  */
 export function interNodeSasl(
   peers: Peers,

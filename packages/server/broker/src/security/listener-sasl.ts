@@ -39,9 +39,9 @@ export const SUPPORTED_MECHANISMS = 'supported are PLAIN, SCRAM-SHA-256, SCRAM-S
 const NONCE_BYTES = 18;
 
 /**
- * Returns the factory of authenticators, one per connection.
+ * Returns a factory that creates an authenticator for each connection.
  *
- * @throws ConfigError
+ * @throws ConfigError if the listener's SASL configuration is invalid.
  */
 export function listenerSasl(listener: string, options: ListenerSaslOptions): () => SaslAuthenticator {
   const { config, logger } = options;
@@ -66,9 +66,9 @@ export function listenerSasl(listener: string, options: ListenerSaslOptions): ()
 }
 
 /**
- * Returns a function that begins the exchange with a client.
+ * Returns a function that starts a SASL exchange with a client, using the mechanism `name`.
  *
- * @throws ConfigError for a mechanism that is not supported.
+ * @throws ConfigError if the mechanism is not supported.
  */
 function exchanges(name: string, listener: string, options: ListenerSaslOptions): () => SaslExchange {
   const { config, logins, image, clock, random, logger } = options;

@@ -1,6 +1,4 @@
-/**
- * TLS on a listener with the security protocol SSL or SASL_SSL, by the `ssl.*` configurations of the listener.
- */
+/** Sets up TLS for an SSL or SASL_SSL listener from the listener's `ssl.*` settings. */
 import { ConfigError } from '@skarab/base';
 import type { BrokerConfig, Endpoint } from '@skarab/config';
 import type { Acceptor, TlsSettings, TransportFactory } from '@skarab/network';
@@ -11,7 +9,7 @@ import type { TlsUse } from './tls-use.ts';
 
 const HANDSHAKE_TIMEOUT_MS = 30_000;
 
-/** Returns when the first certificate of a keystore's chains expires, in milliseconds since the epoch. */
+/** Returns the earliest expiry time of all certificates in a keystore, in milliseconds since the epoch. */
 export function expiryMs({ keys }: ServerTls['keyStore']): number {
   return Math.min(...keys.flatMap(({ chain }) => chain).map(({ validTo }) => Date.parse(validTo)));
 }

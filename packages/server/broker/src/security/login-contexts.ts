@@ -28,9 +28,10 @@ export class LoginContexts {
   }
 
   /**
-   * Returns the JAAS login modules for a listener and its peers.
+   * Returns the JAAS login modules that configure a listener, and also this node's connections to that listener on
+   * other nodes.
    *
-   * @throws ConfigError if there are none or they are malformed.
+   * @throws ConfigError if no module is configured, or if the configuration is malformed.
    */
   modulesOf(config: BrokerConfig, listener: string, mechanism: string): readonly LoginModule[] {
     const option = `${config.forListener(listener).prefix}${mechanism.toLowerCase()}.${JAAS_CONFIG}`;
@@ -50,7 +51,7 @@ export class LoginContexts {
   /**
    * Returns the JAAS login module of a mechanism. A context in a JAAS file may have the modules of several mechanisms.
    *
-   * @throws the errors of `modulesOf`, or `ConfigError` for an unknown module.
+   * @throws ConfigError if the JAAS configuration is missing or malformed, or names an unknown module.
    */
   moduleOf(config: BrokerConfig, listener: string, mechanism: string): LoginModule | undefined {
     const modules = this.modulesOf(config, listener, mechanism);
@@ -61,7 +62,11 @@ export class LoginContexts {
   }
 }
 
-/** @throws ConfigError, which does not quote the option because it contains passwords. */
+/**
+ * Parses the JAAS configuration in an option.
+ *
+ * @throws ConfigError if it is malformed. The message does not quote the text, because the text contains passwords.
+ */
 function parsed(option: string, text: string): LoginModule {
   try {
     return parseJaasConfig(text);

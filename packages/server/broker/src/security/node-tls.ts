@@ -39,9 +39,9 @@ export class NodeTls {
   /** The remaining steps of a `reload` in progress. */
   #reloading: Generator<void> | undefined;
   /**
-   * The state of each store file, taken just before the file was first loaded. Loading the same file for another
-   * listener does not update the state. An update could hide a change from the listeners that still use the old
-   * content.
+   * Maps each keystore and truststore file to its state just before it was first loaded, to detect later changes.
+   * Loading the same file for another listener keeps this entry. Otherwise the listeners that still use the old content
+   * could miss a change.
    */
   readonly #loadedFiles = new Map<string, string>();
   /**
@@ -89,9 +89,9 @@ export class NodeTls {
   }
 
   /**
-   * Returns the dialer for a listener of other nodes.
+   * Returns the dialer that connects to the given listener on other nodes.
    *
-   * @throws ConfigError
+   * @throws ConfigError if the TLS configuration for that listener cannot be used.
    */
   dialerTo(listener: string): Dialer {
     const { current } = this.#options.config;
@@ -107,8 +107,8 @@ export class NodeTls {
   }
 
   /**
-   * Reads all keys and certificates again, in the next turns of the event loop. If some cannot be read, the previous
-   * keys and certificates remain in use for all listeners with that keystore.
+   * Reloads all keys and certificates, spread over the next event loop iterations. If a keystore cannot be read, all
+   * listeners that use it keep their previous keys and certificates.
    */
   reload(): void {
     this.#loadedFiles.clear();
@@ -125,9 +125,9 @@ export class NodeTls {
   }
 
   /**
-   * Reloads each keystore for all of its users together, or for none of them. The users are listeners and inter-node
-   * connections. Only the inter-broker connection can detect that a new certificate has an untrusted issuer. In that
-   * case, the listeners must not serve the certificate either.
+   * Reloads the keystores. The listeners and inter-node connections that share a keystore switch to the new one
+   * together, or all keep the old one. This is needed because only the inter-broker connection can detect that a new
+   * certificate has an untrusted issuer, and the listeners must then not serve that certificate either.
    */
   *#reloadSteps(): Generator<void> {
     const { config, logger } = this.#options;
@@ -156,8 +156,8 @@ export class NodeTls {
   }
 
   /**
-   * Returns the function that applies the new certificates. Each step decrypts at most one store, which takes tens of
-   * milliseconds.
+   * Loads the new certificates in steps, and returns a function that applies them. Each step decrypts at most one
+   * store, which takes tens of milliseconds.
    */
   *#prepareSteps(use: TlsUse): Generator<void, () => void> {
     const { config, clock } = this.#options;
@@ -215,7 +215,10 @@ export class NodeTls {
       if (path !== null) getOrInsert(this.#loadedFiles, path, () => stateOfFile(path));
   }
 
-  /** Returns Kafka's message if the node cannot apply the certificates of a configuration. */
+  /**
+   * Checks whether the node could use the certificates in the configuration `next`. If not, returns the error message,
+   * worded as in JVM Kafka.
+   */
   #faultOf(next: BrokerConfig): string | undefined {
     const { current } = this.#options.config;
     for (const use of this.#uses) {

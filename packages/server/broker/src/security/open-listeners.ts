@@ -5,7 +5,7 @@ import type { BrokerConfig, Endpoint } from '@skarab/config';
 
 const LOOPBACK = /^(?:127\.[\d.]+|::1|localhost)$/i;
 
-/** Returns the names of the listeners. */
+/** Returns the names of the listeners that other machines can use without authentication. */
 export function openListeners(endpoints: readonly Endpoint[], config: BrokerConfig): string[] {
   return endpoints.filter((endpoint) => isOpen(endpoint, config)).map(({ listener }) => listener);
 }

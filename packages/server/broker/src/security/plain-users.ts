@@ -6,7 +6,10 @@
 import { crypto } from '@skarab/base';
 import type { LoginModule, PasswordCheck } from '@skarab/security';
 
-/** Returns the check of a user's password. It takes the same time for unknown users and wrong passwords. */
+/**
+ * Returns a function that checks a user's password. The check takes the same time for an unknown user as for a wrong
+ * password.
+ */
 export function plainUsers(module: LoginModule | undefined): PasswordCheck {
   const digest = (text: string): Uint8Array => crypto().createHash('sha256').update(text).digest();
   return (user, password) => {

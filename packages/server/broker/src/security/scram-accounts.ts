@@ -73,7 +73,7 @@ export class ScramAccounts {
     return { credential, principal: { ...owner, isTokenAuthenticated: true }, lifetimeMs, isRevoked };
   }
 
-  /** Returns the time that a token has left; 0 if it does not exist. */
+  /** Returns the time until a token expires, or 0 if the token does not exist. */
   #lifetimeMs(tokenId: string): number {
     const { image, clock } = this.#options;
     const token = image().delegationTokens.tokens.get(tokenId);

@@ -18,13 +18,13 @@ interface PartitionAcknowledgements {
   }[];
 }
 
-/** The member that acknowledges, and the checks that depend on its request. */
+/** The member that sends the acknowledgements, and the details of its request that validation needs. */
 interface AcknowledgementContext {
   readonly groupId: string;
   readonly memberId: string;
-  /** Whether the API version has the type RENEW (KIP-1222). */
+  /** Whether the request's API version supports the acknowledgement type RENEW (KIP-1222). */
   readonly supportsRenew: boolean;
-  /** Whether the request announces acknowledgements of type RENEW. */
+  /** Whether the request declares that it contains RENEW acknowledgements. */
   readonly isRenew: boolean;
   readonly mayRead: (topic: string) => boolean;
   readonly exists: (at: TopicIdPartition) => boolean;

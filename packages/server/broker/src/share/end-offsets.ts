@@ -22,7 +22,9 @@ interface EndOffsetsOptions {
   readonly nodeId: number;
   readonly replicas: ReplicaSet;
   readonly peers: Pick<NodeChannels, 'send'>;
-  /** Returns the leader of a partition; -1 if it has none that is available, undefined if the partition is unknown. */
+  /**
+   * Returns the leader of a partition. Returns -1 if no leader is available, and undefined if the partition is unknown.
+   */
   readonly leaderOf: (partition: TopicPartition) => number | undefined;
 }
 
@@ -41,7 +43,7 @@ export class EndOffsets {
     });
   }
 
-  /** Never rejects. */
+  /** Looks up the high watermark of a partition. Never rejects. */
   async of(at: TopicPartition): Promise<EndOffset> {
     const leader = this.#options.leaderOf(at) ?? -1;
     if (leader === -1) return { errorCode: ErrorCode.LEADER_NOT_AVAILABLE };

@@ -38,7 +38,7 @@ function isAbortMarker(batch: RecordBatch): boolean {
   return false;
 }
 
-/** Returns the bytes from the batch with the first acquired offset to the batch with the last. */
+/** Returns the smallest run of whole batches that contains all acquired records. */
 export function bytesOf(
   bytes: Uint8Array,
   batches: readonly PlacedBatch[],

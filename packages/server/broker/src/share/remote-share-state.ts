@@ -1,8 +1,9 @@
 /**
  * Sends share state requests to the share coordinators on other brokers.
  *
- * Keeps one batch per broker and kind of request in flight; a batch has one request per group. If a request fails, all
- * its partitions get NETWORK_EXCEPTION, which makes the persister retry with the current coordinator.
+ * Requests for single share partitions are batched. For each broker and request type, one batch is in flight at a time,
+ * and it is sent as one request per group. If a request fails, all its partitions get NETWORK_EXCEPTION, which makes
+ * the persister retry with the current coordinator.
  * Source: org.apache.kafka.server.share.persister.PersisterStateManager (KIP-932).
  */
 import type { Logger } from '@skarab/base';

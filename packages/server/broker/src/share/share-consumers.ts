@@ -1,7 +1,7 @@
 /**
- * The sessions and share partitions behind the ShareFetch and ShareAcknowledge APIs.
+ * Holds the share sessions and share partitions that the ShareFetch and ShareAcknowledge handlers use.
  *
- * When a session ends, releases the records that its member has acquired.
+ * When a session ends, the records that its member has acquired are released.
  */
 import { ErrorCode } from '@skarab/protocol';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
@@ -52,7 +52,10 @@ export class ShareConsumers {
     return this.#options.maxBytes();
   }
 
-  /** Checks group and member of a request; returns NONE or the error of the whole request. */
+  /**
+   * Validates the group ID and member ID of a request, and authorizes the group. Returns NONE, or the error code for
+   * the whole request.
+   */
   checkMember(groupId: string | null, memberId: string | null, mayRead: (groupId: string) => boolean): ErrorCode {
     if (!this.isEnabled) return ErrorCode.UNSUPPORTED_VERSION;
     if (groupId === null) return ErrorCode.INVALID_REQUEST;

@@ -21,7 +21,7 @@ import type { TopicIdPartition } from './topic-id-partition.ts';
 interface ShareFetchOptions {
   readonly groupId: string;
   readonly memberId: string;
-  /** In the order in which the fetch serves them. */
+  /** The partitions to fetch from, in the order in which they are served. */
   readonly partitions: readonly TopicIdPartition[];
   readonly maxWaitMs: number;
   readonly minBytes: number;
@@ -132,7 +132,7 @@ export class ShareFetch implements FetchWatcher {
     }
   }
 
-  /** Reads the partitions from which records may be acquired. Each may use an equal share of `maxBytes`. */
+  /** Reads the partitions from which records may be acquired. `maxBytes` is divided equally among these partitions. */
   #read(): Read[] {
     const hosts = [...this.#hosts].filter(([, host]) => host.canAcquire);
     if (hosts.length === 0) return [];

@@ -1,10 +1,11 @@
 /**
- * Hosts one share partition during one leader epoch: reads and persists its state, runs its timer and wakes the fetches
- * that wait for it.
+ * Runs one share partition during one leader epoch. The host reads and persists the partition's state, runs its timer,
+ * and wakes waiting fetches.
  *
  * Writes are persisted one at a time, so a retried write cannot overwrite a later one. Two hosts in the same leader
  * epoch cannot fence each other's writes. So a new host waits for the previous host's writes to complete before it
- * reads the state. Source: kafka.server.share.SharePartition, SharePartitionManager.
+ * reads the state.
+ * Source: kafka.server.share.SharePartition, SharePartitionManager.
  */
 import type { Clock, Timer } from '@skarab/base';
 import {
@@ -73,7 +74,10 @@ export class SharePartitionHost {
     return replica.isLeader && replica.leaderEpoch === this.#leaderEpoch && this.#shares.status !== 'fenced';
   }
 
-  /** The error code if no records can be acquired from this host any more, else null. */
+  /**
+   * The error code that says why records can no longer be acquired from this share partition, or null if they still
+   * can.
+   */
   get problem(): ErrorCode | null {
     return this.#failure ?? (this.isCurrent ? null : ErrorCode.NOT_LEADER_OR_FOLLOWER);
   }
@@ -123,7 +127,7 @@ export class SharePartitionHost {
     });
   }
 
-  /** Stops acquisition. Pending writes are still persisted. */
+  /** Stops members from acquiring more records. Pending writes are still persisted. */
   fence(): void {
     this.apply((shares) => shares.fence());
     this.#timer?.cancel();
@@ -168,7 +172,7 @@ export class SharePartitionHost {
       this.#remoteStart = await new RemoteSearches(REMOTE_SEARCH_MS, clock).find(replica, timestamp);
   }
 
-  /** Returns the start offset for a group without state, by `share.auto.offset.reset`. */
+  /** Returns the start offset for a group that has no state yet, according to `share.auto.offset.reset`. */
   #resetOffset(): number | ShareProblem {
     const { replica, settings, clock } = this.#options;
     const { autoOffsetReset } = settings();

@@ -1,8 +1,8 @@
 /**
  * The share partitions of this broker, by group.
  *
- * A share partition is created by the first fetch of a member, and removed when the broker is no longer the leader or
- * no member is connected.
+ * A share partition is created by the first fetch of a member. It is removed when the broker stops being the leader, or
+ * when the group's last member disconnects.
  * Source: kafka.server.share.SharePartitionManager, SharePartitionCache.
  */
 import { type Clock, getOrInsert } from '@skarab/base';
@@ -86,8 +86,8 @@ export class SharePartitionManager {
   }
 
   /**
-   * Acknowledges records of one partition. Resolves with null once the acknowledgement is persisted, or with the
-   * problem if it fails.
+   * Acknowledges records of one partition. Resolves with null once the acknowledgement is persisted, or with the error
+   * if it fails.
    */
   acknowledge(
     groupId: string,

@@ -30,8 +30,8 @@ interface SharePersisterOptions {
   /** The share coordinators of other brokers. */
   readonly remote: RequestShareState;
   /**
-   * Returns the leader of a partition of `__share_group_state`; -1 if it has none that is available, undefined if the
-   * partition is unknown.
+   * Returns the leader of a partition of `__share_group_state`. Returns -1 if no leader is available, and undefined if
+   * the partition is unknown.
    */
   readonly leaderOf: (partition: number) => number | undefined;
   /** Starts creating `__share_group_state` if it is missing. */
@@ -72,7 +72,7 @@ export class SharePersister {
     return { stateEpoch: result.stateEpoch, startOffset, stateBatches };
   }
 
-  /** Persists changes of a share partition; resolves with null, or with the problem if they are not persisted. */
+  /** Persists changes of a share partition. Resolves with null on success, and with the error otherwise. */
   async write(key: SharePartitionKey, leaderEpoch: number, write: WriteStateEffect): Promise<ShareProblem | null> {
     const { stateEpoch, startOffset, deliveryCompleteCount, stateBatches } = write;
     const result = await this.#request('write', key, {
@@ -121,7 +121,7 @@ export class SharePersister {
     return this.#request('delete', key, { partition: key.partition });
   }
 
-  /** Reads the start offset of a group in a partition, without fencing. */
+  /** Reads a group's start offset in a partition. Unlike `read`, this does not fence earlier leader epochs. */
   readSummary(key: SharePartitionKey): Promise<SharePartitionResult<'readSummary'>> {
     return this.#request('readSummary', key, { partition: key.partition, leaderEpoch: -1 });
   }

@@ -1,5 +1,6 @@
 /**
- * The share sessions of this broker: at most one per member, which ends with the member's connection.
+ * The share sessions of this broker. Each member has at most one session, and the session ends when the member's
+ * connection closes.
  *
  * Source: org.apache.kafka.server.share.session.ShareSessionCache, SharePartitionManager.newContext and
  * acknowledgeSessionUpdate.
@@ -25,7 +26,7 @@ export interface SessionFetch {
   readonly kind: 'first' | 'next' | 'final';
 }
 
-/** Callbacks for sessions that end with their connection. */
+/** Callbacks for when a session ends because its connection has closed. */
 interface ShareSessionListener {
   /** Called when a member disconnects without ending its session. */
   onMemberGone(session: ShareSession): void;
@@ -93,7 +94,7 @@ export class ShareSessionCache {
     return true;
   }
 
-  /** Removes the session that was created on a closed connection. */
+  /** Called when a connection closes. Removes the session that was created on that connection. */
   onDisconnected(connectionId: string): void {
     const session = this.#byConnection.get(connectionId);
     if (session === undefined) return;

@@ -1,6 +1,6 @@
 /**
- * The partitions that a member fetches in its share session, in order, and which of them the next response must
- * include.
+ * The share session of one member. It holds the partitions that the member fetches, in serving order, and tracks which
+ * partitions the next response must include.
  *
  * Source: org.apache.kafka.server.share.session.ShareSession, CachedSharePartition, ShareSessionContext.
  */

@@ -13,7 +13,7 @@ interface Wire {
   readonly to: number;
   /** Whether bytes were lost, so that the connection must be reset when the link is restored. */
   hasLostBytes: boolean;
-  /** Events for a paused node. */
+  /** Events that are held back until the paused node resumes. */
   readonly held: (() => void)[];
   readonly break: (reason: string) => void;
 }
@@ -25,7 +25,7 @@ export class BreakableNetwork {
   readonly #cuts = new Set<string>();
   readonly #paused = new Set<number>();
 
-  /** Uses connections of `dialer`. `nodeAt` returns the node that listens at an address. */
+  /** `dialer` opens the underlying connections. `nodeAt` returns the node that listens at an address. */
   constructor(dialer: Dialer, nodeAt: (address: Address) => number | undefined) {
     this.#dialer = dialer;
     this.#nodeAt = nodeAt;

@@ -88,11 +88,7 @@ export class BrokerCluster {
   readonly #controller: MetadataNode;
   readonly #clock: Clock;
 
-  /**
-   * Starts the controller and all brokers.
-   *
-   * @throws the errors of a broker's start.
-   */
+  /** Starts the controller and all brokers. Rejects if a broker fails to start. */
   static async start(options: BrokerClusterOptions): Promise<BrokerCluster> {
     const { clock = systemClock, random = systemRandom, logger = silentLogger } = options;
     const properties = new Map(Object.entries({ ...defaultsFor(options.brokers), ...options.properties }));
@@ -171,9 +167,9 @@ export class BrokerCluster {
   }
 
   /**
-   * Creates a topic unless it exists; resolves once all running brokers have published it.
+   * Creates a topic unless it exists. Resolves once the topic is visible on all running brokers.
    *
-   * @throws ApiError
+   * @throws ApiError if the controller rejects the topic.
    */
   async createTopic({
     topic,
@@ -212,9 +208,9 @@ export class BrokerCluster {
   }
 
   /**
-   * Resolves once `condition` returns true, which is checked every few milliseconds.
+   * Checks `condition` every few milliseconds, and resolves once it returns true.
    *
-   * @throws Error after `timeoutMs`.
+   * @throws Error if it is still false after `timeoutMs`.
    */
   async until(condition: () => boolean, timeoutMs = 20_000): Promise<void> {
     const deadlineMs = this.#clock.monotonicMs() + timeoutMs;

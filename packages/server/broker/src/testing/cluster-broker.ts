@@ -20,7 +20,7 @@ export interface ClusterBrokerOptions {
   readonly id: number;
   readonly clusterId: string;
   readonly properties: ReadonlyMap<string, string>;
-  /** Survives the broker's process. */
+  /** The broker's storage. Its contents survive when the broker is stopped or killed. */
   readonly storage: MemoryStorage;
   /** Called at each start. See `BrokerClusterOptions`. */
   readonly objectStore: (clock: Clock) => ObjectStore | undefined;
@@ -54,7 +54,7 @@ export class ClusterBroker {
   readonly #options: ClusterBrokerOptions;
   #incarnation: Incarnation | undefined;
   #isPaused = false;
-  /** Stays the same after restarts, so that clients can reconnect. */
+  /** The listener's port. It stays the same after restarts, so that clients can reconnect. */
   #port = 0;
   #isFormatted = false;
 

@@ -12,7 +12,7 @@ import { buildConfigSchema } from '../config/config-schema.ts';
 
 interface ClusterControllerOptions {
   readonly clusterId: string;
-  /** The brokers' configurations. The controller uses the topic defaults and session timeouts. */
+  /** The brokers' configuration, from which the controller takes the topic defaults and session timeouts. */
   readonly properties: ReadonlyMap<string, string>;
   readonly clock: Clock;
   readonly random: Random;

@@ -1,5 +1,6 @@
 /**
- * The link between a broker and the controller of its in-process cluster, for calls and metadata.
+ * Connects a broker to the controller of its in-process cluster. The link carries the broker's calls to the controller,
+ * and metadata updates to the broker.
  *
  * While the link is cut, calls fail, including those in flight, and metadata is held until `heal`. After `kill`, calls
  * in flight never settle.

@@ -1,5 +1,6 @@
 /**
- * The server side of a connection in memory. Handles requests like `ServerConnection` does over a socket.
+ * The server side of an in-memory connection. It handles requests in the same way as `ServerConnection` does over a
+ * socket.
  */
 import { Buffer } from 'node:buffer';
 import { type Clock, toBytes } from '@skarab/base';

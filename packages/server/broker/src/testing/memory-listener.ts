@@ -1,6 +1,4 @@
-/**
- * A listener of a network in memory. The network assigns its port and passes it the connections.
- */
+/** A listener on an in-memory network. The network assigns the listener's port and hands it incoming connections. */
 import type { Buffer } from 'node:buffer';
 import type { FrameHandler, ListenerOptions, PeerConnection, ServerListener } from '@skarab/network';
 import { MemoryConnection } from './memory-connection.ts';
@@ -24,16 +22,16 @@ export class MemoryListener implements ServerListener {
   readonly #connections = new Set<MemoryConnection>();
   #bound: BoundPort | undefined;
   #sequence = 0;
-  /** Connections received before `open`; undefined afterwards. */
+  /** The connections that arrived before `open` was called. Undefined once the listener is open. */
   #backlog: IncomingConnection[] | undefined = [];
 
-  /** `bind` assigns a port: the requested one, or any if that is 0. */
+  /** `bind` assigns the requested port, or any free port if port 0 is requested. */
   constructor(options: ListenerOptions, bind: (listener: MemoryListener, port: number) => BoundPort) {
     this.#options = options;
     this.#bind = bind;
   }
 
-  /** 0 until `bind`. */
+  /** The listener's port, or 0 until `bind` has been called. */
   get port(): number {
     return this.#bound?.port ?? 0;
   }

@@ -1,5 +1,5 @@
 /**
- * A network in memory instead of TCP. Bytes arrive complete and in order, after a latency.
+ * An in-memory replacement for TCP. Bytes arrive complete and in order, after a simulated latency.
  *
  * Runs are reproducible with a manual clock and a seeded latency.
  */

@@ -13,7 +13,7 @@ export class ProcessClock implements Clock {
   #held: (() => void)[] | undefined;
   #isDead = false;
 
-  /** `wallOffsetMs` returns the error of the machine's wall clock. */
+  /** `wallOffsetMs` returns how far the simulated machine's wall clock is off from the true time. */
   constructor(clock: Clock, wallOffsetMs: () => number = () => 0) {
     this.#clock = clock;
     this.#wallOffsetMs = wallOffsetMs;

@@ -38,7 +38,7 @@ export interface BrokerTieringOptions
   readonly interNodeChannels: InterNodeChannels;
 }
 
-/** The broker components that exist only once it serves clients. */
+/** The broker components that are available only after the broker has started to serve clients. */
 interface RunningBroker {
   readonly replicas: () => Iterable<Partition>;
   readonly catchUp: TieringCluster['catchUp'];
@@ -68,9 +68,9 @@ export class BrokerTiering {
   #partitionCount: number | undefined;
 
   /**
-   * Contacts neither the store nor other brokers.
+   * Creates the components of tiered storage, without contacting the object store or other brokers yet.
    *
-   * @throws ConfigError
+   * @throws ConfigError if the tiered storage configuration is invalid.
    */
   static async open(options: BrokerTieringOptions): Promise<BrokerTiering> {
     const { current } = options.config;
@@ -264,8 +264,8 @@ export class BrokerTiering {
 }
 
 /**
- * Applies `remote.log.index.file.cache.ttl.ms`. In JVM Kafka the setting applies to a cache on disk. Here the index
- * cache is in memory, so the setting can only shorten the retention time in the store's own settings.
+ * Applies `remote.log.index.file.cache.ttl.ms` to the index cache. In JVM Kafka this cache is on disk. Here it is in
+ * memory, so the setting may lower the time for which indexes are cached, but never raise it.
  */
 function withIndexRetention(settings: StoreSettings, config: BrokerConfig): StoreSettings {
   const { caches } = settings;

@@ -1,6 +1,6 @@
 /**
- * The configurations that keep `__remote_log_metadata` from losing records. This file is loaded without tiered storage
- * too.
+ * The topic configurations that keep `__remote_log_metadata` from losing records. This module is loaded even if tiered
+ * storage is disabled.
  */
 import { REMOTE_LOG_METADATA_TOPIC, storedTopicValue } from '@skarab/config';
 
@@ -11,8 +11,8 @@ export const KEEP_ALL = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'ret
 export const NO_UNCLEAN_ELECTION = { 'unclean.leader.election.enable': 'false' } as const;
 
 /**
- * Returns why `__remote_log_metadata` must not get the configurations `configs`; null if they are allowed. `existing`
- * are the topic's previous configurations.
+ * Checks new configurations for `__remote_log_metadata`. Returns the reason to reject `configs`, or null if they are
+ * allowed. `existing` holds the topic's previous configurations.
  */
 export function reasonToRejectConfigs(configs: Configs, existing: Configs): string | null {
   const required = { ...KEEP_ALL, ...NO_UNCLEAN_ELECTION };

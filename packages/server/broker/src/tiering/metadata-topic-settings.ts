@@ -1,6 +1,6 @@
 /**
- * The settings of `__remote_log_metadata`, which follow the prefix `rlmm.config.`. Source:
- * TopicBasedRemoteLogMetadataManagerConfig.
+ * Reads the settings of `__remote_log_metadata`, whose names start with `rlmm.config.`.
+ * Source: TopicBasedRemoteLogMetadataManagerConfig.
  */
 import { type BrokerConfig, misspelledName } from '@skarab/config';
 import { integer, readSettings, type SettingsOf, withFullName } from '@skarab/config/settings';
@@ -19,7 +19,7 @@ const table = {
 export interface MetadataTopicSettings {
   readonly topic: CreatableTopic;
   readonly appendTimeoutMs: number;
-  /** The first delay after a failure to create the topic. */
+  /** The delay before the first retry if creating the topic fails. */
   readonly retryIntervalMs: number;
   /**
    * The configured settings that have no effect. Each entry has the setting's full name and, if there is one, the name

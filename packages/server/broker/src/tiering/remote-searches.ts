@@ -1,5 +1,6 @@
 /**
- * The timestamp searches of one request in remote storage. They run concurrently, and share a deadline.
+ * Searches remote storage for the timestamps of one ListOffsets request. The searches run concurrently and share a
+ * deadline.
  *
  * Source: kafka.server.DelayedRemoteListOffsets.
  */
@@ -23,7 +24,10 @@ export class RemoteSearches {
     this.#deadlineMs = clock.monotonicMs() + timeoutMs;
   }
 
-  /** Returns whether the record for a timestamp of ListOffsets may be in remote storage only. */
+  /**
+   * Returns whether a ListOffsets lookup for `timestamp` must search remote storage, because the matching record may no
+   * longer be on local disk.
+   */
   static isNeeded({ log }: Partition, timestamp: number): boolean {
     return log.localStartOffset > log.logStartOffset && (timestamp >= 0 || timestamp === MAX_TIMESTAMP);
   }

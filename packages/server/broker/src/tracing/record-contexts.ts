@@ -20,11 +20,11 @@ export interface RecordContext {
 const PARENT = 'traceparent';
 const STATE = 'tracestate';
 /**
- * The first bytes of a `traceparent` header: the length of its name as a varint, and the start of the name. The pattern
- * is cut short, because Node finds a pattern of up to 7 bytes ten times faster than a longer one.
+ * The byte pattern that a `traceparent` header starts with: the length of its name as a varint, and the start of the
+ * name. The pattern is limited to 7 bytes, because Node finds such a pattern ten times faster than a longer one.
  */
 const PARENT_START = Buffer.from([2 * PARENT.length, ...Buffer.from(PARENT)]).subarray(0, 7);
-/** Version, trace ID, span ID, flags. Later versions may have more fields. */
+/** Matches a `traceparent` value: version, trace ID, span ID and flags. Later versions may have more fields. */
 const FORMAT = /^(?!ff)[0-9a-f]{2}-(?!0{32})([0-9a-f]{32})-(?!0{16})([0-9a-f]{16})-([0-9a-f]{2})(?:-|$)/;
 const SAMPLED = 1;
 /** The index, in the `traceparent` value, of the hex digit that contains the `SAMPLED` flag. */

@@ -1,8 +1,8 @@
 /**
- * Adds the broker's spans to client traces: one for each produced record that has a sampled trace context, and one
- * whenever a consumer fetches such a record.
+ * Adds the broker's spans to client traces. A record with a sampled trace context gets one span when it is produced,
+ * and another each time a consumer fetches it.
  *
- * The Produce and Fetch handlers know nothing of this. They are wrapped when the broker starts, if a collector is
+ * The Produce and Fetch handlers contain no tracing code. They are wrapped when the broker starts, if a collector is
  * configured.
  */
 import { type Clock, toBytes } from '@skarab/base';
@@ -85,7 +85,7 @@ function stagedEnd({ replicas }: TracingDependencies, { topic, partition }: Plac
   return replicas.get(topic, partition)?.log.stagedEndOffset;
 }
 
-/** Records when the batch is written. A batch whose append was delayed is not tracked. */
+/** Records the time at which the batch is written to the log. A batch whose append was delayed gets no such time. */
 function watchAppend(
   deps: TracingDependencies,
   batch: TracedBatch,
@@ -205,7 +205,10 @@ function whenFinished(
   });
 }
 
-/** Returns a clock in milliseconds since the epoch, with a fraction, that never decreases. */
+/**
+ * Returns a function that gives the time in fractional milliseconds since the epoch. Unlike the wall clock, this time
+ * never goes backwards.
+ */
 function timeSince(clock: Clock): () => number {
   const offsetMs = clock.nowMs() - clock.monotonicMs();
   return () => offsetMs + clock.monotonicMs();

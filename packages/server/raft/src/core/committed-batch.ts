@@ -6,21 +6,22 @@
 import { CorruptDataError } from '@skarab/base';
 import type { RecordBatch } from '@skarab/records';
 
-/** A batch; control batches have no values. */
+/** A committed batch with its record values. For a control batch, `values` is empty. */
 export interface CommittedBatch {
   readonly baseOffset: number;
   readonly lastOffset: number;
   readonly epoch: number;
   readonly appendTimestampMs: number;
   readonly sizeInBytes: number;
-  /** Views of the batch's memory. */
+  /** The record values. They are views of the batch's buffer, not copies. */
   readonly values: readonly Uint8Array[];
 }
 
 /**
- * Extracts the values of a batch.
+ * Extracts the record values of a batch.
  *
- * @throws CorruptDataError for a wrong CRC, or a record with a key or without a value.
+ * @throws CorruptDataError if the CRC is wrong.
+ * @throws CorruptDataError if a record has a key or lacks a value.
  */
 export function committedBatch(batch: RecordBatch): CommittedBatch {
   batch.ensureValid();

@@ -1,9 +1,10 @@
 /**
- * Request state per node: at most one request in flight to each, and a back-off after a failure.
+ * Tracks whether each node is ready for another request. A node has at most one request in flight, and a failed request
+ * is followed by a backoff.
  *
- * - Sending a request makes a ready node wait.
+ * - Once a request is sent, the node is not ready.
  * - After a response or a timeout, the node is ready again.
- * - After an error, the node backs off for `retry.backoff.ms`, and is then ready again.
+ * - After an error, the node is ready again once `retry.backoff.ms` has passed.
  *
  * A response counts only if it belongs to the request in flight. Source: org.apache.kafka.raft.RequestManager.
  */
@@ -42,8 +43,8 @@ export class Connections {
   }
 
   /**
-   * Returns the time at which the node accepts the next request. If the node is ready now, that time is at most
-   * `nowMs`.
+   * Returns the time from which the next request may be sent to the node. If the node is ready now, that time is at
+   * most `nowMs`.
    */
   readyAtMs({ nodeId }: NodeAddress, nowMs: number): number {
     return this.#states.get(nodeId)?.untilMs ?? nowMs;
@@ -59,7 +60,7 @@ export class Connections {
     return state?.kind === 'waiting' && nowMs >= state.untilMs;
   }
 
-  /** Returns when the request in flight times out, or null if there is none. */
+  /** Returns the time at which the request in flight times out, or null if no request is in flight. */
   waitingUntilMs(nowMs: number): number | null {
     for (const state of this.#states.values()) {
       if (state.kind === 'waiting' && nowMs < state.untilMs) return state.untilMs;

@@ -13,7 +13,7 @@ interface Entry<T> {
   readonly value: T;
 }
 
-/** Values by offset, ascending. */
+/** A history of values, each with the offset from which it applies, in ascending order of offset. */
 class OffsetHistory<T> {
   #entries: Entry<T>[] = [];
 
@@ -65,7 +65,8 @@ export class ControlHistory {
   }
 
   /**
-   * Offset of the newest voters record; -1 if it comes from formatting, null if the voters come from the configuration.
+   * The offset of the newest voters record. It is -1 if the record was written when the storage was formatted, and null
+   * if the voters come from the configuration.
    */
   get votersOffset(): number | null {
     return this.#voters.last?.offset ?? null;
@@ -83,7 +84,10 @@ export class ControlHistory {
     return this.#versions.at(offset) ?? 0;
   }
 
-  /** Applies a control record of the log, or of a snapshot whose last offset is `offset`. */
+  /**
+   * Applies a control record. `offset` is the record's offset in the log or, for a record in a snapshot, the snapshot's
+   * last offset.
+   */
   replay(offset: number, message: ControlMessage): void {
     if (message.type === 'Voters') this.#voters.add(offset, message.voters);
     else if (message.type === 'KraftVersion') this.#versions.add(offset, message.version);

@@ -38,7 +38,7 @@ export type ControlMessage =
   | { readonly type: 'SnapshotHeader'; readonly lastContainedLogTimestampMs: number }
   | { readonly type: 'SnapshotFooter' };
 
-/** All schemas are at version 0 in 4.3.1. */
+/** The version of all control record schemas. Kafka 4.3.1 has no other version. */
 const VERSION = 0;
 
 function write<M>(encode: (writer: Writer, message: M, version: number) => void, message: M): Uint8Array {
@@ -87,7 +87,7 @@ export interface LocatedControlMessage {
 /**
  * Decodes the messages of a control batch, and skips message types that were added in later Kafka versions.
  *
- * @throws CorruptDataError
+ * @throws CorruptDataError if a record is malformed.
  */
 export function* controlMessages(batch: RecordBatch): Generator<LocatedControlMessage> {
   for (const { offset, key, value } of batch.records()) {

@@ -1,9 +1,10 @@
 /**
  * The persistent election state of a replica, and its encoding as the single JSON line of `quorum-state`.
  *
- * Format version 0 is used with `kraft.version` 0. Format version 1, which has the voted directory and no voters, is
- * used from `kraft.version` 1 on. The keys are in the same order as in JVM Kafka, so the files are
- * byte-identical. Source: org.apache.kafka.raft.ElectionState, FileQuorumStateStore, QuorumStateData.
+ * Format version 0 is used with `kraft.version` 0. Format version 1 is used from `kraft.version` 1 on. It adds the
+ * directory ID of the replica that was voted for, and drops the list of voters. The keys are in the same order as in
+ * JVM Kafka, so the files are byte-identical.
+ * Source: org.apache.kafka.raft.ElectionState, FileQuorumStateStore, QuorumStateData.
  */
 import { CorruptDataError, isUuid, ZERO_UUID } from '@skarab/base';
 import type { ReplicaKey } from './replica-key.ts';
@@ -40,9 +41,9 @@ export function encodeElectionState(state: ElectionState, kraftVersion: number, 
 }
 
 /**
- * Decodes the file's content.
+ * Decodes the content of `quorum-state`.
  *
- * @throws CorruptDataError
+ * @throws CorruptDataError if the content is malformed.
  */
 export function decodeElectionState(text: string, file = QUORUM_STATE_FILE): ElectionState {
   const fields = parseObject(text, file);

@@ -12,7 +12,10 @@ export function addressOf(nodeId: number, endpoints: readonly VoterEndpoint[], l
   return endpoint === undefined ? null : { nodeId, host: endpoint.host, port: endpoint.port };
 }
 
-/** Returns the leader's address for a response; empty if unknown, or if the API version is below `sinceVersion`. */
+/**
+ * Returns a list with the leader's address, to put in a response. The list is empty if the address is unknown, or if
+ * the API version is below `sinceVersion`.
+ */
 export function leaderAddresses(
   leaderId: number | null,
   endpoints: readonly VoterEndpoint[],
@@ -24,7 +27,10 @@ export function leaderAddresses(
   return address === null ? [] : [address];
 }
 
-/** Returns the leader's endpoint as given by a response; empty if it is missing. */
+/**
+ * Returns a list with the leader's endpoint, taken from the addresses in a response. The list is empty if the response
+ * does not include the leader.
+ */
 export function endpointsOf(addresses: readonly NodeAddress[], leaderId: number, listener: string): VoterEndpoint[] {
   const address = addresses.find(({ nodeId }) => nodeId === leaderId);
   return address === undefined ? [] : [{ name: listener, host: address.host, port: address.port }];

@@ -28,7 +28,7 @@ export class EpochElection {
     return this.#voters.size - this.#count(false) < this.#majority;
   }
 
-  /** IDs in ascending order. */
+  /** The IDs of the voters that have granted their vote, in ascending order. */
   get grantingVoterIds(): readonly number[] {
     return [...this.#votes]
       .filter(([, isGranted]) => isGranted)

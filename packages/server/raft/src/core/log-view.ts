@@ -16,7 +16,10 @@ export interface LogView {
    * The epoch of the last record. An empty log uses the epoch of the preceding snapshot, or 0 if there is no snapshot.
    */
   readonly lastEpoch: number;
-  /** Returns the greatest epoch that is at most `epoch` and its end offset, or null if the log has no such epoch. */
+  /**
+   * Finds the log's latest epoch that is not greater than `epoch`. Returns that epoch with its end offset, or null if
+   * the log has no such epoch.
+   */
   endOffsetForEpoch(epoch: number): OffsetAndEpoch | null;
   readonly earliestSnapshot: OffsetAndEpoch | null;
   readonly latestSnapshot: OffsetAndEpoch | null;
@@ -24,10 +27,13 @@ export interface LogView {
   snapshotSizeInBytes(id: OffsetAndEpoch): number | null;
 }
 
-/** Whether another replica can append this log's batches to its own, or what it has to do first. */
+/**
+ * How another replica's log relates to this log. If it is 'valid', that replica can continue by appending this log's
+ * batches. Otherwise it must first truncate its log or load a snapshot.
+ */
 type Validity =
   | { readonly kind: 'valid' }
-  /** The other replica's log must be truncated, because the two logs match at most up to `end`. */
+  /** The other replica must truncate its log, because its records after `end` differ from this log's. */
   | { readonly kind: 'diverging'; readonly end: OffsetAndEpoch }
   /** The other replica's log ends before this log starts, so the other replica needs a snapshot. */
   | { readonly kind: 'snapshot'; readonly id: OffsetAndEpoch };

@@ -10,7 +10,7 @@ import type { ReplicaKey } from './replica-key.ts';
 /** Maximum number of parked fetches. */
 const MAX_PARKED = 1000;
 
-/** A valid fetch without new records to return. */
+/** A valid fetch that waits because there are no new records to return yet. */
 export interface ParkedFetch {
   readonly token: number;
   readonly context: RequestContext;

@@ -1,5 +1,6 @@
 /**
- * The voter change that the leader has begun and that is not committed yet; there is at most one.
+ * An addition or removal of a voter that the leader has begun, but that is not committed yet. Only one change can be
+ * pending at a time.
  *
  * Source: org.apache.kafka.raft.internals.AddVoterHandlerState, RemoveVoterHandlerState; KIP-853.
  */

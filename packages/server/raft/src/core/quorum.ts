@@ -41,7 +41,10 @@ export interface ReplicaOptions {
   readonly random: Random;
 }
 
-/** How many epochs a replica may have missed; messages further ahead are rejected as invalid. */
+/**
+ * The maximum number of epochs by which a message may be ahead of this replica. Messages further ahead are rejected as
+ * invalid.
+ */
 const MAX_EPOCHS_MISSED = 1_000_000;
 
 export class Quorum {
@@ -51,7 +54,7 @@ export class Quorum {
   readonly log: LogView;
   readonly connections: Connections;
   readonly parked = new ParkedFetches();
-  /** Time of the current input. */
+  /** The time at which the current input is being processed. */
   nowMs = 0;
   durableOffset = 0;
   /** Offset up to which the log is known to be committed; null until known. */
@@ -73,7 +76,10 @@ export class Quorum {
   #nextRequestId = 1;
   #reportedLeader: { readonly leaderId: number | null; readonly epoch: number } = { leaderId: null, epoch: 0 };
 
-  /** `onLeadershipEnded` must fail the requests that wait for the former leader. */
+  /**
+   * `onLeadershipEnded` is called when this replica stops being the leader. It must fail the requests that were waiting
+   * on that leadership.
+   */
   constructor(
     options: ReplicaOptions,
     history: ControlHistory,
@@ -102,11 +108,11 @@ export class Quorum {
   }
 
   /**
-   * True if this replica may start an election. Every voter may.
+   * True if this replica may start an election. Voters may, unless they have lost records.
    *
-   * A former voter also may, as long as the record that removed it is not committed. That record may still be
-   * truncated. If only this replica has the record, its log is the longest, and it could keep all other replicas from
-   * winning.
+   * A removed voter also may, as long as the record that removed it is not committed, because that record may still be
+   * truncated. If only this replica has the record, its log is the longest and it refuses to vote for the others.
+   * Unless it stood for election itself, the quorum might then never get a leader.
    */
   get mayStartElection(): boolean {
     if (this.hasLostRecords) return false;
@@ -167,7 +173,7 @@ export class Quorum {
     return clusterId === null || this.options.clusterId === null || clusterId === this.options.clusterId;
   }
 
-  /** Whether this replica is the voter that a request addresses; a negative ID addresses any. */
+  /** Whether a request that is addressed to `replica` is meant for this replica. A negative ID matches any replica. */
   isAddressee(replica: ReplicaKey): boolean {
     return replica.id < 0 || matchesReplica(replica, this.local.key);
   }
@@ -183,7 +189,7 @@ export class Quorum {
     this.#effects.push(effect);
   }
 
-  /** Returns the effects emitted in this step. If the leader has changed, that effect comes last. */
+  /** Returns the effects emitted in this step. If the leader has changed, the `changeLeader` effect comes last. */
   takeEffects(): readonly RaftEffect[] {
     this.#reportLeader();
     const effects = this.#effects;
@@ -218,7 +224,7 @@ export class Quorum {
     this.#storeElection();
   }
 
-  /** Joins `epoch` as an unattached replica, or becomes unattached again after a pre-vote in the same epoch. */
+  /** Becomes unattached in `epoch`. This is either a newer epoch, or the current epoch after a pre-vote. */
   becomeUnattached(epoch: number, leaderId: number | null = null): void {
     const role = this.#role;
     const isSame = epoch === role.epoch;
@@ -247,7 +253,7 @@ export class Quorum {
     this.#storeElection();
   }
 
-  /** Requests pre-votes. */
+  /** Becomes prospective, which starts a round of pre-votes. */
   becomeProspective(): void {
     assert(this.mayStartElection, 'only voters can start an election');
     this.#enter(
@@ -265,7 +271,10 @@ export class Quorum {
     this.maybeWin();
   }
 
-  /** Becomes candidate or leader once the current election is won. */
+  /**
+   * Advances the role if a majority has granted its vote: a prospective replica becomes a candidate, and a candidate
+   * becomes the leader.
+   */
   maybeWin(): void {
     const role = this.#role;
     if (role.kind === 'prospective' && role.election.isGranted) this.becomeCandidate();
@@ -282,7 +291,7 @@ export class Quorum {
     this.#enter(new FollowerRole({ epoch, id: leaderId, endpoints }, votedKey, fetchTimeoutMs, this.nowMs));
   }
 
-  /** Resigns as leader; the other voters are notified by polling. */
+  /** Resigns as leader. The next poll notifies the other voters. */
   becomeResigned(preferredSuccessors: readonly ReplicaKey[]): void {
     const { epoch, kind } = this.#role;
     assert(kind === 'leader', 'only a leader can resign');
@@ -320,8 +329,8 @@ export class Quorum {
   }
 
   /**
-   * Returns the control messages for the first batch of an epoch. The batch always has the leader change. It also has
-   * the voter set if the log has none yet, or only an outdated one.
+   * Returns the control messages for the first batch of an epoch. The batch always contains a LeaderChange message. It
+   * also contains the voter set if the log has no voter set yet, or an outdated one.
    */
   #startOfEpochMessages({ grantingVoterIds }: LeaderRole): ControlMessage[] {
     const { voters, votersOffset, kraftVersion } = this.history;

@@ -1,10 +1,10 @@
 /**
- * The raft core of one replica: turns inputs into effects, without files, sockets or a clock.
+ * The Raft state machine of one replica. It does no I/O and reads no clock. It turns inputs into effects, which its
+ * host executes.
  *
- * Inputs are processed one at a time. The host must execute the effects of each in order before the next input. Record
- * bytes stay with the host; the core sees offsets and epochs of the log through `LogView`.
- * This class does no I/O itself. It returns effects for its host to execute. Source:
- * org.apache.kafka.raft.KafkaRaftClient; KIP-595, KIP-630, KIP-853, KIP-996, KIP-1186.
+ * Inputs are processed one at a time. The host must execute an input's effects, in order, before it passes the next
+ * input. Record bytes stay with the host. The core sees only the offsets and epochs of the log, through `LogView`.
+ * Source: org.apache.kafka.raft.KafkaRaftClient; KIP-595, KIP-630, KIP-853, KIP-996, KIP-1186.
  */
 import { ApiKey, ErrorCode } from '@skarab/protocol';
 import type { ControlHistory } from './control-history.ts';
@@ -204,7 +204,7 @@ export class RaftCore {
         return handleRemoveRaftVoterRequest(quorum, message, token);
       case ApiKey.UPDATE_RAFT_VOTER:
         return { apiKey, message: handleUpdateRaftVoterRequest(quorum, message, context) };
-      // ApiVersions is sent by replicas, but the receiving node handles it outside of raft.
+      // Replicas do send ApiVersions, but the receiving node answers it before it reaches the Raft core.
       default:
         return errorResponse(apiKey, ErrorCode.UNSUPPORTED_VERSION);
     }

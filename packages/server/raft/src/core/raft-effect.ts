@@ -8,7 +8,7 @@ import type { NodeAddress, RaftRequest, RaftResponse } from './raft-messages.ts'
 
 /** Bytes that the host adds to a response. */
 export type ResponseBytes =
-  /** Whole batches of the log, starting at `offset`: about `maxBytes`. */
+  /** Whole batches of the log, starting at `offset`, with a total size of about `maxBytes`. */
   | { readonly kind: 'log'; readonly offset: number; readonly maxBytes: number }
   /** A chunk of a snapshot. */
   | { readonly kind: 'snapshot'; readonly id: OffsetAndEpoch; readonly position: number; readonly maxBytes: number };
@@ -32,7 +32,7 @@ export type RaftEffect =
    * cluster history, so this node must stop.
    */
   | { readonly kind: 'reportOtherHistory'; readonly offset: number; readonly committedOffset: number }
-  /** A replica that had lost committed records has all of them again. */
+  /** Report that this replica, which had lost committed records, has fetched all of them again. */
   | { readonly kind: 'reportCaughtUp' }
   /** Start writing a snapshot from the leader; an unfinished one is aborted. */
   | { readonly kind: 'beginSnapshot'; readonly id: OffsetAndEpoch }
@@ -45,8 +45,8 @@ export type RaftEffect =
   /** Everything before `offset` is committed. */
   | { readonly kind: 'advanceHighWatermark'; readonly offset: number }
   /**
-   * The leader has changed. If this node is the new leader, the listener must be told only after it has received all
-   * records before `epochStartOffset`.
+   * The leader has changed. If this node is the new leader, the state machine must not be told until it has received
+   * all records before `epochStartOffset`.
    */
   | {
       readonly kind: 'changeLeader';

@@ -7,7 +7,7 @@ import type { ElectionState } from './election-state.ts';
 import type { OffsetAndEpoch } from './offset-and-epoch.ts';
 import type { NodeAddress, RaftRequest, RaftResponse, RequestContext } from './raft-messages.ts';
 
-/** Why a request has no response: the address refused the connection, or any other failure. */
+/** Why a request got no response: 'refused' if the connection was refused, and 'broken' for any other failure. */
 export type RequestFailure = 'refused' | 'broken';
 
 export type RaftInput =
@@ -19,7 +19,7 @@ export type RaftInput =
   | { readonly kind: 'flushed'; readonly endOffset: number }
   /** A snapshot from the leader has replaced the whole log. */
   | { readonly kind: 'snapshotLoaded'; readonly id: OffsetAndEpoch }
-  /** A request from another node; its response carries the token. */
+  /** A request from another node. The `respond` effect for this request carries the same token. */
   | {
       readonly kind: 'request';
       readonly token: number;
@@ -27,8 +27,8 @@ export type RaftInput =
       readonly request: RaftRequest;
     }
   /**
-   * The response to a request that this replica has sent. If the request failed, the response is a substitute, and
-   * `failure` says why (see `RaftTransport`).
+   * The response to a request that this replica has sent. If the request failed, the response is an error response that
+   * was created locally, and `failure` says why (see `RaftTransport`).
    */
   | {
       readonly kind: 'response';

@@ -54,7 +54,9 @@ export function writeVoters(quorum: Quorum, change: PendingVoterChange, voters: 
   quorum.emit({ kind: 'appendControl', epoch: quorum.epoch, messages: [{ type: 'Voters', voters }] });
 }
 
-/** Records the offset of a pending change once its voters record has been appended. */
+/**
+ * Called after an append. If the append wrote the voters record of the pending change, remembers that record's offset.
+ */
 export function onVotersAppended({ history }: Quorum, { pendingChange }: LeaderRole): void {
   if (pendingChange?.isWritten !== true || pendingChange.lastOffset !== null) return;
   pendingChange.lastOffset = history.votersOffset;

@@ -83,7 +83,7 @@ export class VoterSet implements Iterable<VoterNode> {
     return this.#voters.size === 1 && this.has(replica);
   }
 
-  /** Whether the set contains the voter with different endpoints or versions. */
+  /** Whether the set has an entry for this voter whose endpoints or supported versions differ from those of `voter`. */
   needsUpdate(voter: VoterNode): boolean {
     const known = this.#voters.get(voter.key.id);
     return known !== undefined && matchesReplica(known.key, voter.key) && !isSameVoter(known, voter);

@@ -16,7 +16,7 @@ export class CommitWaiters {
   /**
    * Resolves with the high watermark once it has reached `offset`.
    *
-   * @throws Error when the log fails.
+   * @throws Error if the log fails.
    */
   wait(offset: number): Promise<number> {
     return new Promise((resolve, reject) => {
@@ -26,7 +26,7 @@ export class CommitWaiters {
     });
   }
 
-  /** Resolves the waiters up to the new high watermark. */
+  /** Sets the high watermark, and resolves the waiters whose offset it has reached. */
   reach(highWatermark: number): void {
     this.#highWatermark = highWatermark;
     const isReached = (waiter: Waiter): boolean => waiter.offset <= highWatermark;

@@ -1,16 +1,16 @@
 /**
- * `committed-offset`: an offset up to which the metadata log was committed and durable. JVM Kafka ignores the file.
+ * The file `committed-offset`, which stores an offset up to which the metadata log was committed and durable. JVM Kafka
+ * ignores the file.
  *
- * A replica does not know the high watermark after a start. Without this file, the replica could not distinguish
- * corruption from an append that a crash interrupted, or a reformatted quorum from a normal divergence. After losing
- * committed records unnoticed, the node would apply old configurations, such as a retention time that has long been
- * extended.
+ * A replica does not know the high watermark after a start. Without this file, it could not tell corruption from an
+ * append that a crash interrupted. Nor could it tell a reformatted quorum from a normal divergence. A node that lost
+ * committed records without noticing would apply outdated configurations, such as an old, shorter retention time.
  *
  * The file is overwritten in place after each commit. It is never synced, because committed records stay committed, so
  * an old value is still true.
  *
- * The file contains the offset twice, so that a torn write can be recognized. After the whole log was lost, it contains
- * the word `unknown` instead.
+ * The file contains the offset twice, so that a torn write can be recognized. If the whole log was lost, the file
+ * contains the word `unknown` instead.
  */
 import { Buffer } from 'node:buffer';
 import { StateError } from '@skarab/base';
@@ -25,7 +25,7 @@ const pathIn = (directory: string): string => `${directory}/committed-offset`;
  * Records that the metadata log in `directory` replaces a log that was lost, so that the voter catches up before it
  * takes part in elections.
  *
- * @throws StorageError
+ * @throws StorageError if the file cannot be written.
  */
 export async function markLogAsLost(storage: Storage, directory: string): Promise<void> {
   storage.makeDirectory(directory);
@@ -55,9 +55,9 @@ export class CommittedOffsetFile {
   }
 
   /**
-   * Returns true if the log has lost committed records.
+   * Reads the file, and returns true if the log has lost committed records.
    *
-   * @throws StateError if the only voter has lost committed records. Other replicas fetch them again.
+   * @throws StateError if records were lost and this node is the only voter, so that it cannot fetch them again.
    */
   load(logEndOffset: number, isOnlyVoter: boolean): boolean {
     const text = Buffer.from(this.#storage.readFile(this.path) ?? []).toString();

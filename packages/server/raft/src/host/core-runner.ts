@@ -13,7 +13,7 @@ import type { RaftCore } from '../core/raft-core.ts';
 import type { RaftEffect } from '../core/raft-effect.ts';
 import type { RaftInput } from '../core/raft-input.ts';
 
-/** Consecutive ticks after which the core is considered to be in an endless loop. */
+/** After this many ticks in a row, the runner assumes that the core is in an endless loop. */
 const MAX_TICKS = 1000;
 
 export class CoreRunner {
@@ -57,7 +57,7 @@ export class CoreRunner {
     return this.#isWaiting;
   }
 
-  /** Starts with `input`; earlier submitted inputs follow it. */
+  /** Starts the runner. `input` is processed first, before any inputs that were submitted earlier. */
   start(input: RaftInput): void {
     this.#inbox.unshift(input);
     this.#isStarted = true;
@@ -76,13 +76,15 @@ export class CoreRunner {
     if (!this.#isStopped) this.#effects.push(...this.#core.step(input, this.nowMs()));
   }
 
-  /** Executes effects that result from a call instead of an input. */
+  /** Executes effects that the core returned from a direct method call, rather than from `step`. */
   execute(effects: readonly RaftEffect[]): void {
     this.#effects.push(...effects);
     this.#run();
   }
 
-  /** Schedules the effects of an append for the end of the event-loop turn, as more appends may follow. */
+  /**
+   * Schedules the effects of an append to run at the end of this event loop iteration, because more appends may follow.
+   */
   runSoon(): void {
     this.#armTimer();
   }

@@ -28,9 +28,9 @@ interface EffectTargets {
   readonly flusher: FlushBatcher;
   readonly progress: Progress;
   readonly requests: IncomingRequests;
-  /** Processes the result of an effect immediately. */
+  /** Passes the result of an effect to the core immediately, ahead of queued inputs. */
   readonly stepNow: (input: RaftInput) => void;
-  /** Queues a later input. */
+  /** Queues an input for the core. */
   readonly submit: (input: RaftInput) => void;
   readonly onShutdown: () => void;
 }
@@ -50,9 +50,9 @@ export class EffectExecutor {
   }
 
   /**
-   * Executes an effect; returns a promise if it waits for the disk.
+   * Executes an effect. Returns a promise if the effect waits for the disk.
    *
-   * @throws StorageError
+   * @throws StorageError if a disk operation fails.
    */
   execute(effect: RaftEffect): Promise<void> | null {
     const { history } = this.#targets;
@@ -141,8 +141,8 @@ export class EffectExecutor {
     const isActive = leader.leaderId === this.#options.nodeId && leader.epoch === epoch;
     if (!isActive || delivery.nextOffset !== baseOffset) return;
 
-    // On the leader, the listener receives control batches immediately, so that the next batch that the listener
-    // appends follows without a gap in the offsets.
+    // Deliver the leader's control batch to the listener now, before it is committed. Otherwise the listener would see
+    // a gap in the offsets when it appends its next batch.
     const lastOffset = baseOffset + messages.length - 1;
     delivery.deliverControl({
       baseOffset,

@@ -25,8 +25,8 @@ export class ElectionFile {
    * otherwise vote twice in an epoch. If `canForget` is true, a corrupt file is ignored instead. That is safe for the
    * only voter and for nodes that never vote.
    *
-   * @throws CorruptDataError
-   * @throws StorageError
+   * @throws CorruptDataError if the file is corrupt and `canForget` is false.
+   * @throws StorageError if the file cannot be read.
    */
   read(canForget: boolean, logger: Logger): ElectionState | null {
     const bytes = this.#storage.readFile(this.#path);
@@ -45,9 +45,9 @@ export class ElectionFile {
   }
 
   /**
-   * Resolves once the state is durable.
+   * Writes the election state, and resolves once it is durable.
    *
-   * @throws StorageError
+   * @throws StorageError if the file cannot be written.
    */
   store(state: ElectionState, kraftVersion: number, voterIds: readonly number[]): Promise<void> {
     const text = encodeElectionState(state, kraftVersion, voterIds);

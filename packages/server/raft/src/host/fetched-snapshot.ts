@@ -26,7 +26,7 @@ export class FetchedSnapshot {
   /**
    * Resolves once the snapshot is durable and has its final name.
    *
-   * @throws StorageError
+   * @throws StorageError if a disk operation fails.
    */
   async finish(): Promise<void> {
     const writer = this.#writer;

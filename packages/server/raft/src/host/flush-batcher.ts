@@ -26,8 +26,8 @@ export class FlushBatcher {
   }
 
   /**
-   * Schedules a flush for the end of this event-loop turn, or within `lingerMs` if that is given. A flush that is
-   * already scheduled for an earlier time stays.
+   * Schedules a flush for the end of this event loop iteration, or within `lingerMs` if that is given. If a flush is
+   * already scheduled for an earlier time, it is not postponed.
    */
   schedule(lingerMs = 0): void {
     if (lingerMs > 0) {
@@ -51,7 +51,7 @@ export class FlushBatcher {
     this.#truncatedOffset = Math.min(this.#truncatedOffset, offset);
   }
 
-  /** Cancels a lingering flush. */
+  /** Cancels a flush that is still waiting for its linger time. */
   stop(): void {
     this.#lingerTimer?.cancel();
   }

@@ -1,5 +1,6 @@
 /**
- * Requests of other nodes without a response yet, by token. Their number is limited; further requests are rejected.
+ * Tracks the requests from other nodes that have not been answered yet, by token. Once `MAX_REQUESTS` are pending,
+ * further requests are rejected.
  */
 import { ErrorCode } from '@skarab/protocol';
 import { errorResponse, type RaftRequest, type RaftResponse } from '../core/raft-messages.ts';

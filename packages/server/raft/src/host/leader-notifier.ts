@@ -19,7 +19,7 @@ export class LeaderNotifier {
   /**
    * Resolves once the listener has been notified of a leader.
    *
-   * @throws Error when the node stops first.
+   * @throws Error if the node stops before that.
    */
   readonly known: Promise<void> = this.#known.promise;
 
@@ -41,7 +41,10 @@ export class LeaderNotifier {
     this.notify(highWatermark ?? Number.POSITIVE_INFINITY);
   }
 
-  /** Notifies the listener of a pending change if everything before `highWatermark` has been delivered. */
+  /**
+   * Notifies the listener of a pending leader change, if it is due. The caller must already have delivered all records
+   * before `highWatermark`.
+   */
   notify(highWatermark: number): void {
     if (this.#pending === null) return;
     const { leader, epochStartOffset } = this.#pending;
@@ -58,7 +61,7 @@ export class LeaderNotifier {
     if (leader.leaderId !== null) this.#known.resolve();
   }
 
-  /** The node has stopped. */
+  /** Call this when the node has stopped. Rejects `known` if it is still pending. */
   fail(error: Error): void {
     this.#known.reject(error);
   }

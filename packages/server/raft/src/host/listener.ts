@@ -18,13 +18,13 @@ export interface LeaderAndEpoch {
 export interface SnapshotContents {
   readonly id: OffsetAndEpoch;
   readonly lastContainedLogTimestampMs: number;
-  /** Read lazily; batches without values may be skipped. */
+  /** The snapshot's batches, which are read on demand. Batches without values may be left out. */
   readonly batches: Iterable<CommittedBatch>;
 }
 
 /**
- * The state machine's methods are called in log order and must not throw. The handlers of large snapshots and batches
- * yield to the event loop, and the next call waits until they have finished.
+ * The state machine that applies the log. Its methods are called in log order and must not throw. `handleSnapshot` and
+ * `handleBatches` may yield to the event loop, and the next call waits until they have finished.
  */
 export interface RaftListener {
   /** Replaces the state by a snapshot. */
@@ -45,6 +45,6 @@ export interface RaftListener {
    * already been delivered.
    */
   handleLeaderChange(leader: LeaderAndEpoch): void;
-  /** The first offset that the listener lacks; read when this node stops leading. */
+  /** The first offset that the listener has not applied. The node reads it when it stops being the leader. */
   readonly nextOffset: number;
 }

@@ -1,8 +1,9 @@
 /**
- * Delivers committed batches to the listener in chunks. Starts with a snapshot if the log doesn't go back far enough.
+ * Delivers committed batches to the listener in chunks. If the log no longer has the records that the listener needs, a
+ * snapshot is delivered first.
  *
- * While this node leads, `nextOffset` also advances with the listener's own appends. Source: KafkaRaftClient
- * (updateListenersProgress).
+ * While this node leads, `nextOffset` also advances with the listener's own appends.
+ * Source: KafkaRaftClient (updateListenersProgress).
  */
 import { finishNow, type Logger, type Steps } from '@skarab/base';
 import { iterateBatches } from '@skarab/records';
@@ -12,7 +13,7 @@ import type { RaftLog } from '../ports.ts';
 import type { RaftListener } from './listener.ts';
 import type { SnapshotFiles } from './snapshot-files.ts';
 
-/** Bytes read from the log at a time: some hundred records, or one larger batch. */
+/** The number of bytes to read from the log at a time. That is a few hundred records. A larger batch is read whole. */
 const CHUNK_SIZE = 64 * 1024;
 
 export class LogDelivery {
@@ -47,7 +48,7 @@ export class LogDelivery {
     this.#nextOffset = id.offset;
   }
 
-  /** Delivers everything before `end()`, which may grow in the meantime; yields after each chunk. */
+  /** Delivers all batches before the offset `end()`, and yields after each chunk. `end()` may grow in the meantime. */
   *deliverTo(end: () => number): Steps<void> {
     for (let offset = end(); this.#nextOffset < offset; offset = end()) {
       if (this.#nextOffset < this.#log.startOffset) {
@@ -67,7 +68,7 @@ export class LogDelivery {
     }
   }
 
-  /** Delivers a batch without values that directly follows the listener's last offset. */
+  /** Delivers a control batch, which has no values. It must directly follow the last batch that the listener has. */
   deliverControl(batch: CommittedBatch): void {
     finishNow(this.#deliver([batch]));
   }

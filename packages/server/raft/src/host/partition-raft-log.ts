@@ -28,10 +28,10 @@ export function raftLogDirectory(logDir: string): string {
 }
 
 /**
- * Opens or creates the metadata log below `logDir` and checks all of it.
+ * Opens or creates the metadata log in `logDir`, and validates all its batches.
  *
- * @throws StorageError
- * @throws CorruptDataError
+ * @throws StorageError if a disk operation fails.
+ * @throws CorruptDataError if the log is damaged.
  */
 export async function openRaftLog(host: LogHost, logDir: string, options: RaftLogOptions = {}): Promise<RaftLog> {
   const config = {

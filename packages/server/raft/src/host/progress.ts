@@ -18,7 +18,7 @@ interface ProgressDependencies {
   readonly delivery: LogDelivery;
   readonly leaderNotifier: LeaderNotifier;
   readonly clock: Clock;
-  /** Called when committed batches cannot be read after the start. */
+  /** Called if reading committed batches fails after the node has started. */
   readonly onFailed: (error: Error) => void;
 }
 
@@ -56,7 +56,7 @@ export class Progress {
   /**
    * Waits for the first high watermark, then delivers everything before it in chunks.
    *
-   * @throws Error when the node stops.
+   * @throws Error if the node stops meanwhile.
    */
   async catchUp(): Promise<void> {
     await this.waiters.wait(0);

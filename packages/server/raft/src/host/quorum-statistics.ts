@@ -1,8 +1,9 @@
 /**
- * Counts records, and measures commits and elections, for metrics.
+ * Collects metrics: record counts, commit latency and election latency.
  *
- * Only one commit is measured at a time: the commit of the first batch that was appended after the previous measurement
- * ended. Source: KafkaRaftMetrics.
+ * Commit latency is sampled, one batch at a time. When the sampled batch is committed, the next appended batch becomes
+ * the new sample.
+ * Source: KafkaRaftMetrics.
  */
 import { ApiKey } from '@skarab/protocol';
 import { Summary } from '@skarab/telemetry';

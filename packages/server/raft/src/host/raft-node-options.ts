@@ -29,11 +29,13 @@ export interface RaftNodeOptions {
   /** `controller.quorum.*`. */
   readonly quorum?: Partial<QuorumConfig>;
   /**
-   * `controller.quorum.append.linger.ms`: how long a leader collects appends for one fsync; default 0, one event-loop
-   * turn.
+   * `controller.quorum.append.linger.ms`: how long a leader collects appends for one fsync. The default is 0, which
+   * collects the appends of one event loop iteration.
    */
   readonly appendLingerMs?: number;
-  /** How long a leader may take to commit its appends, and to hand over, when it stops. */
+  /**
+   * How long a stopping leader may take for each of two steps: committing its appends, and handing over the leadership.
+   */
   readonly shutdownTimeoutMs?: number;
   /** Sends raft requests to other nodes. A node without peers needs none. */
   readonly transport?: RaftTransport;

@@ -61,7 +61,7 @@ export type QuorumState =
   | 'follower'
   | 'observer';
 
-/** The part of a replica that metrics describe. */
+/** The properties of a `RaftNode` that its metrics read. */
 export type QuorumView = Pick<
   RaftNode,
   'state' | 'votedId' | 'epoch' | 'leader' | 'voters' | 'highWatermark' | 'logEndOffset' | 'statistics'
@@ -81,7 +81,7 @@ export class RaftNode {
   readonly #progress: Progress;
   readonly #requests = new IncomingRequests();
   readonly #committed: CommittedOffsetFile;
-  /** The log is durable up to this offset, as far as flushes of this process have shown. */
+  /** The offset up to which this process has flushed the log. */
   #durableOffset = 0;
   #isFailed = false;
   #onShutdown: () => void = () => {};
@@ -187,9 +187,11 @@ export class RaftNode {
   }
 
   /**
-   * Loads the log and the newest snapshot, joins the quorum and delivers everything committed. Resolves once the
-   * listener knows the leader, which requires a majority of the voters to be running. Requests of other nodes wait
+   * Starts the replica. It loads the log and the newest snapshot, and joins the quorum. Requests from other nodes wait
    * until the log is loaded.
+   *
+   * Resolves once the listener has all committed records and knows the leader. That requires a majority of the voters
+   * to be running.
    */
   async start(): Promise<void> {
     const { log, storage, directory } = this.#options;
@@ -210,12 +212,15 @@ export class RaftNode {
   }
 
   /**
-   * Appends one batch as the leader of `epoch`. The batch is flushed and committed later; `handleHighWatermark` reports
-   * it. `prepare` is called with the batch's position before anything is written. If it throws, nothing is written.
+   * Appends one batch as the leader of `epoch`. The batch is flushed and committed later, and `handleHighWatermark`
+   * reports the commit. `prepare` is called with the batch's position before anything is written. If `prepare` throws,
+   * nothing is written.
    *
    * Code path: metadata-record, step 2 — appends to the log of the leader, which is synced in the background.
    *
-   * @throws StateError when this node does not lead `epoch`, the log has failed, or the batch is too large.
+   * @throws StateError if this node does not lead `epoch`.
+   * @throws StateError if the log has failed.
+   * @throws StateError if the batch is too large.
    */
   append(epoch: number, values: readonly Uint8Array[], prepare?: (batch: AppendedBatch) => void): AppendedBatch {
     this.#checkLeads(epoch);
@@ -272,9 +277,10 @@ export class RaftNode {
   }
 
   /**
-   * Starts a snapshot of everything before `id.offset`; returns null if it already exists or the log starts after it.
+   * Starts a snapshot of everything before `id.offset`. Returns null if that snapshot already exists, or if the log
+   * starts after `id.offset`.
    *
-   * @throws StateError when `id.offset` exceeds the high watermark.
+   * @throws StateError if `id.offset` exceeds the high watermark.
    */
   createSnapshot(id: OffsetAndEpoch, lastContainedLogTimestampMs: number): SnapshotBuilder | null {
     const { log, clock } = this.#options;
@@ -301,7 +307,7 @@ export class RaftNode {
     });
   }
 
-  /** Applies the retention: deletes old snapshots and the log before the first remaining one. */
+  /** Applies the retention limits. Deletes old snapshots, and the log segments before the oldest remaining snapshot. */
   cleanUp(): void {
     const { log, retention, clock, fileDeleteDelayMs } = this.#options;
     const first = firstToKeep(this.#snapshots, log, retention, clock.nowMs());

@@ -59,7 +59,7 @@ export class ReplicaLog implements LogView {
   /**
    * Loads voters and `kraft.version` from the newest snapshot and the control batches after it.
    *
-   * @throws CorruptDataError
+   * @throws CorruptDataError if the snapshot or the log is damaged.
    */
   async load(nextTurn: () => Promise<void>): Promise<void> {
     const log = this.#log;
@@ -83,10 +83,11 @@ export class ReplicaLog implements LogView {
   }
 
   /**
-   * Appends whole batches from the leader of `epoch`, and stops before the first batch of a later epoch. The batches
-   * must have valid checksums and continue the log. Returns whether any batch was appended.
+   * Appends whole batches from the leader of `epoch`, and stops before the first batch of a later epoch. Returns
+   * whether any batch was appended.
    *
-   * @throws CorruptDataError; nothing is appended then.
+   * @throws CorruptDataError if a batch has a wrong checksum or does not continue the log. Nothing is appended in that
+   * case.
    */
   appendFetched(records: Uint8Array, epoch: number): boolean {
     let size = 0;
@@ -114,7 +115,7 @@ export class ReplicaLog implements LogView {
   /**
    * Replaces the log and all snapshots with a snapshot from the leader.
    *
-   * @throws CorruptDataError; nothing has changed then.
+   * @throws CorruptDataError if the snapshot is damaged. Nothing is changed in that case.
    */
   replaceBySnapshot(id: OffsetAndEpoch): void {
     this.#snapshots.check(id);
@@ -124,7 +125,7 @@ export class ReplicaLog implements LogView {
     this.#replaySnapshot(id);
   }
 
-  /** Restarts the log after the newest snapshot if the log ends before it. */
+  /** If the log ends before the newest snapshot does, empties the log and restarts it at the snapshot's end offset. */
   #truncateToSnapshot(): void {
     const { latest } = this.#snapshots;
     const { lastEpoch, endOffset } = this.#log;

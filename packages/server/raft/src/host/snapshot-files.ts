@@ -100,7 +100,7 @@ export class SnapshotFiles {
     return this.#storage.status(this.#path(id))?.size ?? 0;
   }
 
-  /** Reads up to `maxBytes` of a snapshot; fewer at its end. */
+  /** Reads up to `maxBytes` of a snapshot from `position`. Returns fewer bytes at the end of the file. */
   read(id: OffsetAndEpoch, position: number, maxBytes: number): Uint8Array {
     const chunk = new Uint8Array(Math.max(0, Math.min(maxBytes, this.sizeOf(id) - position)));
     const size = this.#storage.file(this.#path(id)).read(chunk, position);
@@ -110,7 +110,7 @@ export class SnapshotFiles {
   /**
    * Returns the append time of the last log record that the snapshot covers, in milliseconds.
    *
-   * @throws CorruptDataError
+   * @throws CorruptDataError if the snapshot is damaged.
    */
   timestampOf(id: OffsetAndEpoch): number {
     for (const { message } of this.controlMessages(id)) {
@@ -122,9 +122,9 @@ export class SnapshotFiles {
   }
 
   /**
-   * Returns the batches of a snapshot, read in chunks, in the same form in which the log's batches are delivered.
+   * Returns the batches of a snapshot, in the same form as the log's committed batches. The file is read in chunks.
    *
-   * @throws CorruptDataError
+   * @throws CorruptDataError if the snapshot is damaged.
    */
   batches(id: OffsetAndEpoch): Generator<CommittedBatch> {
     return withFileContext(this.#path(id), this.#read(id).map(committedBatch));
@@ -133,7 +133,7 @@ export class SnapshotFiles {
   /**
    * Returns the control records of a snapshot.
    *
-   * @throws CorruptDataError
+   * @throws CorruptDataError if the snapshot is damaged.
    */
   controlMessages(id: OffsetAndEpoch): Generator<LocatedControlMessage> {
     return withFileContext(this.#path(id), this.#read(id).flatMap(messagesOf));
@@ -142,7 +142,7 @@ export class SnapshotFiles {
   /**
    * Reads a whole snapshot to validate it.
    *
-   * @throws CorruptDataError
+   * @throws CorruptDataError if the snapshot is damaged.
    */
   check(id: OffsetAndEpoch): void {
     this.#read(id).forEach(() => {});
@@ -219,7 +219,10 @@ export function messagesOf(batch: RecordBatch): Iterable<LocatedControlMessage> 
   return batch.isControlBatch ? controlMessages(batch) : [];
 }
 
-/** Passes on `items` read from a file and adds the path and a remedy to a `CorruptDataError`. */
+/**
+ * Yields `items`, which are read from the file at `path`. If reading throws a `CorruptDataError`, adds the path and a
+ * suggested remedy to its message.
+ */
 export function* withFileContext<T>(path: string, items: Iterable<T>, remedy = REFORMAT): Generator<T> {
   try {
     yield* items;
@@ -237,7 +240,7 @@ export function corruptFile(file: string, cause: CorruptDataError, remedy = REFO
 /**
  * Reads the batches of a file in chunks.
  *
- * @throws CorruptDataError
+ * @throws CorruptDataError if the file is damaged.
  */
 export function* readBatches(file: StorageFile): Generator<RecordBatch> {
   const size = file.size();

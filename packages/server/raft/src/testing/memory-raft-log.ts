@@ -20,15 +20,18 @@ export interface EpochStart {
 }
 
 interface PendingFlush {
-  /** The log's end at the call of `flush`, which its callback reports even after a truncation. */
+  /**
+   * The log end offset when `flush` was called. The callback reports this offset even if the log has been truncated
+   * since.
+   */
   readonly reportedEndOffset: number;
   endOffset: number;
   readonly onFlushed: (error: StorageError | null, endOffset: number) => void;
 }
 
 /**
- * Returns the greatest epoch that is at most `epoch` and its end, or null if there is none; `endOffset` is the end of
- * the log.
+ * Finds the latest of `epochs` that is not greater than `epoch`. Returns that epoch with its end offset, or null if
+ * there is no such epoch. `endOffset` is the log end offset.
  */
 export function endOffsetOfEpoch(
   epochs: readonly EpochStart[],

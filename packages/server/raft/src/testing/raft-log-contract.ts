@@ -23,7 +23,7 @@ const offsetsOf = (bytes: Uint8Array): string[] =>
 
 /** Defines the tests; `open` returns a new empty log for each. */
 export function raftLogContract(name: string, open: () => Promise<RaftLog>): void {
-  /** Offsets 0 to 5: two of epoch 1, three of epoch 3, one of epoch 4. */
+  /** Returns a log with six records: two of epoch 1, three of epoch 3, and one of epoch 4. */
   const fetched = async (): Promise<RaftLog> => {
     const log = await open();
     log.appendFetched(Buffer.concat([batch(0, 1, 2), batch(2, 3, 3), batch(5, 4)]), 4);

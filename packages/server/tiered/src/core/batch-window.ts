@@ -5,7 +5,10 @@
 import { CorruptDataError } from '@skarab/base';
 import { iterateBatches, nextBatchSize } from '@skarab/records';
 
-/** A position in a segment at which a batch begins. No batch at or after this position has offsets below `offset`. */
+/**
+ * The byte position in a segment at which a batch begins. All records from this position on have offsets of at least
+ * `offset`.
+ */
 export interface Cursor {
   readonly position: number;
   readonly offset: number;
@@ -27,7 +30,7 @@ export interface WantedBatches {
 }
 
 interface BatchWindow {
-  /** The wanted batches that lie in the window completely. */
+  /** The wanted batches that lie entirely within the window. */
   readonly records: Uint8Array;
   readonly hasTransactions: boolean;
   /** The first batch that was neither skipped nor returned. */
@@ -39,9 +42,9 @@ interface BatchWindow {
 }
 
 /**
- * Scans `bytes`, which are the segment's bytes from the position of `cursor` on.
+ * Scans a window for the wanted batches. `bytes` are the segment's bytes, starting at the position of `cursor`.
  *
- * @throws CorruptDataError
+ * @throws CorruptDataError if a batch is invalid.
  */
 export function scanWindow(bytes: Uint8Array, cursor: Cursor, wanted: WantedBatches): BatchWindow {
   let [start, end, offset] = [0, 0, cursor.offset];

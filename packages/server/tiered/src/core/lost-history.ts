@@ -2,8 +2,8 @@
  * Recovers the leader epoch history of a log from its remote segments, after the log has lost its epoch checkpoint or
  * its whole directory.
  *
- * If two logs each have a record of the same epoch, the logs are identical up to the earlier of the two records,
- * because one leader wrote both records.
+ * The recovery relies on the fact that each epoch has only one leader. So if two logs both have a record of the same
+ * epoch, the logs are identical up to the earlier of those two records.
  */
 import type { EpochEntry } from '@skarab/log';
 import type { Lineage } from './remote-log.ts';
@@ -19,9 +19,9 @@ function epochAt({ epochs }: RemoteSegment, offset: number): number {
 }
 
 /**
- * Returns the anchors of a log. An anchor is a remote segment that is known to hold this log's records from before its
- * earliest epoch entry. Returns no segment if the choice is ambiguous: the store has several diverging histories at
- * that offset, and nothing shows which one is this log's.
+ * Returns the anchors of a log. An anchor is a remote segment that is known to hold this log's records from before the
+ * log's earliest epoch entry. The result is empty if the store has several diverging histories at that offset, and
+ * nothing shows which one is this log's.
  */
 export function anchorsBefore(table: SegmentTable, { epoch, startOffset }: EpochEntry): RemoteSegment[] {
   const [before, at] = [startOffset - 1, startOffset];
@@ -29,9 +29,9 @@ export function anchorsBefore(table: SegmentTable, { epoch, startOffset }: Epoch
     table.containing(offset).filter((one) => epochAt(one, offset) === epoch),
   );
 
-  // A log deletes local records only after remote segments of its own history contain them. So at least one segment
-  // with the preceding offset belongs to this log. If all such segments agree on the epoch of that offset, they all
-  // share the log's history.
+  // A log deletes local records only after they are in remote storage. So at least one of the segments that contain the
+  // offset `before` belongs to this log. If all these segments have the same epoch at that offset, they all share the
+  // log's history.
   const earlier = table.containing(before).filter((one) => epochAt(one, before) <= epoch);
   const isUnanimous = new Set(earlier.map((one) => epochAt(one, before))).size === 1;
   return isUnanimous ? [...linked, ...earlier] : linked;
@@ -47,8 +47,8 @@ export function withEarlierEpochs(
 ): readonly EpochEntry[] {
   const earliest = own[0]!;
   const first = { epoch: epochAt(anchor, anchor.startOffset), startOffset: anchor.startOffset };
-  // Add the epochs from the anchor's own metadata, because the broker that wrote the index `history` may have lost its
-  // epochs too.
+  // Also add the epochs from the anchor's own metadata. `history` may be incomplete, because the broker that wrote it
+  // may have lost its epochs too.
   const known = [...history.filter(({ startOffset }) => startOffset < anchor.startOffset), first, ...anchor.epochs];
   const earlier = known.filter(
     ({ epoch, startOffset }) => epoch <= earliest.epoch && startOffset < earliest.startOffset,
@@ -87,11 +87,12 @@ export function continues({ epochEntries, logEndOffset }: Lineage, history: read
 }
 
 /**
- * Returns the log start offset for a log that resumes after a remote segment with the leader epoch index `history`.
+ * Returns the log start offset for a log that resumes after a remote segment. `history` is that segment's leader epoch
+ * index.
  *
- * The first offset in the index is normally the log start offset from the time of the copy. But it is too high if the
- * broker that wrote the index had lost its epochs, and retention would then delete segments by mistake. So the first
- * offset in the index is used only if no whole segment lies below it.
+ * The index normally begins at the log start offset from the time of the copy. But it begins too late if the broker
+ * that wrote it had lost its epochs, and retention would then delete segments by mistake. So the index's first offset
+ * is used only if no whole segment lies below it.
  */
 export function resumedStartOffset(table: SegmentTable, history: readonly EpochEntry[]): number {
   const lowest = table.startAbove(-1) ?? 0;

@@ -22,7 +22,7 @@ import { type RemoteSegment, SegmentState, type TopicIdPartition } from './remot
 export { REMOTE_LOG_METADATA_TOPIC } from '@skarab/config';
 
 const FRAME_VERSION = 1;
-/** The broker ID in the records of rebuilt segments. */
+/** The broker ID that metadata records carry if `skarab rebuild-tiered` wrote them instead of a broker. */
 export const NO_BROKER = -1;
 const { REMOTE_LOG_SEGMENT_METADATA_RECORD: ADDED, REMOTE_LOG_SEGMENT_METADATA_UPDATE_RECORD: UPDATED } =
   StorageRecordType;

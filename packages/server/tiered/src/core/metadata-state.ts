@@ -1,8 +1,13 @@
 /**
- * The remote segments that one partition of `__remote_log_metadata` describes, up to an offset.
+ * The state built from one partition of `__remote_log_metadata`: the remote segments that its records have described so
+ * far.
  *
- * A snapshot contains these fields: the CRC-32C of all later fields, version, the metadata topic's ID, next offset,
- * last epoch, number of tables, and each `SegmentTable`.
+ * A snapshot of the state contains, in order:
+ * - The CRC-32C of all later fields.
+ * - The format version and the metadata topic's ID.
+ * - The next offset and the last epoch.
+ * - The number of tables, followed by each `SegmentTable`.
+ *
  * Source: RemoteLogMetadataCache. JVM Kafka has no snapshots, and reads the whole topic at each start.
  */
 import { getOrInsert, readUint32, type Uuid, writeInt32 } from '@skarab/base';

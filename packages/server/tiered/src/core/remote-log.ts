@@ -30,7 +30,7 @@ export interface Lineage {
   readonly logEndOffset: number;
 }
 
-/** The offsets [startOffset, nextOffset) of the log, and the segment from which they are read. */
+/** A range of the log, [startOffset, nextOffset), together with the remote segment from which it is read. */
 export interface Piece {
   readonly segment: RemoteSegment;
   readonly startOffset: number;
@@ -72,8 +72,8 @@ export class RemoteLog {
       const to = epochs[index + 1]?.startOffset ?? nextOffset;
       const same = own.findLastIndex((entry) => entry.epoch === epoch);
       const end = same < 0 ? from : Math.min(to, own[same + 1]?.startOffset ?? logEndOffset);
-      // Only the ends of the epoch are compared. The epoch may start later in the log than in the segment, if the log
-      // replicated these records after compaction.
+      // Compare only where the epoch ends, not where it starts. The epoch may start later in the log than in the
+      // segment, if this replica fetched the records after they were compacted.
       if (end > from) return end;
       // Records in legacy formats have no epoch, and are copied as epoch 0. They are valid if the log still has some of
       // them on disk.
@@ -83,10 +83,7 @@ export class RemoteLog {
     return startOffset;
   }
 
-  /**
-   * Returns whether none of a segment's records belong to the log, for example after an unclean election. False if that
-   * is unknown.
-   */
+  /** Returns true if the log is known to have lost all records of a segment, for example in an unclean election. */
   hasLost(segment: RemoteSegment): boolean {
     const from = Math.max(segment.startOffset, this.#lineage.logStartOffset);
     return from >= this.epochsKnownFrom && this.validEnd(segment) <= from;
@@ -98,8 +95,8 @@ export class RemoteLog {
   }
 
   /**
-   * Returns how far copied segments cover the log without a gap, starting at `from`. The result is at most `to`.
-   * Rebuilt segments do not count.
+   * Returns the offset up to which segments cover the log without a gap, starting at `from`. The result is at most
+   * `to`. Only segments that a broker copied count, not rebuilt ones.
    */
   copiedUntil(from: number, to: number, ignored?: { has(id: Uuid): boolean }): number {
     let reached = from;
@@ -117,7 +114,7 @@ export class RemoteLog {
     return found.filter((one) => one.isRebuilt !== true && this.validEnd(one) > Math.max(from, one.startOffset));
   }
 
-  /** Returns the piece that starts at `offset` and reaches furthest; undefined if no segment has that offset. */
+  /** Returns the longest piece that starts at `offset`, or undefined if no segment has that offset. */
   pieceAt(offset: number): Piece | undefined {
     let best: Piece | undefined;
     for (const segment of this.table.containing(offset)) {
@@ -149,8 +146,8 @@ export class RemoteLog {
    * The offset up to which all local records are also in remote storage; -1 if no record of the log is in remote
    * storage.
    *
-   * Only segments that are valid up to their end count, because a follower can start only from the producer snapshot of
-   * such a segment.
+   * A segment counts only if its records belong to the log right up to the segment's end. A follower cannot start from
+   * the producer snapshot of any other segment.
    */
   get highestOffset(): number {
     const { localStartOffset } = this.#lineage;
@@ -183,7 +180,7 @@ export class RemoteLog {
     return end;
   }
 
-  /** True for a rebuilt segment that serves no offset. */
+  /** True for a rebuilt segment that is never read, because the local log or copied segments have all its offsets. */
   #isSuperseded({ isRebuilt, startOffset, nextOffset }: RemoteSegment): boolean {
     if (isRebuilt !== true) return false;
     const end = Math.min(nextOffset, this.#lineage.localStartOffset);
@@ -192,8 +189,7 @@ export class RemoteLog {
   }
 
   /**
-   * Looks at the copied segments that contain `offset`, and returns the furthest offset that one of them reaches.
-   * Rebuilt segments do not count.
+   * Returns the highest offset to which a copied segment that contains `offset` reaches. Rebuilt segments do not count.
    */
   #copiedEnd(offset: number, ignored?: { has(id: Uuid): boolean }): number {
     const copied = this.table.containing(offset).filter(({ id, isRebuilt }) => isRebuilt !== true && !ignored?.has(id));

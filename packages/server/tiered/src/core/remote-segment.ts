@@ -28,8 +28,8 @@ export interface RemoteSegment extends TopicIdPartition, ClosedSegment {
 }
 
 /**
- * Metadata records can be duplicated or late because of retries and leader changes. A record that would move a segment
- * to an earlier state is ignored.
+ * Returns whether a segment may move from one state to another. It may never move backwards. Metadata records that ask
+ * for this are ignored, since retries and leader changes can duplicate or delay records.
  */
 export function isValidTransition(from: SegmentState, to: SegmentState): boolean {
   return to === from || to === from + 1 || (from === SegmentState.COPY_STARTED && to === SegmentState.DELETE_STARTED);

@@ -24,13 +24,13 @@ export interface RetainedLog {
 export interface Leader {
   readonly leaderEpoch: number;
   /**
-   * True shortly after the election, while an upload of the previous leader may still complete. If such a segment were
-   * deleted now, the upload would leave an orphaned object.
+   * True shortly after the election, while an upload by the previous leader may still complete. Unfinished segments
+   * must not be deleted yet, because the upload would then leave an orphaned object.
    */
   readonly isNew: boolean;
   /** The offset up to which finished segments have all local records of the log. */
   readonly highestRemoteOffset: number;
-  /** The IDs of this leader's copies that have definitely failed. */
+  /** The IDs of the segment copies that this leader attempted and that have definitely failed. */
   readonly failed: ReadonlySet<Uuid>;
   /** The finished copies that the store has lost, or that lack records of the log. */
   readonly faulty: { has(id: Uuid): boolean };
@@ -92,7 +92,10 @@ function sizeOf({ segment, startOffset, nextOffset }: Piece): number {
   return Math.floor((segment.size * (nextOffset - startOffset)) / (segment.nextOffset - segment.startOffset));
 }
 
-/** Returns the segments that no replica needs. `log.logStartOffset` must be durable. */
+/**
+ * Returns the remote segments that no replica needs any more, and that can therefore be deleted. `log.logStartOffset`
+ * must be durable.
+ */
 export function* findGarbage(remote: RemoteLog, log: RetainedLog, leader: Leader): Steps<RemoteGarbage> {
   const garbage = { segments: [] as RemoteSegment[], count: 0, bytes: 0, storedBytes: 0 };
   let visited = 0;
@@ -119,12 +122,12 @@ function isGarbage(segment: RemoteSegment, remote: RemoteLog, log: RetainedLog, 
   // Keep a faulty copy until other copies cover its records, because an operator may still be able to restore it. After
   // that, delete it, because readers may pick it as long as the metadata lists it.
   if (leader.faulty.has(id) && remote.copiedUntil(from, nextOffset, leader.faulty) === nextOffset) return true;
-  // A former leader may still finish its unfinished copy, and followers would then rely on that copy. So the copy is
-  // deleted only when other segments have its records.
+  // A former leader may still complete this unfinished copy, and followers would then rely on it. So delete the copy
+  // only when other segments have its records.
   const isReplaced = (): boolean => nextOffset <= leader.highestRemoteOffset + 1 && remote.covers(from, nextOffset);
   if (state === SegmentState.COPY_STARTED && isReplaced()) return true;
-  // A segment whose records the log has lost stays until it expires, because another unclean election may bring back
-  // the replica that had those records.
+  // If the log lost a segment's records in an unclean election, keep the segment until it expires. Another unclean
+  // election may bring back the replica that had those records.
   return log.config.delete && isExpired(segment, log) && remote.hasLost(segment);
 }
 

@@ -24,7 +24,7 @@ export class SegmentTable {
   /** The index of the first row in use. Deleting the oldest segment advances this index instead of moving all rows. */
   #first = 0;
   #count = 0;
-  /** An upper bound on the number of offsets in any segment. It limits the search for overlapping segments. */
+  /** No segment spans more offsets than this. It limits how far back a search for overlapping segments has to look. */
   #maxSpan = 0;
   readonly #extras = new Map<Uuid, Extras>();
 
@@ -163,7 +163,7 @@ export class SegmentTable {
       this.#extras.set(id, { epochs, customMetadata });
   }
 
-  /** Removes a row by shifting the rows before it or after it, whichever are fewer. */
+  /** Removes a row. To close the gap, shifts either the earlier rows or the later rows, whichever are fewer. */
   #remove(index: number): void {
     const position = this.#position(index);
     if (index < this.#count / 2) {

@@ -1,11 +1,12 @@
 /**
  * Deletes the remote segments of deleted topics.
  *
- * As in JVM Kafka, the last leader of a partition deletes them immediately. If that leader crashes, or the store is
- * down for long, JVM Kafka leaves the objects in the store forever. In Skarab, another broker takes over. It must have
- * seen the topic's deletion, and must be reading the partition's remote log metadata.
+ * As in JVM Kafka, the last leader of a partition deletes its segments immediately. If that leader crashes, or the
+ * store is down for long, JVM Kafka leaves the objects in the store forever. In Skarab, another broker takes over. That
+ * broker must have seen the topic's deletion, and must be reading the partition's remote log metadata.
  *
- * If a topic is merely unknown, the controller may have lost it. So its segments are kept, and a warning is logged.
+ * If a topic is unknown but was not seen to be deleted, the controller may have lost it. So its segments are kept, and
+ * a warning is logged.
  */
 import type { Uuid } from '@skarab/base';
 import { keyOf, SegmentState, type TopicIdPartition } from '../core/remote-segment.ts';
@@ -16,7 +17,7 @@ import type { SegmentTransfers } from './segment-transfers.ts';
 
 const SEGMENTS_PER_ROUND = 1000;
 const MAX_REMEMBERED_TOPICS = 10_000;
-/** A warning about the segments of an unknown topic is logged once in this many scans that find them. */
+/** While scans keep finding segments of an unknown topic, a warning is logged once every this many scans. */
 const SEARCHES_PER_WARNING = 20;
 
 export class DeletedTopics {

@@ -1,5 +1,6 @@
 /**
- * The view of a running cluster that `skarab verify-storage` and `skarab rebuild-tiered` compare with the object store.
+ * The interface through which `skarab verify-storage` and `skarab rebuild-tiered` read the state of a running cluster,
+ * to compare it with the object store.
  */
 import { KafkaError, type Uuid } from '@skarab/base';
 import { decodeSegmentEvent } from '../core/metadata-records.ts';

@@ -1,6 +1,6 @@
 /**
- * What the leader of a partition does in one leader epoch: it copies closed segments, and deletes the remote ones that
- * are no longer needed.
+ * The tiering tasks of a partition's leader during one leader epoch. The leader copies closed segments to remote
+ * storage, and deletes remote segments that are no longer needed.
  *
  * Source: RemoteLogManager.RLMCopyTask, RLMExpirationTask.
  */
@@ -17,9 +17,9 @@ interface LedPartition {
   readonly replica: TieredReplica;
   /** The remote part of the log; undefined until the remote log metadata has been read. */
   readonly remote: RemoteLog | undefined;
-  /** The finished copies that local retention has found faulty. */
+  /** The finished copies that turned out to be missing or incomplete when local retention checked them. */
   readonly faulty: ReadonlyMap<Uuid, RemoteSegment>;
-  /** Updates the tiering offsets of the replica's log from the remote metadata. */
+  /** Tells the replica's log which of its offsets are in remote storage, according to the remote log metadata. */
   refresh(): void;
 }
 

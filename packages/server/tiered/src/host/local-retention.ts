@@ -22,7 +22,8 @@ interface RetainedPartition {
   /** The remote part of the log; undefined until the remote log metadata has been read. */
   readonly remote: RemoteLog | undefined;
   /**
-   * The faulty copies whose records the local log still has, so that it could replace them. Updated after each check.
+   * The faulty remote copies that can be replaced, because the local log still has their records. Updated after each
+   * check.
    */
   faulty: ReadonlyMap<Uuid, RemoteSegment>;
 }
@@ -32,7 +33,7 @@ export class LocalRetention {
   readonly #reader: RemoteReader;
   readonly #limit: ConcurrencyLimit;
 
-  /** `limit` is the concurrency limit that segment copies also use. */
+  /** `limit` restricts how many checks run concurrently. Segment copies share the same limit. */
   constructor(environment: TieringEnvironment, reader: RemoteReader, limit: ConcurrencyLimit) {
     this.#environment = environment;
     this.#reader = reader;
@@ -45,9 +46,10 @@ export class LocalRetention {
   }
 
   /**
-   * Deletes the local segments that are due, up to the first segment that has a faulty remote copy.
+   * Deletes the local segments that are due, up to the first segment that has a faulty remote copy. Errors of the store
+   * and the disk are passed on.
    *
-   * @throws StateError if a copy is faulty; errors of the store and the disk.
+   * @throws StateError if a copy is faulty.
    */
   step(partition: RetainedPartition, signal: AbortSignal): Promise<void> {
     return this.#limit.run(async () => {
@@ -85,7 +87,10 @@ export class LocalRetention {
     });
   }
 
-  /** Returns why a remote copy cannot replace the local records at its offsets; undefined if it can. */
+  /**
+   * Checks that a remote copy holds the same records as the local log, so that the local records can be deleted.
+   * Returns a description of the fault, or undefined if the copy is good.
+   */
   async #faultOf(
     segment: RemoteSegment,
     replica: TieredReplica,

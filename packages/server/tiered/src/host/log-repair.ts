@@ -6,11 +6,12 @@
  * ends at offset 700, while the store has segments up to offset 2000. If the log accepted records, it would assign the
  * offsets 700 and higher a second time. It must continue at offset 2000 instead.
  *
- * - A leader with an empty log continues after its remote segments, or at offset 0 once the store has shown that there
- *   are none.
- * - A partition's only replica may return with an old disk. It continues after its remote segments too, if they
- *   continue its log.
- * - If the remote log metadata is as old as that disk, only a listing of the store shows the newer segments. The
+ * These cases are repaired:
+ * - A leader with an empty log continues after its remote segments. If the store shows that there are no segments, the
+ *   leader starts at offset 0.
+ * - A partition's only replica returns with an old disk. It also continues after its remote segments, provided that
+ *   they extend its log.
+ * - The remote log metadata is as old as that disk, so only a listing of the store shows the newer segments. The
  *   replica then waits until the metadata is rebuilt.
  * - A log that has lost the epochs of its remote records gets them from the indexes of its remote segments.
  * - A leader raises its log start offset past records that neither the metadata nor the store has.
@@ -49,8 +50,8 @@ interface RepairedPartition {
 
 const CONCURRENCY = 16;
 /**
- * After a listing of the store fails, the listings for other partitions count as failed for this long, so that each
- * partition does not wait for its own timeout.
+ * After listing the store has failed, other partitions fail at once for this long, without trying. Otherwise each
+ * partition would wait for its own timeout.
  */
 const FAILURE_VALIDITY_MS = 1000;
 const UNLISTED =
@@ -84,9 +85,9 @@ export class LogRepair {
   }
 
   /**
-   * Runs the next repair step.
+   * Runs the next repair step. Errors of the store are passed on.
    *
-   * @throws StateError while the step is not yet known to be safe, and errors of the store.
+   * @throws StateError if the step is not yet known to be safe.
    */
   step(partition: RepairedPartition, signal: AbortSignal): Promise<void> {
     const { log } = partition.replica;
@@ -103,7 +104,7 @@ export class LogRepair {
   /**
    * Returns the leader epochs and the producer state of a log as of the end of a segment.
    *
-   * @throws KafkaError
+   * @throws KafkaError if they cannot be read from the store.
    */
   async historyAfter(segment: RemoteSegment, logStartOffset: number): Promise<LogHistory> {
     const { store, counts } = this.#environment;
@@ -113,7 +114,7 @@ export class LogRepair {
       const stored = await store.index(segment, 'producerSnapshot');
       const producers = decodeSnapshot(stored, `the producers of segment ${segment.id}`);
       // For a rebuilt segment, keep only the producers with open transactions. The segment may come from another
-      // cluster, whose producer IDs this cluster assigns again. Batches of the new producers would otherwise be
+      // cluster, and this cluster may assign the same producer IDs to new producers. Their batches would then be
       // mistaken for duplicates.
       const open = producers.filter(({ currentTxnFirstOffset }) => currentTxnFirstOffset !== null);
       const producerSnapshot = segment.isRebuilt === true ? encodeSnapshot(open) : stored;
@@ -179,9 +180,10 @@ export class LogRepair {
 
   /**
    * Returns whether the log's records differ from those of the rebuilt segments. Comparing leader epochs is not enough,
-   * because a controller that was restored from a backup assigns the same epochs again.
+   * because a controller that was restored from a backup assigns the same epochs again. Errors of the store are passed
+   * on.
    *
-   * @throws StateError if the segments do not adjoin the log; errors of the store.
+   * @throws StateError if there is a gap between the log and the segments.
    */
   async #hasDiverged(log: PartitionLog, table: SegmentTable): Promise<boolean> {
     const lastOffset = log.logEndOffset - 1;
@@ -250,8 +252,8 @@ export class LogRepair {
   /**
    * Checks that the log is not older than the store. It would be older after its disk was restored from a backup.
    *
-   * @throws StateError if the last segment of the store ends after the log and is not in the metadata, or if the store
-   * cannot be listed and `unverified.start.timeout.ms` has not passed.
+   * @throws StateError if the store's last segment ends after the log and is not in the metadata.
+   * @throws StateError if the store cannot be listed and `unverified.start.timeout.ms` has not passed yet.
    */
   async #requireEndListed(partition: RepairedPartition, signal: AbortSignal): Promise<void> {
     const { clock, logger, store } = this.#environment;
@@ -279,7 +281,10 @@ export class LogRepair {
     for (const manifest of last) await this.#requireListed(partition, manifest, log.logEndOffset, signal);
   }
 
-  /** Returns the manifests of a partition that have the highest start offset. */
+  /**
+   * Returns the manifests of a partition's last segments in the store, which are the segments with the highest start
+   * offset.
+   */
   async #lastManifests(at: TopicIdPartition, signal: AbortSignal): Promise<SegmentObject[]> {
     let last: SegmentObject[] = [];
     for await (const object of this.#environment.store.list(signal, at)) {
@@ -307,8 +312,8 @@ export class LogRepair {
 }
 
 /**
- * True if remote segments have records from before the log's first known epoch. A log without any epoch is not repaired
- * here, because it starts again from its leader.
+ * True if remote segments have records from before the log's first known epoch. False for a log with no epochs at all,
+ * which needs no repair because it is initialized again from its leader.
  */
 function lacksEpochs({ log }: TieredReplica, remote: RemoteLog): boolean {
   const { epochsKnownFrom } = remote;

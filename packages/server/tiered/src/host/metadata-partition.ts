@@ -1,4 +1,7 @@
-/** One partition of `__remote_log_metadata` as this broker has read it, with its snapshot on disk. */
+/**
+ * This broker's local copy of the state in one partition of `__remote_log_metadata`. The state is saved to a snapshot
+ * file.
+ */
 import { type Clock, KafkaError, type Logger, StorageError, TimeSlice, type Uuid } from '@skarab/base';
 import { iterateBatches } from '@skarab/records';
 import type { Storage } from '@skarab/storage';
@@ -56,7 +59,10 @@ export class MetadataPartition {
     return this.#state.nextOffset >= (this.#readyOffset ?? Number.POSITIVE_INFINITY);
   }
 
-  /** True if `onBounds` must be called before more is fetched. */
+  /**
+   * True if the partition's start offset and high watermark must be passed to `onBounds` before more records are
+   * fetched.
+   */
   get needsBounds(): boolean {
     return this.#readyOffset === undefined;
   }
@@ -75,7 +81,7 @@ export class MetadataPartition {
     this.#startOver();
   }
 
-  /** Takes the log start offset and the high watermark of the partition. */
+  /** Called with the metadata partition's log start offset and high watermark, as its leader reported them. */
   onBounds(startOffset: number, endOffset: number): void {
     const fields = { partition: this.index, offset: this.#state.nextOffset, startOffset, endOffset };
     const { logger, onChanged } = this.#options;
@@ -94,7 +100,7 @@ export class MetadataPartition {
   /**
    * Applies fetched batches, and yields to the event loop in between.
    *
-   * @throws CorruptDataError
+   * @throws CorruptDataError if a batch is damaged.
    */
   async apply(bytes: Uint8Array): Promise<void> {
     const { onChanged, clock } = this.#options;
@@ -120,11 +126,7 @@ export class MetadataPartition {
     if (Math.abs(state.nextOffset - this.#snapshotOffset) >= RECORDS_PER_SNAPSHOT) void this.save();
   }
 
-  /**
-   * Resolves once the record at `offset` has been applied.
-   *
-   * @throws Error with the reason of `signal`.
-   */
+  /** Resolves once the record at `offset` has been applied. If `signal` is aborted first, rejects with its reason. */
   async whenApplied(offset: number, signal: AbortSignal): Promise<void> {
     if (this.isReady && offset < this.#state.nextOffset) return;
     signal.throwIfAborted();

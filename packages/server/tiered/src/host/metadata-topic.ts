@@ -46,7 +46,7 @@ const FETCH_WAIT_MS = 500;
 const FETCH_BYTES = 1 << 20;
 const PRODUCE_TIMEOUT_MS = 10_000;
 const RETRY = { initialMs: 50, maxMs: 1000 };
-/** A warning is logged each time that this many consecutive fetches have failed. */
+/** While fetches keep failing, a warning is logged once every this many failures. */
 const FAILURES_PER_WARNING = 30;
 
 export class MetadataTopic {
@@ -90,10 +90,10 @@ export class MetadataTopic {
   }
 
   /**
-   * Appends records with the current states of segments of one partition. Resolves once those records have been read
-   * back and applied.
+   * Publishes the current state of each segment to the metadata topic. The segments must belong to one partition.
+   * Resolves once the records have been read back and applied. If `signal` is aborted, rejects with its reason.
    *
-   * @throws KafkaError, or the reason of `signal`. The records may still take effect after an error.
+   * @throws KafkaError if the append fails. The records may still take effect.
    */
   async append(segments: readonly RemoteSegment[], signal: AbortSignal): Promise<void> {
     const { config, appendTimeoutMs, clock } = this.#options;
@@ -182,9 +182,8 @@ export class MetadataTopic {
   }
 
   /**
-   * Reads the partitions from their leader.
-   *
-   * @throws the first partition error, after all other partitions have been processed.
+   * Reads the partitions from their leader. If a partition has an error, the other partitions are still processed, and
+   * then the first error is thrown.
    */
   async #read(brokerId: number, partitions: readonly MetadataPartition[]): Promise<void> {
     const errorCodes = await this.#findBounds(
@@ -249,9 +248,9 @@ export class MetadataTopic {
 }
 
 /**
- * Returns the result.
+ * Returns the result if it is a success.
  *
- * @throws ApiError if it is missing or has an error code.
+ * @throws ApiError if the result is missing or has an error code.
  */
 function checked<Result extends { readonly errorCode: ErrorCode }>(result: Result | undefined): Result {
   if (result?.errorCode === ErrorCode.NONE) return result;

@@ -56,8 +56,8 @@ const BUDGET_BYTES = 32 << 20;
 const MIN_READ_BYTES = 64 << 10;
 const MAX_READ_BYTES = 4 << 20;
 /**
- * Under memory pressure, ready records are kept this long for a fetch to take them, or for a slow client to receive
- * them.
+ * How long ready records are safe from eviction. `UNTAKEN_MS` applies until a fetch takes them, and `SENDING_MS` while
+ * a client receives them.
  */
 const UNTAKEN_MS = 1000;
 const SENDING_MS = 1000;
@@ -212,7 +212,7 @@ export class PreparedReads {
     return 'failed';
   }
 
-  /** Returns whether the budget has room for `size` more bytes. */
+  /** Evicts entries if necessary, and returns whether the memory budget then has room for `size` more bytes. */
   #makeRoom(size: number): boolean {
     const nowMs = this.#environment.clock.monotonicMs();
     for (const isBeingSent of [false, true]) {

@@ -36,8 +36,8 @@ export interface TopicPlan extends InspectedTopic {
   /** Why the topic is skipped; null if it is not skipped. */
   readonly reason: string | null;
   /**
-   * The minimum partition count, if the topic must be created. In that case, `leaderEpoch` is higher than the epochs of
-   * all the topic's segments.
+   * If the topic must be created, it needs at least this many partitions. `leaderEpoch` is then higher than the epochs
+   * of all the topic's segments.
    */
   readonly partitionCount: number;
   readonly leaderEpoch: number;
@@ -56,12 +56,16 @@ interface StoredTopic extends InspectedTopic {
 
 const CONCURRENCY = 32;
 
-/** @throws ObjectStoreError, and those of `cluster`. */
+/**
+ * Returns the rebuild plan for each selected topic. Errors of `cluster` are passed on.
+ *
+ * @throws ObjectStoreError if the store cannot be read.
+ */
 export async function planRebuild(options: RebuildOptions): Promise<TopicPlan[]> {
   const { cluster, createsTopics } = options;
   const stored = await listTopics(options);
-  // A copy appends its first metadata record before it stores objects. So metadata that is read after listing the store
-  // includes every copy that the listing shows.
+  // Read the metadata after listing the store. A broker writes a segment's first metadata record before it uploads any
+  // object, so the metadata then includes every copy that the listing shows.
   const metadata = new MetadataHistory(cluster);
   await metadata.update();
   const existing = await cluster.topics();

@@ -1,4 +1,7 @@
-/** Says what consumers will find in a partition that is rebuilt from its remote segments, and what remains in doubt. */
+/**
+ * Previews a partition that is rebuilt from its remote segments: which offsets consumers will be able to read, and
+ * which problems remain.
+ */
 import { KafkaError } from '@skarab/base';
 import { decodeEpochs, decodeSnapshot } from '@skarab/log';
 import { ObjectStoreError } from '@skarab/object-store';
@@ -20,9 +23,9 @@ export interface RebuildPreview {
 }
 
 /**
- * `log` is undefined if the partition does not exist or does not respond.
+ * Returns the preview of one partition. `log` is undefined if the partition does not exist or does not respond.
  *
- * @throws ObjectStoreError
+ * @throws ObjectStoreError if the store cannot be read.
  */
 export async function previewRebuild(
   table: SegmentTable,

@@ -53,12 +53,12 @@ export class RemoteLogManager {
     return [...this.partitions].filter(({ replica }) => replica.isLeader);
   }
 
-  /** The number of replicas whose local retention waits for the store. */
+  /** The number of replicas that cannot delete local segments, because their remote copies could not be confirmed. */
   get blockedCount(): number {
     return [...this.partitions].filter(({ isBlocked }) => isBlocked).length;
   }
 
-  /** Starts the periodic tasks. `setReplicas` must follow. */
+  /** Starts the periodic tasks. Call `setReplicas` afterwards. */
   start(): void {
     const { clock, signal } = this.#environment;
     this.#deletedTopics.start();
@@ -108,9 +108,10 @@ export class RemoteLogManager {
   }
 
   /**
-   * Returns the first remote record with at least this timestamp, or null.
+   * Returns the first remote record with at least this timestamp, or null. If `signal` is aborted, rejects with its
+   * reason.
    *
-   * @throws KafkaError, or the reason of `signal`.
+   * @throws KafkaError if the search fails.
    */
   async search(replica: TieredReplica, timestamp: number, signal: AbortSignal): Promise<TimestampAndOffset | null> {
     if (this.#searches.waitingCount >= this.#environment.config().get('remote.log.reader.max.pending.tasks'))
@@ -137,7 +138,7 @@ export class RemoteLogManager {
    * need not fetch any record below `offset` from its leader. The segments may belong to any epoch history, so the
    * caller must check them against the leader's epochs.
    *
-   * @throws StateError
+   * @throws StateError if the remote log metadata has not been read yet.
    */
   startingPoints(replica: TieredReplica, offset: number): RemoteSegment[] {
     const { table } = this.#tiersOf(replica).remote;
@@ -150,13 +151,13 @@ export class RemoteLogManager {
   /**
    * Returns the leader epochs and the producer state of a log as of the end of a segment.
    *
-   * @throws KafkaError
+   * @throws KafkaError if they cannot be read from the store.
    */
   historyAfter(segment: RemoteSegment, logStartOffset: number): Promise<LogHistory> {
     return this.#searches.run(() => this.#repair.historyAfter(segment, logStartOffset));
   }
 
-  /** Ends all tasks. The signal of the environment must have been aborted. */
+  /** Ends all tasks. The caller must first abort `TieringEnvironment.signal`. */
   stop(): void {
     for (const partition of this.partitions) partition.stop();
     this.#partitions.clear();

@@ -68,7 +68,7 @@ export class RemoteReader {
    * Reads at least one batch from `startOffset` on. The batches are read into `memory`, unless the first batch is too
    * large for it.
    *
-   * @throws KafkaError
+   * @throws KafkaError if the remote read fails.
    */
   async read(tiers: BothTiers, startOffset: number, memory: Uint8Array, isCommitted: boolean): Promise<RemoteRecords> {
     const { log, remote } = tiers;
@@ -100,9 +100,9 @@ export class RemoteReader {
 
   /**
    * Returns the first record below the local start offset with at least this timestamp, or null. Segments whose
-   * metadata rules out a match are skipped.
+   * metadata rules out a match are skipped. If `signal` is aborted, rejects with its reason.
    *
-   * @throws KafkaError, or the reason of `signal`.
+   * @throws KafkaError if a remote read fails.
    */
   async search({ log, remote }: BothTiers, timestamp: number, signal: AbortSignal): Promise<TimestampAndOffset | null> {
     const slice = new TimeSlice(this.#clock);
@@ -153,7 +153,7 @@ export class RemoteReader {
   /**
    * Returns the exact size in bytes of the batches of a segment that end in [from, to).
    *
-   * @throws KafkaError
+   * @throws KafkaError if a remote read fails.
    */
   async sizeBetween(segment: RemoteSegment, from: number, to: number): Promise<number> {
     const positionOf = async (offset: number): Promise<number> =>
@@ -162,9 +162,9 @@ export class RemoteReader {
   }
 
   /**
-   * Returns the checksum of the batch that contains `offset`, or of the next batch if none contains it.
+   * Returns the checksum of the batch that contains `offset`, or of the next batch if no batch contains it.
    *
-   * @throws KafkaError
+   * @throws KafkaError if the remote read fails.
    */
   async checksumAt(segment: RemoteSegment, offset: number): Promise<number | undefined> {
     const [batch] = iterateBatches((await this.#batchesAt(segment, offset))?.records ?? EMPTY_BYTES);
@@ -274,9 +274,9 @@ export class RemoteReader {
   }
 
   /**
-   * Returns the position of a batch at or before `offset`.
+   * Returns the position of a batch at or before `offset`. Errors of the store are passed on.
    *
-   * @throws CorruptDataError, and those of the store.
+   * @throws CorruptDataError if the offset index is damaged.
    */
   async #cursorAt(segment: RemoteSegment, offset: number): Promise<Cursor> {
     const { id, startOffset, size } = segment;
@@ -306,9 +306,9 @@ export class RemoteReader {
     let searchedOffset = startOffset;
 
     while (!isComplete) {
-      // Search from `startOffset` again in each iteration, because new segments can become relevant while a transaction
-      // index is loading. Local retention may delete abort markers meanwhile, whose only copy is then in an earlier
-      // remote segment.
+      // Search from `startOffset` again in each iteration. While a transaction index loads, local retention may delete
+      // local segments with abort markers. Those markers are then only in remote segments, which may lie before the
+      // segment just searched.
       const segment = remote.withAbortsFrom(startOffset).find(({ id }) => !searched.has(id));
       if (segment === undefined || segment.startOffset >= log.localStartOffset) break;
       searched.add(segment.id);

@@ -6,7 +6,7 @@ interface RepeatedTask {
   /** The message that is logged after a failure. */
   readonly failure: string;
   readonly fields: LogFields;
-  /** Returns true if more work is waiting. */
+  /** Runs the task once. Resolves with true if more work is waiting, so that it should run again immediately. */
   run(): Promise<boolean>;
 }
 

@@ -34,18 +34,21 @@ const MAX_PROBE_CANDIDATES = 100;
  */
 const DELETIONS_PER_GROUP = 20;
 
-/** An attempt to copy a segment. After a failure, its phase tells the caller what may have taken effect. */
+/** An attempt to copy a segment. If the attempt fails, `phase` tells the caller what it may have left behind. */
 export interface CopyAttempt {
   segment: RemoteSegment;
   /**
-   * In the phase `storing`, some of the segment's objects may exist. In the phase `finishing`, all its objects exist,
-   * and the metadata record COPY_FINISHED may take effect.
+   * How far the copy has got. In the phase `storing`, some of the segment's objects may exist. In the phase
+   * `finishing`, all its objects exist, and COPY_FINISHED may already have been written.
    */
   phase: 'starting' | 'storing' | 'finishing';
 }
 
 export class SegmentTransfers {
-  /** `remote.log.manager.copier.thread.pool.size` and `remote.log.manager.expiration.thread.pool.size`. */
+  /**
+   * The concurrency limits for copies (`remote.log.manager.copier.thread.pool.size`) and for deletions
+   * (`remote.log.manager.expiration.thread.pool.size`).
+   */
   readonly copies = new ConcurrencyLimit(1);
   readonly deletions = new ConcurrencyLimit(1);
   readonly #environment: TieringEnvironment;
@@ -64,9 +67,8 @@ export class SegmentTransfers {
   }
 
   /**
-   * Copies the segment that `nextToCopy` of the log has just returned.
-   *
-   * @throws the errors of the disk, the store and the metadata topic.
+   * Copies the segment that the log's `nextToCopy` has just returned. Errors of the disk, the store and the metadata
+   * topic are passed on.
    */
   async copy(attempt: CopyAttempt, replica: TieredReplica, signal: AbortSignal): Promise<void> {
     const { counts, config } = this.#environment;
@@ -106,9 +108,11 @@ export class SegmentTransfers {
   }
 
   /**
-   * Finishes or deletes failed copies in the background, and retries until all are done.
-   * This cleanup cannot be left to another broker. Another broker may already have deleted the segment before its
-   * upload completed, and would not know about the objects that were uploaded later.
+   * Cleans up after failed copies in the background. Each copy is either marked as finished or deleted, with retries
+   * until that succeeds.
+   *
+   * Only this broker can do the cleanup. Another broker may have deleted the segment while the upload was still
+   * running, and would not know about the objects that were uploaded afterwards.
    */
   settle(attempts: readonly CopyAttempt[]): void {
     const pending = attempts.filter(({ phase }) => phase !== 'starting');
@@ -129,9 +133,8 @@ export class SegmentTransfers {
   }
 
   /**
-   * Deletes segments of one partition. A few failed deletions do not prevent the others.
-   *
-   * @throws the first failure.
+   * Deletes segments of one partition. If a few deletions fail, the others still run, and the first error is thrown at
+   * the end.
    */
   async delete(segments: readonly RemoteSegment[], signal: AbortSignal): Promise<void> {
     const unmarked = segments.filter(({ state }) => state !== SegmentState.DELETE_STARTED);
@@ -147,11 +150,7 @@ export class SegmentTransfers {
     if (errors.length > 0) throw errors[0];
   }
 
-  /**
-   * Deletes the objects of a segment without a change of its metadata.
-   *
-   * @throws the errors of the store.
-   */
+  /** Deletes the objects of a segment without changing its metadata. Errors of the store are passed on. */
   #deleteObjects(segment: RemoteSegment, signal: AbortSignal): Promise<void> {
     const { store, counts } = this.#environment;
     return this.deletions.run(async () => {
@@ -204,7 +203,10 @@ export class SegmentTransfers {
     );
   }
 
-  /** Yields the last and the first segment of a partition, and then the newest ones of other partitions. */
+  /**
+   * Yields the segments to look up in the store: first this partition's last and first segment, then the newest
+   * segments of other partitions.
+   */
   *#segmentsToProbe(at: TopicIdPartition): Generator<RemoteSegment> {
     const table = this.#metadata.partitionFor(at)?.state.tableOf(at);
     const own = table?.lastFinished;
@@ -224,9 +226,9 @@ export class SegmentTransfers {
   /**
    * Verifies that the local segment is intact, because other replicas may still have records that this replica has
    * lost. The check runs before the upload. Otherwise each retry of a damaged segment would upload it again and add
-   * records to the metadata topic.
+   * records to the metadata topic. Errors of `requireUnchanged` are passed on.
    *
-   * @throws StateError, and those of `requireUnchanged`.
+   * @throws StateError if the segment is damaged.
    */
   async #requireIntact(segment: RemoteSegment, replica: TieredReplica, requireUnchanged: () => void): Promise<void> {
     const { cluster, logger } = this.#environment;
@@ -275,7 +277,7 @@ export class SegmentTransfers {
     }
   }
 
-  /** Applies `remote.log.manager.copy.max.bytes.per.second`. */
+  /** Throttles uploads to `remote.log.manager.copy.max.bytes.per.second`. */
   async #pace(topic: string, size: number, signal: AbortSignal): Promise<void> {
     const { quotas, counts, clock } = this.#environment;
     while (quotas.copy.isExceeded(clock.monotonicMs())) {

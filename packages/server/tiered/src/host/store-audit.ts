@@ -28,7 +28,7 @@ import { type InspectedCluster, MetadataHistory } from './inspected-cluster.ts';
 export interface AuditOptions {
   readonly store: SegmentStore;
   readonly cluster: InspectedCluster;
-  /** Called for each listed object, with the number of objects that the metadata names. */
+  /** Reports progress after each listed object. `total` is the number of objects that the metadata names. */
   onListed(done: number, total: number): void;
   /** Called after each segment whose objects were compared with its manifest. */
   onChecked?(done: number, total: number): void;
@@ -59,11 +59,17 @@ export interface StoreAudit {
   readonly unfinishedCount: number;
   /** The objects of finished segments that do not exist. */
   readonly missing: readonly FaultyObject[];
-  /** The unreadable manifests of finished segments, and the objects that are shorter than their manifest says. */
+  /**
+   * The damaged objects of finished segments: manifests that cannot be read, and objects that are shorter than their
+   * manifest says.
+   */
   readonly damaged: readonly FaultyObject[];
   /** The first gap of each partition: a range of its remote offsets that no finished segment covers. */
   readonly gaps: readonly Omit<FaultyObject, 'key'>[];
-  /** The objects of deleted segments, and the leftovers of copies whose records are in other segments. */
+  /**
+   * The objects that are provably not needed. They belong to deleted segments, or to abandoned copies whose records are
+   * in other segments.
+   */
   readonly orphaned: readonly OwnObject[];
   /**
    * The objects of this cluster's topics that the metadata does not name and that are not known to be orphaned. They
@@ -80,9 +86,9 @@ export const OBJECTS_PER_SEGMENT = 3;
 const CONCURRENT_CHECKS = 32;
 
 /**
- * Changes nothing.
+ * Audits the store, without changing anything. Errors of `cluster` are passed on.
  *
- * @throws ObjectStoreError, and those of `cluster`.
+ * @throws ObjectStoreError if the store cannot be read.
  */
 export async function auditStore({ store, cluster, onListed, onChecked, signal }: AuditOptions): Promise<StoreAudit> {
   const metadata = new MetadataHistory(cluster);

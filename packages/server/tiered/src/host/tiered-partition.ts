@@ -33,7 +33,10 @@ const NO_SEGMENTS: ReadonlyMap<Uuid, RemoteSegment> = new Map();
 export class TieredPartition {
   readonly replica: TieredReplica;
   readonly at: TopicIdPartition;
-  /** The finished copies that local retention has found faulty. A leader replaces them. */
+  /**
+   * The finished copies that turned out to be missing or incomplete when local retention checked them. A leader copies
+   * these segments again.
+   */
   faulty = NO_SEGMENTS;
   readonly #deps: TieredPartitionDependencies;
   #tasks: LeaderTasks | undefined;

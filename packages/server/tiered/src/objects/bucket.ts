@@ -17,13 +17,13 @@ export class Bucket {
     process.getBuiltinModule('node:events').setMaxListeners(0, this.#closing.signal);
   }
 
-  /** Aborted by `close`. */
+  /** A signal that is aborted when `close` is called. */
   get signal(): AbortSignal {
     return this.#closing.signal;
   }
 
   /**
-   * Reads at most `size` bytes, and returns how many there were.
+   * Reads at most `size` bytes of an object, and returns the number of bytes read.
    *
    * @throws DamagedSegmentError if the object is missing.
    */
@@ -61,7 +61,7 @@ export class Bucket {
     return size;
   }
 
-  /** Returns the size of the object. */
+  /** Uploads an object, and returns its size. */
   async upload(key: string, pieces: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<number> {
     const stats = this.#stats;
     let size = 0;

@@ -30,7 +30,7 @@ interface Dependencies {
 
 const keyOf = ({ id }: OpenSegment, pageStart: number): string => `${id}/${pageStart}`;
 
-/** Yields where each page of a range starts. Pages are counted from the start of their block. */
+/** Yields the start position of each page in a range. Page boundaries are relative to the start of their block. */
 function* pageStarts({ blockSize }: OpenSegment, start: number, end: number): Generator<number> {
   for (
     let page = start - ((start % blockSize) % PAGE_SIZE);
@@ -49,8 +49,8 @@ export class Downloads {
   }
 
   /**
-   * Starts to load the missing blocks of a range. No download request crosses a multiple of `step`. `step` must be a
-   * multiple of the block size.
+   * Starts downloading the blocks of a range that are not cached. The downloads are split at multiples of `step`, which
+   * must be a multiple of the block size.
    */
   request(segment: OpenSegment, start: number, end: number, step: number, isDemanded: boolean): void {
     const { blockSize, fileSize } = segment;

@@ -13,9 +13,9 @@ import type { StoreSettings } from './settings/read-properties.ts';
 const CREDENTIALS_LIFETIME_MS = 310_000;
 
 /**
- * Does not contact the store.
+ * Creates the client for the configured object store, without contacting the store.
  *
- * @throws ConfigError if its SDK is not installed.
+ * @throws ConfigError if the store's SDK is not installed.
  */
 export async function openObjectStore(
   { provider, timeoutMs }: StoreSettings,

@@ -24,8 +24,8 @@ export interface OpenSegment extends Manifest {
 type Indexes = ReadonlyMap<IndexKind, Uint8Array | Error>;
 
 /**
- * The groups of indexes that are loaded with one request. The time index comes with the offset index, which a timestamp
- * search needs next.
+ * The groups of indexes that are loaded with one request. The time index is loaded together with the offset index,
+ * because a timestamp search needs both.
  */
 const GROUPS: Readonly<Record<string, readonly IndexKind[]>> = {
   ...Object.fromEntries(INDEX_KINDS.map((kind) => [kind, [kind]])),
@@ -80,7 +80,7 @@ export class SegmentMetadataCache {
     return this.#manifestLoads.waitingCount + this.#indexLoads.waitingCount > 0;
   }
 
-  /** Returns a segment whose manifest is cached. */
+  /** Returns the segment with its manifest if the manifest is cached, and undefined otherwise. */
   peek(segment: StoredSegment): OpenSegment | undefined {
     return this.#manifests.peek(segment.id);
   }

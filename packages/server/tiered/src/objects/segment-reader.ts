@@ -1,4 +1,4 @@
-/** Reads ranges of remote log files, and decides how much to download with each read and how much to prefetch. */
+/** Reads ranges of remote log files. Decides how much each read downloads, and how much is prefetched. */
 import { assert, type Clock, type Logger, type Timer } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import { BlockLoader } from './block-loader.ts';
@@ -160,7 +160,10 @@ export class SegmentReader {
     }
   }
 
-  /** Prefetches only whole steps, so that a window that advances slightly does not cause small requests. */
+  /**
+   * Prefetches only in whole download requests of the usual size. Otherwise each small advance of the prefetch window
+   * would cause a small request.
+   */
   #requestAhead(segment: OpenSegment, position: number, window: number): void {
     if (window <= 0 || !this.#queue.acceptsAhead || this.#closing.aborted) return;
     const step = this.#stepOf(segment);
@@ -170,7 +173,7 @@ export class SegmentReader {
     this.#noteUse();
   }
 
-  /** Frees the memory once nothing has been read for a while. */
+  /** Records that the cache is in use. The cache's memory is freed once nothing has been read for a while. */
   #noteUse(): void {
     const idleMs = Math.max(1000, Math.min(IDLE_MS, this.#limits.chunkRetentionMs));
     const check = (): void => {

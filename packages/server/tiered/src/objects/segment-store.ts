@@ -60,7 +60,7 @@ export interface CacheStats {
   size: number;
 }
 
-/** Counts since the store was opened. */
+/** The store's counters, accumulated since it was opened. */
 export interface StoreStats {
   readRequests: number;
   /** The number of uploaded objects. A multipart upload counts once. */
@@ -75,10 +75,10 @@ export interface StoreStats {
 }
 
 /**
- * Every request to the store has a deadline, so every call ends.
+ * Stores and reads whole segments. Every request to the store has a deadline, so no call hangs forever.
  *
- * @throws ObjectStoreError
- * @throws DamagedSegmentError
+ * @throws ObjectStoreError if a request to the store fails.
+ * @throws DamagedSegmentError if an object of a segment is missing or damaged.
  */
 export interface SegmentStore {
   readonly stats: Readonly<StoreStats>;
@@ -115,7 +115,7 @@ export interface SegmentStore {
    * Checks the store by writing, reading, listing and deleting a small object. The object's key ends with `name`, or is
    * random if `name` is absent.
    *
-   * @throws ObjectStoreError, with one sentence that says what is wrong.
+   * @throws ObjectStoreError if the check fails. Its message says in one sentence what is wrong.
    */
   check(signal: AbortSignal, name?: string): Promise<void>;
   /**

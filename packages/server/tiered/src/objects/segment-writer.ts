@@ -28,7 +28,7 @@ interface Upload extends CopyOptions {
   readonly page: Uint8Array;
   readonly isCompressed: boolean;
   readonly dataKey: DataKey | undefined;
-  /** Grows as the log is stored. */
+  /** The size and checksum of each block that has been stored so far. */
   readonly blocks: { size: number; checksum: number }[];
 }
 
@@ -40,7 +40,7 @@ export class SegmentWriter {
   readonly #keyRing: KeyRing;
   readonly #clock: Clock;
   readonly #uploads: ConcurrencyLimit;
-  /** The time at which the upload rate limit allows the next bytes. */
+  /** The earliest time at which more bytes may be uploaded without exceeding the rate limit. */
   #allowedMs = 0;
 
   constructor(settings: StoreSettings, bucket: Bucket, keyRing: KeyRing, clock: Clock) {
@@ -147,7 +147,7 @@ export class SegmentWriter {
     const { uploadBytesPerSecond } = this.#settings;
     if (uploadBytesPerSecond === undefined) return;
     const nowMs = this.#clock.monotonicMs();
-    // Idle time, such as waiting for a part to upload, allows a burst of up to one second's worth of bytes.
+    // After idle time, such as a wait for a part to upload, allow a burst of at most one second's worth of bytes.
     this.#allowedMs = Math.max(this.#allowedMs, nowMs - 1000) + (1000 * size) / uploadBytesPerSecond;
     if (this.#allowedMs > nowMs) await sleep(this.#clock, this.#allowedMs - nowMs, signal);
   }

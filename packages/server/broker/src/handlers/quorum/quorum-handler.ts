@@ -1,6 +1,6 @@
 /**
- * Handlers of the quorum's APIs: the replica of the metadata log responds. Source:
- * kafka.server.ControllerApis.handleRaftRequest.
+ * Creates the handlers of the Raft quorum APIs, which pass each request to this node's replica of the metadata log.
+ * Source: kafka.server.ControllerApis.handleRaftRequest.
  */
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import {

@@ -1,9 +1,10 @@
 /**
- * Polling of a follower: one fetch at a time. A voter whose fetches fail for too long starts an election.
+ * What a follower does when it is polled: it sends one fetch at a time. A voter whose fetches fail for too long starts
+ * an election.
  *
  * A fetch tells the leader which offset this replica has reached, so a voter fetches only after its log is flushed. The
- * follower also keeps its entry in the voter set up to date. Source: KafkaRaftClient (pollFollower…,
- * maybeSendFetchToBestNode); KIP-853, KIP-1186.
+ * follower also keeps its entry in the voter set up to date.
+ * Source: KafkaRaftClient (pollFollower…, maybeSendFetchToBestNode); KIP-853, KIP-1186.
  */
 import { addressOf } from '../endpoints.ts';
 import type { Quorum } from '../quorum.ts';
@@ -65,7 +66,10 @@ function voterRequest(quorum: Quorum, role: FollowerRole): RaftRequest | null {
   return former === undefined ? buildAddRaftVoterRequest(quorum) : buildRemoveRaftVoterRequest(quorum, former.key);
 }
 
-/** Fetches from the leader. While the leader doesn't respond, the bootstrap servers may know a newer one. */
+/**
+ * Fetches from the leader. If the leader does not respond, fetches from the bootstrap servers instead, which may know a
+ * newer leader.
+ */
 function fetch(quorum: Quorum, role: FollowerRole, leader: NodeAddress): number {
   const { connections, nowMs } = quorum;
   if (connections.hasTimedOut(leader, nowMs)) {

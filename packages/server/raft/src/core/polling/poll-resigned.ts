@@ -1,6 +1,6 @@
 /**
- * What a former leader does when it is polled: it announces its resignation to the voters, and joins the next epoch
- * after a while.
+ * What a resigned leader does when it is polled: it announces its resignation to the voters. After a timeout, it moves
+ * on to the next epoch.
  * Source: pollResigned.
  */
 import type { Quorum } from '../quorum.ts';

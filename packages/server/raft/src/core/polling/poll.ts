@@ -1,8 +1,8 @@
 /**
- * Timed actions of a replica, by role.
+ * Runs the timed actions of a replica, which depend on its role.
  *
- * Every polling function performs what is due and returns the time of the next poll. Polling earlier is harmless, and
- * every input triggers a poll.
+ * Each role has a polling function, which performs the actions that are due and returns the time of the next poll.
+ * Polling earlier is harmless, and every input triggers a poll.
  * Source: KafkaRaftClient (pollCurrentState).
  */
 import type { Quorum } from '../quorum.ts';
@@ -12,7 +12,7 @@ import { pollLeader } from './poll-leader.ts';
 import { pollResigned } from './poll-resigned.ts';
 import { pollUnattached } from './poll-unattached.ts';
 
-/** Performs what is due and returns when to poll next. */
+/** Performs the timed actions that are due in the replica's current role. Returns the time of the next poll. */
 export function poll(quorum: Quorum): number {
   const { role } = quorum;
   switch (role.kind) {

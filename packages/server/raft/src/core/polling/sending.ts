@@ -6,7 +6,7 @@ import type { Quorum } from '../quorum.ts';
 import type { NodeAddress, RaftRequest } from '../raft-messages.ts';
 import { buildFetchRequest } from '../rpc/01-fetch.ts';
 
-/** Sends the request if the node is ready. Returns when the node is ready for the next one. */
+/** Sends the request if the node is ready. Returns the time at which the node will be ready for the next request. */
 export function sendWhenReady(quorum: Quorum, destination: NodeAddress, build: () => RaftRequest): number {
   const { connections, nowMs } = quorum;
   if (connections.readyAtMs(destination, nowMs) <= nowMs) quorum.send(destination, build());
@@ -15,7 +15,7 @@ export function sendWhenReady(quorum: Quorum, destination: NodeAddress, build: (
 
 /**
  * Looks for the leader by fetching from any bootstrap server, which either is the leader or names the leader in its
- * response. Returns when the next attempt is possible.
+ * response. Returns the time at which the next attempt is possible.
  */
 export function findLeader(quorum: Quorum): number {
   const { connections, nowMs } = quorum;

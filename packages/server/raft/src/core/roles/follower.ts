@@ -1,7 +1,9 @@
 /**
- * Follower: fetches records from the leader of its epoch, or a snapshot if the leader's log starts too late.
+ * Follower: fetches records from the leader of its epoch. If the leader has already deleted the records that the
+ * follower needs, it fetches a snapshot instead.
  *
- * A voter without a successful fetch for a while starts an election; an observer keeps looking for the leader.
+ * A voter starts an election if none of its fetches has succeeded for a while. An observer keeps looking for the
+ * leader.
  * Source: org.apache.kafka.raft.FollowerState.
  */
 import type { OffsetAndEpoch } from '../offset-and-epoch.ts';
@@ -29,16 +31,21 @@ export class FollowerRole implements RoleBase {
   readonly leaderEndpoints: readonly VoterEndpoint[];
   readonly votedKey: ReplicaKey | null;
   fetchDeadlineMs: number;
-  /** When to check this replica's entry in the voter set next. */
+  /** The time at which this replica next checks whether its entry in the voter set is up to date. */
   updateVotersAtMs: number;
-  /** With `kraft.version` 0: whether the leader has received this voter's endpoints and versions. */
+  /**
+   * Whether the leader has received this voter's endpoints and supported versions. Used only with `kraft.version` 0.
+   */
   hasUpdatedLeader = false;
   fetchingSnapshot: FetchingSnapshot | null = null;
   /** The leader's high watermark, limited to the part of the local log that is known to match the leader's log. */
   leaderHighWatermark: number | null = null;
-  /** Consecutive refused connections to the leader. */
+  /** The number of connections in a row that the leader has refused. */
   #refusals = 0;
-  /** When this replica starts an election because the leader's process has ended. */
+  /**
+   * The time at which this replica starts an early election because the leader's process has ended. Infinity while the
+   * leader seems alive.
+   */
   #leaderGoneAtMs = Number.POSITIVE_INFINITY;
   #hasFetched = false;
   readonly #fetchTimeoutMs: number;
@@ -65,7 +72,7 @@ export class FollowerRole implements RoleBase {
     this.onLeaderReachable();
   }
 
-  /** When this replica starts an election, if it is a voter. */
+  /** The time at which this replica starts an election, if it is a voter. */
   get startsElectionAtMs(): number {
     return Math.min(this.fetchDeadlineMs, this.#leaderGoneAtMs);
   }
@@ -93,7 +100,7 @@ export class FollowerRole implements RoleBase {
     return this.#refusals > 0;
   }
 
-  /** This replica's entry in the voter set has been checked. */
+  /** Called after this replica's entry in the voter set has been checked. Schedules the next check. */
   onVotersUpdated(nowMs: number): void {
     this.updateVotersAtMs = nowMs + this.#fetchTimeoutMs;
   }

@@ -21,7 +21,7 @@ import type { RoleBase } from './role-base.ts';
 
 /** How long an observer is kept after its last fetch. */
 const OBSERVER_SESSION_TIMEOUT_MS = 300_000;
-/** An observer that was caught up and has fetched within this time may become a voter. */
+/** An observer may become a voter only if it has caught up with the leader, and its last fetch is at most this old. */
 const CAUGHT_UP_TIMEOUT_MS = 3_600_000;
 /** Maximum number of tracked observers. */
 const MAX_OBSERVERS = 10_000;
@@ -53,9 +53,9 @@ export class LeaderRole implements RoleBase {
   /** The voter that is being added or removed. */
   pendingChange: PendingVoterChange | null = null;
   isResignRequested = false;
-  /** The `kraft.version` of an upgrade whose record is not committed. */
+  /** The target `kraft.version` of an upgrade whose record is not committed yet. Null if no upgrade is pending. */
   requestedKraftVersion: number | null = null;
-  /** When to announce the epoch next to voters that don't fetch. */
+  /** The time at which the leader next sends BeginQuorumEpoch to the voters that are not fetching. */
   beginQuorumAtMs: number;
   readonly #local: ReplicaKey;
   readonly #beginQuorumTimeoutMs: number;
@@ -118,7 +118,7 @@ export class LeaderRole implements RoleBase {
     return this.#observers.values();
   }
 
-  /** The other voters, those with the longest logs first. */
+  /** Returns the other voters, ordered from the longest log to the shortest. */
   successors(): readonly ReplicaKey[] {
     return [...this.#voters.values()]
       .filter(({ key }) => key.id !== this.#local.id)
@@ -139,8 +139,8 @@ export class LeaderRole implements RoleBase {
   }
 
   /**
-   * Records contact with a voter. Contact with a majority restarts the check-quorum timeout; the leader counts itself
-   * if it is a voter.
+   * Records contact with a voter. Once a majority of the voters has been in contact, the check-quorum timeout restarts.
+   * The leader counts towards that majority if it is a voter.
    */
   onVoterContact(replica: ReplicaKey, nowMs: number): void {
     const state = this.#voters.get(replica.id);
@@ -193,7 +193,7 @@ export class LeaderRole implements RoleBase {
     return observer;
   }
 
-  /** Applies the current voter set and keeps the known progress. */
+  /** Switches to the current voter set. Replicas that were already tracked keep their replication progress. */
   #updateVoters(voterSet: VoterSet): void {
     const before = this.#voters;
     this.#voters = new Map();

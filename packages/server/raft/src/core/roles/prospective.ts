@@ -10,7 +10,7 @@ import type { VoterEndpoint, VoterSet } from '../voter-set.ts';
 import type { RoleBase } from './role-base.ts';
 import { canGrantVoteWithoutLeader } from './unattached.ts';
 
-/** State of the epoch that a prospective candidate keeps from its previous role. */
+/** The leader, vote and other per-epoch fields that a prospective candidate carries over from its previous role. */
 type EpochState = Omit<RoleBase, 'canGrantVote'>;
 
 export class ProspectiveRole implements RoleBase {

@@ -6,7 +6,7 @@
 import type { ReplicaKey } from '../replica-key.ts';
 import type { VoterEndpoint } from '../voter-set.ts';
 
-/** Progress of one replica. As in DescribeQuorum, -1 means never or unknown. */
+/** The replication progress of one replica. As in DescribeQuorum, a timestamp of -1 means "never" or "unknown". */
 export class ReplicaState {
   key: ReplicaKey;
   endpoints: readonly VoterEndpoint[];

@@ -2,15 +2,15 @@
  * The roles of a replica in the quorum.
  *
  * - A replica starts as unattached. It becomes a follower when it learns of a leader.
- * - An unattached voter becomes prospective after a timeout. So does a voter that follows, when its fetches time out.
+ * - An unattached voter becomes prospective after a timeout. A following voter does so when its fetches time out.
  * - A prospective voter becomes a candidate when a majority grants its pre-vote. If it loses the pre-vote, it becomes
  *   unattached or a follower again.
  * - A candidate becomes the leader when a majority votes for it. After a timeout, it becomes prospective again.
  * - A leader that gives up becomes resigned, and later unattached in the next epoch.
  *
- * A higher epoch turns any role into unattached, or into follower if that epoch's leader is known. A former leader
- * restarts as resigned, so it cannot lead the same epoch twice. Observers are unattached or followers. Source:
- * org.apache.kafka.raft.QuorumState; KIP-595, KIP-996.
+ * A replica in any role that sees a higher epoch becomes unattached, or a follower if that epoch's leader is known. A
+ * former leader restarts as resigned, so it cannot lead the same epoch twice. Observers are unattached or followers.
+ * Source: org.apache.kafka.raft.QuorumState; KIP-595, KIP-996.
  */
 import type { ElectionState } from '../election-state.ts';
 import type { CandidateRole } from './candidate.ts';

@@ -13,7 +13,7 @@ export class UnattachedRole implements RoleBase {
   readonly epoch: number;
   readonly leaderId: number | null;
   readonly votedKey: ReplicaKey | null;
-  /** When a voter starts an election. */
+  /** The time at which this replica starts an election, if it is a voter. */
   readonly electionDeadlineMs: number;
 
   constructor(epoch: number, leaderId: number | null, votedKey: ReplicaKey | null, electionDeadlineMs: number) {
@@ -28,7 +28,10 @@ export class UnattachedRole implements RoleBase {
   }
 }
 
-/** The voting rule of replicas without a leader: one vote per epoch, and none if the epoch already has a leader. */
+/**
+ * Returns whether an unattached or prospective replica may grant a vote. Such a replica votes at most once per epoch,
+ * and does not vote if the epoch already has a leader.
+ */
 export function canGrantVoteWithoutLeader(
   role: { readonly leaderId: number | null; readonly votedKey: ReplicaKey | null },
   replica: ReplicaKey,

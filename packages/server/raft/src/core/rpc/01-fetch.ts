@@ -134,7 +134,7 @@ function onReplicaFetched(quorum: Quorum, role: LeaderRole, { replica, fetchOffs
 }
 
 /**
- * Propagates an advance of the leader's high watermark.
+ * Call this when the leader's high watermark has advanced. Passes the new high watermark on.
  * Code path: metadata-record, step 4 — announces the high watermark once a majority of the voters has the record.
  */
 export function onLeaderHighWatermark(quorum: Quorum, role: LeaderRole): void {
@@ -203,9 +203,9 @@ function truncate(quorum: Quorum, end: { readonly epoch: number; readonly offset
 /**
  * Returns whether truncating to `offset` keeps all records that this replica knows to be committed.
  *
- * If it does not, the quorum has been reformatted or restored from a backup, and the node must stop. Waiting would not
- * help: once the leader's log has grown beyond the local log in the same epoch, nothing would show any more that the
- * two logs differ.
+ * If it does not, the quorum has been reformatted or restored from a backup, and the node must stop. Retrying later
+ * would be unsafe. Once the leader's log has grown beyond the local log in the same epoch, the difference between the
+ * two logs can no longer be detected.
  */
 function keepsCommitted(quorum: Quorum, offset: number): boolean {
   // Everything before the start of the log is in a snapshot, and is therefore committed.

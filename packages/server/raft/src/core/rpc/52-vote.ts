@@ -32,8 +32,8 @@ export function handleVoteRequest(quorum: Quorum, request: VoteRequest, context:
   const { replicaId, replicaEpoch, lastOffsetEpoch, preVote } = partition;
   const respond = (errorCode: ErrorCode, voteGranted = false) => voteResponse(quorum, context, errorCode, voteGranted);
 
-  // A candidate's epoch is new, so the candidate's log cannot contain that epoch yet. A pre-vote names the current
-  // epoch, which the sender's log may already contain.
+  // Check that the sender's last log epoch is plausible. A candidate has just started a new epoch, so its log must end
+  // in an earlier one. A pre-vote is sent in the current epoch, in which the sender's log may already have records.
   const isPossible = preVote ? lastOffsetEpoch <= replicaEpoch : lastOffsetEpoch < replicaEpoch;
   const lastOffset = Number(partition.lastOffset);
   if (lastOffset < 0 || lastOffsetEpoch < 0 || !isPossible) return respond(ErrorCode.INVALID_REQUEST);

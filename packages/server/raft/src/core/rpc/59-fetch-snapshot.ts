@@ -1,5 +1,6 @@
 /**
- * FetchSnapshot: a replica whose log ends before the leader's begins fetches a snapshot in chunks.
+ * FetchSnapshot: a replica fetches a snapshot in chunks, because the leader's log no longer has the records that the
+ * replica needs.
  *
  * Source: KafkaRaftClient (handleFetchSnapshotRequest, handleFetchSnapshotResponse); KIP-630, KIP-853.
  */

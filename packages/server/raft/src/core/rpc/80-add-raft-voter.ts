@@ -100,7 +100,7 @@ export function handleAddRaftVoterRequest(
   return null;
 }
 
-/** Continues a pending addition with the versions that the new voter supports. */
+/** Handles the new voter's ApiVersions response, which is the next step of adding that voter. */
 export function handleApiVersionsResponse(quorum: Quorum, response: ApiVersionsResponse, source: NodeAddress): Outcome {
   const { role } = quorum;
   if (role.kind !== 'leader') return 'retry';

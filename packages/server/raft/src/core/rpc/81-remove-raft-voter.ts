@@ -1,9 +1,9 @@
 /**
- * RemoveRaftVoter: the leader writes the voter set without one voter. If the leader removes itself, it resigns
- * afterwards.
+ * RemoveRaftVoter: the leader writes a new voter set that lacks the given voter. If the leader removes itself, it
+ * resigns afterwards.
  *
- * With auto-join, a controller that has a new disk sends the request to remove its former replica key. Source:
- * KafkaRaftClient (handleRemoveVoterRequest, handleRemoveVoterResponse), internals.RemoveVoterHandler; KIP-853,
+ * With auto-join, a controller whose disk was replaced sends this request to remove the voter entry of its old disk.
+ * Source: KafkaRaftClient (handleRemoveVoterRequest, handleRemoveVoterResponse), internals.RemoveVoterHandler; KIP-853,
  * KIP-1186.
  */
 import { ZERO_UUID } from '@skarab/base';

@@ -1,5 +1,6 @@
 /**
- * The current leader and epoch, which every request and response carries, and their effect on this replica.
+ * Every Raft request and response names the sender's current leader and epoch. These functions update this replica's
+ * role from that information.
  *
  * Source: KafkaRaftClient (maybeHandleCommonResponse, maybeTransition, handleTopLevelError).
  */
@@ -26,7 +27,10 @@ export interface CurrentLeader {
   readonly endpoints: readonly VoterEndpoint[];
 }
 
-/** Handles the part of a response that all APIs have in common; returns null if the API must handle the rest. */
+/**
+ * Handles the error code, leader and epoch that all responses have in common. Returns null if the caller must go on to
+ * handle the API-specific fields.
+ */
 export function handleCommonResponse(quorum: Quorum, errorCode: ErrorCode, leader: CurrentLeader): Outcome | null {
   const { epoch } = quorum;
   if (quorum.isStaleEpoch(leader.epoch) || errorCode === ErrorCode.UNKNOWN_LEADER_EPOCH) return 'backOff';
@@ -46,7 +50,7 @@ export function handleCommonResponse(quorum: Quorum, errorCode: ErrorCode, leade
     case ErrorCode.BROKER_NOT_AVAILABLE:
     case ErrorCode.INVALID_REQUEST:
       return 'backOff';
-    // The request was addressed to the node's previous directory.
+    // The request named a directory ID that the receiving node no longer has.
     case ErrorCode.INVALID_VOTER_KEY:
       return 'backOff';
     default:

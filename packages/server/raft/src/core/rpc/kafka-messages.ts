@@ -1,15 +1,13 @@
-/**
- * Kafka's messages for replicas and endpoints, as its tools print them.
- */
+/** Formats replicas and endpoints for error messages, in the same way as JVM Kafka. */
 import type { ReplicaKey } from '../replica-key.ts';
 import type { VoterEndpoint } from '../voter-set.ts';
 
-/** Source: org.apache.kafka.raft.ReplicaKey. */
+/** Formats a replica key as JVM Kafka does. Source: org.apache.kafka.raft.ReplicaKey. */
 export function describeReplica({ id, directoryId }: ReplicaKey): string {
   return `ReplicaKey(id=${id}, directoryId=${directoryId ?? '<undefined>'})`;
 }
 
-/** Source: org.apache.kafka.raft.Endpoints. */
+/** Formats endpoints as JVM Kafka does. Source: org.apache.kafka.raft.Endpoints. */
 export function describeEndpoints(endpoints: readonly VoterEndpoint[]): string {
   const entries = endpoints.map(({ name, host, port }) => `ListenerName(${name})=${host}/<unresolved>:${port}`);
   return `Endpoints(endpoints={${entries.join(', ')}})`;

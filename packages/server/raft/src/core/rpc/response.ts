@@ -1,5 +1,6 @@
 /**
- * Dispatches responses by API, unless they are no longer expected. Source: KafkaRaftClient (handleResponse).
+ * Passes each response to the handler of its API. Responses to requests that were abandoned are ignored.
+ * Source: KafkaRaftClient (handleResponse).
  */
 import { ApiKey, ErrorCode } from '@skarab/protocol';
 import type { Quorum } from '../quorum.ts';
@@ -22,7 +23,10 @@ const LEADER_GONE_DELAY_MS = 50;
  */
 const ELECTION_STAGGER_MS = 70;
 
-/** Handles a response. If `failure` is set, the request got no real response, and `response` is only a substitute. */
+/**
+ * Handles a response. If `failure` is set, the request failed in transit, and `response` is an error response that was
+ * created locally.
+ */
 export function handleResponse(
   quorum: Quorum,
   { requestId, source, response, failure }: Extract<RaftInput, { kind: 'response' }>,
@@ -75,8 +79,8 @@ function outcomeOf(quorum: Quorum, response: RaftResponse, source: NodeAddress):
 }
 
 /**
- * Handles the response to this node's request to add itself, or to remove its former replica key. `alreadyDone` is the
- * error that means that the change was already made.
+ * Handles the response to an auto-join request, with which this node adds itself as a voter or removes the voter entry
+ * of its old disk. `alreadyDone` is the error code that means that the change was already made.
  */
 function onAutoJoinResponse({ role, nowMs }: Quorum, errorCode: ErrorCode, alreadyDone: ErrorCode): Outcome {
   const isDone = errorCode === ErrorCode.NONE || errorCode === ErrorCode.REQUEST_TIMED_OUT || errorCode === alreadyDone;

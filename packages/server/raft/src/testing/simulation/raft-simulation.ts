@@ -1,10 +1,14 @@
 /**
  * Simulates a quorum with random faults. Runs with the same seed are identical.
  *
- * During the fault phase messages are delayed, lost, duplicated and reordered, links are cut, nodes crash, stop and
- * restart, voters are added and removed, snapshots are written and logs truncated. Then all faults end, and every node
- * has to catch up within a deadline. The invariants are checked after each event; a `Violation` names the broken one.
- * Modelled on org.apache.kafka.raft.RaftEventSimulationTest.
+ * A run begins with a fault phase, in which these events occur:
+ * - Messages are delayed, lost, duplicated and reordered, and links are cut.
+ * - Nodes crash, stop and restart.
+ * - Voters are added and removed.
+ * - Snapshots are written and logs are truncated.
+ *
+ * Then all faults end, and every node has to catch up within a deadline. The invariants are checked after each event,
+ * and a `Violation` names the broken one. Modelled on org.apache.kafka.raft.RaftEventSimulationTest.
  */
 import { type Random, seededRandom } from '@skarab/base';
 import { ApiKey, newAddRaftVoterRequest, newRemoveRaftVoterRequest } from '@skarab/protocol';
@@ -40,7 +44,7 @@ export interface SimulationResult {
 /**
  * Runs one simulation.
  *
- * @throws Violation
+ * @throws Violation if an invariant is broken.
  */
 export async function simulate(options: SimulationOptions): Promise<SimulationResult> {
   const simulation = new RaftSimulation(options);
@@ -218,8 +222,8 @@ class RaftSimulation {
   }
 
   /**
-   * Checks that a majority of the voters has all records before the high watermark on disk. The majority may be of the
-   * leader's voter set before or after this event.
+   * Checks that a majority of the voters has all records before the high watermark on disk. The check passes if this
+   * holds for the leader's voter set either before or after the current event.
    */
   #checkMajority(leader: SimulatedNode, offset: number): void {
     const { voters, epoch } = leader.raft!;

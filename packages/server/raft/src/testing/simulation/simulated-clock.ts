@@ -34,7 +34,7 @@ export class SimulatedTime {
     this.at(this.#nowMs + delayMs, callback);
   }
 
-  /** Runs the next event unless it is later than `untilMs`. Returns whether there was one. */
+  /** Runs the next event, unless it is scheduled after `untilMs`. Returns whether an event was run. */
   step(untilMs: number): boolean {
     const next = this.#events.peek();
     if (next === undefined || next.atMs > untilMs) {

@@ -98,7 +98,7 @@ export class SimulatedNetwork {
   }
 }
 
-/** The ApiVersions response of every node, limited to the features. */
+/** Returns the ApiVersions response that all simulated nodes send. It lists only the supported features. */
 export function apiVersions(): RaftResponse {
   const message = newApiVersionsResponse({
     supportedFeatures: [{ name: 'kraft.version', minVersion: 0, maxVersion: 1 }],

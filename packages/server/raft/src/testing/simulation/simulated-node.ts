@@ -31,7 +31,7 @@ const QUORUM: Partial<QuorumConfig> = {
 interface SimulatedNodeOptions {
   readonly id: number;
   readonly bootstrapIds: readonly number[];
-  /** The initial voters. A node among them is formatted with this list. */
+  /** The IDs of the initial voters. If this node is one of them, its storage is formatted with this list. */
   readonly voterIds: readonly number[];
   readonly isStatic: boolean;
   readonly canBecomeVoter: boolean;
@@ -92,7 +92,7 @@ export class SimulatedNode {
     return this.#process?.state ?? null;
   }
 
-  /** The log of the process, or what survived of it. */
+  /** The node's log. After a crash, it holds only the records that survived. */
   get log(): SimulatedLog {
     return this.#log;
   }

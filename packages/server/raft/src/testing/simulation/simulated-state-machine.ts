@@ -8,13 +8,13 @@ import type { CommittedBatch } from '../../core/committed-batch.ts';
 import type { LeaderAndEpoch, RaftListener, SnapshotContents } from '../../host/listener.ts';
 import { Violation } from './violation.ts';
 
-/** The state at some offset; `epoch` is that of the last batch before it. */
+/** The state machine's state at one offset. `epoch` is the epoch of the last batch before that offset. */
 interface State {
   readonly hash: number;
   readonly epoch: number;
 }
 
-/** Committed states of all replicas by the end offset of a batch. */
+/** Maps the end offset of each committed batch to the state that every replica must have at that offset. */
 export class CommittedStates {
   readonly #states = new Map<number, State>();
   #endOffset = 0;
@@ -51,7 +51,7 @@ export class SimulatedStateMachine implements RaftListener {
   readonly #nodeId: number;
   readonly #book: CommittedStates;
   #stable: Step = { endOffset: 0, state: { hash: 0, epoch: 0 } };
-  /** States after uncommitted batches. */
+  /** The state after each batch that has been applied but is not committed yet. */
   #pending: Step[] = [];
   leader: LeaderAndEpoch = { leaderId: null, epoch: 0 };
   /** Number of loaded snapshots. */

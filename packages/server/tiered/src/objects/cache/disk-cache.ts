@@ -50,7 +50,7 @@ export class DiskCache {
     }
   }
 
-  /** Returns whether all pages can be expected on disk. */
+  /** Returns whether the cache has an entry for every key. Reading the pages can still fail. */
   has(keys: readonly string[]): boolean {
     const { clock, retentionMs, stats } = this.#options;
     const nowMs = clock.monotonicMs();
@@ -62,8 +62,8 @@ export class DiskCache {
   }
 
   /**
-   * Reads cached pages into `pages`. If the result is false, the buffers must not be reused, because an I/O thread may
-   * still write to them.
+   * Reads cached pages into `pages`, and returns whether it succeeded. After a failure, the buffers must not be reused,
+   * because an I/O thread may still write to them.
    */
   read(keys: readonly string[], pages: readonly Uint8Array[]): Promise<boolean> {
     return this.#each(keys, async (key, index) => {
@@ -77,8 +77,8 @@ export class DiskCache {
   }
 
   /**
-   * Writes pages to the cache. If the result is false, the buffers must not be reused, because an I/O thread may still
-   * read them.
+   * Writes pages to the cache, and returns whether it succeeded. After a failure, the buffers must not be reused,
+   * because an I/O thread may still read them.
    */
   async write(keys: readonly string[], pages: readonly Uint8Array[]): Promise<boolean> {
     const { clock, size, stats } = this.#options;

@@ -6,7 +6,7 @@
 export interface QueuedDownload {
   /** The memory that the download needs, in bytes. */
   readonly size: number;
-  /** Never rejects. */
+  /** Performs the download. Never rejects. */
   run(): Promise<void>;
 }
 
@@ -25,7 +25,7 @@ export class DownloadQueue {
   readonly #running = new Set<Promise<void>>();
   #runningSize = 0;
 
-  /** One download may always run, whatever its size. */
+  /** A download that is larger than `maxSize` still runs, but only when no other download is running. */
   constructor(maxCount: number, maxSize: number) {
     this.#maxCount = maxCount;
     this.#maxSize = maxSize;
@@ -44,7 +44,7 @@ export class DownloadQueue {
     this.#start();
   }
 
-  /** Notes that a reader now waits for a download. */
+  /** Promotes a queued prefetch to high priority, because a reader now waits for it. */
   demand(download: QueuedDownload): void {
     if (this.#ahead.delete(download)) this.add(download, true);
   }

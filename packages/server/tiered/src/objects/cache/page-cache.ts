@@ -17,7 +17,7 @@ const costOf = (size: number): number => (size === PAGE_SIZE ? size : size + OVE
 
 export class PageCache {
   readonly #maxSize: number;
-  /** The cache statistics. Their size counts all buffers: cached, free and in use. */
+  /** The cache statistics. `size` counts all buffers, whether they are cached, free or in use. */
   readonly #stats: CacheStats;
   /** The pages that have been read. `#unread` holds the unread pages. Both maps are in eviction order. */
   readonly #read = new Map<string, Uint8Array>();
@@ -34,7 +34,7 @@ export class PageCache {
     return this.#unread.get(key) ?? this.#read.get(key);
   }
 
-  /** Notes that a reader has reached the end of a cached page. */
+  /** Call this when a reader has reached the end of a cached page. The page is then evicted before unread pages. */
   markRead(key: string): void {
     const page = this.#remove(key)!;
     this.#read.set(key, page);
@@ -66,7 +66,7 @@ export class PageCache {
     this.#stats.size -= costOf(page.length);
   }
 
-  /** Frees the pages whose keys begin with `prefix`, and the free buffers. */
+  /** Frees the cached pages whose keys begin with `prefix`. Also frees all unused buffers in the pool. */
   clear(prefix = ''): void {
     for (const key of [...this.#read.keys(), ...this.#unread.keys()])
       if (key.startsWith(prefix)) this.#release(this.#remove(key)!);

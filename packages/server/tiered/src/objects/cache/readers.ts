@@ -1,5 +1,6 @@
 /**
- * Detects sequential readers by where their reads begin, and divides the prefetch memory among them.
+ * Recognizes sequential readers, whose reads each begin near the end of their previous read. Divides the prefetch
+ * memory among these readers.
  *
  * A reader's prefetch window grows with what it has read, so that a single fetch prefetches little. All windows
  * together fit into the cache.
@@ -8,7 +9,7 @@ import type { StoredSegment } from '../segment-store.ts';
 
 export interface Reader {
   segment: StoredSegment;
-  /** Where the reader's furthest read in the segment has ended. */
+  /** The furthest byte position in the segment that this reader has reached. */
   end: number;
   /** How many bytes the reader has read sequentially. */
   progress: number;
@@ -26,7 +27,7 @@ export class Readers {
   /** Ordered by last use, least recent first. */
   readonly #readers = new Set<Reader>();
 
-  /** `budget` is the size of all windows together, in bytes. */
+  /** `budget` is the total size of all readers' prefetch windows, in bytes. */
   constructor(budget: number) {
     this.#budget = budget;
   }
@@ -36,7 +37,7 @@ export class Readers {
     return this.#budget / Math.max(1, this.#readers.size);
   }
 
-  /** Notes a read from `start` to `end`, and returns its reader. */
+  /** Records a read from `start` to `end`. Returns the reader whose earlier reads it continues, or a new reader. */
   advance(segment: StoredSegment, start: number, end: number, nowMs: number): Reader {
     let found: Reader | undefined;
     for (const reader of this.#readers) {

@@ -70,8 +70,8 @@ export class KeyRing {
   /**
    * Decrypts a data key.
    *
-   * @throws ObjectStoreError if its key pair is not configured; other errors if the key pair cannot decrypt the data
-   * key.
+   * @throws ObjectStoreError if the key pair that encrypted it is not configured.
+   * @throws Error if that key pair cannot decrypt it.
    */
   unwrap({ dataKey, aad }: WrappedKey): DataKey {
     const [id = '', encrypted = ''] = dataKey.split(':');
@@ -99,7 +99,10 @@ async function keyIn(file: string, setting: string, parse: (pem: Buffer) => KeyO
   return key;
 }
 
-/** Yields IV, ciphertext and tag, and yields to the event loop after each page. */
+/**
+ * Encrypts `pieces`, and produces the IV, the ciphertext and the authentication tag. Lets the event loop run after each
+ * page.
+ */
 export async function* encrypted(
   pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   { key, aad }: DataKey,

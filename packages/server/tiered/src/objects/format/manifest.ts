@@ -135,7 +135,11 @@ export function decodeSummary(bytes: Buffer, startOffset: number): SegmentSummar
   };
 }
 
-/** @throws the errors of `unwrap`; any other error says why the bytes are not a valid manifest for this segment. */
+/**
+ * Decodes the manifest of a segment. Errors of `unwrap` are passed on.
+ *
+ * @throws Error if the bytes are not a valid manifest for this segment.
+ */
 export function decodeManifest(bytes: Buffer, segment: StoredSegment, unwrap: (key: WrappedKey) => DataKey): Manifest {
   const { version, chunkIndex, segmentIndexes, compression, encryption, remoteLogSegmentMetadata } = fieldsOf(
     JSON.parse(bytes.toString()),

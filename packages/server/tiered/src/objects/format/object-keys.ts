@@ -1,6 +1,7 @@
 /**
- * The keys of a segment's objects, and the custom metadata that can replace them. Source:
- * io.aiven.kafka.tieredstorage.ObjectKeyFactory.
+ * Builds the object keys of a segment. If the segment's custom metadata stores a prefix or a key, that takes
+ * precedence.
+ * Source: io.aiven.kafka.tieredstorage.ObjectKeyFactory.
  */
 import type { Uuid } from '@skarab/base';
 import { Reader, Writer } from '@skarab/protocol';
@@ -37,7 +38,10 @@ export function buildObjectKeys(segment: StoredSegment, prefix: string): ObjectK
   return { log: `${start}.log`, indexes: `${start}.indexes`, manifest: start + MANIFEST_SUFFIX };
 }
 
-/** Returns undefined if the key is not that of a segment's object directly below the prefix. */
+/**
+ * Parses an object key, and returns the segment that it belongs to. Returns undefined if the key does not name a
+ * segment's object directly below the prefix.
+ */
 export function segmentOfKey(key: string, prefix: string): NamedSegment | undefined {
   const match = key.startsWith(prefix) ? KEY.exec(key.slice(prefix.length)) : null;
   if (match === null) return undefined;

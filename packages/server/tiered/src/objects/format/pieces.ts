@@ -25,7 +25,7 @@ export function pieceWriter(targets: readonly Uint8Array[]): (piece: Uint8Array)
 export const checksumOf = (pieces: readonly Uint8Array[]): number =>
   pieces.reduce((crc, piece) => crc32c(piece, 0, piece.length, crc), 0);
 
-/** Yields views of at most a page. */
+/** Splits `bytes` into views of at most `PAGE_SIZE` bytes. */
 export function* pagesOf(bytes: Uint8Array): Generator<Uint8Array> {
   for (let position = 0; position < bytes.length; position += PAGE_SIZE)
     yield bytes.subarray(position, position + PAGE_SIZE);

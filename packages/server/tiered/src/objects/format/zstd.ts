@@ -9,7 +9,10 @@ export const zlib = (): typeof import('node:zlib') => process.getBuiltinModule('
 /** Aiven's plugin can read only zstd frames that declare their content size. */
 export const frameOptions = (size: number): ZstdOptions => ({ pledgedSrcSize: size }) as ZstdOptions;
 
-/** Yields one frame with the `size` bytes of `pieces`. The source may reuse a piece once the next one is requested. */
+/**
+ * Compresses `pieces`, which have `size` bytes in total, into one zstd frame. The source may reuse a piece's buffer
+ * once the next piece is requested.
+ */
 export async function* compressed(pieces: AsyncIterable<Uint8Array>, size: number): AsyncGenerator<Uint8Array> {
   const stream = zlib().createZstdCompress({ ...frameOptions(size), chunkSize: Math.min(PAGE_SIZE, size + 1024) });
   const output: Uint8Array[] = [];
@@ -39,8 +42,8 @@ export function decompressInto(frame: readonly Uint8Array[], targets: readonly U
       missing -= piece.length;
       if (missing >= 0) write(piece);
       else stream.destroy(new Error('a chunk is larger than its manifest says'));
-      // Free an output buffer only if this piece is its last, because node:zlib has then moved on to a new buffer.
-      // Buffers smaller than a page come from a shared pool and must not be freed.
+      // Free node:zlib's output buffer only if this piece reaches its end, because node:zlib has then moved on to a new
+      // buffer. Buffers smaller than a page come from a shared pool and must not be freed.
       if (piece.buffer.byteLength === PAGE_SIZE && piece.byteOffset + piece.length === PAGE_SIZE)
         freeMemory(new Uint8Array(piece.buffer));
     });

@@ -64,7 +64,7 @@ const NEEDLESS: readonly (readonly [RegExp, string])[] = [
 /**
  * Reads the properties that begin with `namePrefix`, such as `rsm.config.`.
  *
- * @throws ConfigError
+ * @throws ConfigError if a setting is missing or invalid.
  */
 export function parseStoreSettings(properties: Properties, namePrefix = ''): StoreSettings {
   const found = [...properties].filter(([name]) => name.startsWith(namePrefix));

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { ConfigError } from '@skarab/base';
 import { BACKEND_CLASSES } from './store-settings.ts';
 
-/** The settings that the host and the query parameters of a URL stand for. */
+/** For each URL scheme, the names of the settings that the URL's host and query parameters translate to. */
 const SCHEMES: Readonly<Record<string, { readonly host: string; readonly query: Readonly<Record<string, string>> }>> = {
   s3: { host: 'storage.s3.bucket.name', query: { region: 'storage.s3.region', endpoint: 'storage.s3.endpoint.url' } },
   gs: { host: 'storage.gcs.bucket.name', query: { endpoint: 'storage.gcs.endpoint.url' } },
@@ -16,9 +16,9 @@ const SCHEMES: Readonly<Record<string, { readonly host: string; readonly query: 
 const FORMS = 'must be s3://BUCKET/PREFIX, gs://BUCKET/PREFIX, azure://CONTAINER/PREFIX or file:///DIRECTORY';
 
 /**
- * Returns the properties, together with the further properties that the `url` setting implies.
+ * Returns the properties, plus the properties that the `url` setting implies.
  *
- * @throws ConfigError
+ * @throws ConfigError if the URL is invalid.
  */
 export function withUrlExpanded(properties: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const text = properties.get('url')?.trim();

@@ -10,7 +10,10 @@ export const PLUGIN_DATA = join(import.meta.dirname, 'plugin-data');
 
 export const PLUGIN_SAMPLE = sampleSegment(2500, 1);
 
-/** Returns the settings of the four formats by their names, which are also their prefixes. */
+/**
+ * Returns the name and the settings of each of the four combinations of compression and encryption. The name is also
+ * the key prefix of that format's objects.
+ */
 export function pluginFormats(chunkSize: number): [string, Record<string, string>][] {
   const [compression, encryption] = [{ 'compression.enabled': 'true' }, encryptionWith(PLUGIN_DATA, 'test')];
   const formats = {
