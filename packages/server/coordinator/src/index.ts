@@ -11,7 +11,7 @@ export type {
   ClusterImage,
   TopicMetadata,
 } from './group/metadata/cluster-image.ts';
-// Processing of offset requests around the group coordinator
+// Preparation of offset requests for the group coordinator
 export { planOffsetCommit } from './group/request/offset-commit-plan.ts';
 export { planOffsetDelete } from './group/request/offset-delete-plan.ts';
 export { offsetFetchGroups, offsetFetchResponse, planOffsetFetch } from './group/request/offset-fetch-plan.ts';

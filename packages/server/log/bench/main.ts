@@ -1,9 +1,11 @@
 /**
  * Measures the speed of the log on this machine: `node packages/server/log/bench/main.ts [DIRECTORY]`.
  *
- * Covers appends (several per event-loop turn, as on a busy broker), read plans near the end and further back, and
- * loading and closing a thousand partitions. Plain writes of the same bytes are measured as well, so that results can
- * be compared as ratios.
+ * The benchmarks are:
+ * - Appends, several per event loop iteration, as on a busy broker.
+ * - Planning reads, both near the end of the log and further back.
+ * - Loading and closing a thousand partitions.
+ * - Plain file writes of the same bytes, as a baseline.
  */
 import { Buffer } from 'node:buffer';
 import { closeSync, mkdtempSync, openSync, rmSync, writevSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Tracks which members of a group own each partition or task. Each ownership is a claim, derived from the member's hard
- * state.
+ * Tracks which members of a group own each partition or task. A "claim" records that one member owns one partition or
+ * task, and is derived from the member's persisted state.
  *
  * A partition or task usually has one claim. While a compacted log is being loaded it can have several claims, because
  * compaction may have removed the record in which a member gave it up. The result does not depend on the order in which

@@ -1,6 +1,6 @@
 /**
- * Routes requests of the classic protocol by the type of their group, because members of a consumer group may use the
- * classic protocol as well.
+ * Routes requests of the classic protocol to the code for classic groups or for consumer groups, depending on the
+ * group's type. Routing is needed because members of a consumer group may also use the classic protocol.
  *
  * Source: GroupMetadataManager (classicGroupJoin, classicGroupSync, classicGroupHeartbeat, classicGroupLeave).
  */
@@ -73,7 +73,7 @@ export function classicHeartbeat(
   return heartbeat(deps, request, nowMs);
 }
 
-/** Decides a LeaveGroup with a list of members, the form of version 3 and above. */
+/** Decides a LeaveGroup. The request must list its members, as in version 3 and later. */
 export function classicLeave(
   deps: FencingDependencies,
   request: LeaveGroupRequest,

@@ -1,5 +1,6 @@
 /**
- * The port for the configuration of single groups, as limited by the broker's configuration.
+ * The interface through which the coordinator reads per-group configuration. The broker's configuration limits the
+ * values.
  *
  * Source: org.apache.kafka.coordinator.group.GroupConfigManager, GroupConfig.
  */
@@ -14,7 +15,7 @@ export interface ConsumerGroupConfig {
   readonly assignmentIntervalMs: number;
 }
 
-/** The options that concern membership. */
+/** The options of a share group that affect its membership. */
 export interface ShareGroupConfig {
   /** `share.session.timeout.ms` */
   readonly sessionTimeoutMs: number;
@@ -44,7 +45,7 @@ export interface GroupConfigs {
   streams(groupId: string): StreamsGroupConfig;
 }
 
-/** Applies the broker's configuration to every group. */
+/** Returns `GroupConfigs` without per-group overrides: every group gets the broker's configuration. */
 export function brokerGroupConfigs(config: GroupCoordinatorConfig): GroupConfigs {
   const consumer: ConsumerGroupConfig = {
     sessionTimeoutMs: config.consumerSessionTimeoutMs,

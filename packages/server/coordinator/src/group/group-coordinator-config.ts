@@ -19,7 +19,7 @@ export const groupCoordinatorOptions = {
   offsetsRetentionCheckIntervalMs: { name: 'offsets.retention.check.interval.ms', default: 600_000 },
   /** Limits how long any write of the coordinator waits for its commit. */
   offsetsCommitTimeoutMs: { name: 'offsets.commit.timeout.ms', default: 5000 },
-  /** With -1, a batch is closed as soon as the host takes the effects. */
+  /** With -1, a batch does not linger: it is closed as soon as the host collects the coordinator's effects. */
   appendLingerMs: { name: 'group.coordinator.append.linger.ms', default: -1 },
   consumerSessionTimeoutMs: { name: 'group.consumer.session.timeout.ms', default: 45_000 },
   consumerHeartbeatIntervalMs: { name: 'group.consumer.heartbeat.interval.ms', default: 5000 },
@@ -61,5 +61,5 @@ export function newGroupCoordinatorConfig(fields: Partial<GroupCoordinatorConfig
 /** How long a JoinGroup of a new dynamic member may wait. The member cannot send heartbeats before the response. */
 export const NEW_MEMBER_JOIN_TIMEOUT_MS = 5 * 60 * 1000;
 
-/** How long to wait before retrying when the write that a member's timer has triggered fails. */
+/** The delay before a member's timer runs again, if the write that the timer triggered has failed. */
 export const TIMER_RETRY_BACKOFF_MS = 500;

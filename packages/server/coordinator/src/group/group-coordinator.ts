@@ -1,8 +1,9 @@
 /**
- * The group coordinator of one broker: takes requests about groups, and returns effects for the host to execute.
+ * The group coordinator of one broker. It takes group requests, and returns effects for the host to execute.
  *
- * Routes each request to the shard of its group, and passes events of a partition to its shard. The package's README
- * lists what the host must do. Source: org.apache.kafka.coordinator.group.GroupCoordinatorService.
+ * Each partition of `__consumer_offsets` has one shard. The coordinator routes requests and partition events to the
+ * right shard. The package's README lists what the host must do. Source:
+ * org.apache.kafka.coordinator.group.GroupCoordinatorService.
  */
 import { assert, type Logger, type Random } from '@skarab/base';
 import { type AlterShareGroupOffsetsRequest, type DeleteShareGroupOffsetsRequest, ErrorCode } from '@skarab/protocol';
@@ -41,7 +42,7 @@ import type { ShareStates, StatesToInitialize } from './share/heartbeat.ts';
 import type { AlteredOffsets, ForgottenTopics, OffsetsToDelete } from './share/offsets.ts';
 import type { StatesToDelete } from './share/states.ts';
 
-/** Send the response of the request with this token. */
+/** Tells the host to send the response to the request that has this token. */
 export type RespondEffect = {
   [K in GroupRequestKind]: {
     readonly type: 'respond';
@@ -58,13 +59,16 @@ interface TransactionEndedEffect {
   readonly errorCode: ErrorCode;
 }
 
-/** Have the share coordinator initialize these states, then call `onShareStatesInitialized`. */
+/**
+ * Tells the host to ask the share coordinator to initialize these share states. The host must then call
+ * `onShareStatesInitialized`.
+ */
 interface InitializeShareStatesEffect {
   readonly type: 'initializeShareStates';
   readonly states: StatesToInitialize;
 }
 
-/** The result of the operation on share states with this token. */
+/** Reports the result of an operation on share states. The token identifies the operation. */
 interface ShareStatesEffect {
   readonly type: 'shareStates';
   readonly token: number;
@@ -86,15 +90,15 @@ export type GroupCoordinatorEffect = RuntimeEffect | RespondEffect | GroupEffect
 
 interface GroupCoordinatorOptions {
   readonly config: GroupCoordinatorConfig;
-  /** Configuration of single groups; defaults to the broker's configuration. */
+  /** The per-group configuration. Defaults to the broker's configuration. */
   readonly groupConfigs?: GroupConfigs;
-  /** The initial topics; defaults to none. */
+  /** The initial snapshot of the cluster's topics. Defaults to a cluster without topics. */
   readonly image?: ClusterImage;
   /** Number of partitions of `__consumer_offsets`; never changes. */
   readonly partitionCount: number;
   /** Returns the current `max.message.bytes` of `__consumer_offsets`. */
   readonly maxBatchBytes: () => number;
-  /** Source of member IDs. */
+  /** The random number generator for member IDs. */
   readonly random: Random;
   readonly logger: Logger;
 }
@@ -172,7 +176,7 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
   }
 
   /**
-   * Handles a request; a 'respond' effect with the same token follows exactly once, immediately or later.
+   * Handles a request. The coordinator emits exactly one 'respond' effect with the same token, immediately or later.
    * Code path: group-heartbeat, step 3 — passes the request to the handler of its type, which finds the partition that
    * holds the group.
    */
@@ -199,8 +203,8 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
   }
 
   /**
-   * Starts to delete a group. A 'shareStates' effect follows, and lists the share states that must be deleted first.
-   * The list is empty unless the group is a share group.
+   * Starts to delete a group. Emits a 'shareStates' effect that lists the share states that must be deleted first. The
+   * list is empty unless the group is a share group.
    */
   beginShareGroupDeletion(groupId: string, token: number, nowMs: number): void {
     deleteShareGroupStates(this.#router, groupId, (result) => this.#emitStates(token, result), nowMs);
@@ -217,8 +221,8 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
   }
 
   /**
-   * Called when the share coordinator has deleted the share states of topics. A 'shareStates' effect follows, with NONE
-   * or an error code.
+   * Call this after the share coordinator has deleted the share states of topics. Emits a 'shareStates' effect with
+   * NONE or an error code.
    */
   endShareOffsetsDeletion(forgotten: ForgottenTopics, token: number, nowMs: number): void {
     endShareOffsetsDeletion(this.#router, forgotten, (errorCode) => this.#emitStates(token, errorCode), nowMs);

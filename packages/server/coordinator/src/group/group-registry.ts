@@ -1,8 +1,8 @@
 /**
  * The groups of one shard, by ID.
  *
- * The set of groups follows the log, and is reverted if a write fails. The contents of a classic group change directly
- * in memory (see ClassicGroup).
+ * Groups are added and removed by records, and such a change is reverted if its write fails. The contents of a classic
+ * group change directly in memory (see ClassicGroup).
  */
 import type { Timeline } from '../runtime/timeline.ts';
 import { TimelineMap } from '../runtime/timeline-map.ts';
@@ -20,7 +20,7 @@ export class GroupRegistry {
     return this.#groups.get(groupId);
   }
 
-  /** Returns the group as of the last commit. */
+  /** Returns the group from the committed state, ignoring writes that are still in progress. */
   getCommitted(groupId: string): Group | undefined {
     return this.#groups.getCommitted(groupId);
   }
@@ -32,8 +32,8 @@ export class GroupRegistry {
   }
 
   /**
-   * Returns the group, of any type, or creates an empty classic group for offsets that are committed without
-   * membership.
+   * Returns the group, whatever its type. If the group is missing, creates an empty classic group, which only holds the
+   * offsets of clients that are not members.
    */
   getOrCreateSimple(groupId: string): Group {
     return this.get(groupId) ?? this.create(groupId, null);
@@ -58,7 +58,7 @@ export class GroupRegistry {
     return this.#groups.values();
   }
 
-  /** Yields the groups as of the last commit. */
+  /** Yields the groups of the committed state, ignoring writes that are still in progress. */
   *committed(): Generator<Group> {
     for (const [, group] of this.#groups.committedEntries()) yield group;
   }

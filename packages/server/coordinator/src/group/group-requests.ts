@@ -17,14 +17,20 @@ export interface GroupRequestContext {
 /** One group of an OffsetFetch request. */
 export interface GroupOffsetFetch {
   readonly group: protocol.OffsetFetchRequestGroup;
-  /** Whether to read and wait for uncommitted writes, and to reject offsets of open transactions. */
+  /**
+   * If true, the fetch also sees uncommitted writes and waits until they are committed. It also rejects partitions that
+   * have offsets in an open transaction.
+   */
   readonly requireStable: boolean;
 }
 
 /** A TxnOffsetCommit from `planTxnOffsetCommit`. */
 interface TransactionalCommit {
   readonly commit: protocol.TxnOffsetCommitRequest;
-  /** Proof that the group's partition is part of the transaction (KIP-890), for the log; null if none is needed. */
+  /**
+   * The verification guard that shows the log that the group's partition was added to the transaction (KIP-890). Null
+   * if no verification is needed.
+   */
   readonly verificationGuard: object | null;
 }
 
@@ -34,7 +40,7 @@ export interface StreamsHeartbeatResult {
   readonly topicsToCreate: readonly protocol.CreatableTopic[];
 }
 
-/** Request and response of every kind. */
+/** Maps each kind of request to its request and response types. */
 interface GroupRequests {
   joinGroup: { request: protocol.JoinGroupRequest; response: protocol.JoinGroupResponse };
   syncGroup: { request: protocol.SyncGroupRequest; response: protocol.SyncGroupResponse };

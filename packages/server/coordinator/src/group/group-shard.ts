@@ -129,7 +129,10 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
     this.#scheduleExpiration(nowMs);
   }
 
-  /** Switches to a newer image. A group that subscribes to a changed topic checks its topics at its next heartbeat. */
+  /**
+   * Switches to a newer cluster image. Groups that subscribe to a changed topic refresh their topic metadata at their
+   * next heartbeat.
+   */
   onMetadataUpdate(image: ClusterImage, change: ClusterChange): void {
     const { topics, registry } = this.deps;
     for (const groupId of topics.update(image, change)) registry.get(groupId)?.requestMetadataRefresh();

@@ -1,6 +1,6 @@
 /**
- * The interface that all types of groups implement for the code that treats them alike: registry, offsets, deletion and
- * expiry.
+ * The interface that every type of group implements. The registry, the offset handling, and the deletion and expiry of
+ * groups use it.
  *
  * Source: org.apache.kafka.coordinator.group.Group.
  */
@@ -34,7 +34,8 @@ export interface Group {
   /** Returns NONE, or the error that rejects the commit. */
   validateOffsetCommit(origin: CommitOrigin): ErrorCode;
   /**
-   * Returns NONE, or the error of one partition, which rejects the whole commit. Call it after `validateOffsetCommit`.
+   * Validates one partition of an offset commit. Returns NONE, or an error that rejects the whole commit. Call it after
+   * `validateOffsetCommit`.
    */
   validatePartitionCommit(origin: CommitOrigin, topicId: Uuid, partition: number, topic: string): ErrorCode;
   /** Returns NONE, or the error that rejects the fetch. */

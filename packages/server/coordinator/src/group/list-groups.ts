@@ -1,12 +1,12 @@
 /**
- * Handles ListGroups for one shard, with groups of every type, as of the last commit.
+ * Handles ListGroups for one shard, with groups of every type. The response reflects only committed records.
  *
  * Source: GroupMetadataManager.listGroups.
  */
 import type { ListedGroup, ListGroupsRequest } from '@skarab/protocol';
 import type { ShardDependencies } from './shard-dependencies.ts';
 
-/** An empty set matches every group; an unknown state or type matches none. */
+/** The filter of a ListGroups request. An empty set matches every group. An unknown state or type matches no group. */
 export interface GroupFilter {
   readonly states: ReadonlySet<string>;
   readonly types: ReadonlySet<string>;

@@ -1,6 +1,6 @@
 /**
- * The base of consumer, share and streams groups: members on the timeline, and when to check the group's topics for
- * changes.
+ * The base class of consumer, share and streams groups. It holds the members, and tracks when the group's topics must
+ * be checked for changes.
  *
  * Source: org.apache.kafka.coordinator.group.modern.ModernGroup.
  */
@@ -11,7 +11,7 @@ import { TimelineMap } from '../runtime/timeline-map.ts';
 /** A group with members of type `M`. */
 export abstract class ModernGroup<M> {
   abstract readonly type: 'consumer' | 'share' | 'streams';
-  /** As of the last commit. */
+  /** The name of the group's state, according to the committed records. */
   abstract readonly stateName: string;
   abstract readonly groupEpoch: number;
   readonly groupId: string;
@@ -24,7 +24,7 @@ export abstract class ModernGroup<M> {
     this.members = new TimelineMap(timeline);
   }
 
-  /** Returns the topics whose changes the group must learn of. */
+  /** Returns the topics that the group watches for metadata changes. */
   abstract watchedTopics(): Iterable<string>;
 
   get isEmpty(): boolean {

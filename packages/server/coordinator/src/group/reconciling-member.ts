@@ -22,7 +22,7 @@ interface StoredPartitions {
   readonly assignmentEpochs: readonly number[] | null;
 }
 
-/** Returns the epochs in which partitions were assigned; `defaultEpoch` applies to records without epochs. */
+/** Maps each partition to the epoch in which it was assigned. Uses `defaultEpoch` if the record has no epochs. */
 export function epochsByPartition(
   { partitions, assignmentEpochs }: StoredPartitions,
   defaultEpoch: number,

@@ -38,8 +38,8 @@ export function replayedGroup<G extends Group>(
 }
 
 /**
- * Removes a group with all that is left of its members and subscriptions. The group's offsets stay, because they have
- * their own records.
+ * Removes a group, including any remaining members and subscriptions. The group's offsets stay, because they have their
+ * own records.
  */
 export function removeGroup({ registry, topics }: ReplayDependencies, groupId: string): void {
   const group = registry.get(groupId);

@@ -1,6 +1,6 @@
 /**
- * The response callback of a request. For a parked JoinGroup or SyncGroup, the member that has sent the request holds
- * the callback.
+ * The response callback of a request. While a JoinGroup or SyncGroup waits for its response, the callback is stored in
+ * the member that sent the request.
  */
 
 /** Sends the first response; later ones are ignored. */

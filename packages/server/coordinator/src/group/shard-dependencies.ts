@@ -25,8 +25,8 @@ export interface ShardDependencies {
   /** The configured assignors by name. The first is the default. */
   readonly assignors: ReadonlyMap<string, Assignor>;
   /**
-   * For each share group whose states are being initialized, the time at which the initialization was requested. This
-   * map is not persisted.
+   * Maps a share group's ID to the time at which the pending initialization of its share states was requested. This map
+   * is not persisted.
    */
   readonly initializationsSinceMs: Map<string, number>;
   readonly random: Random;

@@ -20,7 +20,7 @@ export function isNextTargetDue({ timestampMs }: TargetMetadata, intervalMs: num
   return timestampMs === 0 || intervalMs === 0 || nowMs >= timestampMs + intervalMs;
 }
 
-/** Returns the metadata that a record stores. `value` is null for a tombstone. */
+/** Converts the value of a target assignment metadata record to `TargetMetadata`. `value` is null for a tombstone. */
 export function computeTargetMetadata(
   value: { assignmentEpoch: number; assignmentTimestamp: bigint } | null,
 ): TargetMetadata {

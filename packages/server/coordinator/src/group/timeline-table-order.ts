@@ -2,20 +2,20 @@
 import { javaHashCode } from '@skarab/base/java';
 
 /**
- * The iteration order of the hash table behind JVM Kafka's timeline maps: by the highest bits of a Fibonacci hash,
- * newest first within a bucket.
+ * Reproduces the iteration order of JVM Kafka's timeline hash maps. Keys are ordered by the highest bits of their
+ * Fibonacci hash. Within a bucket, the newest key comes first.
  *
  * This class tracks only the table's capacity, which grows with the map and never shrinks.
  */
 export class TimelineTableOrder {
   #capacity = 2;
 
-  /** Call before every put. */
+  /** Grows the capacity as the JVM table would. Call this before every put. */
   onPut(sizeBefore: number): void {
     if ((sizeBefore + 1) * 0.75 > this.#capacity) this.#capacity *= 2;
   }
 
-  /** Returns keys, given in insertion order, in iteration order. */
+  /** Returns the keys in the JVM table's iteration order. `keys` must be in insertion order. */
   sort(keys: readonly string[]): string[] {
     if (keys.length < 2) return [...keys];
     const shift = Math.clz32(this.#capacity) + 1;

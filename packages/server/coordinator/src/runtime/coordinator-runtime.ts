@@ -40,8 +40,8 @@ export class CoordinatorRuntime<S extends CoordinatorShard<U>, U> {
   }
 
   /**
-   * Called when this broker has become the leader of a partition in `leaderEpoch`. An epoch that is not newer than the
-   * known epoch is ignored.
+   * Called when this broker has become the leader of a partition in `leaderEpoch`. The call is ignored unless the epoch
+   * is newer than the known epoch.
    */
   onElected(partition: number, leaderEpoch: number): void {
     let context = this.#contexts.get(partition);
@@ -65,8 +65,8 @@ export class CoordinatorRuntime<S extends CoordinatorShard<U>, U> {
   }
 
   /**
-   * Runs `decide`, appends its records, and completes when they are committed. Completes immediately if the partition
-   * is not served.
+   * Runs `decide` and appends its records. Calls `complete` when the records are committed, or immediately with an
+   * error if the partition is not served.
    */
   write<R>(
     partition: number,
@@ -78,25 +78,25 @@ export class CoordinatorRuntime<S extends CoordinatorShard<U>, U> {
     this.#activeContext(partition, complete, nowMs)?.write(decide, complete, nowMs, producer);
   }
 
-  /** Like `write`, for a change whose outcome nobody waits for. */
+  /** Like `write`, but without a completion callback. */
   submit(partition: number, decide: (shard: S) => Verdict<unknown, U>, nowMs: number): void {
     this.write(partition, decide, () => {}, nowMs);
   }
 
   /**
-   * Appends the end of a transaction and completes when it is committed. Completes immediately if the partition is not
-   * served.
+   * Appends a transaction marker. Calls `complete` when the marker is committed, or immediately with an error if the
+   * partition is not served.
    */
   endTransaction(partition: number, end: TransactionEnd, complete: Completion<null>, nowMs: number): void {
     this.#activeContext(partition, complete, nowMs)?.endTransaction(end, complete, nowMs);
   }
 
-  /** Completes immediately with what `decide` returns for the current state. */
+  /** Runs `decide` on the current state, and immediately passes its result to `complete`. */
   read<R>(partition: number, decide: (shard: S) => R, complete: Completion<R>, nowMs: number): void {
     this.#activeContext(partition, complete, nowMs)?.read(decide, complete, nowMs);
   }
 
-  /** Returns the partition if it is served; else completes with the error and returns null. */
+  /** Returns the partition if it is served. Otherwise calls `complete` with the error, and returns null. */
   #activeContext<R>(partition: number, complete: Completion<R>, nowMs: number): PartitionContext<S, U> | null {
     const context = this.#contexts.get(partition);
     const error = context?.availability ?? ErrorCode.NOT_COORDINATOR;

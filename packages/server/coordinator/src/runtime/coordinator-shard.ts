@@ -16,13 +16,13 @@ export interface ReplaySource {
 
 /** A state machine whose persistent state is rebuilt by replaying its log. `U` is its record type. */
 export interface CoordinatorShard<U> {
-  /** Applies one record. Hard state must change only here. */
+  /** Applies one record. Persisted state must change only in this method. */
   replay(record: U, source: ReplaySource): void;
   /** Called when the marker that ends a producer's transaction is in the log. */
   replayEndTransactionMarker(producerId: number, isCommit: boolean): void;
   /** Called after the whole log has been replayed; schedules timers. */
   onLoaded(nowMs: number): void;
-  /** Called when this broker no longer leads the partition; must complete all parked requests. */
+  /** Called when this broker no longer leads the partition. Must respond to all requests that are still waiting. */
   onUnloaded(nowMs: number): void;
 }
 
@@ -35,9 +35,9 @@ export interface EncodedRecord {
 export interface CoordinatorRecordSerde<U> {
   encode(record: U): EncodedRecord;
   /**
-   * Returns the record, or the record type's number if this version does not know it.
+   * Returns the decoded record. If this version does not know the record's type, returns the type number instead.
    *
-   * @throws CorruptDataError
+   * @throws CorruptDataError if the key or the value is malformed.
    */
   decode(key: Uint8Array, value: Uint8Array | null): U | number;
 }
@@ -48,7 +48,8 @@ export type TimerOperation<U> = (nowMs: number) => Verdict<null, U>;
 /** The timers of one shard; unloading the shard cancels them all. */
 export interface ShardTimers<U> {
   /**
-   * Replaces the key's previous timer. A failed write is retried after `retryBackoffMs`, or dropped if that is null.
+   * Schedules `operation`, replacing any previous timer with this key. If the operation's write fails, the operation is
+   * retried after `retryBackoffMs`, unless that is null.
    */
   schedule(key: string, deadlineMs: number, retryBackoffMs: number | null, operation: TimerOperation<U>): void;
   cancel(key: string): void;

@@ -65,8 +65,8 @@ export abstract class Coordinator<S extends CoordinatorShard<U>, U, E> {
   }
 
   /**
-   * Called when the wall clock has jumped by `byMs`, which is negative for a jump back. Deadlines move by the same
-   * amount, so that waits keep their length.
+   * Called when the wall clock has jumped by `byMs`, which is negative for a jump back. Moves all deadlines by the same
+   * amount, so that the remaining time of each timeout stays the same.
    */
   onClockJump(byMs: number): void {
     this.runtime.onClockJump(byMs);
@@ -77,7 +77,7 @@ export abstract class Coordinator<S extends CoordinatorShard<U>, U, E> {
     return this.runtime.nextDeadlineMs();
   }
 
-  /** Completes all pending requests; later ones fail with COORDINATOR_NOT_AVAILABLE. */
+  /** Completes all pending requests. Later requests fail with COORDINATOR_NOT_AVAILABLE. */
   shutdown(nowMs: number): void {
     this.#isShutDown = true;
     for (const partition of this.runtime.partitions()) this.runtime.onResigned(partition, null, nowMs);

@@ -1,5 +1,6 @@
 /**
- * The outcome of a decider: records to append with a response that waits for them, or a rejection.
+ * The result of a decider, which is a function that handles a request against a shard's state. The result is either a
+ * rejection, or records to append and a response to send once they are committed.
  *
  * Source: org.apache.kafka.coordinator.common.runtime.CoordinatorResult.
  */
@@ -63,7 +64,7 @@ export function checkpointed<R, U>(
   return { kind: 'decision', records, response, replayRecords: false, isAtomic: true, onWritten };
 }
 
-/** Responds once everything written before is committed. */
+/** Returns a decision without records. Its response is sent once all earlier writes are committed. */
 export function answered<R>(response: R): Decision<R, never> {
   return { kind: 'decision', records: [], response, replayRecords: false, isAtomic: true, onWritten: null };
 }

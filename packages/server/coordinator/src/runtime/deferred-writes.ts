@@ -1,8 +1,8 @@
 /**
- * Writes that wait for the high watermark, in log order.
+ * The queue of writes that wait for the high watermark, in log order.
  *
- * All writes have the same timeout, so both offsets and deadlines increase along the queue: the head is the next to
- * commit and the next to time out.
+ * All writes have the same timeout, so both offsets and deadlines increase along the queue. The first write in the
+ * queue is therefore always the next to be committed or to time out.
  * Source: org.apache.kafka.deferred.DeferredEventQueue, CoordinatorRuntime.OperationTimeout.
  */
 import { ErrorCode } from '@skarab/protocol';

@@ -8,7 +8,10 @@ import type { PartitionLoad } from './partition-load.ts';
 export interface BatchProducer {
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** Proof from the host that the transaction coordinator knows the transaction (KIP-890); null if none is needed. */
+  /**
+   * The verification guard with which the host has confirmed that the transaction coordinator knows the transaction
+   * (KIP-890). Null if no verification is needed.
+   */
   readonly verificationGuard: object | null;
 }
 
@@ -22,9 +25,9 @@ export interface TransactionEnd {
 }
 
 /**
- * Append one batch as the leader of `leaderEpoch` with acks=all, then call `onAppended` or `onAppendFailed`.
- * The batch need not be fsynced before that call. The appends of a partition must be executed in the order of their
- * effects.
+ * Tells the host to append one batch with acks=all, as the leader in `leaderEpoch`. The host must then call
+ * `onAppended` or `onAppendFailed`, and need not fsync the batch first. It must execute the appends of a partition in
+ * the order of their effects.
  */
 export interface AppendEffect {
   readonly type: 'append';
@@ -39,8 +42,8 @@ export interface AppendEffect {
 }
 
 /**
- * Append the marker that ends a transaction. It must be executed in order with the 'append' effects, and is also
- * completed with `onAppended` or `onAppendFailed`.
+ * Tells the host to append the marker that ends a transaction. The host must execute it in order with the 'append'
+ * effects, and then call `onAppended` or `onAppendFailed`.
  */
 export interface AppendMarkerEffect {
   readonly type: 'appendMarker';
@@ -51,7 +54,7 @@ export interface AppendMarkerEffect {
   readonly end: TransactionEnd;
 }
 
-/** Read the partition from start to end and pass the batches to `load`. */
+/** Tells the host to read the partition from start to end, and to pass the batches to `load`. */
 export interface LoadEffect {
   readonly type: 'load';
   readonly partition: number;

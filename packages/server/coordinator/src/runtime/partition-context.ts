@@ -42,9 +42,9 @@ export interface ContextOptions<S extends CoordinatorShard<U>, U> {
   readonly serde: CoordinatorRecordSerde<U>;
   /** How long a write may wait for its commit before it fails with REQUEST_TIMED_OUT. */
   readonly writeTimeoutMs: number;
-  /** How long a batch waits for more records. With -1, it waits until the host takes the effects. */
+  /** How long a batch waits for more records. With -1, it only waits until the host calls `takeEffects`. */
   readonly appendLingerMs: number;
-  /** The largest batch that the topic accepts now. */
+  /** Returns the current maximum batch size of the topic. */
   readonly maxBatchBytes: () => number;
   readonly nextAppendId: () => number;
   readonly emit: (effect: RuntimeEffect) => void;
@@ -162,8 +162,8 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
   }
 
   /**
-   * Runs a decider, appends what it decided, and completes when the records are committed. May be called only while the
-   * partition is active. Records of a transactional `producer` get a batch of their own.
+   * Runs a decider and appends its records. Calls `complete` when the records are committed. May be called only while
+   * the partition is active. Records of a transactional `producer` get a batch of their own.
    * Code path: group-heartbeat, step 4 — runs the decider and collects its records into a batch.
    */
   write<R>(
@@ -236,8 +236,8 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
   }
 
   /**
-   * Discards the open batch and everything that was decided on top of it, because a decision that was replayed only in
-   * part must not stay in the state.
+   * Discards the open batch, and reverts every decision that depends on it. This prevents a partly replayed decision
+   * from staying in the state.
    */
   #revertOpenBatch(nowMs: number): void {
     if (this.#open === null) return;
@@ -248,7 +248,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
   }
 
   /**
-   * Appends the end of a transaction after everything decided so far, and completes when the marker is committed. May
+   * Appends a transaction marker after all records decided so far. Calls `complete` when the marker is committed. May
    * be called only while the partition is active.
    */
   endTransaction(end: TransactionEnd, complete: Completion<null>, nowMs: number): void {
@@ -379,7 +379,9 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     this.#deferred.commitTo(offset, nowMs);
   }
 
-  /** Fires due timers, times out pending writes, and ends the linger of the open batch. */
+  /**
+   * Fires due timers and times out pending writes. Also hands the open batch to the host if its linger time has passed.
+   */
   onTimer(nowMs: number): void {
     if (this.#state !== 'active') return;
     this.#deferred.expire(nowMs);
@@ -425,7 +427,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
   }
 }
 
-/** Returns the earlier of two deadlines; null means none. */
+/** Returns the earlier of two deadlines. Null means that there is no deadline. */
 export function earliest(a: number | null, b: number | null): number | null {
   if (a === null) return b;
   return b === null || a <= b ? a : b;

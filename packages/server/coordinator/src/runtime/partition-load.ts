@@ -1,5 +1,5 @@
 /**
- * The load of one partition, as driven by the host: `replay` for each batch, then `complete` or `fail`.
+ * Loads one partition. The host calls `replay` for each batch, and then `complete` or `fail`.
  *
  * Only records above the high watermark can still be reverted, so the timeline tracks only their changes. A load is
  * superseded if this broker resigns from the partition or starts to load it again. A superseded load ignores further

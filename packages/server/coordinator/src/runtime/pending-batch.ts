@@ -1,11 +1,12 @@
-/**
- * Records on their way into the log: in a batch that is still open, or in one that the host is appending.
- */
+/** Batches that are not in the log yet: either still open for more records, or being appended by the host. */
 import { RECORD_BATCH_OVERHEAD, type SimpleRecord } from '@skarab/records';
 import type { EncodedRecord } from './coordinator-shard.ts';
 import type { BatchProducer } from './effects.ts';
 
-/** The most that encoding adds to a record's key and value: six varints, the attributes and the header count. */
+/**
+ * The maximum number of bytes that a record needs in addition to its key and value: six varints, the attributes and the
+ * header count.
+ */
 const RECORD_OVERHEAD_UPPER_BOUND = 32;
 
 /** Returns an upper bound for the bytes that `records` add to a batch. */

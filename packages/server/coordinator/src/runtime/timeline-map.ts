@@ -1,9 +1,9 @@
 /**
- * A map that can be read as of now or as of the last commit.
+ * A map that provides both its newest state and its last committed state.
  *
  * `get`, `has` and iteration return the newest state. `getCommitted` and `committedEntries` return the state without
- * the uncommitted changes, at no extra cost for keys that have none. Values are replaced, not mutated (a value may
- * itself be a TimelineMap on the same timeline). Source: org.apache.kafka.timeline.TimelineHashMap.
+ * the uncommitted changes. Only keys with uncommitted changes need extra memory. Values must be replaced, not mutated,
+ * unless the value is itself a TimelineMap on the same timeline. Source: org.apache.kafka.timeline.TimelineHashMap.
  */
 import type { Timeline, TimelineChange } from './timeline.ts';
 

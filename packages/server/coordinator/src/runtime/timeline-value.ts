@@ -1,5 +1,5 @@
 /**
- * A single value that can be read as of now or as of the last commit.
+ * A single value that provides both its newest state and its last committed state.
  *
  * Source: org.apache.kafka.timeline.TimelineObject.
  */

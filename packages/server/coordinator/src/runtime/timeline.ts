@@ -43,13 +43,16 @@ export class Timeline {
     return this.#changes.length - this.#head;
   }
 
-  /** Moves the stamp of new changes forward. */
+  /** Sets the offset with which later changes are stamped. The offset must not decrease. */
   advanceTo(nextOffset: number): void {
     assert(nextOffset >= this.#next, `timeline cannot advance from ${this.#next} to ${nextOffset}`);
     this.#next = nextOffset;
   }
 
-  /** True if a change made now can be reverted. False while replaying records that are already committed. */
+  /**
+   * True if changes are currently tracked, so that they can be reverted. False while already committed records are
+   * replayed.
+   */
   get isTracking(): boolean {
     return this.#next >= this.#committed;
   }
@@ -73,7 +76,10 @@ export class Timeline {
     }
   }
 
-  /** Reverts every change stamped `offset` or above, newest first, and continues with `offset` as the next stamp. */
+  /**
+   * Reverts every change whose stamp is `offset` or higher, newest first. Later changes are stamped with `offset`
+   * again.
+   */
   revertTo(offset: number): void {
     assert(offset >= this.#committed, `timeline cannot revert to ${offset} below the committed ${this.#committed}`);
     assert(offset <= this.#next, `timeline cannot revert forward from ${this.#next} to ${offset}`);

@@ -11,7 +11,7 @@ interface Entry<T> {
   readonly key: string;
   task: T;
   deadlineMs: number;
-  /** Orders timers with equal deadlines by the time at which they were scheduled. */
+  /** A number that increases with every scheduled timer. It breaks ties between timers with equal deadlines. */
   sequence: number;
   /**
    * The heap is ordered by `heapDeadlineMs` and `heapSequence`, which are copies of `deadlineMs` and `sequence`.
@@ -104,7 +104,10 @@ export class TimerQueue<T> {
     return top;
   }
 
-  /** Moves the earliest live entry to the top of the heap, with its actual deadline. */
+  /**
+   * Returns the earliest timer. First drops cancelled entries from the top of the heap, and repositions entries whose
+   * timers were postponed.
+   */
   #settleTop(): Entry<T> | undefined {
     for (;;) {
       const top = this.#heap.peek();

@@ -20,7 +20,10 @@ export interface AcknowledgementBatch {
 const CHANGING = 'The record state is invalid. The acknowledgement of delivery could not be completed.';
 const types: ReadonlySet<number> = new Set(Object.values(AcknowledgeType));
 
-/** Starts the changes of one batch and adds them to `changes`. Returns a problem if the whole acknowledgement fails. */
+/**
+ * Starts the state changes for one acknowledgement batch, and adds them to `changes`. Returns an error if the whole
+ * acknowledgement must fail.
+ */
 export function acknowledgeBatch(
   inFlightRecords: InFlightRecords,
   memberId: string,

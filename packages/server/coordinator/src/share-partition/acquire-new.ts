@@ -1,5 +1,6 @@
 /**
- * Acquires records that are not in flight yet, by creating in-flight batches that follow the batches of the log.
+ * Acquires records that are not in flight yet. The new in-flight batches are aligned with the batch boundaries of the
+ * log.
  *
  * Source: SharePartition.acquireNewBatchRecords, createBatches.
  */
@@ -30,13 +31,16 @@ export function acquireNew(run: AcquisitionRun, firstOffset: number, lastOffset:
   return { records: acquired.map((range) => ({ ...range, deliveryCount: 1 })), count: lastAcquired - first + 1 };
 }
 
-/** Returns the last offset of the batch that contains `offset`; `offset` itself if none does. */
+/** Returns the last offset of the batch that contains `offset`. If no batch contains `offset`, returns `offset`. */
 function batchEnd(batches: readonly FetchedBatch[], offset: number): number {
   const batch = batches.findLast(({ baseOffset }) => offset >= baseOffset);
   return batch !== undefined && offset <= batch.lastOffset ? batch.lastOffset : offset;
 }
 
-/** Adds one batch. The member acquires at most `maxRecords` of it; the rest becomes available. */
+/**
+ * Adds one in-flight batch. The member acquires at most `maxRecords` of its records, and the other records become
+ * available.
+ */
 function addLimited(run: AcquisitionRun, firstOffset: number, lastOffset: number, maxRecords: number): OffsetRange[] {
   if (lastOffset - firstOffset + 1 <= maxRecords) {
     addBatch(run, firstOffset, lastOffset);

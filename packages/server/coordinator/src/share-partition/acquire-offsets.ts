@@ -9,8 +9,8 @@ import { isLastDelivery, throttledCount, throttleLimit } from './delivery-limits
 import type { InFlightBatch } from './in-flight-batch.ts';
 
 /**
- * Acquires the available offsets from `firstOffset` to `lastOffset`. Offsets that have already been delivered often are
- * acquired in smaller numbers at a time.
+ * Acquires the available offsets from `firstOffset` to `lastOffset`. Acquires fewer offsets if their delivery count is
+ * high (see delivery-limits.ts).
  */
 export function acquireOffsets(
   { inFlightRecords, memberId, isRecordLimit, nowMs }: AcquisitionRun,

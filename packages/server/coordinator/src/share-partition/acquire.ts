@@ -31,8 +31,8 @@ export function acquire(
   const run = { ...acquisition, maxRecords, inFlightRecords, batches: fetched.batches, nowMs };
   archiveStale(inFlightRecords, acquisition.fetchOffset, first.baseOffset);
   const baseOffset = adjustedBase(inFlightRecords, first.baseOffset);
-  // When the limit of record locks is reached, only records that are already in flight may be acquired. If the fetch
-  // returned none of those records, they are gone from the log.
+  // Nothing can be acquired here. The limit of record locks is reached, so only records that are already in flight
+  // qualify. The fetch returned only later records, so the in-flight records are gone from the log.
   if (lastOffset < baseOffset) return nothingAcquired;
 
   const inFlight = inFlightRecords.batches.range(Math.min(first.baseOffset, baseOffset), lastOffset);

@@ -27,7 +27,7 @@ export interface Acquired {
 
 export const nothingAcquired: Acquired = { records: [], count: 0 };
 
-/** An acquisition with the state it works on. */
+/** The parameters of an acquisition, together with the share partition's state that it changes. */
 export interface AcquisitionRun extends Acquisition {
   readonly inFlightRecords: InFlightRecords;
   readonly batches: readonly FetchedBatch[];

@@ -8,7 +8,10 @@ import type { InFlightBatch } from './in-flight-batch.ts';
 import type { InFlightRecords } from './in-flight-records.ts';
 import { isTerminal, RecordState } from './record-state.ts';
 
-/** Archives the offsets from `firstOffset` to `lastOffset` that are in state `from`. Returns whether there were any. */
+/**
+ * Archives the offsets from `firstOffset` to `lastOffset` that are in state `from`. Returns true if any offset was
+ * archived.
+ */
 export function archiveRecords(
   inFlightRecords: InFlightRecords,
   batches: Iterable<InFlightBatch>,

@@ -1,7 +1,7 @@
 /**
- * Limits the redelivery of records that were already delivered often. Such records are delivered in smaller numbers at
- * a time, so that a bad record is isolated without using up the delivery attempts of the good records. For its last
- * delivery attempt, a record is delivered alone.
+ * Throttles the redelivery of records with a high delivery count. Fewer such records are delivered at once, so that one
+ * bad record does not use up the delivery attempts of the good records around it. For its last delivery attempt, a
+ * record is delivered alone.
  *
  * Source: SharePartition.throttleRecordsDeliveryLimit, shouldThrottleRecordsDelivery.
  */

@@ -14,7 +14,7 @@ export interface FetchedBatch {
   readonly isAbortMarker: boolean;
 }
 
-/** An aborted transaction with records among the fetched ones. */
+/** An aborted transaction that has records in the fetched batches. */
 export interface AbortedTransaction {
   readonly producerId: number;
   readonly firstOffset: number;

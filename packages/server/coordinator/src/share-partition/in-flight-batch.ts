@@ -26,7 +26,7 @@ export class InFlightBatch {
     return this.lastOffset - this.firstOffset + 1;
   }
 
-  /** The state of all offsets; null after a split. */
+  /** The state that all offsets of the batch share. Null after the batch has been split. */
   get whole(): InFlightState | null {
     return this.#whole;
   }
@@ -48,8 +48,8 @@ export class InFlightBatch {
   }
 
   /**
-   * Splits a newly acquired batch: its member keeps the offsets up to `lastAcquired`, locked until `expirationMs`; the
-   * rest becomes available.
+   * Splits a newly acquired batch. Its member keeps the offsets up to `lastAcquired`, which stay locked until
+   * `expirationMs`. The later offsets become available.
    */
   splitAfter(locks: AcquisitionLocks, lastAcquired: number, expirationMs: number): void {
     const { state, deliveryCount, memberId } = this.#takeWhole();

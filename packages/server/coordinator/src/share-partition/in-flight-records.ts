@@ -26,8 +26,8 @@ export interface SharePartitionSettings {
 }
 
 /**
- * The offset range in which the persisted state may have gaps between its batches. The offsets in a gap can still be
- * acquired, from `startOffset` on. The window closes once a record after `endOffset` has been acquired.
+ * The offset range in which the persisted state may have gaps between its batches. Offsets in such a gap can still be
+ * acquired, starting at `startOffset`. The window is discarded once a record after `endOffset` has been acquired.
  */
 export interface GapWindow {
   readonly endOffset: number;
@@ -77,7 +77,10 @@ export class InFlightRecords {
     return this.batches.size === 0 ? 0 : this.endOffset - this.startOffset + 1;
   }
 
-  /** Whether records are available, or more may be put in flight. */
+  /**
+   * Whether a member could acquire records: either some in-flight records are available, or the limit of record locks
+   * is not reached yet.
+   */
   get canAcquire(): boolean {
     return this.nextFetchOffset() !== this.endOffset + 1 || this.inFlightRecordCount < this.settings.maxRecordLocks;
   }
@@ -92,7 +95,10 @@ export class InFlightRecords {
     return firstOffset < this.startOffset && lastOffset >= this.startOffset;
   }
 
-  /** Returns where to fetch next: at the first available record, at the first open gap, or after the end. */
+  /**
+   * Returns the offset to fetch next. That is the first available record or the first gap in the in-flight batches. If
+   * there is neither, it is the offset after the end offset.
+   */
   nextFetchOffset(): number {
     const { last } = this.batches;
     if (last === undefined || this.startOffset > last.lastOffset) {
@@ -117,7 +123,7 @@ export class InFlightRecords {
     return null;
   }
 
-  /** Notes that the records before `offset` were acquired, which closes the gaps before that offset. */
+  /** Shrinks the gap window to start at `offset`, because the records before that offset have been acquired. */
   closeGapTo(offset: number): void {
     if (this.gap === null) return;
     if (this.isGapOpen && offset <= this.gap.endOffset) this.gap.startOffset = offset;

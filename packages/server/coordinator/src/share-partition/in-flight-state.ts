@@ -60,8 +60,8 @@ export class InFlightState {
   }
 
   /**
-   * Moves to a state without an owner. A record that reached `maxDeliveryCount` is archived instead of becoming
-   * available.
+   * Moves the record to `state`, and removes its owner. A record that has reached `maxDeliveryCount` is archived
+   * instead of becoming available.
    */
   tryLeave(state: RecordState, maxDeliveryCount: number): boolean {
     if (this.isChanging) return false;

@@ -6,7 +6,7 @@
 import { ErrorCode } from '@skarab/protocol';
 import type { ShareProblem } from './share-problem.ts';
 
-/** Returns the problem to report to members. */
+/** Converts an error of the share coordinator to the error that members receive. */
 export function persisterProblem({ error, message }: ShareProblem): ShareProblem {
   switch (error) {
     case ErrorCode.NOT_COORDINATOR:

@@ -44,7 +44,10 @@ export function releaseExpired(inFlightRecords: InFlightRecords, lock: Acquisiti
   return changes;
 }
 
-/** Splits a batch that contains the start offset: offsets before it are archived, the others become available. */
+/**
+ * Splits an acquired batch that contains the start offset, so that the offsets before the start offset can be archived
+ * while the later offsets become available.
+ */
 function splitAtStart(inFlightRecords: InFlightRecords, batch: InFlightBatch): void {
   if (batch.whole?.state === RecordState.ACQUIRED && inFlightRecords.startsInside(batch.firstOffset, batch.lastOffset))
     batch.split(inFlightRecords.locks);

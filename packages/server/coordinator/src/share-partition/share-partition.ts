@@ -24,12 +24,15 @@ import { isTerminal, RecordState } from './record-state.ts';
 import { planRelease, releaseExpired } from './release.ts';
 import type { ShareProblem } from './share-problem.ts';
 
-/** Read the persisted state as the leader of the partition's epoch, then call `onRead`. */
+/** Tells the host to read the persisted state with this instance's leader epoch, and then to call `onRead`. */
 export interface ReadStateEffect {
   readonly type: 'read';
 }
 
-/** Write these changes as the leader of the partition's epoch, in the order of the effects, then call `onWritten`. */
+/**
+ * Tells the host to persist these changes with this instance's leader epoch, and then to call `onWritten`. The host
+ * must execute the writes in the order of their effects.
+ */
 export interface WriteStateEffect {
   readonly type: 'write';
   readonly writeId: number;
@@ -70,8 +73,8 @@ interface PendingWrite {
 export interface SharePartitionOptions {
   readonly settings: () => SharePartitionSettings;
   /**
-   * Returns the start offset for a group without state, by `share.auto.offset.reset`, or a problem if it cannot be
-   * determined.
+   * Returns the start offset that `share.auto.offset.reset` selects for a group without state. Returns an error if that
+   * offset cannot be determined.
    */
   readonly resetOffset: () => number | ShareProblem;
 }
@@ -164,8 +167,8 @@ export class SharePartition {
   }
 
   /**
-   * Completes, releases or renews records of a member. Either all records are acknowledged or, if there is a problem,
-   * none.
+   * Applies a member's acknowledgements, which complete, release or renew its records. If any acknowledgement fails, no
+   * record changes.
    */
   acknowledge(
     memberId: string,
@@ -212,7 +215,10 @@ export class SharePartition {
     return this.#status === 'fenced' ? null : this.#inFlightRecords.locks.nextDeadlineMs();
   }
 
-  /** Ends this instance, because the partition has a new leader or the group was deleted. */
+  /**
+   * Fences this instance, so that it serves no more requests. Call this when the partition has a new leader or the
+   * group was deleted.
+   */
   fence(): void {
     this.#status = 'fenced';
     this.#inFlightRecords.locks.clear();

@@ -12,7 +12,7 @@ const shareCoordinatorOptions = {
     default: 500,
   },
   writeTimeoutMs: { name: 'share.coordinator.write.timeout.ms', default: 5000 },
-  /** With -1, a batch is closed as soon as the host takes the effects. */
+  /** With -1, a batch does not linger: it is closed as soon as the host collects the coordinator's effects. */
   appendLingerMs: { name: 'share.coordinator.append.linger.ms', default: -1 },
   pruneIntervalMs: { name: 'share.coordinator.state.topic.prune.interval.ms', default: 300_000 },
   coldPartitionSnapshotIntervalMs: {
@@ -26,7 +26,10 @@ export type ShareCoordinatorConfig = {
   readonly [Field in keyof typeof shareCoordinatorOptions]: (typeof shareCoordinatorOptions)[Field]['default'];
 };
 
-/** Returns the configuration with the values that `lookUp` returns for Kafka's names; undefined selects the default. */
+/**
+ * Builds the configuration by calling `lookUp` with Kafka's name of each option. If `lookUp` returns undefined, the
+ * default applies.
+ */
 export function shareCoordinatorConfigFrom(lookUp: (name: string) => number | undefined): ShareCoordinatorConfig {
   const entries = Object.entries(shareCoordinatorOptions);
   const values = entries.map(([field, option]) => [field, lookUp(option.name) ?? option.default]);

@@ -1,5 +1,6 @@
 /**
- * The requests of the share coordinator, by kind. All are structured alike: a group, its topics, their partitions.
+ * The requests of the share coordinator, by kind. Every request names one group and a list of topics with their
+ * partitions.
  */
 import type {
   DeleteShareGroupStateRequest,

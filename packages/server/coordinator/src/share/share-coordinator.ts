@@ -1,9 +1,9 @@
 /**
  * The share coordinator of one broker: the entry point for all requests about the persisted state of share groups.
  *
- * It splits requests by partition, routes each part to the shard that its key hashes to, and combines the results in
- * the order of the request. While share groups are enabled, it periodically writes snapshots of cold states and prunes
- * the logs.
+ * It splits a request by partition, and routes each part to the shard that its key hashes to. The results are returned
+ * in the order of the request. While share groups are enabled, it periodically snapshots the states that are rarely
+ * written, and deletes redundant records from the logs.
  * Source: org.apache.kafka.coordinator.share.ShareCoordinatorService.
  */
 import type { Logger, Uuid } from '@skarab/base';
@@ -30,7 +30,7 @@ import { partitionForSharePartition, type SharePartitionKey } from './share-part
 import { shareStateErrorResponse, shareStateOperations } from './share-state-operations.ts';
 import { ShareStateShard, type ShareTopicsView } from './share-state-shard.ts';
 
-/** Send the response of the request with this token. */
+/** Tells the host to send the response to the request that has this token. */
 export interface ShareRespondEffect {
   readonly type: 'respond';
   readonly token: number;
@@ -38,8 +38,8 @@ export interface ShareRespondEffect {
 }
 
 /**
- * Delete the partition's records below `offset`. They are merely no longer needed, so a failure to delete them may be
- * ignored.
+ * Tells the host to delete the partition's records below `offset`. The deletion only frees disk space, so the host may
+ * ignore a failure.
  */
 export interface PruneEffect {
   readonly type: 'prune';
@@ -218,7 +218,7 @@ export class ShareCoordinator extends Coordinator<ShareStateShard, ShareRecord, 
     return earliest(super.nextDeadlineMs(), earliest(this.#nextPruneMs, this.#nextSnapshotMs));
   }
 
-  /** Completes all pending requests; later ones fail with COORDINATOR_NOT_AVAILABLE. */
+  /** Completes all pending requests. Later requests fail with COORDINATOR_NOT_AVAILABLE. */
   override shutdown(nowMs: number): void {
     this.onFeatureChanged(false, nowMs);
     super.shutdown(nowMs);

@@ -31,8 +31,8 @@ export function parseSharePartitionKey(text: string): SharePartitionKey | null {
 }
 
 /**
- * The last group ID with its hash. Caching it helps because a request has one group, whose ID may be long, and may have
- * thousands of partitions.
+ * Caches the hash of the most recent group ID. A request may have thousands of partitions that all use the same group
+ * ID, and that ID may be long.
  */
 let lastGroup = { id: '', hash: 0 };
 

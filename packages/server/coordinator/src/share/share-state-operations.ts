@@ -1,6 +1,4 @@
-/**
- * The decider and the results of each kind of share coordinator request, by partition.
- */
+/** For each kind of share coordinator request, defines how one partition is decided and how its result is built. */
 import {
   defaultErrorMessage,
   type ErrorCode,

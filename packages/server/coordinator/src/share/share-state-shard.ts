@@ -46,8 +46,8 @@ export class ShareStateShard implements CoordinatorShard<ShareRecord> {
   readonly redundantOffsets: RedundantOffsets;
   readonly #timeline: Timeline;
   /**
-   * The states by group, then by `partitionOf`. A single string key would be slow: a group ID may have 32,767
-   * characters, and V8 hashes long strings by their length alone.
+   * Maps a group ID, and then the result of `partitionOf`, to the state. A single string key would be slow: a group ID
+   * may have 32,767 characters, and V8 hashes long strings by their length alone.
    */
   readonly #groups: TimelineMap<string, TimelineMap<string, SharePartitionState>>;
 
@@ -110,7 +110,7 @@ export class ShareStateShard implements CoordinatorShard<ShareRecord> {
   /** Does nothing: the coordinator's topic has no transactional records. */
   replayEndTransactionMarker(): void {}
 
-  /** Does nothing: there are no timers or parked requests. */
+  /** Does nothing, because this shard has no timers and no waiting requests. */
   onLoaded(): void {}
 
   onUnloaded(): void {}

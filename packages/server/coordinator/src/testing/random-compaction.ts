@@ -1,6 +1,6 @@
 /**
- * Removes records from a coordinator's log as compaction could, also on a replica that has copied parts of it from
- * different leaders.
+ * Simulates compaction by removing random superseded records from a coordinator's log. It also simulates a replica that
+ * has copied parts of its log from different leaders.
  */
 import type { Random } from '@skarab/base';
 import { buildBatch, RecordBatch } from '@skarab/records';

@@ -14,8 +14,8 @@ import type { TransactionView } from './transaction-store.ts';
 
 /**
  * Fences the producers of timed-out transactions, and aborts those transactions.
- * This function also handles a commit or abort decision whose write timed out but was committed later. Nothing has
- * started the markers of such a transaction, so they are started here.
+ * Also starts writing the markers of any prepared transaction that has no marker writes in progress. Such a transaction
+ * exists if the write of its commit or abort decision timed out, but was committed later.
  */
 export function abortTimedOut(deps: TransactionDependencies, nowMs: number): Decision<null, TransactionRecord> {
   startAllMarkers(deps, nowMs);

@@ -12,7 +12,10 @@ import { extended } from './transaction-metadata.ts';
 import type { AddPartitionsCall, PartitionErrors, VerifyPartitionsCall } from './transaction-requests.ts';
 import { isPrepared } from './transaction-state.ts';
 
-/** Decides an addition. Responds NONE without a record if the transaction already has all the partitions. */
+/**
+ * Decides AddPartitionsToTxn. If the transaction already has all the partitions, responds with NONE and writes no
+ * record.
+ */
 export function addPartitions(
   deps: TransactionDependencies,
   call: AddPartitionsCall,

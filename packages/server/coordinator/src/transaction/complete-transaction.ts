@@ -1,6 +1,6 @@
 /**
- * Takes a transaction from its prepared state to completion: the markers are written once the decision is committed,
- * and the transaction completes once all markers are written.
+ * Completes a prepared transaction. Once the decision to commit or abort is committed to the log, the markers are
+ * written. Once all markers are written, the transaction is complete.
  *
  * Source: kafka.coordinator.transaction.TransactionMarkerChannelManager, TransactionMarkerRequestCompletionHandler.
  */
@@ -31,7 +31,10 @@ const doneErrors: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.UNSUPPORTED_VERSION,
 ]);
 
-/** Writes the prepared state, responds, and starts the markers once the state is committed. */
+/**
+ * Writes the PrepareCommit or PrepareAbort state. Once that state is committed, sends the response and starts writing
+ * the markers.
+ */
 export function decideEnd<R>(
   deps: TransactionDependencies,
   transactionalId: string,
@@ -73,8 +76,8 @@ export function startAllMarkers(deps: TransactionDependencies, nowMs: number): v
 }
 
 /**
- * Handles the results of an attempt to write markers: completes the transaction, schedules a retry, or gives up if
- * fenced.
+ * Handles the results of an attempt to write markers. Completes the transaction if all markers are written. Otherwise
+ * schedules a retry, unless a marker was fenced.
  */
 export function onMarkersWritten(
   deps: TransactionDependencies,
@@ -109,8 +112,8 @@ export function onMarkersWritten(
 }
 
 /**
- * Decides the completion of a transaction with all markers written. Does nothing if it is already complete or was
- * reverted.
+ * Decides the record that completes a transaction after all its markers are written. Does nothing if the transaction is
+ * already complete, or if its prepared state was reverted.
  */
 function completeTransaction(
   deps: TransactionDependencies,
@@ -136,8 +139,8 @@ function scheduleCompletion(
 ): void {
   deps.timers.schedule(markersTimer(transactionalId), atMs, null, (nowMs) => {
     const verdict = completeTransaction(deps, transactionalId, metadata, nowMs);
-    // Nothing is left to write if an earlier attempt to complete the transaction timed out, but its record is in the
-    // log.
+    // The transaction may already be complete: an earlier write of its completion timed out, but reached the log. In
+    // that case, only stop tracking its markers.
     if (verdict === nothing) deps.markers.end(transactionalId, metadata);
     return verdict;
   });

@@ -14,7 +14,7 @@ import type { TransactionDependencies } from './transaction-dependencies.ts';
 import type { TransactionMetadata } from './transaction-metadata.ts';
 import type { TransactionState } from './transaction-state.ts';
 
-/** Describes a transactional ID, without the partitions whose marker is already written. */
+/** Describes a transactional ID. Partitions whose marker is already written are left out. */
 export function describeTransaction(
   { store, markers }: TransactionDependencies,
   transactionalId: string,

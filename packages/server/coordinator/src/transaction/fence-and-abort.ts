@@ -1,5 +1,6 @@
 /**
- * Decides the abort of an open transaction on behalf of the coordinator. A higher epoch fences the producer.
+ * Decides the abort of an open transaction that the coordinator itself initiates. The producer is fenced by raising its
+ * epoch.
  *
  * - Before transaction version 2, the epoch is raised only to fence the producer. The raised epoch stays in memory even
  *   if it cannot be written.
@@ -23,7 +24,7 @@ import {
 } from './transaction-metadata.ts';
 import type { TransactionView } from './transaction-store.ts';
 
-/** Decides the abort; `response` is sent once it is committed. */
+/** Decides the abort. `response` is sent once the abort decision is committed to the log. */
 export function fenceAndAbort<R>(
   deps: TransactionDependencies,
   transactionalId: string,

@@ -27,7 +27,7 @@ export interface PendingMarkersOptions {
   readonly leaderEpoch: () => number;
   /**
    * Returns an attempt number that is unique in this process, even if the partition moves to another broker and back.
-   * Late results of an old attempt must not match a new attempt.
+   * That way, a late result of an old attempt cannot be mistaken for the result of a new attempt.
    */
   readonly nextAttempt: () => number;
   readonly emit: (effect: WriteMarkersEffect) => void;
@@ -62,7 +62,7 @@ export class PendingMarkers {
     this.#byId.set(transactionalId, { metadata, attempt: 0, remaining: metadata.partitions, isGivenUp: false });
   }
 
-  /** Requests the markers that are missing. */
+  /** Emits a 'writeMarkers' effect for the partitions that have no marker yet. */
   send(transactionalId: string): void {
     const markers = this.#byId.get(transactionalId);
     if (markers === undefined || markers.isGivenUp) return;
@@ -85,7 +85,10 @@ export class PendingMarkers {
     });
   }
 
-  /** Removes the partitions that are done. Returns the transaction, or null if the attempt was superseded. */
+  /**
+   * Records that the partitions in `done` need no further marker. Returns the transaction's metadata, or null if a
+   * newer attempt has started.
+   */
   onWritten(transactionalId: string, attempt: number, done: readonly TopicPartition[]): TransactionMetadata | null {
     const markers = this.#byId.get(transactionalId);
     if (markers === undefined || markers.attempt !== attempt) return null;

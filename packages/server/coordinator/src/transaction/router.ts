@@ -1,6 +1,6 @@
 /**
- * Handles requests around their deciders: validates them, routes them to their shard, and translates failed writes into
- * responses.
+ * The request handlers of the transaction coordinator. A handler validates a request and routes it to its shard. If the
+ * write fails, the handler converts the error to a response.
  *
  * Source: kafka.coordinator.transaction.TransactionCoordinator, TransactionStateManager.appendTransactionToLog (error
  * codes).
@@ -45,12 +45,12 @@ export interface TransactionHandler<K extends TransactionRequestKind> {
   failure(request: TransactionRequest<K>, errorCode: ErrorCode): TransactionResponse<K>;
 }
 
-/** One request while it is served. It ends with one call of `respond` or `fail`. */
+/** The context of one request that is being handled. The handler must call either `respond` or `fail`, exactly once. */
 interface Exchange<Response> {
   readonly router: TransactionRouter;
   readonly nowMs: number;
   readonly respond: (response: Response) => void;
-  /** Responds with the handler's `failure`. */
+  /** Sends the error response that the handler's `failure` function builds. */
   readonly fail: (error: ErrorCode) => void;
 }
 

@@ -21,7 +21,7 @@ export interface TransactionDependencies {
   readonly logger: Logger;
 }
 
-/** Returns the record that writes `metadata`; null for a tombstone. */
+/** Returns the record that stores `metadata`. If `metadata` is null, returns a tombstone. */
 export function recordOf(
   deps: TransactionDependencies,
   transactionalId: string,

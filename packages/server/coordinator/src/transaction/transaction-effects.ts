@@ -7,10 +7,11 @@ import type { TopicPartition } from './partition-set.ts';
 import type { TransactionRequestKind, TransactionResponse } from './transaction-requests.ts';
 
 /**
- * Write the markers that end a transaction to the leaders of these partitions, then call `onMarkersWritten` with one
- * result per partition. The decision to commit or abort is already committed. A marker may be written twice, but not
- * after the transaction has completed. Before transaction version 2, such a late marker would end the producer's next
- * transaction.
+ * Tells the host to write the markers that end a transaction to the leaders of these partitions. The host must then
+ * call `onMarkersWritten` with one result per partition.
+ *
+ * The decision to commit or abort is already committed. A marker may be written twice, but not after the transaction
+ * has completed. Before transaction version 2, such a late marker would end the producer's next transaction.
  */
 export interface WriteMarkersEffect {
   readonly type: 'writeMarkers';
@@ -28,7 +29,7 @@ export interface MarkerResult extends TopicPartition {
   readonly errorCode: ErrorCode;
 }
 
-/** Send the response of the request with this token. */
+/** Tells the host to send the response to the request that has this token. */
 export type TransactionRespondEffect = {
   [K in TransactionRequestKind]: {
     readonly type: 'respond';

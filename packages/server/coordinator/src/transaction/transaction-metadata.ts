@@ -44,7 +44,7 @@ export function supportsEpochBump(transactionVersion: number): boolean {
   return transactionVersion >= 2;
 }
 
-/** True if clients cannot get a higher epoch of the producer ID. */
+/** True if the epoch is the highest one that a client can get, so that the producer needs a new producer ID. */
 export function isEpochExhausted(producerEpoch: number): boolean {
   return producerEpoch >= MAX_PRODUCER_EPOCH - 1;
 }
@@ -107,7 +107,10 @@ export function prepared(
     readonly isCommit: boolean;
     readonly transactionVersion: number;
     readonly nextProducerId: number;
-    /** True for the abort of a transaction without partitions. Such a transaction begins at the time of its abort. */
+    /**
+     * True if an abort was requested while no transaction was open. The transaction's start time is then set to the
+     * time of the abort.
+     */
     readonly isWithoutPartition: boolean;
   },
   nowMs: number,

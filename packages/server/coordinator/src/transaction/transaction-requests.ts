@@ -1,5 +1,6 @@
 /**
- * The requests of the transaction coordinator, by kind. They do not depend on API versions; request handlers translate.
+ * The requests of the transaction coordinator, by kind. These types do not depend on API versions: the broker's request
+ * handlers convert to and from them.
  */
 import type {
   DescribeTransactionsResponseTransactionState,
@@ -25,7 +26,7 @@ export interface ProducerResult extends ProducerIdAndEpoch {
 export interface InitProducerIdCall {
   readonly transactionalId: string;
   readonly timeoutMs: number;
-  /** The producer's previous ID and epoch; null when it starts (KIP-360). */
+  /** The producer's previous ID and epoch (KIP-360). Null if the producer has just started. */
   readonly expected: ProducerIdAndEpoch | null;
   /** Whether the producer asks for two-phase commit (KIP-939). */
   readonly enableTwoPhaseCommit: boolean;

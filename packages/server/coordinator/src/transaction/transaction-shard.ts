@@ -1,8 +1,8 @@
 /**
  * The state machine of one partition of `__transaction_state`.
  *
- * It replays records, resumes pending transactions after a load, and runs the periodic aborts and expirations. Deciders
- * have their own files.
+ * It replays records, and resumes prepared transactions after the partition is loaded. It also periodically aborts
+ * timed-out transactions and expires unused transactional IDs. Deciders have their own files.
  * Source: kafka.coordinator.transaction.TransactionStateManager.
  */
 import type { CoordinatorShard, ShardEnvironment } from '../runtime/coordinator-shard.ts';
@@ -49,7 +49,7 @@ export class TransactionShard implements CoordinatorShard<TransactionRecord> {
     this.#scheduleExpiry(nowMs);
   }
 
-  /** Does nothing: no requests are parked here. */
+  /** Does nothing, because this shard holds no waiting requests. */
   onUnloaded(): void {}
 
   #scheduleAborts(nowMs: number): void {

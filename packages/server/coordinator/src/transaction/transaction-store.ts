@@ -16,20 +16,26 @@ export interface TransactionView {
   readonly metadata: TransactionMetadata;
   /** True while a change is uncommitted or markers are being written. */
   readonly isPending: boolean;
-  /** True if the write of a fencing epoch failed; `metadata` has that epoch. */
+  /**
+   * True if the coordinator raised the epoch to fence the producer, but could not write that epoch. `metadata` then has
+   * the raised epoch.
+   */
   readonly hasFailedFence: boolean;
 }
 
 export class TransactionStore {
   readonly #byId: TimelineMap<string, TransactionMetadata>;
-  /** By transactional ID, the producer epochs that fence a producer but could not be written. */
+  /** Maps a transactional ID to the epoch that was raised to fence its producer, if that epoch could not be written. */
   readonly #failedFences = new Map<string, number>();
 
   constructor(timeline: Timeline) {
     this.#byId = new TimelineMap(timeline);
   }
 
-  /** For replay: sets the state; null for a tombstone. */
+  /**
+   * Sets the state of a transactional ID, or deletes it if `metadata` is null. Call this only when a record is
+   * replayed.
+   */
   put(transactionalId: string, metadata: TransactionMetadata | null): void {
     if (metadata === null) this.#byId.delete(transactionalId);
     else this.#byId.set(transactionalId, metadata);
@@ -55,7 +61,7 @@ export class TransactionStore {
     return this.#byId.get(transactionalId);
   }
 
-  /** Returns the state as of the last commit, ignoring fences that could not be written. */
+  /** Returns the committed state. Unlike `get`, it ignores a raised epoch that could not be written. */
   getCommitted(transactionalId: string): TransactionMetadata | undefined {
     return this.#byId.getCommitted(transactionalId);
   }
@@ -65,12 +71,12 @@ export class TransactionStore {
     for (const transactionalId of this.#byId.keys()) yield [transactionalId, this.get(transactionalId)!];
   }
 
-  /** Called when the write of a fencing epoch failed. */
+  /** Remembers the epoch that fences a producer. Call this when the write of that epoch has failed. */
   keepFailedFence(transactionalId: string, producerEpoch: number): void {
     this.#failedFences.set(transactionalId, producerEpoch);
   }
 
-  /** Called when a fencing epoch was written. */
+  /** Forgets the epoch that `keepFailedFence` has stored. Call this once that epoch has been written. */
   dropFailedFence(transactionalId: string): void {
     this.#failedFences.delete(transactionalId);
   }

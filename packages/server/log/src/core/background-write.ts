@@ -22,8 +22,8 @@ export function beginWrite(state: LogState): BackgroundWrite | null {
   if (staged.isEmpty) return null;
   const { log: file, size: position } = segments.active;
   const write = { file, chunks: staged.begin(), position };
-  // Hold the buffers. If this write is superseded, the staged batches release their buffers while the writing thread
-  // still needs them.
+  // Keep the buffers from being reused. If `writeStaged` writes these batches first, it releases their buffers while
+  // the background thread still reads them.
   for (const chunk of write.chunks) holdMemory(chunk);
   state.backgroundWrite = write;
   state.unfinishedWrites++;
@@ -31,7 +31,7 @@ export function beginWrite(state: LogState): BackgroundWrite | null {
 }
 
 /**
- * Call when the write has ended.
+ * Finishes a background write. Call this when the other thread has completed the write or has failed.
  *
  * @throws StorageError if an index cannot be written. The log is then no longer usable in this process.
  */

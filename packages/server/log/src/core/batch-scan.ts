@@ -68,9 +68,10 @@ export class BatchScan {
   }
 
   /**
-   * Advances to the next batch; returns false if no complete one follows.
+   * Advances to the next batch. Returns false if no complete batch follows.
    *
-   * @throws CorruptDataError for an impossible size or an offset out of order, `StorageError`.
+   * @throws CorruptDataError if the batch has an impossible size, or its offset is out of order.
+   * @throws StorageError if the file cannot be read.
    */
   next(): boolean {
     const position = this.#next;
@@ -114,8 +115,8 @@ export class BatchScan {
   }
 
   /**
-   * The first offset of the batch. For a message of an older format it is the last offset, because those formats store
-   * no other.
+   * The first offset of the batch. For a message of format v0 or v1, this is the last offset, because those formats do
+   * not store the first offset.
    */
   get baseOffset(): number {
     return readSaturatedInt64(this.#block, this.position - this.#blockStart);
@@ -127,8 +128,8 @@ export class BatchScan {
   }
 
   /**
-   * Returns where the header at a file position lies in the read buffer, and reads that block of the file if necessary.
-   * Returns -1 if the file ends before the header.
+   * Returns the index in the read buffer of the header at file position `position`. Reads that block of the file if
+   * necessary. Returns -1 if the file ends before the header.
    */
   #locate(position: number): number {
     const left = this.#end - position;

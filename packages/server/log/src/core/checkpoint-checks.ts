@@ -48,7 +48,8 @@ export function confirmedStartOffset(state: LogState, found: FoundOffsets): numb
 }
 
 /**
- * Warns if a loaded log starts before its checkpointed leader epochs, as after a move to another log directory by hand.
+ * Warns if the log start offset is below the start offset of the first checkpointed leader epoch. That can happen after
+ * a partition was moved to another log directory by hand.
  */
 export function warnOfLostStartOffset(state: LogState, firstEpochOffset: number | undefined): void {
   const { epochs, environment, name, logStartOffset } = state;

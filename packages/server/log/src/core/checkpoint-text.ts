@@ -81,7 +81,7 @@ export function encodeCleanShutdown(brokerEpoch: number): Uint8Array {
   return Buffer.from(`{"version":${VERSION},"brokerEpoch":${brokerEpoch}}`);
 }
 
-/** Returns the broker epoch in `.kafka_cleanshutdown`, or null if it contains none. */
+/** Returns the broker epoch in `.kafka_cleanshutdown`, or null if the file contains no broker epoch. */
 export function decodeCleanShutdown(bytes: Uint8Array): number | null {
   const [, epoch] = /"brokerEpoch"\s*:\s*(-?\d+)/.exec(textOf(bytes)) ?? [];
   return epoch === undefined ? null : Number(epoch);

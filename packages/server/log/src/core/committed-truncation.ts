@@ -37,7 +37,10 @@ export function prepareTruncation(state: LogState, offset: number): boolean {
   return false;
 }
 
-/** Returns the preparation for a truncation at `offset`, if the log has not changed since the preparation began. */
+/**
+ * Returns the state of the prepared truncation at `offset`. Returns undefined if no such truncation was prepared, or if
+ * the log has changed since then.
+ */
 export function preparedFor(state: LogState, offset: number): PreparedTruncation | undefined {
   const prepared = state.preparedTruncation;
   const isCurrent = prepared?.endOffset === state.stagedEndOffset && prepared.truncationCount === state.truncationCount;

@@ -12,12 +12,15 @@ export function positionIn(offsetIndex: Uint8Array, baseOffset: number, offset: 
   return new OffsetIndex(fileOf(offsetIndex), baseOffset, offsetIndex.length, false).lookup(offset);
 }
 
-/** Returns an offset in the batch from which to search for the first record with at least this timestamp. */
+/**
+ * Looks up a timestamp in a time index. Returns the offset from which to search for the first record with that
+ * timestamp or a later one.
+ */
 export function offsetIn(timeIndex: Uint8Array, baseOffset: number, timestamp: number): number {
   return new TimeIndex(fileOf(timeIndex), baseOffset, timeIndex.length, false).lookup(timestamp).offset;
 }
 
-/** As `TransactionIndex.collect`, for the markers below `endOffset`. */
+/** Like `TransactionIndex.collect`, but only for transactions whose markers are below `endOffset`. */
 export function collectAbortedIn(
   txnIndex: Uint8Array,
   endOffset: number,

@@ -38,7 +38,7 @@ export class EntryFile {
   /** True from `startOver` until the next write. During that time, the file on disk still has its former content. */
   #isFileStale = false;
 
-  /** `isNew`: the file is known to be absent or empty. */
+  /** Pass true as `isNew` if the file is known to be absent or empty. */
   constructor(file: StorageFile, entrySize: number, isNew: boolean) {
     this.file = file;
     this.entrySize = entrySize;
@@ -117,8 +117,8 @@ export class EntryFile {
 
   /**
    * Like `reset`, but does not truncate the file. The next `writePending` overwrites the file instead, so the file
-   * keeps its disk blocks. This matters during recovery, which starts the indexes of every log over, because freeing
-   * disk blocks can block the event loop.
+   * keeps its disk blocks. Recovery uses this method for the indexes of every log, because freeing disk blocks can
+   * block the event loop.
    */
   startOver(): void {
     this.#invalidateBlock();
@@ -150,7 +150,7 @@ export class EntryFile {
     this.isDirty = true;
   }
 
-  /** Releases the newest entries that are kept in memory. All entries must have been written. */
+  /** Frees the memory that caches the newest entries. All entries must have been written to the file. */
   releaseMemory(): void {
     assert(this.#count <= this.#persisted, 'index entries not written yet');
     this.#invalidateBlock();
@@ -166,8 +166,8 @@ export class EntryFile {
   }
 
   /**
-   * Returns the position of an entry in memory: among the newest entries, or in the shared block, which is read from
-   * the file if necessary.
+   * Returns the byte position of an entry in memory. The entry is either in the buffer of the newest entries or in the
+   * shared block. Reads the shared block from the file if necessary.
    */
   #positionOf(slot: number): number {
     assert(slot >= 0 && slot < this.count, `slot ${slot} out of range, count ${this.#count}`);
@@ -193,8 +193,8 @@ export class EntryFile {
   }
 
   /**
-   * Makes room for another entry in memory by doubling the buffer, up to two blocks. At that size, drops the older
-   * block, which has been written to the file by then.
+   * Makes room in memory for another entry. The buffer doubles until it holds two blocks. From then on, the older block
+   * is dropped instead, because it is already in the file.
    */
   #makeRoom(): void {
     const inMemory = this.#count - this.#tailStart;

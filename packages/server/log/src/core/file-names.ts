@@ -41,8 +41,8 @@ export interface TopicPartition {
 export type DirectoryState = 'current' | 'future' | 'delete' | 'stray';
 
 /**
- * Returns the name of the file of kind `suffix` that starts at `offset`; `transition` is '', `.deleted`, `.cleaned` or
- * `.swap`.
+ * Returns the name of a segment file: `offset` padded to 20 digits, then `suffix`, then `transition`. `transition` is
+ * '', `.deleted`, `.cleaned` or `.swap`.
  */
 export function segmentFileName(offset: number, suffix: string, transition = ''): string {
   return `${offset.toString().padStart(20, '0')}${suffix}${transition}`;

@@ -1,13 +1,13 @@
 /**
- * The rules between the current log of a partition and its future log, the copy that is being made in another log
- * directory.
+ * Keeps the future log of a partition consistent with its current log. The future log is the copy that is being made in
+ * another log directory.
  *
  * ```
  *  current  start ═══════════════════════════════ end        receives appends, truncations and deletions; is not compacted
  *  future   start ═══════════════ end ┄ copied ┄►            always contains a prefix of the same records from the same start offset
  * ```
- * When both end at the same offset, the future log replaces the current one and takes over the state that is not in the
- * records.
+ * When the two logs end at the same offset, the future log replaces the current log. It also takes over the state that
+ * cannot be derived from the records.
  * Source: kafka.cluster.Partition (maybeReplaceCurrentWithFutureReplica), kafka.server.ReplicaAlterLogDirsThread.
  */
 import { assert, StateError } from '@skarab/base';
@@ -16,8 +16,8 @@ import type { PartitionLog } from './partition-log.ts';
 import { findOffset } from './reading.ts';
 
 /**
- * Returns whether two logs have the same topic ID. A log without a topic ID matches any topic, because it lost its ID
- * in a crash before any of its records was durable.
+ * Returns whether two logs have the same topic ID. A log without a topic ID matches any topic: such a log has lost its
+ * ID in a crash, before any of its records was durable.
  */
 export function areOfSameTopic(log: PartitionLog, other: PartitionLog): boolean {
   return log.topicId === other.topicId || log.topicId === null || other.topicId === null;
@@ -59,7 +59,10 @@ export function includes({ state }: PartitionLog, { state: other }: PartitionLog
   return endOffset <= state.writtenEndOffset && epoch !== null && state.epochs.epochAt(endOffset - 1) === epoch;
 }
 
-/** Raises the log start offset and high watermark of a log to those of the older log that it replaces. */
+/**
+ * Raises the log start offset and the high watermark of `log` to at least the values of `replaced`, the older log that
+ * it replaces.
+ */
 export function keepBounds(log: PartitionLog, replaced: PartitionLog): void {
   log.updateHighWatermark(Math.max(log.highWatermark, replaced.highWatermark));
   log.maybeIncrementLogStartOffset(Math.min(replaced.logStartOffset, log.highWatermark));
@@ -74,8 +77,8 @@ export function keepBounds(log: PartitionLog, replaced: PartitionLog): void {
 export function alignFuture(future: PartitionLog, log: PartitionLog): void {
   const endOffset = Math.min(future.logEndOffset, log.logEndOffset);
   const commonEndOffset = future.state.epochs.commonEndOffset(log.state.epochs, endOffset);
-  // The future log always starts over if some of the log's records are only in remote storage. A power loss may have
-  // destroyed the future log's producer state for those records.
+  // If some records of the current log are only in remote storage, always empty the future log and copy it again. A
+  // power loss may have destroyed the future log's producer state for those records.
   const hasRemote = log.localStartOffset > log.logStartOffset;
   if (commonEndOffset <= future.logStartOffset || hasRemote) future.truncateFullyAndStartAt(log.logStartOffset);
   else if (commonEndOffset < future.logEndOffset) future.truncateTo(commonEndOffset);
@@ -99,7 +102,8 @@ export function promisedDurable({ recoveryPoint, logEnd, logStartOffset, localSt
 }
 
 /**
- * Transfers the state that is not in the records to a complete future log.
+ * Copies the state that cannot be derived from the records, such as the producer state, from the current log to its
+ * complete future log.
  *
  * @throws StorageError
  */

@@ -1,9 +1,9 @@
 /**
- * Rebuilds the indexes of a segment, with entries at the same distances as during appends.
+ * Rebuilds the indexes of a segment, with the same spacing of entries that appends produce.
  *
- * Recovery rebuilds the indexes while it validates every batch. `indexBatches` reads only the batch headers. It is used
- * when an index turns out to be wrong while the log is being served. Without the rebuild, reads would return records
- * from the wrong position.
+ * Recovery rebuilds the indexes while it validates every batch. If an index turns out to be wrong while the log is
+ * being served, `indexBatches` rebuilds it from the batch headers alone. Without the rebuild, reads would return
+ * records from the wrong position.
  */
 import type { StorageFile } from '@skarab/storage';
 import { BatchScan } from './batch-scan.ts';
@@ -59,7 +59,8 @@ export class IndexBuilder {
 /**
  * Adds all batches of a segment to its indexes, which must be empty.
  *
- * @throws CorruptDataError if the segment is damaged, `StorageError`.
+ * @throws CorruptDataError if the segment is damaged.
+ * @throws StorageError if a file operation fails.
  */
 export function indexBatches(segment: IndexedSegment, intervalBytes: number): void {
   const builder = new IndexBuilder(segment, intervalBytes);

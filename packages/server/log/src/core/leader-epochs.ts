@@ -95,7 +95,7 @@ export class LeaderEpochs {
     return common;
   }
 
-  /** Takes over the epochs of another log that has the same records. */
+  /** Replaces all entries with the entries of another log that has the same records. */
   replaceWith(entries: readonly EpochEntry[]): void {
     if (entries.length === 0 && this.#entries.length === 0) return;
     this.#entries = [...entries];

@@ -50,7 +50,7 @@ import { isIntact, unlessCorrupt } from './unless-corrupt.ts';
 interface LoadOptions extends FoundFiles {
   /** True if the log has been compacted or may have been, whatever the topic's configuration is now. */
   readonly wasCompacted: boolean;
-  /** False if everything that the previous process wrote is in the files, even without a sync. */
+  /** True if unsynced writes of the previous process may have been lost, for example in a power loss. */
   readonly mayHaveLostPower: boolean;
   /** True if `leader-epoch-checkpoint` was unreadable; the epochs are then read from the batches. */
   readonly hasLostEpochs: boolean;
@@ -61,7 +61,8 @@ interface LoadOptions extends FoundFiles {
 /**
  * Loads the log of an existing partition directory into `state`.
  *
- * @throws StorageError; `SegmentOverflow` for a segment that must be split before loading is retried.
+ * @throws StorageError if a file operation fails.
+ * @throws SegmentOverflow if a segment must be split before loading is retried.
  */
 export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   const { segments, epochs } = state;
@@ -169,7 +170,9 @@ function nextOffsetOf(segment: LogSegment): number {
   return unlessCorrupt(() => Math.max(segment.readNextOffset(), least), least);
 }
 
-/** Opens all segments. Recovers those whose offset index is missing or whose transaction index may be damaged. */
+/**
+ * Opens all segments. Recovers each segment whose offset index is missing or whose transaction index may be damaged.
+ */
 function* openSegments(
   state: LogState,
   fileNames: readonly string[],
@@ -287,11 +290,11 @@ function* truncateIncompleteTail(state: LogState, { logStartOffset }: LoadOption
 }
 
 /**
- * True if a power loss has left a gap between a segment and the next segment. A new segment can survive although the
- * last writes to the previous segment did not. The new segment is then not a continuation of the log.
+ * True if offsets are missing between a segment and the next segment. After a power loss, a new segment can survive
+ * although the last writes to the previous segment did not. The new segment is then not a continuation of the log.
  *
- * The result is not meaningful for a log that has ever been compacted, here or on the replica that the records came
- * from, because compaction leaves gaps as well.
+ * Do not use this check for a log that has ever been compacted, on this replica or on its leader, because compaction
+ * leaves gaps as well.
  */
 function isFollowedByGap(segment: LogSegment, next: LogSegment | undefined): boolean {
   return next !== undefined && segment.readNextOffset() < next.baseOffset;
@@ -322,7 +325,7 @@ interface SegmentOptions {
   readonly logStartOffset: number;
   /** True if no segment follows. */
   readonly isLast: boolean;
-  /** Receives what recovery removes. */
+  /** The quarantine that keeps the data that recovery removes from the log. */
   readonly damaged: Quarantine;
 }
 
@@ -365,10 +368,11 @@ function* recoverOne(
 }
 
 /**
- * Returns the checkpointed log start offset, and the log end offset, which is null if the log has no segments.
+ * Returns the checkpointed log start offset and the log end offset. The log end offset is null if the log has no
+ * segments.
  *
- * A power loss can lose the end of a log after the log start offset has advanced past that end. The log then continues,
- * empty, at its start offset.
+ * After a power loss, the surviving records can end before the checkpointed log start offset. The log is then emptied,
+ * and continues at its start offset.
  */
 function findBounds(
   state: LogState,

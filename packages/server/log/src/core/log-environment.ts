@@ -33,7 +33,7 @@ export interface LogEnvironment {
   readonly tailCache: TailCache;
   readonly recentWrites: RecentWrites;
   readonly settings: LogSettings;
-  /** Limits the decompression of producer batches per event-loop turn. */
+  /** Limits how many bytes of producer batches are decompressed per event loop iteration. */
   readonly expansion: ExpansionAllowance;
   /** Deletes files of a log directory in the background. */
   remove(paths: readonly string[], logDir: string): void;
@@ -41,7 +41,10 @@ export interface LogEnvironment {
   later(delayMs: number, action: () => void): void;
   /** Runs steps without blocking the event loop, then calls back with their error or null. */
   run(steps: Steps<void>, onDone: (error: unknown) => void): void;
-  /** Called when records of the log with this name have been set aside in `directory` instead of being deleted. */
+  /**
+   * Called when records of a log have been moved to the quarantine directory `directory` instead of being deleted.
+   * `log` is the name of the log.
+   */
   onQuarantined(log: string, directory: string, reason: string): void;
   /** Called when storage fails in a log directory. The directory is offline from then on. */
   onStorageError(logDir: string, error: StorageError): void;

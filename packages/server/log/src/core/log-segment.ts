@@ -151,7 +151,11 @@ export class LogSegment {
     return timestamp >= 0 && !this.timestamps.isLowerBound ? timestamp : Math.max(timestamp, this.modifiedMs);
   }
 
-  /** @throws StorageError if the file is gone, for example with its disk. */
+  /**
+   * The modification time of the `.log` file.
+   *
+   * @throws StorageError if the file no longer exists, for example because its disk has failed.
+   */
   get modifiedMs(): number {
     const status = this.#storage.status(this.log.path);
     if (status === null) throw new StorageError(this.log.path, 'ENOENT', `${this.log.path} has disappeared`);
@@ -165,9 +169,9 @@ export class LogSegment {
   }
 
   /**
-   * Returns a value of `RecentWrites.total` from before the bytes at `position` were written. `RecentWrites` uses it to
-   * estimate whether those bytes are still in the page cache. Returns -Infinity if the bytes were written before this
-   * segment was opened.
+   * Returns a value that `RecentWrites.total` had before the bytes at `position` were written. `RecentWrites` compares
+   * it with the current total to estimate whether those bytes are still in the page cache. Returns -Infinity if the
+   * bytes were written before this segment was opened.
    */
   writesBefore(position: number): number {
     if (position < this.#existingSize) return Number.NEGATIVE_INFINITY;
@@ -175,10 +179,10 @@ export class LogSegment {
   }
 
   /**
-   * Returns the batch that contains `offset`, or else the next one; null if all batches are before it.
+   * Returns the batch that contains `offset`, or else the next batch. Returns null if all batches end before `offset`.
    *
-   * @throws CorruptDataError for invalid data and for an incomplete last batch.
-   * @throws StorageError
+   * @throws CorruptDataError if the data is invalid, or the last batch is incomplete.
+   * @throws StorageError if the file cannot be read.
    */
   findBatch(offset: number): BatchPlace | null {
     const scan = this.scanFrom(offset, shared);
@@ -217,10 +221,11 @@ export class LogSegment {
   }
 
   /**
-   * Returns the offset and the position after the last complete batch, and its leader epoch (-1 if it has none). Reads
-   * from the last index entry on.
+   * Returns the offset and the position after the last complete batch, and that batch's leader epoch (-1 if it has no
+   * epoch). Starts reading at the last index entry.
    *
-   * @throws CorruptDataError for invalid data, `StorageError`.
+   * @throws CorruptDataError if the data is invalid.
+   * @throws StorageError if the file cannot be read.
    */
   readTail(): { nextOffset: number; end: number; epoch: number } {
     const scan = this.scanFrom(this.offsetIndex.lastOffset);
@@ -232,7 +237,7 @@ export class LogSegment {
     return tail;
   }
 
-  /** Removes all batches from the one that contains `offset` on; returns the number of bytes removed. */
+  /** Removes the batch that contains `offset` and all later batches. Returns the number of bytes removed. */
   truncateTo(offset: number, nowMs: number): number {
     const hasTimestamps = this.maxTimestamp.timestamp >= 0;
     const place = this.findBatch(offset);
@@ -288,8 +293,8 @@ export class LogSegment {
   }
 
   /**
-   * Completes a segment that receives no more appends: adds the last time index entry, releases memory and preallocated
-   * space.
+   * Finishes a segment that will receive no more appends. Adds the last time index entry, and then frees the segment's
+   * memory and preallocated disk space.
    */
   becomeInactive(): void {
     this.timeIndex.maybeAppend(this.maxTimestamp.timestamp, this.maxTimestamp.offset);
@@ -405,7 +410,7 @@ export function maxSegmentMs(config: LogConfig): number {
     : config.segmentMs;
 }
 
-/** Deletes those files of a segment that exist. */
+/** Deletes the files of a segment. Missing files are ignored. */
 export function deleteSegmentFiles(storage: Storage, directory: string, baseOffset: number, transition = ''): void {
   for (const suffix of [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX])
     storage.delete(`${directory}/${segmentFileName(baseOffset, suffix, transition)}`);

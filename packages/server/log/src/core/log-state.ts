@@ -66,7 +66,10 @@ export class LogState {
   readonly snapshots: ProducerSnapshots;
   readonly tail: LogTail;
   readonly staged = new StagedBatches();
-  /** The background write of the first staged batches; null if there is none or it was superseded. */
+  /**
+   * The running background write, which covers the oldest staged batches. Null if no such write is running, or if
+   * `writeStaged` has already written those batches.
+   */
   backgroundWrite: BackgroundWrite | null = null;
   /** Number of background writes that have not finished, including superseded ones. */
   unfinishedWrites = 0;
@@ -80,9 +83,12 @@ export class LogState {
   config: LogConfig;
   topicId: Uuid | null;
   logStartOffset = 0;
-  /** The local records up to this offset are also in remote storage; -1 if none is. */
+  /** The highest offset that has been copied to remote storage; -1 if no record has been copied. */
   highestRemoteOffset: number | 'unknown' = 'unknown';
-  /** Local retention deletes the segments below this offset as soon as the store has confirmed their copies. */
+  /**
+   * The segments below this offset have exceeded local retention. They are deleted as soon as the object store has
+   * confirmed their copies.
+   */
   dueOffset = 0;
   /**
    * The end offset of the remote records that were dropped when tiering was disabled. It is 0 if tiering has not been
@@ -90,9 +96,9 @@ export class LogState {
    */
   disabledRemoteEnd = 0;
   /**
-   * The base offset of the latest segment that is known to survive a power loss, together with its producer snapshot.
-   * The recovery point cannot replace this field, because a segment that begins exactly at the recovery point may not
-   * be durable yet.
+   * The base offset of the latest segment whose file and producer snapshot are known to survive a power loss. This
+   * cannot be derived from the recovery point, because a segment that begins exactly at the recovery point may not be
+   * durable yet.
    */
   durableBaseOffset = 0;
   /** The visible end of the log and its position. */
@@ -117,11 +123,11 @@ export class LogState {
    * can catch up.
    */
   isPaused = false;
-  /** Positions of the upper bounds of recent reads. */
+  /** A cache of the file positions of the offsets at which recent reads had to stop, such as the high watermark. */
   knownBounds: readonly LogOffsetMetadata[] = [];
   /** Number of truncations. An operation that started before a truncation must not be completed after it. */
   truncationCount = 0;
-  /** The last call of `prepareTruncation` that had committed records to quarantine. */
+  /** The state of the last `prepareTruncation` call that had to quarantine committed records. */
   preparedTruncation: PreparedTruncation | undefined;
   #reportedDamage = '';
 
@@ -165,8 +171,8 @@ export class LogState {
   }
 
   /**
-   * True if written records become visible only after the storage has completed the write. False for the metadata log,
-   * whose records must be synced before they count.
+   * True if written records become visible only after the storage has confirmed the write. False for the metadata log,
+   * which does not need this wait, because its records only count once they are synced.
    */
   get waitsForStorage(): boolean {
     return this.#allowsBackgroundWrites;
@@ -187,13 +193,16 @@ export class LogState {
     return Math.min(this.firstUnstableOffset ?? this.highWatermark, this.highWatermark);
   }
 
-  /** Returns the end of the file, which becomes visible when it is published. */
+  /**
+   * Returns the offset and the position after the last written batch. They become the log end when the written batches
+   * are published.
+   */
   writtenEnd(): LogOffsetMetadata {
     const { active } = this.segments;
     return { offset: this.writtenEndOffset, segmentBaseOffset: active.baseOffset, position: active.size };
   }
 
-  /** Sets the staged, written and visible end. Nothing may be staged. */
+  /** Sets the staged, the written and the visible end offset to `offset`. The log must have no staged batches. */
   setEnd(offset: number): void {
     assert(this.staged.isEmpty, 'log has staged batches');
     this.stagedEndOffset = offset;
@@ -202,16 +211,16 @@ export class LogState {
     this.recoveryPoint = Math.min(this.recoveryPoint, offset);
   }
 
-  /** Sets the high watermark, clamped to the log. */
+  /** Sets the high watermark, clamped to the range between the local start offset and the log end offset. */
   setHighWatermark(offset: number): void {
     this.highWatermark = Math.max(this.localStartOffset, Math.min(offset, this.logEnd.offset));
     this.producers.onHighWatermark(this.highWatermark);
   }
 
   /**
-   * Runs an operation that may access storage, and reports its failure.
+   * Runs an operation that may access storage. If it fails with a storage error, reports the error to the environment.
    *
-   * @throws StorageError, also if the log is closed or offline.
+   * @throws StorageError if the operation fails, or if the log is closed or offline.
    */
   onStorage<Result>(run: () => Result): Result {
     const { environment, logDir } = this;

@@ -26,7 +26,8 @@ export function encodeSummaries(brokerEpoch: number, logs: ReadonlyMap<string, L
 }
 
 /**
- * Returns the summaries by the names of the logs. There are none if the file is damaged or belongs to another shutdown.
+ * Returns the summaries by log name. Returns an empty map if the file is damaged, or was written at a different
+ * shutdown.
  */
 export function decodeSummaries(bytes: Uint8Array | null, brokerEpoch: number): ReadonlyMap<string, LogSummary> {
   try {

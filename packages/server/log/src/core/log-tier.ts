@@ -1,6 +1,6 @@
 /**
- * What tiered storage needs of a log besides its offsets: closed segments to copy, and the part of a remote read that
- * is local.
+ * The log operations that tiered storage needs. They provide the closed segments to copy, and the local data that a
+ * remote read needs.
  *
  * Source: org.apache.kafka.storage.internals.log.UnifiedLog, LogSegment.
  */
@@ -40,7 +40,9 @@ interface OpenedSegment {
   readonly offsetIndex: ByteSource;
   readonly timeIndex: ByteSource;
   readonly txnIndex: ByteSource;
-  /** The producers and the epochs of the log as of the segment's end, in the formats of their files. */
+  /**
+   * The producer snapshot and the leader epoch checkpoint at the end of the segment, each encoded in its file format.
+   */
   readonly producerSnapshot: Uint8Array;
   readonly leaderEpochs: Uint8Array;
 }
@@ -70,8 +72,8 @@ export class LogTier {
   }
 
   /**
-   * The offset below which local segments are due for deletion. They are deleted once `deleteOldSegments` gets the
-   * store's confirmation.
+   * The offset below which local segments have exceeded local retention. They are deleted once the caller passes the
+   * object store's confirmation of their copies to `deleteOldSegments`.
    */
   get dueOffset(): number {
     const { isClosed, config, dueOffset } = this.#state;
@@ -100,7 +102,8 @@ export class LogTier {
   }
 
   /**
-   * Returns the size of the local records from `offset` on. A segment that begins earlier is prorated by its offsets.
+   * Returns the size of the local records from `offset` on. If `offset` is inside a segment, that segment's share is
+   * estimated from its range of offsets.
    */
   bytesFrom(offset: number): number {
     const { segments, writtenEndOffset } = this.#state;
@@ -139,7 +142,8 @@ export class LogTier {
   }
 
   /**
-   * Returns the checksum of the local batch with this offset; undefined if there is none in the current format.
+   * Returns the checksum of the local batch that contains `offset`. Returns undefined if there is no such batch in
+   * format v2.
    *
    * @throws StorageError
    * @throws CorruptDataError
@@ -163,7 +167,7 @@ export class LogTier {
     return epoch >= earliest.epoch || earliest.startOffset <= logStartOffset;
   }
 
-  /** Replaces the epochs by a list that begins earlier. */
+  /** Replaces the leader epochs with a list that also includes the epochs of earlier, remote records. */
   restoreEpochs(entries: readonly EpochEntry[]): void {
     this.#state.epochs.replaceWith(entries);
     this.#state.epochs.truncateFromStart(this.#state.logStartOffset);
@@ -175,7 +179,8 @@ export class LogTier {
   }
 
   /**
-   * Returns the segment with this local offset, if it is closed and has no undecided transactions.
+   * Returns the local segment that contains `offset`, if that segment is closed and has no records of open
+   * transactions.
    *
    * @throws StorageError
    */

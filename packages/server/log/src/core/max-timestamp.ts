@@ -59,7 +59,10 @@ export class MaxTimestamp {
     this.#value = found;
   }
 
-  /** Starts over for a segment without batches, or whose batches are about to be indexed again. */
+  /**
+   * Forgets the largest timestamp. Call this when the segment is empty, or when its batches are about to be indexed
+   * again.
+   */
   reset(): void {
     this.#value = { timestamp: -1, offset: this.#segment.baseOffset };
     this.#unverifiedPosition = null;
@@ -131,7 +134,10 @@ export class MaxTimestamp {
     return null;
   }
 
-  /** True if no batch from the last entry of the offset index on has a larger timestamp. */
+  /**
+   * Scans the batches from the last offset index entry to the end of the segment. Returns true if no batch has a larger
+   * timestamp than the last time index entry.
+   */
   #coversTail(): boolean {
     const scan = this.#scanFrom(this.#segment.offsetIndex.lastOffset);
     while (scan?.next() === true) if (scan.maxTimestamp > this.value.timestamp) return false;

@@ -37,7 +37,7 @@ export interface FoundFiles {
   readonly logStartOffset: number;
   /** From `recovery-point-offset-checkpoint`; 0 if missing. */
   readonly recoveryPoint: number;
-  /** Undefined unless Skarab has shut the log down cleanly. */
+  /** The log's sizes at the last clean shutdown. Undefined unless Skarab has shut the log down cleanly. */
   readonly summary: LogSummary | undefined;
 }
 
@@ -51,7 +51,8 @@ export function checkIndexesHaveSegments(state: LogState, found: FoundFiles): vo
   const names = new Set(found.fileNames);
   state.hasMissingRecords = names.has(MISSING_RECORDS_MARKER);
 
-  // A deletion or a swap that a crash has interrupted leaves the segment under another name.
+  // Also look for the segment under its `.deleted` and `.swap` names, because a crash may have interrupted a deletion
+  // or a swap.
   const hasSegment = (offset: number): boolean =>
     ['', DELETED_SUFFIX, SWAP_SUFFIX].some((suffix) => names.has(segmentFileName(offset, LOG_SUFFIX, suffix)));
   const offsetsOf = (matches: (name: string) => boolean): number[] =>
@@ -59,7 +60,8 @@ export function checkIndexesHaveSegments(state: LogState, found: FoundFiles): vo
   const orphans = offsetsOf(isIndexFileName).filter((offset) => !hasSegment(offset));
   if (orphans.length === 0 || found.fileNames.some((name) => name.endsWith(SWAP_SUFFIX))) return;
 
-  // Beyond the recovery point, a power loss explains a missing file, and recovery truncates the log there.
+  // Ignore missing segments beyond the recovery point. A power loss can cause them, and recovery truncates the log
+  // there.
   const segments = offsetsOf((name) => name.endsWith(LOG_SUFFIX)).sort((a, b) => a - b);
   const lost = orphans.find((offset) => {
     const next = segments.find((other) => other > offset);

@@ -1,8 +1,9 @@
 /**
  * The log of one partition, as used by the broker and the raft layer.
  *
- * A facade: each method checks that the log directory is online, delegates to a function of this package, and reports
- * storage failures. All methods are synchronous. Source: org.apache.kafka.storage.internals.log.UnifiedLog.
+ * This class is a facade over the functions of this package. Each method first checks that the log directory is online,
+ * and reports any storage failure. All methods are synchronous. Source:
+ * org.apache.kafka.storage.internals.log.UnifiedLog.
  */
 import { assert, StorageError, type Uuid } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
@@ -26,7 +27,7 @@ import { historyOf, type LogHistory, noHistory, startAfter, truncateTo } from '.
 import type { VerificationGuard } from './verification-state.ts';
 import { writeStaged } from './writing.ts';
 
-/** The services for whole logs. */
+/** Schedules the writes and flushes of logs. */
 interface LogScheduler {
   /**
    * Called when batches have been staged. The scheduler must write and publish them by the end of the event-loop turn.
@@ -101,7 +102,7 @@ export class PartitionLog {
     return this.state.localStartOffset;
   }
 
-  /** The offset of the next visible record. */
+  /** The offset after the last record that is visible to readers. */
   get logEndOffset(): number {
     return this.state.logEnd.offset;
   }
@@ -147,7 +148,10 @@ export class PartitionLog {
     return this.state.segments.sizeInBytes;
   }
 
-  /** True if records before the end of the log were lost while it was closed, and nobody has accepted that yet. */
+  /**
+   * True if records before the end of the log were lost while the log was closed, and no operator has accepted the loss
+   * yet.
+   */
   get hasMissingRecords(): boolean {
     return this.state.hasMissingRecords;
   }
@@ -208,7 +212,7 @@ export class PartitionLog {
    * Appends a batch from a producer, a coordinator or the raft leader. An accepted batch is only staged: see
    * `AppendResult`.
    *
-   * Code path: produce, step 6 — fails if the log directory is offline; has the batch staged and schedules the writer.
+   * Code path: produce, step 6 — stages the batch and schedules its write, or fails if the log directory is offline.
    *
    * @throws StorageError
    */
@@ -236,7 +240,10 @@ export class PartitionLog {
     return this.state.onStorage(() => planRead(this.state, options));
   }
 
-  /** Sets the high watermark, clamped to the log; returns the result. It may decrease. */
+  /**
+   * Sets the high watermark, clamped to the log's offset range, and returns the new value. The high watermark may
+   * decrease.
+   */
   updateHighWatermark(offset: number): number {
     this.state.setHighWatermark(offset);
     return this.state.highWatermark;
@@ -253,7 +260,7 @@ export class PartitionLog {
     return true;
   }
 
-  /** Advances the log start offset; returns OFFSET_OUT_OF_RANGE above the high watermark. */
+  /** Advances the log start offset. Returns OFFSET_OUT_OF_RANGE if `offset` is above the high watermark. */
   maybeIncrementLogStartOffset(offset: number): ErrorCode {
     const errorCode = this.state.onStorage(() => maybeIncrementLogStartOffset(this.state, offset));
     this.#onFuture((future) => future.followStart(this));
@@ -302,7 +309,7 @@ export class PartitionLog {
   }
 
   /**
-   * Removes everything; the log continues, locally empty, after records that are in remote storage.
+   * Removes all local records. The log then continues after the records that are in remote storage.
    *
    * The log must have been emptied and flushed before this call. Otherwise a power loss could leave the new segment
    * together with the old leader epochs.
@@ -337,11 +344,11 @@ export class PartitionLog {
   }
 
   /**
-   * Returns the first record with at least this timestamp, or the result for a special timestamp; null if there is
-   * none.
+   * Returns the first record whose timestamp is `timestamp` or later, or null if there is no such record. `timestamp`
+   * may also be one of the special values of ListOffsets.
    *
-   * Skips batches before `fromOffset`. A record in a batch that takes too long to search is not located exactly: see
-   * `TimestampAndOffset.within`.
+   * Skips batches before `fromOffset`. If searching within a batch would take too long, the result identifies only the
+   * batch: see `TimestampAndOffset.within`.
    *
    * @throws StorageError
    * @throws CorruptDataError
@@ -350,7 +357,7 @@ export class PartitionLog {
     return this.state.onStorage(() => offsetForTimestamp(this.state, timestamp, fromOffset));
   }
 
-  /** The latest epoch of a record or a leader; null if there is none. */
+  /** The latest leader epoch in the log, even if it has no records yet. Null if the log has no epochs. */
   get latestEpoch(): number | null {
     return this.state.epochs.latestEpoch;
   }
@@ -360,8 +367,8 @@ export class PartitionLog {
   }
 
   /**
-   * Starts a leader epoch of this replica after all batches accepted so far, even if no record will be written in the
-   * epoch. Returns the epoch's start offset.
+   * Starts a new leader epoch when this replica becomes the leader. The epoch begins after all batches accepted so far,
+   * and is recorded even if it never gets a record. Returns the epoch's start offset.
    *
    * @throws StorageError
    */
@@ -378,7 +385,10 @@ export class PartitionLog {
     this.state.epochs.assign(epoch, startOffset);
   }
 
-  /** Returns the end offset of an epoch, or of the greatest known one below it; null if it is unknown. */
+  /**
+   * Returns the end offset of `epoch`. If the log does not have that epoch, uses the latest epoch before it. Returns
+   * null if the end offset is unknown.
+   */
   endOffsetForEpoch(epoch: number): EpochEndOffset | null {
     return this.state.epochs.endOffsetFor(epoch, this.state.writtenEndOffset);
   }
@@ -388,8 +398,10 @@ export class PartitionLog {
   }
 
   /**
-   * Starts the verification of a transaction. Returns the guard to append with, null if the transaction is already
-   * ongoing and needs no guard, or INVALID_PRODUCER_EPOCH.
+   * Starts the verification of a transaction. Returns one of:
+   * - The verification guard to pass to the append.
+   * - Null, if the transaction is already ongoing and needs no guard.
+   * - INVALID_PRODUCER_EPOCH.
    */
   startTransactionVerification(
     producerId: number,

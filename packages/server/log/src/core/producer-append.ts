@@ -1,8 +1,11 @@
 /**
- * Validates one producer's part of an append and prepares the update of its state. Changes nothing by itself.
+ * Validates one producer's batches in an append, and prepares the update of the producer's state without applying it.
  *
- * The checks depend on the origin: epoch and sequence for clients, only the epoch for coordinators, none for
- * replication.
+ * The checks depend on the origin of the append:
+ * - A client: the epoch and the sequence number are checked.
+ * - A coordinator: only the epoch is checked.
+ * - Replication: nothing is checked.
+ *
  * Source: org.apache.kafka.storage.internals.log.ProducerAppendInfo.
  */
 import { ErrorCode } from '@skarab/protocol';
@@ -17,7 +20,7 @@ import {
 import type { ProducerStateEntry } from './producer-state-entry.ts';
 import type { VerificationState } from './verification-state.ts';
 
-/** Unknown version: allowed only for replicated markers. */
+/** Stands for an unknown transaction version. Only markers that a follower replicates may use it. */
 export const TRANSACTION_VERSION_UNKNOWN = -1;
 
 const MAX_SEQUENCE = 0x7fffffff;
@@ -74,8 +77,8 @@ export class ProducerAppend {
   }
 
   /**
-   * Adds the producer's next batch, and returns null if the batch is valid. `completedTxn` is then the transaction that
-   * the batch has ended, or null.
+   * Adds the producer's next batch. Returns null if the batch is valid, and otherwise the failure. If the batch ends a
+   * transaction, `completedTxn` is set to that transaction.
    */
   append(batch: RecordBatch, transactionVersion: number): ProducerFailure | null {
     this.completedTxn = null;

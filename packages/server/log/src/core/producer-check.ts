@@ -15,7 +15,7 @@ import {
 import type { BatchMetadata } from './producer-state-entry.ts';
 import { VerificationGuard } from './verification-state.ts';
 
-/** The origin of an append, as far as it matters for the producer checks. */
+/** The properties of an append that the producer checks depend on. */
 export interface ProducerContext {
   readonly origin: AppendOrigin;
   readonly verificationGuard?: VerificationGuard | undefined;

@@ -17,7 +17,10 @@ import { decodeSnapshot, encodeSnapshot } from './producer-snapshot.ts';
 import { ProducerState } from './producer-state.ts';
 import { applyReplicated } from './segment-recovery.ts';
 
-/** The producer state to restore, and the time for expiration. Default: the log's own state, and the current time. */
+/**
+ * The producer state to restore, and the time against which producers are expired. They default to the log's own
+ * producer state and the current time.
+ */
 interface RebuildTarget {
   readonly producers: ProducerState;
   readonly logStartOffset: number;
@@ -25,7 +28,7 @@ interface RebuildTarget {
 }
 
 interface RebuildOptions extends Partial<RebuildTarget> {
-  /** True if a log without snapshots is known to have no producers. */
+  /** If true, a log without snapshots is assumed to have no producers, so its batches need not be read. */
   readonly isCleanReload?: boolean;
   /**
    * If true, all expired producers are removed. If false, expired producers are removed only if they come from a
@@ -73,9 +76,11 @@ export function rebuildProducers(state: LogState, endOffset: number, options: Re
 }
 
 /**
- * Returns the bytes of the producer snapshot at the base offset of a segment. A missing or damaged snapshot is written
- * again from an earlier snapshot and the batches in between. Snapshots can be missing because recovery deletes them,
- * and because a log that was not tiered has not synced all of them.
+ * Returns the bytes of the producer snapshot at the base offset of a segment. If the snapshot is missing or damaged,
+ * rebuilds it from an earlier snapshot and the batches in between.
+ *
+ * A snapshot can be missing because recovery has deleted it, or because it was written without a sync before tiering
+ * was enabled.
  */
 export function snapshotAt(state: LogState, offset: number): Uint8Array {
   const { segments, snapshots, localStartOffset } = state;
@@ -96,7 +101,10 @@ export function snapshotAt(state: LogState, offset: number): Uint8Array {
   return bytes;
 }
 
-/** The rest of a damaged segment is ignored, so that later segments are still read. */
+/**
+ * Applies the batches of a segment up to the first damaged batch. Damage causes no error, so that later segments are
+ * still read.
+ */
 function applyIntact(state: LogState, segment: LogSegment, producers: ProducerState, range: [number, number]): void {
   try {
     applyBatches(segment, producers, ...range);
@@ -106,7 +114,10 @@ function applyIntact(state: LogState, segment: LogSegment, producers: ProducerSt
   }
 }
 
-/** Deletes snapshots outside the log's range, and reloads the producer state unless it is already as of `endOffset`. */
+/**
+ * Deletes the snapshots outside the log's offset range. Then reloads the producer state, unless it already covers the
+ * log exactly up to `endOffset`.
+ */
 function truncateAndReload(state: LogState, endOffset: number, target: RebuildTarget): void {
   const { segments, snapshots, environment } = state;
   const { producers, logStartOffset, nowMs } = target;

@@ -19,13 +19,14 @@ import type { LogSegments } from './segments.ts';
 import { unlessCorrupt } from './unless-corrupt.ts';
 
 /**
- * How many bytes before the snapshot are read. That is enough for the in-flight batches of a dozen producers with
- * Kafka's default batch size.
+ * How many bytes of the log before the snapshot's offset are read. That is enough for the in-flight batches of a dozen
+ * producers with Kafka's default batch size.
  */
 const RECALLED_BYTES = 1 << 20;
 
 /**
- * Restores earlier batches of the producers that were loaded from a snapshot at `endOffset`.
+ * For the producers that were loaded from the snapshot at `endOffset`, restores the batches that precede their last
+ * batch.
  *
  * @throws StorageError
  */
@@ -42,7 +43,7 @@ export function recallBatches(segments: LogSegments, producers: ProducerState, e
   }
 }
 
-/** Returns scans of the last bytes before `endOffset`, in log order. */
+/** Returns the scans that together cover about `RECALLED_BYTES` before `endOffset`, in log order. */
 function scansOfEnd(segments: LogSegments, endOffset: number): BatchScan[] {
   const scans: BatchScan[] = [];
   let left = RECALLED_BYTES;
@@ -59,7 +60,8 @@ function scansOfEnd(segments: LogSegments, endOffset: number): BatchScan[] {
 /**
  * Returns a scan that starts about `bytes` before the batch that ends at `offset`, and the actual distance in bytes.
  *
- * @throws CorruptDataError if the indexes must be rebuilt and cannot be, `StorageError`.
+ * @throws CorruptDataError if the indexes are wrong and cannot be rebuilt.
+ * @throws StorageError if a file cannot be read.
  */
 function scanEnd(segment: LogSegment, offset: number, bytes: number): { scan: BatchScan; bytes: number } {
   const { end } = segment.scanFrom(offset - 1);
@@ -78,7 +80,7 @@ function isFollowedBy(batches: readonly BatchMetadata[], next: BatchMetadata): b
 }
 
 /**
- * Collects each producer's batches that precede the batches in its known state.
+ * For each producer, adds to `found` the scanned batches that are older than the batches that its state already has.
  *
  * @throws CorruptDataError
  * @throws StorageError

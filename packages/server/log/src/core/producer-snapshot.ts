@@ -1,5 +1,6 @@
 /**
- * Encodes and decodes producer snapshots (`.snapshot`): the producers known at an offset, with the last batch of each.
+ * Encodes and decodes producer snapshots (`.snapshot`). A snapshot lists the producers known at an offset, with each
+ * producer's last batch.
  *
  * Layout: version int16, crc uint32 (CRC-32C of what follows it), then the entries; see the generated
  * `ProducerSnapshot`.
@@ -21,7 +22,7 @@ const VERSION = 1;
 const CRC_POSITION = 2;
 const ENTRIES_POSITION = 6;
 
-/** Size of an entry in bytes; it limits the number of entries that a snapshot can contain. */
+/** The size of one entry in bytes. It is used to compute the maximum number of entries that a file can hold. */
 const ENTRY_SIZE = 42;
 
 /** Encodes a snapshot, sorted by producer ID. */

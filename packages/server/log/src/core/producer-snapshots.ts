@@ -46,7 +46,10 @@ export class ProducerSnapshots {
     this.#directory = directory;
   }
 
-  /** Writes a snapshot as of the state's end offset, unless there is one; returns the path of the new file. */
+  /**
+   * Writes a snapshot of the producer state at its end offset, and returns the path of the new file. Returns null if
+   * that snapshot already exists.
+   */
   take(state: ProducerState): string | null {
     const offset = state.mapEndOffset;
     if (offset <= this.#lastSnapshotOffset) return null;
@@ -97,7 +100,7 @@ export class ProducerSnapshots {
     this.#lastSnapshotOffset = logStartOffset;
   }
 
-  /** Adjusts to an advanced log start offset. */
+  /** Call this after the log start offset has advanced. */
   onLogStartOffset(logStartOffset: number): void {
     this.#lastSnapshotOffset = this.latestOffset ?? logStartOffset;
   }

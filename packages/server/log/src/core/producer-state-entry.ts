@@ -29,7 +29,7 @@ export class ProducerStateEntry {
   lastTimestamp: number = NO_TIMESTAMP;
   /** First offset of the open transaction, or null. */
   currentTxnFirstOffset: number | null = null;
-  /** Oldest first. */
+  /** The producer's most recent batches, oldest first. */
   batches: BatchMetadata[] = [];
 
   constructor(producerId: number) {
@@ -90,7 +90,7 @@ export class ProducerStateEntry {
     this.lastTimestamp = timestamp;
   }
 
-  /** Applies the changes collected in a successor of this entry. */
+  /** Applies the changes that were collected in `next`, a copy that `successor` has returned. */
   update(next: ProducerStateEntry): void {
     this.#enterEpoch(next.producerEpoch);
     for (const batch of next.batches) this.#remember(batch);
@@ -105,7 +105,7 @@ export class ProducerStateEntry {
     return this.batches.find((batch) => batch.lastSequence === lastSequence && firstSequence(batch) === baseSequence);
   }
 
-  /** Adds batches of the current epoch that precede the known ones, oldest first. */
+  /** Prepends older batches of the current epoch to the known batches. `batches` must be sorted oldest first. */
   recall(batches: readonly BatchMetadata[]): void {
     this.batches = [...batches, ...this.batches].slice(-BATCHES_TO_RETAIN);
   }

@@ -67,7 +67,7 @@ export class ProducerState {
     return this.#ongoing[0]?.firstOffset ?? null;
   }
 
-  /** Prepares the changes by the next batches of a producer. */
+  /** Returns a `ProducerAppend` that validates the producer's next batches and collects their changes. */
   prepareUpdate(producerId: number, origin: AppendOrigin): ProducerAppend {
     const current = this.#producers.get(producerId) ?? new ProducerStateEntry(producerId);
     return new ProducerAppend(this.#topicPartition, current, origin, this.#verifications.get(producerId));
@@ -113,7 +113,7 @@ export class ProducerState {
     if (entry.currentTxnFirstOffset !== null) this.#begin(entry.producerId, entry.currentTxnFirstOffset);
   }
 
-  /** Removes all producers and transactions, but no verifications. */
+  /** Removes all producers and transactions. Pending transaction verifications are kept. */
   clear(mapEndOffset: number): void {
     this.#producers.clear();
     this.#ongoing.length = 0;
@@ -146,7 +146,7 @@ export class ProducerState {
     return entry !== undefined && entry.currentTxnFirstOffset !== null && entry.producerEpoch === producerEpoch;
   }
 
-  /** Starts the verification of a producer's transaction, or joins the pending one. */
+  /** Starts the verification of a producer's transaction. If a verification is already pending, reuses it. */
   startVerification(
     producerId: number,
     sequence: number,

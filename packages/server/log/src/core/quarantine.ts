@@ -1,5 +1,5 @@
 /**
- * Keeps records that must leave a log although nothing proves that they are redundant.
+ * Sets aside records that must be removed from a log, but that may be the only copy.
  *
  * Suppose that recovery finds one flipped bit in the first of three segments. The log must end before the damaged
  * batch, because consumers and followers cannot skip a gap. JVM Kafka deletes all records that follow, although they
@@ -60,7 +60,7 @@ export class Quarantine {
   }
 
   /**
-   * Moves the `.log` files of segments. The caller then removes the segments from the log.
+   * Moves the `.log` files of segments to the quarantine directory. The caller then removes the segments from the log.
    *
    * @throws StorageError
    */

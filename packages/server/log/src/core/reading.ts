@@ -30,12 +30,13 @@ const MAX_COPIED_BYTES = 32 * 1024;
 const noTransactions: readonly AbortedTxn[] = [];
 
 /**
- * Reads from the batch that contains the start offset up to `maxBytes` or the upper bound.
+ * Reads from the batch that contains the start offset, up to `maxBytes` or the upper bound. If the search finds damaged
+ * data, logs it and returns CORRUPT_MESSAGE.
  *
  * Code path: fetch, step 7 — finds the batch in the tail cache, or by index and header scan; applies the upper bound;
  * adds aborted transactions.
  *
- * @throws StorageError. Damage found by the search is logged and returned as CORRUPT_MESSAGE.
+ * @throws StorageError
  */
 export function planRead(state: LogState, options: ReadOptions): ReadResult {
   try {
@@ -53,9 +54,9 @@ function planWholeRead(state: LogState, options: ReadOptions): ReadResult {
     return newResult(state, ErrorCode.OFFSET_OUT_OF_RANGE, unknownPlace(startOffset));
   }
 
-  // The offset is beyond the records that this replica has made visible, so the reader got the preceding records from
-  // another replica. This replica has already staged those records and will soon make them visible. So the offset is
-  // not out of range.
+  // Return no records instead of OFFSET_OUT_OF_RANGE. The reader is ahead of this replica's visible records, because it
+  // has read from another replica. This replica has already staged the missing records, and will soon make them
+  // visible.
   if (upperBound !== 'written' && startOffset > state.logEnd.offset)
     return noRecords(state, unknownPlace(startOffset), upperBound);
 
@@ -100,9 +101,9 @@ function readFrom(state: LogState, start: Start, bound: LogOffsetMetadata, optio
 }
 
 /**
- * Returns the bytes of a read. A small amount of recent data is copied, so that the response is one write and one
- * packet instead of two per partition. Many small packets can overflow the client's receive buffer, which costs a
- * retransmission after 200 ms.
+ * Returns the bytes of a read. A small amount of recent data is copied into memory, so that the whole response can be
+ * sent with one write instead of two writes per partition. Many small packets can overflow the client's receive buffer,
+ * which causes a retransmission after 200 ms.
  */
 function bytesOf(state: LogState, { segment, place }: Start, length: number, mayCopy: boolean): RecordsPayload {
   const isCopied = mayCopy && length <= MAX_COPIED_BYTES;
@@ -161,7 +162,10 @@ function boundPlace(state: LogState, offset: number): LogOffsetMetadata {
   return found;
 }
 
-/** Returns the position of an offset: that of its batch, or the end of its segment if no batch contains it. */
+/**
+ * Returns the file position of the batch that contains `offset`. If no batch contains it, returns the end of its
+ * segment.
+ */
 export function findOffset(state: LogState, offset: number): LogOffsetMetadata {
   if (offset === state.logEnd.offset) return state.logEnd;
   if (offset < state.logStartOffset || offset > state.logEnd.offset) return unknownPlace(offset);

@@ -12,7 +12,7 @@ export class RecentWrites {
   readonly #capacity: number;
   #total = 0;
 
-  /** `capacity`: number of written bytes that the operating system probably keeps in memory. */
+  /** `capacity` is the number of recently written bytes that the operating system probably keeps in its page cache. */
   constructor(capacity: number = RECENT_WRITES_BYTES) {
     this.#capacity = capacity;
   }
@@ -27,8 +27,8 @@ export class RecentWrites {
   }
 
   /**
-   * `total` is an earlier value of the `total` getter. Returns true if the bytes written since then are probably still
-   * in the page cache.
+   * Returns true if the bytes written since the `total` getter had the given value are probably still in the page
+   * cache.
    */
   isRecent(total: number): boolean {
     return this.#total - total <= this.#capacity;

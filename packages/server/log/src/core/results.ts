@@ -7,7 +7,7 @@ import type { AppendOrigin, InspectedBatch, RecordError, ValidationFailure } fro
 import type { AbortedTxn } from './transaction-index.ts';
 import type { VerificationGuard } from './verification-state.ts';
 
-/** The result of validating a batch outside its append: in slices, or in another thread. */
+/** The result of validating a batch before its append, either in time slices or in another thread. */
 export interface Inspection {
   /**
    * The configuration with which the batch was validated. The result is valid only while the log has this
@@ -29,7 +29,7 @@ export interface AppendOptions {
    * Controls how an expensive batch is validated:
    * - undefined: the batch is always validated synchronously.
    * - null: if validation would block the event loop, the batch is not appended and the result has `needsInspection`
-   *   set. The caller then has `BatchInspector` inspect the batch, and repeats the append.
+   *   set. The caller then passes the batch to `BatchInspector`, and repeats the append.
    * - An inspection: the result of `BatchInspector` for this batch, which replaces the validation.
    */
   readonly inspection?: Inspection | null;
@@ -41,14 +41,17 @@ export interface AppendResult {
   readonly errorMessage: string | null;
   /** The invalid records, if the error is about individual ones. */
   readonly recordErrors: readonly RecordError[];
-  /** Offset of the first record; for a duplicate, that of the original batch; -1 if nothing was appended. */
+  /**
+   * The offset of the first record, or -1 if nothing was appended. For a duplicate, the first offset of the original
+   * batch.
+   */
   readonly firstOffset: number;
   readonly lastOffset: number;
   /** Largest timestamp of the batches; -1 if there is none. */
   readonly maxTimestamp: number;
   /**
-   * The timestamp assigned to the records; -1 if they keep their own. For a duplicate, the timestamp of the original
-   * batch.
+   * The timestamp that the broker assigned to the records, or -1 if they keep the producer's timestamps. For a
+   * duplicate, the timestamp of the original batch.
    */
   readonly logAppendTimeMs: number;
   readonly logStartOffset: number;

@@ -27,8 +27,8 @@ import { hasVerifiedTimestamps } from './verified-timestamps.ts';
 type Reason = 'log start offset' | 'retention size' | 'retention time';
 
 /**
- * The store confirms at most this many segments at a time, so that each confirmation is recent when its segment is
- * deleted.
+ * The maximum number of segments whose remote copies are confirmed with the object store at once. The limit ensures
+ * that each confirmation is still recent when its local segment is deleted.
  */
 const MAX_DUE_SEGMENTS = 100;
 
@@ -43,8 +43,8 @@ export function deleteOldSegments(state: LogState, confirmedOffset: number): num
     ? [config.localRetentionBytes, config.localRetentionMs]
     : [config.retentionBytes, config.retentionMs];
   // Skip retention by time if the log has remote segments but no longer copies to remote storage. Deleting a local
-  // segment would also drop all remote segments, because it raises the log start offset past them. The local segment's
-  // age does not show that they have expired too.
+  // segment would raise the log start offset past all remote segments, and so drop them too. But the remote segments
+  // need not have expired just because the local segment has.
   const passesRemote = !config.copiesToRemote && state.localStartOffset > state.logStartOffset;
   const bySize = deleteBeyondSize(state, bytes, confirmedOffset);
   return deleted + bySize + (passesRemote ? 0 : deleteOlder(state, ms, confirmedOffset));
@@ -58,8 +58,8 @@ export function endTiering(state: LogState): void {
 }
 
 /**
- * Advances the log start offset, because records were deleted on request or by the leader. Does nothing if it is
- * already as high. Returns OFFSET_OUT_OF_RANGE above the high watermark.
+ * Advances the log start offset, after a DeleteRecords request or to follow the leader. Does nothing if the log start
+ * offset is already at or above `offset`. Returns OFFSET_OUT_OF_RANGE if `offset` is above the high watermark.
  */
 export function maybeIncrementLogStartOffset(state: LogState, offset: number): ErrorCode {
   if (offset > state.highWatermark) return ErrorCode.OFFSET_OUT_OF_RANGE;
@@ -114,7 +114,7 @@ function deleteWhile(
   const deletable: LogSegment[] = [];
   for (const [index, segment] of all.entries()) {
     const next = all[index + 1];
-    // The last segment also receives the staged batches.
+    // The last segment ends at the staged end offset, because the staged batches will be written to it.
     const endOffset = next?.baseOffset ?? state.stagedEndOffset;
     if (state.highWatermark < endOffset || !isDeletable(segment, next)) break;
     if (next === undefined && segment.size === 0) break;
@@ -128,15 +128,15 @@ function deleteWhile(
 }
 
 /**
- * Returns whether the local segment that ends at `endOffset` can be deleted according to the remote log metadata. If it
- * cannot, starts the step that is still needed, such as a roll or a flush.
+ * Returns true if the local segment that ends at `endOffset` is in remote storage and can be deleted. Otherwise returns
+ * false, and starts any roll or flush that is needed before the deletion.
  */
 function isSafeInRemote(state: LogState, endOffset: number, isActive: boolean): boolean {
   // Roll the active segment, because only closed segments are copied to remote storage.
   if (isActive) roll(state);
   if (isActive || endOffset > state.pendingUploadOffset) return false;
-  // The epochs and the producer snapshot after the segment must be durable first. Otherwise a power loss would leave a
-  // log that knows nothing of its remote records.
+  // Before the segment is deleted, the leader epochs and the producer snapshot at its end must be durable. Otherwise a
+  // power loss would leave a log without any state for its remote records.
   if (endOffset > state.logStartOffset) snapshotAt(state, endOffset);
   if (state.snapshots.unsynced.has(endOffset)) state.durableBaseOffset = 0;
   if (endOffset <= state.durableBaseOffset) return true;

@@ -1,9 +1,9 @@
 /**
  * Starts new segments and deletes old ones.
  *
- * Files are deleted in two steps, for the sake of readers and crashes: they are renamed to `.deleted` immediately and
- * deleted after `file.delete.delay.ms`. Loading deletes what a crash leaves behind. Source:
- * org.apache.kafka.storage.internals.log.LocalLog, UnifiedLog.
+ * Files are deleted in two steps, so that running reads can finish. They are renamed to `.deleted` immediately, and
+ * deleted after `file.delete.delay.ms`. If a crash leaves such files behind, they are deleted when the log is
+ * loaded. Source: org.apache.kafka.storage.internals.log.LocalLog, UnifiedLog.
  */
 import { assert } from '@skarab/base';
 import { DELETED_SUFFIX } from './file-names.ts';

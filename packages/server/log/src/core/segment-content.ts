@@ -16,9 +16,10 @@ export interface SegmentContent {
 }
 
 /**
- * Validates all batches of a segment, which may be deleted meanwhile.
+ * Validates all batches of a segment. The segment may be deleted while this runs. `onBatch` can cancel the validation
+ * by throwing.
  *
- * @throws StorageError, and whatever `onBatch` throws to cancel.
+ * @throws StorageError if the file cannot be read.
  */
 export function* inspectSegment({ log, size, baseOffset }: LogSegment, onBatch: () => void): Steps<SegmentContent> {
   let [nextOffset, isDense] = [baseOffset, true];

@@ -57,8 +57,8 @@ export interface RecoveredSegment {
 /**
  * Recovers a segment.
  *
- * @throws CorruptDataError if offsets decrease, so that nothing in the segment can be trusted; `SegmentOverflow`,
- * before anything is truncated.
+ * @throws CorruptDataError if offsets decrease, so that nothing in the segment can be trusted.
+ * @throws SegmentOverflow if the segment must be split first. Nothing has been truncated in that case.
  */
 export function* recoverSegment(segment: LogSegment, targets: RecoveryTargets): Steps<RecoveredSegment> {
   segment.resetIndexes();
@@ -139,7 +139,7 @@ function isValidBatch(batch: RecordBatch, size: number): boolean {
 class OffsetOrder {
   readonly #segment: LogSegment;
   #lastOffset: number;
-  /** Start of the gap before the last batch, if there is one. */
+  /** If offsets are missing before the last batch: that batch's position, and the first missing offset. */
   #gap: { readonly position: number; readonly offset: number } | null = null;
   isSparse = false;
   readonly #logStartOffset: number;
@@ -177,8 +177,8 @@ class OffsetOrder {
   }
 
   add({ baseOffset, lastOffset, recordCount }: RecordBatch, position: number): void {
-    // Before the log start offset, a truncation can leave a batch whose first records were deleted, which looks like a
-    // gap.
+    // Ignore an offset gap before a batch that begins at or before the log start offset. A truncation can leave such a
+    // gap even in a log that was never compacted.
     const isOfLog = baseOffset > this.#logStartOffset || lastOffset - baseOffset >= recordCount;
     if (isOfLog && lastOffset - this.#lastOffset > recordCount) this.isSparse = true;
     this.#gap = baseOffset > this.#lastOffset + 1 ? { position, offset: this.#lastOffset + 1 } : null;
@@ -187,8 +187,8 @@ class OffsetOrder {
 }
 
 /**
- * Applies a batch to producers and epochs; returns false if it is a control batch without a valid marker, despite its
- * correct CRC.
+ * Applies a batch to the producer state and the leader epochs. Returns false for a control batch that has a correct CRC
+ * but no valid marker.
  */
 function applyBatch(batch: RecordBatch, segment: LogSegment, { producers, epochs }: RecoveryTargets): boolean {
   if (!isIntact(() => applyReplicated(batch, producers, segment))) return false;
@@ -198,8 +198,8 @@ function applyBatch(batch: RecordBatch, segment: LogSegment, { producers, epochs
 }
 
 /**
- * Applies a batch of the log to the producer state, and adds an aborted transaction to the index of `segment`, if
- * given.
+ * Applies a batch of the log to the producer state. If the batch aborts a transaction and `segment` is not null, adds
+ * the transaction to that segment's transaction index.
  */
 export function applyReplicated(batch: RecordBatch, producers: ProducerState, segment: LogSegment | null): void {
   if (batch.hasProducerId) {

@@ -32,9 +32,9 @@ export class SegmentOverflow extends Error {
 export type SplitTarget = Omit<CleanedSegmentOptions, 'baseOffset'>;
 
 /**
- * Writes the new segments as `.cleaned` files, not synced.
+ * Writes the new segments as `.cleaned` files, without syncing them.
  *
- * @throws StorageError, after deleting the files.
+ * @throws StorageError if a file operation fails. The new files are deleted first.
  */
 export function* splitSegment(segment: LogSegment, target: SplitTarget): Steps<readonly CleanedSegmentWriter[]> {
   const split = new Split(segment, target);

@@ -84,7 +84,7 @@ export class LogSegments {
     return this.#sorted.slice(start).filter((segment) => segment.baseOffset < to);
   }
 
-  /** Returns the segments from the one that may contain `from` on, without the active one. */
+  /** Returns the inactive segments, starting with the segment that may contain offset `from`. */
   inactiveFrom(from: number): LogSegment[] {
     return this.range(from, this.active.baseOffset);
   }

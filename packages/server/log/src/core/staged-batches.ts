@@ -40,7 +40,10 @@ export class StagedBatches {
     return this.#batches;
   }
 
-  /** Adds a batch. A view that continues the previous one in the same buffer is merged with it. */
+  /**
+   * Adds a batch. If its bytes directly follow the previous batch in the same buffer, the two are merged into one
+   * chunk.
+   */
   add(bytes: Uint8Array, batch: StagedBatch): void {
     const last = this.#chunks.length > this.#begun.chunkCount ? this.#chunks.at(-1) : undefined;
     if (last?.buffer === bytes.buffer && last.byteOffset + last.length === bytes.byteOffset) {
@@ -53,14 +56,14 @@ export class StagedBatches {
     this.sizeInBytes += bytes.length;
   }
 
-  /** Returns the chunks of all batches, which `takeWritten` will remove once they are written. */
+  /** Begins a background write: returns the chunks of all staged batches. Call `takeWritten` once they are written. */
   begin(): readonly Uint8Array[] {
     const { chunks, batches, sizeInBytes } = this;
     this.#begun = { chunkCount: chunks.length, batchCount: batches.length, sizeInBytes };
     return chunks.slice();
   }
 
-  /** Removes and returns the batches of the last `begin`. */
+  /** Removes and returns the batches that were staged when `begin` was last called. */
   takeWritten(): readonly StagedBatch[] {
     const { chunkCount, batchCount, sizeInBytes } = this.#begun;
     this.#begun = NOTHING;

@@ -31,8 +31,8 @@ import type { AppendOptions, AppendResult } from './results.ts';
 import { roll } from './rolling.ts';
 
 /**
- * A disk counts as hanging once a write takes `HANGING_MS`. The backlog of a hanging disk is limited, because the
- * backlog holds request memory that appends to other disks need.
+ * A disk counts as hanging once a write takes `HANGING_MS`. At most `MAX_HANGING_BYTES` may then wait for that disk,
+ * because waiting batches hold request memory that appends to other disks need.
  */
 const HANGING_MS = 1000;
 const MAX_HANGING_BYTES = 16 * 1024 * 1024;
@@ -100,7 +100,7 @@ function isHanging({ environment, directory }: LogState): boolean {
 
 /**
  * Returns the batch with its offsets assigned, or the validation failure.
- * Returns null if validation would block the event loop, provided that the caller can wait for an inspection.
+ * Returns null if validation would block the event loop and the caller has allowed an asynchronous inspection instead.
  */
 function validate(
   state: LogState,

@@ -1,13 +1,13 @@
 /**
- * Long-running work as a generator that yields the reads it needs, so that the same code runs synchronously or without
- * blocking the event loop.
+ * Expresses long-running work as a generator that yields each file read that it needs. The same code can then run
+ * either synchronously or without blocking the event loop.
  *
- * The host resumes the generator with the number of bytes read: `runSteps` in `host` waits for each read, `runStepsNow`
- * reads synchronously.
+ * The runner performs the read, and resumes the generator with the number of bytes read. `runSteps` in `host` reads
+ * asynchronously, and `runStepsNow` reads synchronously.
  */
 import type { StorageFile } from '@skarab/storage';
 
-/** A read that the generator needs. It is resumed with the number of bytes read. */
+/** A read that the generator needs. The generator is resumed with the number of bytes read. */
 interface ReadStep {
   readonly file: StorageFile;
   readonly target: Uint8Array;

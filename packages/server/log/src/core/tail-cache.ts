@@ -24,12 +24,15 @@ const MAX_COPIED_BATCH = 4 * 1024;
 
 const MIN_BUFFER_BYTES = 4 * 1024;
 const MAX_BUFFER_BYTES = 64 * 1024;
-/** Maximum number of batches in a range without bytes, and the size that is counted for such a range. */
+/**
+ * These two constants apply to a range that caches only positions, not bytes: its maximum number of batches, and the
+ * size that it counts towards the budget.
+ */
 const MAX_POSITIONS = 64;
 const POSITIONS_BYTES = 4 * 1024;
 /**
- * Evicted buffers are kept for reuse. Together they may take the unused part of the cache's budget, plus this fraction
- * of the budget.
+ * Evicted buffers are kept for reuse. Their total size is limited to the unused part of the cache's budget plus this
+ * fraction of the budget.
  */
 const SPARE_SHARE = 0.125;
 
@@ -203,8 +206,8 @@ export class LogTail {
   }
 
   /**
-   * Adds a batch that will be written at `position` of a segment; returns its copy, or `bytes` itself if it is not
-   * copied.
+   * Adds a batch that will be written at `position` of a segment. Returns the cached copy of the batch, or `bytes`
+   * itself if the batch is not copied.
    */
   add(
     bytes: Uint8Array,
@@ -236,7 +239,7 @@ export class LogTail {
     return null;
   }
 
-  /** Removes everything, because positions have changed or the log is closed. */
+  /** Removes all cached ranges of the log. Call this when batch positions have changed, or when the log is closed. */
   clear(): void {
     for (const range of this.#ranges) this.#cache.remove(range);
     this.#ranges = [];

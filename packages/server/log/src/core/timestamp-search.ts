@@ -54,8 +54,8 @@ interface LargeBatch {
 type Candidate = Pick<RecordOutline, 'timestamp' | 'offset'>;
 
 /**
- * Returns the local record for a timestamp, or the result for a special timestamp; null if there is none. Skips batches
- * that end before `fromOffset`.
+ * Returns the first local record whose timestamp is `timestamp` or later, or null if there is no such record.
+ * `timestamp` may also be one of the special values above. Skips batches that end before `fromOffset`.
  */
 export function offsetForTimestamp(state: LogState, timestamp: number, fromOffset: number): TimestampAndOffset | null {
   const { epochs, segments, logStartOffset, localStartOffset, highestRemoteOffset, logEnd } = state;
@@ -87,8 +87,9 @@ export function offsetForTimestamp(state: LogState, timestamp: number, fromOffse
       for (const segment of segments.all()) {
         if (segment.largestTimestamp < timestamp) continue;
         const found = findByTimestamp(segment, timestamp, Math.max(logStartOffset, fromOffset));
-        // JVM Kafka stops at this segment even if all its matching records are below the log start offset. A tiered log
-        // often has such segments until retention runs, so its search continues.
+        // If the log is not tiered, stop at this segment, as JVM Kafka does, even if all its matching records are below
+        // the log start offset. A tiered log often has such segments until retention runs, so continue the search
+        // there.
         if (found !== null || !state.config.isTiered) return found;
       }
       return null;
@@ -137,7 +138,10 @@ function findRecord(
   return found === null ? null : { timestamp: found.timestamp, offset: found.offset, leaderEpoch };
 }
 
-/** Returns the first record that matches, or null; undefined if the batch takes too long to search or is damaged. */
+/**
+ * Returns the first record that matches, or null if no record matches. Returns undefined if the batch is damaged, or
+ * too large to search in one event loop iteration.
+ */
 function findWithinTurn(batch: RecordBatch, matches: (record: Candidate) => boolean): DecodedRecord | null | undefined {
   if (batch.recordCount > ONE_TURN.readRecords) return undefined;
   return unlessCorrupt(() => batch.records(ONE_TURN.decompressedBytes).find(matches) ?? null, undefined);

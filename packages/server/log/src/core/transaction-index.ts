@@ -1,6 +1,6 @@
 /**
  * `.txnindex`: the aborted transactions whose markers are in a segment, in the order of the markers. Most segments have
- * none, and no such file.
+ * no aborted transactions, and therefore no such file.
  *
  * Layout: version int16 (0), producerId int64, firstOffset int64, lastOffset int64 (the marker's), lastStableOffset
  * int64.
@@ -55,7 +55,7 @@ export class TransactionIndex {
 
   /**
    * Adds the transactions that overlap [fetchOffset, upperBoundOffset) to `found`. Returns true if later segments
-   * cannot have any more.
+   * cannot contain further overlapping transactions.
    */
   collect(fetchOffset: number, upperBoundOffset: number, found: AbortedTxn[]): boolean {
     const { count } = this.entries;
@@ -76,7 +76,7 @@ export class TransactionIndex {
   }
 
   /**
-   * The file must exist.
+   * Validates the entries of the file, which must exist.
    *
    * @throws CorruptDataError if an entry is incomplete, or cannot belong to a segment with this base offset.
    */

@@ -1,5 +1,6 @@
 /**
- * Truncates a log at its end, as a follower does if its log diverges from the leader's, or completely.
+ * Truncates a log, either from an offset on or completely. A follower does this when its log diverges from the leader's
+ * log.
  *
  * Source: org.apache.kafka.storage.internals.log.UnifiedLog and LocalLog (truncateTo, truncateFullyAndStartAt).
  */
@@ -59,12 +60,12 @@ export interface LogHistory {
   readonly producerSnapshot: Uint8Array | null;
 }
 
-/** The history of a log that starts at `offset`. */
+/** Returns an empty history, for a log that has no records before `offset`. */
 export function noHistory(offset: number): LogHistory {
   return { logStartOffset: offset, endOffset: offset, epochs: [], producerSnapshot: null };
 }
 
-/** Returns what a log knows of the records before its local ones. */
+/** Returns the leader epochs and the producer state of the records that precede the log's local segments. */
 export function historyOf({ logStartOffset, localStartOffset, epochs, snapshots }: LogState): LogHistory {
   if (logStartOffset === localStartOffset) return noHistory(logStartOffset);
   const producerSnapshot = snapshots.readIntact(localStartOffset);
@@ -104,7 +105,7 @@ function finishTruncation(state: LogState, endOffset: number): void {
   if (state.highestRemoteOffset !== 'unknown')
     state.highestRemoteOffset = Math.min(state.highestRemoteOffset, endOffset - 1);
   state.durableBaseOffset = 0;
-  // Make the next flush sync the directory. Until that sync, a power loss would undo the truncation.
+  // Make the next flush sync the directory. Until that sync, a power loss could undo the truncation.
   state.isDirectoryDirty = true;
   state.setEnd(endOffset);
   state.knownBounds = [];

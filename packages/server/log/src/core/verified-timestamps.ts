@@ -3,7 +3,7 @@ import { StorageError } from '@skarab/base';
 import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
 
-/** The segments whose next slice is scheduled. */
+/** The segments whose verification is scheduled to continue in the background. */
 const scheduled = new WeakSet<LogSegment>();
 
 /**

@@ -14,8 +14,8 @@ const PIECE_SIZE = 1024 * 1024;
 const MAGIC_POSITION = 16;
 
 /**
- * Visits the batch in `size` bytes from `at` on; `batch` is null for a valid message of an older format. Returns false
- * to stop reading before this batch.
+ * Visits the batch that occupies `size` bytes starting at `at`. `batch` is null for a valid message of format v0 or v1.
+ * Return false to stop reading before this batch.
  */
 type BatchVisitor = (
   batch: RecordBatch | null,
@@ -64,7 +64,10 @@ function visitPiece(piece: Uint8Array, position: number, visit: BatchVisitor): {
 
 const DAMAGED = -2;
 
-/** Returns the size of the batch at a position; -1 if too little of it is in the piece, `DAMAGED` if it is invalid. */
+/**
+ * Returns the size of the batch at index `at`. Returns -1 if the piece ends before the size can be read, and `DAMAGED`
+ * if the size is invalid.
+ */
 function sizeAt(piece: Uint8Array, at: number): number {
   return unlessCorrupt(() => nextBatchSize(piece, at), DAMAGED);
 }

@@ -1,8 +1,8 @@
 /**
  * Writes large amounts of staged batches in the thread pool while the disk is too slow for synchronous writes.
  *
- * This writer handles a log until the disk is fast again or little is left to write. Meanwhile, it also writes all
- * further batches of that log.
+ * Once this writer has accepted a log, it writes all further batches of that log. It hands the log back when the disk
+ * is fast again, or when few bytes are left to write.
  */
 
 import { ConcurrencyLimit, memoryShare, StorageError } from '@skarab/base';
@@ -31,14 +31,14 @@ const MAX_WAITING_BYTES = 64 * 1024 * 1024;
 interface BackgroundWriterOwner extends Pick<LogEnvironment, 'storage' | 'isOnline' | 'onStorageError'> {
   /** Called after each write, even if the batches were written synchronously in the meantime. */
   onWritten(log: PartitionLog): void;
-  /** Called when a log leaves this writer with staged batches, which the caller must write. */
+  /** Called when this writer hands back a log that still has staged batches. The owner must write those batches. */
   onLeft(log: PartitionLog): void;
 }
 
 export class BackgroundWriter {
   readonly #owner: BackgroundWriterOwner;
   readonly #limit = new ConcurrencyLimit(MAX_WRITES);
-  /** The logs that this writer handles, each with its staged bytes at the last check. */
+  /** Maps each log that this writer handles to its number of staged bytes at the last check. */
   readonly #logs = new Map<PartitionLog, number>();
   readonly #maxWaitingBytes = memoryShare(1 / 16, MAX_WAITING_BYTES);
   #waitingBytes = 0;
@@ -108,7 +108,7 @@ export class BackgroundWriter {
   }
 }
 
-/** @throws StorageError, also if only an index cannot be written. */
+/** @throws StorageError if the batches or an index cannot be written. */
 async function completeWrite(state: LogState, write: BackgroundWrite): Promise<void> {
   let hasSucceeded = false;
   try {

@@ -20,11 +20,12 @@ export interface LogCopy {
 }
 
 /**
- * Copies the next bytes: up to `maxBytes`, but at least one batch. Returns the number of bytes copied; 0 if the future
- * log is currently complete. Each call waits for the future log's disk only once, so a larger `maxBytes` is faster on a
- * disk whose writes take long.
+ * Copies the next bytes: up to `maxBytes`, but at least one batch. Returns the number of bytes copied, which is 0 if
+ * the future log has caught up. Each call waits for the future log's disk only once, so a larger `maxBytes` is faster
+ * on a disk with high write latency.
  *
- * @throws StateError if the log is damaged, with `StorageError`.
+ * @throws StateError if the log is damaged.
+ * @throws StorageError if a file operation fails.
  */
 export async function copyNext(host: LogHost, copy: LogCopy, maxBytes: number): Promise<number> {
   let copied = 0;
@@ -89,7 +90,7 @@ function readNext(host: LogHost, { log, future }: LogCopy, maxBytes: number): Re
   return read;
 }
 
-/** Returns the bytes of records, or none if the log was truncated while reading. */
+/** Reads the bytes of `records`. Returns no bytes if the log was truncated during the read. */
 async function readUnlessTruncated(host: LogHost, copy: LogCopy, records: RecordsPayload): Promise<Uint8Array> {
   const version = versionOf(copy);
   try {

@@ -1,12 +1,12 @@
 /**
- * Writes changed leader epochs to `leader-epoch-checkpoint`: durably, in the background, with one write per log at a
- * time.
+ * Writes changed leader epochs to `leader-epoch-checkpoint`. The writes are durable and run in the background, one per
+ * log at a time.
  *
  * The file may lag behind the log end, because recovery can read the epochs from the batches. It must not lag behind
- * the recovery point. So the flusher starts the write early and waits for `settled`.
+ * the recovery point. So a flush starts the write immediately, and waits for `settled`.
  *
- * All other writes are delayed a little, which helps when a thousand partitions are created or recovered. Requests are
- * then served first. One write can also cover the changes of both the recovery and the following election.
+ * All other writes are delayed a little. When a thousand partitions are created or recovered, requests are then served
+ * first. One write can also cover the changes of both the recovery and the following election.
  */
 import { ConcurrencyLimits, StorageError } from '@skarab/base';
 import { encodeEpochs } from '../core/checkpoint-text.ts';
@@ -45,7 +45,10 @@ export class EpochCheckpoints {
     });
   }
 
-  /** Starts a pending write; resolves once the file is up to date. Returns undefined if it already is. */
+  /**
+   * Starts the log's delayed write now. Returns a promise that resolves once the file is up to date, or undefined if
+   * the file is already up to date.
+   */
   settled(log: PartitionLog): Promise<void> | undefined {
     if (this.#dirty.has(log)) this.#begin(log);
     return this.#writing.get(log);

@@ -62,8 +62,8 @@ export async function loadDirectory(
     return getOrInsert(configs, topic, () => options.configFor(topic));
   };
 
-  // Ignore the checkpoints of a log that has the stale checkpoints marker. After a clean shutdown they can still be
-  // used, because a clean shutdown rewrites them.
+  // Ignore the checkpoints of a log whose directory has the stale-checkpoints marker file. The exception is a start
+  // after a clean shutdown, because a clean shutdown rewrites the checkpoints.
   const checkpointed = (path: string, log: string): CheckpointedOffsets =>
     directory.wasClean || host.storage.status(markerOf(path)) === null ? offsetsOf(log) : NOT_CHECKPOINTED;
 

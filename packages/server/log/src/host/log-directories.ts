@@ -65,7 +65,10 @@ export class LogDirectories {
     this.#cordoned = new Set(paths);
   }
 
-  /** Remembers the log directory for a log that this broker is about to get, until a restart (KIP-113). */
+  /**
+   * Remembers the preferred log directory for a log that does not exist on this broker yet (KIP-113). The preference is
+   * lost on restart.
+   */
   prefer(topicPartition: TopicPartition, path: string): void {
     this.#preferred.set(logDirectoryName(topicPartition), path);
     if (this.#preferred.size > MAX_PREFERENCES) this.#preferred.delete(this.#preferred.keys().next().value!);
@@ -94,10 +97,11 @@ export class LogDirectories {
   }
 
   /**
-   * Returns a lookup of each log's committed offset: the offset up to which the log was both committed and durable at
-   * the last clean shutdown. The lookup uses the high watermark and recovery point checkpoints, and returns 0 if the
-   * offset is unknown. Only the first call of this method has the checkpoints, because that call releases them from
-   * memory.
+   * Returns a function that looks up the offset up to which a log was both committed and durable at the last clean
+   * shutdown. The function uses the high watermark and recovery point checkpoints, and returns 0 if the offset is
+   * unknown.
+   *
+   * Call this method only once, because it releases the checkpoints from memory.
    */
   takeCommittedOffsets(): (topicPartition: TopicPartition) => number {
     const lookups = this.online().flatMap(({ closedOffsets }) => closedOffsets ?? []);

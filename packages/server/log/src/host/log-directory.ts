@@ -43,7 +43,7 @@ export const NOT_CHECKPOINTED: CheckpointedOffsets = {
   wasCompacted: false,
 };
 
-/** Checkpoints with more logs than this are read in separate event-loop turns. */
+/** If the checkpoint files list more logs than this, each file is read in a separate event loop iteration. */
 const MAX_LOGS_PER_TURN = 1000;
 
 export class LogDirectory {
@@ -89,9 +89,11 @@ export class LogDirectory {
   }
 
   /**
-   * Locks the directory, creating it if necessary, and reads its ID and clean shutdown marker.
+   * Locks the directory, creating it if necessary. Then reads its ID and its clean shutdown marker.
    *
-   * @throws StateError if another process uses the directory, `StorageError`, `CorruptDataError`.
+   * @throws StateError if another process uses the directory.
+   * @throws StorageError if a file operation fails.
+   * @throws CorruptDataError if `meta.properties` is invalid.
    */
   open(): void {
     this.#storage.makeDirectory(this.path);
@@ -208,8 +210,8 @@ export class LogDirectory {
   }
 
   #readSummaries(): ReadonlyMap<string, LogSummary> | null {
-    // Every process that stops before registering writes the broker epoch -1, so that value identifies no particular
-    // shutdown.
+    // Ignore the summaries if the broker epoch is -1. Every process that stops before it registers writes -1, so the
+    // summaries could belong to any such shutdown.
     const epoch = this.previousBrokerEpoch ?? -1;
     return epoch < 0 ? null : decodeSummaries(this.#storage.readFile(`${this.path}/${SUMMARIES_FILE}`), epoch);
   }

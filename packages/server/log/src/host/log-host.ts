@@ -64,7 +64,7 @@ export class LogHost implements LogEnvironment {
   readonly #epochs: EpochCheckpoints;
   readonly #offline = new Map<string, StorageError>();
   readonly #failureListeners: ((logDir: string, error: StorageError) => void)[] = [];
-  /** The calls of `later` during `whileLoading`; null at other times. */
+  /** The actions that `later` has postponed while `whileLoading` runs. Null at other times. */
   #postponed: (() => void)[] | null = null;
 
   constructor(options: LogHostOptions) {
@@ -125,8 +125,8 @@ export class LogHost implements LogEnvironment {
   }
 
   /**
-   * Abandons a log that could not be loaded. Resolves once it no longer writes its leader epochs, so that the directory
-   * can be loaded again.
+   * Abandons a log that could not be loaded. Resolves once any write of its leader epoch checkpoint has finished, so
+   * that the directory can be loaded again.
    */
   async discard(log: PartitionLog): Promise<void> {
     log.abandon();

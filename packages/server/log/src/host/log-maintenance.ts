@@ -52,7 +52,10 @@ export interface MaintenanceOwner
   /** Returns all logs in online log directories. */
   logs(): PartitionLog[];
   onlineLogDirectories(): LogDirectory[];
-  /** True if the cleaner applies the retention of this log, or is currently cleaning it. */
+  /**
+   * True if the periodic retention task must skip this log, because the cleaner applies its retention or is currently
+   * cleaning it.
+   */
   isLeftToCleaner(log: PartitionLog): boolean;
 }
 
@@ -97,7 +100,7 @@ export class LogMaintenance {
     return this.#forEachLog((log) => log.removeExpiredProducers());
   }
 
-  /** Cancels all tasks. Running ones complete. */
+  /** Cancels all scheduled tasks. Tasks that are already running finish normally. */
   stop(): void {
     this.#isStopped = true;
     for (const timer of this.#timers.values()) timer.cancel();
@@ -161,7 +164,10 @@ export class LogMaintenance {
     }, logs);
   }
 
-  /** Visits logs in slices. Continues after a storage failure, which has taken that log directory offline. */
+  /**
+   * Visits the logs, and yields to the event loop from time to time. A storage failure takes its log directory offline,
+   * but does not stop the visit of the other logs.
+   */
   async #forEachLog(visit: (log: PartitionLog) => void, logs = this.#owner.logs()): Promise<void> {
     await mapSliced(this.#owner.clock, logs, (log) => {
       if (this.#isStopped || log.state.isClosed) return;

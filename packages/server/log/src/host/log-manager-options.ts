@@ -11,7 +11,7 @@ import type { MaintenanceIntervals } from './log-maintenance.ts';
 export interface LogManagerOptions extends LogHostOptions {
   /** `log.dirs`. */
   readonly logDirs: readonly string[];
-  /** Those of `logDirs` that are offline from the start, with their errors. */
+  /** Maps each directory of `logDirs` that is already offline at startup to its error. */
   readonly failedLogDirs?: ReadonlyMap<string, StorageError>;
   /** Returns the configuration of a topic's logs. */
   readonly configFor: (topic: string) => LogConfig;

@@ -82,8 +82,9 @@ export class LogManager implements MaintenanceOwner {
   /**
    * Locks the log directories and loads all logs. A directory that fails goes offline.
    *
-   * @throws StateError if a directory is in use, or if two logs of the same name belong to different topics, one of
-   * which was deleted; with `StorageError` if all directories have failed.
+   * @throws StateError if another process uses a directory.
+   * @throws StateError if two logs of the same name belong to different topics, one of which was deleted.
+   * @throws StorageError if all directories have failed.
    */
   static async open(options: LogManagerOptions): Promise<LogManager> {
     const manager = new LogManager(options);
@@ -171,8 +172,8 @@ export class LogManager implements MaintenanceOwner {
   }
 
   /**
-   * Resolves once the log start offset is durable, so that a crash does not restore deleted records, or once its log
-   * directory has failed.
+   * Makes the log start offset durable, so that a crash does not restore deleted records. Also resolves if the log
+   * directory fails.
    */
   async persistLogStart(topicPartition: TopicPartition): Promise<void> {
     let kept: PartitionLog | undefined;
@@ -185,7 +186,7 @@ export class LogManager implements MaintenanceOwner {
   }
 
   /**
-   * Removes a partition's log and schedules the deletion of its directory. Returns whether there was one.
+   * Removes a partition's log and schedules the deletion of its directory. Returns false if the partition has no log.
    *
    * @throws StorageError
    */
@@ -315,7 +316,9 @@ export class LogManager implements MaintenanceOwner {
     throw new StorageError(this.#options.logDirs.join(','), 'OFFLINE', message);
   }
 
-  /** Loads a log directory; returns the logs whose partition already has a log in another one. */
+  /**
+   * Loads a log directory. Returns the duplicates: the logs whose partition already has a log in another log directory.
+   */
   async #loadDirectory(directory: LogDirectory): Promise<PartitionLog[]> {
     const { configFor, isStray, onProgress } = this.#options;
     const found = await loadDirectory(this.host, directory, { configFor, onProgress });

@@ -1,6 +1,6 @@
 /**
- * Moves logs to other log directories: copies each log, replaces it with the copy, and resolves what a crash during a
- * move has left (KIP-113).
+ * Moves logs to other log directories (KIP-113). A move copies the log, and then replaces it with the copy. This class
+ * also resolves moves that a crash has interrupted.
  *
  * 1. `begin` creates an empty copy.
  * 2. `copy` is called repeatedly, until the copy has caught up.
@@ -10,7 +10,7 @@
  *
  * `delete` cancels a move.
  *
- * The rules between a log and its copy are in `core/future-log.ts`. Source: kafka.log.LogManager
+ * `core/future-log.ts` keeps the copy consistent with its log. Source: kafka.log.LogManager
  * (replaceCurrentWithFutureLog, abandonFutureLog).
  */
 import { StateError, StorageError, type Uuid } from '@skarab/base';
@@ -35,7 +35,10 @@ import type { LogManagerOptions } from './log-manager-options.ts';
 import type { LogTable } from './log-table.ts';
 import type { PartitionDirectories } from './partition-directories.ts';
 
-/** How many bytes may be missing in a copy when it replaces its log. They are copied synchronously. */
+/**
+ * The maximum number of bytes that a copy may still lack when `maybeReplace` is called. These bytes are copied
+ * synchronously.
+ */
 const MAX_REMAINING_BYTES = 1 << 20;
 /** How many bytes `catchUp` copies before it waits for the disk. The current log is paused meanwhile. */
 const CATCH_UP_BYTES = 8 << 20;
@@ -61,10 +64,12 @@ export class LogMoves {
   }
 
   /**
-   * Starts a copy in another log directory. Compaction of the log is paused until the copy replaces it or is deleted.
+   * Starts a copy in another log directory. Compaction of the log is paused until the copy replaces the log or is
+   * deleted.
    *
    * @throws StateError
-   * @throws StorageError, including while any log directory is offline, because it may contain another copy.
+   * @throws StorageError if a file operation fails.
+   * @throws StorageError if any log directory is offline, because that directory may contain another copy.
    */
   begin(topicPartition: TopicPartition, directory: Uuid | string): PartitionLog {
     const { directories, partitionDirectories, current, future, cleaner } = this.#deps;
@@ -87,9 +92,11 @@ export class LogMoves {
   }
 
   /**
-   * Copies the next bytes, at least one batch. Returns their number; 0 if the copy is currently complete.
+   * Copies the next bytes, at least one batch. Returns the number of bytes copied, which is 0 if the copy has caught
+   * up.
    *
-   * @throws StateError, including for a damaged log, and with `StorageError`.
+   * @throws StateError if the log cannot be copied, for example because it is damaged.
+   * @throws StorageError if a file operation fails.
    */
   copy(topicPartition: TopicPartition, maxBytes: number): Promise<number> {
     return copyNext(this.#deps.host, this.#copyOf(topicPartition), maxBytes);
@@ -113,9 +120,9 @@ export class LogMoves {
    * Pauses the log and lets its copy catch up. Afterwards the copy has all records that clients have seen, and they are
    * as durable as in the log.
    *
-   * During the pause, appends continue but are not acknowledged. The caller must end the pause by calling
-   * `maybeReplace` or `delete`. The pause is needed because a copy on a disk with slow syncs would never catch up with
-   * a busy log.
+   * While the log is paused, it accepts appends but does not make them visible, so they are not acknowledged. The
+   * caller must resume it by calling `maybeReplace` or `delete`. Without pausing, a copy on a disk with slow syncs
+   * would never catch up with a busy log.
    *
    * @throws StateError
    * @throws StorageError
@@ -163,7 +170,7 @@ export class LogMoves {
     return future;
   }
 
-  /** Removes a copy from the tables, so that its log can be compacted again. */
+  /** Unregisters a future log, and lets the current log of its partition be compacted again. */
   forget({ name, topicPartition }: PartitionLog): void {
     const { current, future, cleaner } = this.#deps;
     future.delete(name);
@@ -176,7 +183,7 @@ export class LogMoves {
   }
 
   /**
-   * Cancels a move and deletes the copy. Returns whether there was one.
+   * Cancels a move and deletes the copy. Returns false if the partition has no copy.
    *
    * @throws StorageError
    */
@@ -191,8 +198,8 @@ export class LogMoves {
   }
 
   /**
-   * Resolves interrupted moves after loading; `duplicates` are logs whose partition also has one in another log
-   * directory.
+   * Resolves interrupted moves after the logs have been loaded. `duplicates` are the logs whose partition also has a
+   * log in another log directory.
    *
    * @throws StateError
    */
@@ -236,12 +243,12 @@ export class LogMoves {
   }
 
   /**
-   * Resolves a move that a crash has interrupted. The crash may have undone directory renames, so the records decide
-   * which log is current:
+   * Resolves a move that a crash has interrupted. The crash may have undone directory renames, so this method compares
+   * the records to decide which log is current:
    * - If the copy is more recent than the log, the copy had already replaced the log.
    * - Otherwise the move continues from the records that the log and the copy have in common.
    * - If only the copy exists, it counts as complete only if the metadata assigns the replica to the copy's directory.
-   *   With any other assignment, the log's disk is gone.
+   *   Any other assignment means that the move was unfinished, and that the original log was lost with its disk.
    */
   async #resolveFuture(future: PartitionLog, isAssigned: IsAssigned): Promise<void> {
     const { directories, partitionDirectories, current } = this.#deps;
@@ -298,10 +305,10 @@ export class LogMoves {
   }
 
   /**
-   * Makes a copy the partition's log.
+   * Makes a copy the partition's log. A failure of the old log's directory takes that directory offline, but is not
+   * thrown.
    *
-   * @throws StorageError if the copy's log directory fails. If the old log's directory fails, that directory only goes
-   * offline.
+   * @throws StorageError if the copy's log directory fails.
    */
   #replace(log: PartitionLog | undefined, future: PartitionLog, isRedundant: boolean): void {
     const { partitionDirectories, current, cleaner } = this.#deps;

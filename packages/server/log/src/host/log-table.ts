@@ -19,7 +19,7 @@ export class LogTable {
     this.#count(log, 1);
   }
 
-  /** Removes a log; returns whether there was one. */
+  /** Removes a log. Returns false if no log has this name. */
   delete(name: string): boolean {
     const log = this.#byName.get(name);
     if (log !== undefined) this.#count(log, -1);

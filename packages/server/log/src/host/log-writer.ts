@@ -32,7 +32,7 @@ const EARLY_WRITE_BYTES = 256 * 1024;
 export class LogWriter {
   readonly #owner: LogWriterOwner;
   readonly #background: BackgroundWriter;
-  /** Logs with staged batches, and their staged bytes when they were last added. */
+  /** Maps each log with staged batches to its number of staged bytes at the last call of `add`. */
   #staged = new Map<PartitionLog, number>();
   #stagedBytes = 0;
   #isScheduled = false;
@@ -48,7 +48,10 @@ export class LogWriter {
     });
   }
 
-  /** Schedules the write of a log's staged batches for the end of this turn, or for when the caller returns. */
+  /**
+   * Schedules the write of a log's staged batches. The write normally runs at the end of this event loop iteration. If
+   * many bytes are staged, it runs as soon as the caller returns.
+   */
   add(log: PartitionLog): void {
     const { sizeInBytes } = log.state.staged;
     this.#stagedBytes += sizeInBytes - (this.#staged.get(log) ?? 0);
@@ -87,8 +90,8 @@ export class LogWriter {
   }
 
   /**
-   * Makes written records visible once they survive a crash of the process, or after a sync if the log's configuration
-   * requires it.
+   * Makes written records visible as soon as they would survive a crash of the process. If the log's configuration
+   * requires a sync, waits for the sync instead.
    */
   publish(log: PartitionLog): void {
     const { state } = log;

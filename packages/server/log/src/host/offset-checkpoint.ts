@@ -6,7 +6,7 @@ export class OffsetCheckpoint {
   readonly #storage: Storage;
   readonly #current: () => readonly PartitionOffset[] | null;
   #written: Uint8Array | null = null;
-  /** The current or last write. */
+  /** The promise of the write that is running, or else of the last finished write. */
   #writing = Promise.resolve();
   #isWriting = false;
   #isWanted = false;

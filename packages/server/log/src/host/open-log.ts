@@ -45,7 +45,8 @@ export interface OpenLogOptions {
 /**
  * Opens the log in a directory named `<topic>-<partition>`. Recovery does not block the event loop.
  *
- * @throws StorageError, or with `CorruptDataError` for unreadable files.
+ * @throws StorageError if a file operation fails.
+ * @throws CorruptDataError if a file's content is invalid.
  */
 export async function openPartitionLog(
   host: LogHost,
@@ -68,9 +69,11 @@ export async function openPartitionLog(
 }
 
 /**
- * Like `openPartitionLog`, but synchronous: for directories that are new or were closed cleanly.
+ * Like `openPartitionLog`, but synchronous. Use it for directories that are new or were closed cleanly.
  *
- * @throws also throws `SegmentOverflow` if a segment must be split, which takes too long for a synchronous call.
+ * @throws StorageError if a file operation fails.
+ * @throws CorruptDataError if a file's content is invalid.
+ * @throws SegmentOverflow if a segment must be split, which takes too long for a synchronous call.
  */
 export function openPartitionLogNow(host: LogHost, directory: string, options: OpenLogOptions = {}): PartitionLog {
   const { log, steps } = prepare(host, directory, options);

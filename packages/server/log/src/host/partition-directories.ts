@@ -41,7 +41,8 @@ export class PartitionDirectories {
   /**
    * Creates a log in a partition directory of this name.
    *
-   * @throws StorageError, including if an offline log directory may contain the log.
+   * @throws StorageError if a file operation fails.
+   * @throws StorageError if an offline log directory may already contain the log.
    */
   create(topicPartition: TopicPartition, name: string, options: CreateLogOptions): PartitionLog {
     const { host, directories, countIn, options: settings } = this.#deps;
@@ -117,7 +118,7 @@ export class PartitionDirectories {
     this.#deps.host.onQuarantined(log.name, log.directory, reason);
   }
 
-  /** Removes a log from the checkpoints. It must no longer be among the logs of its log directory. */
+  /** Rewrites the checkpoints without this log. The caller must already have unregistered the log. */
   forget(log: PartitionLog): void {
     this.#stale.onRemoved(log, this.writeCheckpoints(log.logDir));
   }
@@ -154,9 +155,9 @@ export class PartitionDirectories {
   }
 
   /**
-   * Runs an operation on a log directory, which goes offline if it fails.
+   * Runs an operation on a log directory. If the operation fails, the directory goes offline.
    *
-   * @throws StorageError; while logs are being loaded, returns undefined instead.
+   * @throws StorageError if the operation fails. While logs are being loaded, this method returns undefined instead.
    */
   onDirectory<Result>({ path }: LogDirectory, run: () => Result): Result | undefined {
     try {

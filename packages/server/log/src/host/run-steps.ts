@@ -1,6 +1,4 @@
-/**
- * Runs long work without blocking the event loop, by waiting for each read that it yields.
- */
+/** Runs a `Steps` generator without blocking the event loop: each read that it yields is performed asynchronously. */
 import type { Steps } from '../core/steps.ts';
 
 /** Runs the generator to completion. Rejects with the errors that it throws. */

@@ -13,8 +13,8 @@ import type { LogHost } from './log-host.ts';
 export class StaleCheckpoints {
   readonly #host: LogHost;
   /**
-   * A promise for each deleted log, keyed by log directory and log name. The promise resolves once the checkpoints no
-   * longer list the deleted log. If a new log has the same name, its marker file is gone by then too.
+   * Maps each deleted log, by log directory and log name, to a promise. The promise resolves once the checkpoints no
+   * longer list the deleted log, and the marker file of any new log with the same name has been removed.
    */
   readonly #pending = new Map<string, Promise<void>>();
 

@@ -32,7 +32,7 @@ export class LogFixture {
   readonly storage: Storage;
   readonly clock: ManualClock;
   readonly host: LogHost;
-  /** `name:logEndOffset` for each call of `onAppended`. */
+  /** One entry of the form `name:logEndOffset` for each call of `onAppended`. */
   readonly appended: string[] = [];
   readonly failures: { readonly logDir: string; readonly errno: string }[] = [];
   /** The message of each logged warning. */

@@ -1,4 +1,7 @@
-/** A log manager on two log directories in memory, `/a` and `/b`, whose machine can crash. */
+/**
+ * A test fixture with a log manager on two in-memory log directories, `/a` and `/b`. It can simulate a crash of the
+ * machine.
+ */
 import { Buffer } from 'node:buffer';
 import { type StorageError, seededRandom } from '@skarab/base';
 import { ManualClock } from '@skarab/base/testing';

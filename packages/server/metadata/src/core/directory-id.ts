@@ -9,7 +9,7 @@ import { type Uuid, uuidToBytes, ZERO_UUID } from '@skarab/base';
 export const MIGRATING_DIRECTORY: Uuid = ZERO_UUID;
 /** The broker has not yet chosen a directory for the replica. */
 export const UNASSIGNED_DIRECTORY: Uuid = 'AAAAAAAAAAAAAAAAAAAAAQ';
-/** The replica is in an unknown directory that is offline. */
+/** The replica's directory is offline, and its ID is not known. */
 export const LOST_DIRECTORY: Uuid = 'AAAAAAAAAAAAAAAAAAAAAg';
 
 const scratch = new Uint8Array(16);

@@ -4,7 +4,7 @@
  */
 import { CorruptDataError } from '@skarab/base';
 
-/** @throws CorruptDataError beyond ±2^53. */
+/** @throws CorruptDataError if the value is outside the range of safe integers. */
 export function toNumber(value: bigint): number {
   const result = Number(value);
   if (!Number.isSafeInteger(result)) throw new CorruptDataError(`64-bit value ${value} is out of range`);

@@ -78,7 +78,7 @@ export class PersistentMap<V> implements Iterable<[string, V]> {
     return new PersistentMap(setIn(this.#root, 0, leaf), this.size + added);
   }
 
-  /** Returns a map without `key`; the same map if it is absent. */
+  /** Returns a map without `key`. If the key is absent, returns this map. */
   delete(key: string): PersistentMap<V> {
     if (this.get(key) === undefined) return this;
     const root = deleteIn(this.#root, 0, hashOf(key), key);

@@ -19,8 +19,8 @@ export interface LoaderManifest {
 }
 
 /**
- * Receives committed metadata in order, each update once. Calls are synchronous, in the order of installation;
- * publishers must not throw.
+ * Receives each committed metadata update once, in order. Publishers are called synchronously, in the order in which
+ * they were installed. They must not throw.
  */
 export interface MetadataPublisher {
   readonly name: string;

@@ -20,7 +20,7 @@ import { EMPTY_IMAGE, type MetadataImage } from './image/metadata-image.ts';
 import type { MetadataProvenance } from './image/provenance.ts';
 import type { MetadataRecord } from './record/metadata-record.ts';
 
-/** A batch of the metadata log with its decoded records; control batches have none. */
+/** A batch of the metadata log with its decoded records. A control batch has no metadata records. */
 export interface MetadataBatch {
   readonly baseOffset: number;
   readonly lastOffset: number;
@@ -47,7 +47,7 @@ export class MetadataStateMachine {
   #tip: MetadataImage = EMPTY_IMAGE;
   /** Uncommitted steps after `stable`, oldest first. */
   #pending: MetadataUpdate[] = [];
-  /** Changes since the last step; spans more than one batch only within a transaction. */
+  /** The changes since the last step. They cover more than one batch only while a transaction is open. */
   #delta = new MetadataDelta(EMPTY_IMAGE);
   #deltaBytes = 0;
   #transactionStartOffset = -1;
@@ -88,7 +88,8 @@ export class MetadataStateMachine {
   }
 
   /**
-   * Replaces all metadata with the contents of a snapshot; yields between records and changes the images at the end.
+   * Replaces all metadata with the contents of a snapshot. The generator yields between records, and the images change
+   * only after the last record.
    */
   *loadSnapshot(records: Iterable<MetadataRecord>, provenance: MetadataProvenance): Steps<MetadataUpdate> {
     const delta = new MetadataDelta(this.#stable);

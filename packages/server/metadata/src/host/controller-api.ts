@@ -47,13 +47,16 @@ import type {
   TopicPredicate,
 } from '../core/controller/request-context.ts';
 
-/** API, route and effect of a controller method. */
+/**
+ * Describes a controller method: its Kafka API, how a broker sends it, and whether it changes the metadata that clients
+ * see.
+ */
 export interface ControllerMethod {
   readonly api: AnyApi;
   /**
-   * How a broker reaches a controller in another process. The broker's own requests use its lifecycle channel or its
-   * replica channel. Client requests are forwarded in an envelope with the client's principal, which the controller
-   * authorizes.
+   * How a broker sends the request to a controller in another process:
+   * - `lifecycle` and `replicas`: the two channels for the broker's own requests.
+   * - `envelope`: a client request that is forwarded with the client's principal, which the controller authorizes.
    */
   readonly route: 'lifecycle' | 'replicas' | 'envelope';
   /** True for client requests that change metadata that brokers publish to clients. */

@@ -23,7 +23,7 @@ interface ControllerRegistrationOptions {
 
 const BACKOFF = { initialMs: 100, maxMs: 120_000 };
 
-/** Registers the controller whenever the image doesn't contain this incarnation. */
+/** Registers this controller whenever the image has no registration with its incarnation ID. */
 export class ControllerRegistrar {
   readonly #options: ControllerRegistrationOptions;
   readonly #incarnationId: string;
@@ -40,7 +40,7 @@ export class ControllerRegistrar {
     this.#incarnationId = randomUuid(options.random.bytes);
   }
 
-  /** Registers from now on, through the active controller. */
+  /** Starts registering this controller. The registration requests are sent to `controller`, the active controller. */
   start(controller: Pick<ControllerApi, 'registerController'>): void {
     this.#controller = controller;
   }

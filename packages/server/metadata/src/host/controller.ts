@@ -103,8 +103,8 @@ export class Controller implements ControllerApi {
   claim(epoch: number): void {
     const { clock, logger, bootstrap, nodeId } = this.#options;
     this.#epoch = epoch;
-    // On the first activation after a start, the session of this node's own broker counts as ended, because that broker
-    // ran in the node's previous process.
+    // On the first activation after a start, expire the session of this node's own broker immediately. That session
+    // belongs to the node's previous process, which has ended.
     this.#state.activate(clock.monotonicMs(), this.#isStarting ? nodeId : null);
     this.#isStarting = false;
     const decision = activationRecords(this.#state, bootstrap, this.#deciders.configuration.staticMinIsr);
@@ -148,7 +148,7 @@ export class Controller implements ControllerApi {
     return this.isActive ? this.#state.heartbeats.lastContactMs(broker) : undefined;
   }
 
-  /** Suspects that a broker has ended; see `BrokerHeartbeats.suspect`. */
+  /** Notes that a broker's process may have ended. See `BrokerHeartbeats.suspect`. */
   suspect(broker: BrokerIdAndEpoch): void {
     if (this.isActive) this.#state.heartbeats.suspect(broker);
   }
@@ -304,7 +304,10 @@ export class Controller implements ControllerApi {
     return { ...response, throttleTimeMs: quota.throttleMs(nowMs()) };
   }
 
-  /** Rejects the request if the client's timeout has passed before the decision; a timeout of 0 always fails. */
+  /**
+   * Wraps `makeDecision` so that it rejects the request if the client's timeout has already passed. A timeout of 0
+   * always fails.
+   */
   #inTime<T>(timeoutMs: number, makeDecision: () => Decision<T>): () => Decision<T> {
     const { clock } = this.#options;
     const deadlineMs = clock.monotonicMs() + timeoutMs;
@@ -312,8 +315,8 @@ export class Controller implements ControllerApi {
   }
 
   /**
-   * Makes a decision as soon as the records of the previous decision are written. Then writes the new records, and
-   * resolves with the response once they are committed.
+   * Runs `makeDecision` as soon as the records of the previous decision are written, and writes the new records.
+   * Resolves with the response once they are committed.
    * Code path: create-topics, step 8 — appends the records to the metadata log and responds once they are committed.
    */
   #write<T>(makeDecision: () => Decision<T>, onAppended?: (response: T, lastOffset: number) => void): Promise<T> {

@@ -44,9 +44,10 @@ interface FormatEnvironment {
 const SALT_BYTES = 32;
 
 /**
- * Formats all unformatted directories and prints the same output as JVM Kafka's storage tool.
+ * Formats all unformatted directories, and prints the same output as JVM Kafka's storage tool.
  *
- * @throws KafkaError that has Kafka's message; directories that were already formatted remain so.
+ * @throws KafkaError with the same message as Kafka's tool. Directories that were formatted before the error stay
+ * formatted.
  */
 export async function formatDirectories(
   environment: FormatEnvironment,

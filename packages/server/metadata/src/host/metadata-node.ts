@@ -74,8 +74,8 @@ export interface MetadataNodeOptions {
   /** The advertised controller listeners with their bound ports; voters use the first one. Empty for a broker. */
   readonly endpoints: readonly RegisteredEndpoint[];
   /**
-   * The name of the controller listener that voters use. The default is the first of `endpoints`, so the name is
-   * required if `endpoints` is empty.
+   * The name of the controller listener that voters use. Defaults to the name of the first entry in `endpoints`, so it
+   * is required if `endpoints` is empty.
    */
   readonly controllerListener?: string;
   /** `controller.quorum.voters`; empty for a dynamic quorum. */
@@ -88,7 +88,7 @@ export interface MetadataNodeOptions {
   readonly appendLingerMs?: number;
   /** Sends raft requests to other nodes. A node without peers needs none. */
   readonly transport?: RaftTransport;
-  /** How long a leader may take to hand over when the node stops. */
+  /** How long the raft leader may take to hand over its leadership when the node stops. */
   readonly shutdownTimeoutMs?: number;
   readonly log: RaftLog;
   readonly storage: Storage;
@@ -251,7 +251,9 @@ export class MetadataNode implements RaftListener {
     return this.#raft.logEndOffset;
   }
 
-  /** Handles a request of another replica; see `RaftNode.handle`. Requests wait until `start` has loaded the log. */
+  /**
+   * Handles a raft request from another node; see `RaftNode.handle`. Requests wait until `start` has loaded the log.
+   */
   handleRaft<K extends RaftApiKey>(
     apiKey: K,
     message: RaftApis[K]['request'],
@@ -304,9 +306,9 @@ export class MetadataNode implements RaftListener {
   }
 
   /**
-   * Stops the node. Pending records are committed first if a quorum is possible.
+   * Stops the node. Pending records are committed first, if enough voters are still running to form a quorum.
    *
-   * @throws StorageError, in which case the node has stopped nevertheless.
+   * @throws StorageError if a file operation fails. The node is stopped even then.
    */
   async close(isQuorumPossible?: () => Promise<boolean>): Promise<void> {
     this.#registrar.stop();

@@ -26,7 +26,10 @@ export interface RecordWriterDependencies {
 /** Appends the records of the active controller. */
 export class RecordWriter {
   readonly #deps: RecordWriterDependencies;
-  /** The current write that takes several turns; resolves even if it fails. */
+  /**
+   * The promise of the running write, if that write takes several event loop iterations. It resolves even if the write
+   * fails.
+   */
   #longWrite: Promise<void> | null = null;
 
   constructor(deps: RecordWriterDependencies) {
@@ -42,18 +45,20 @@ export class RecordWriter {
   }
 
   /**
-   * Writes one batch; returns the offset of its last record.
+   * Writes one batch, and returns the offset of its last record.
    *
-   * @throws StateError when the log has failed or this node doesn't lead `epoch`.
+   * @throws StateError if the log has failed.
+   * @throws StateError if this node is not the leader in `epoch`.
    */
   append(epoch: number, records: readonly MetadataRecord[]): number {
     return this.#append(epoch, records, records.map(encodeMetadataRecord));
   }
 
   /**
-   * Like `append`, but thousands of records take several event-loop turns to encode.
+   * Like `append`, but a batch with thousands of records is encoded over several event loop iterations, and the result
+   * is then a promise.
    *
-   * @throws the same errors as `append`, thrown or rejected.
+   * @throws StateError in the same cases as `append`. If the result is a promise, it rejects with the error.
    */
   appendAtomically(epoch: number, records: readonly MetadataRecord[]): number | Promise<number> {
     if (records.length <= MAX_RECORDS_PER_TURN) return this.append(epoch, records);
@@ -92,10 +97,11 @@ export class RecordWriter {
   }
 
   /**
-   * Writes records that need not be in one batch, and returns the offset of the last record.
+   * Writes records that need not be in one batch, and returns the offset of the last record. If the leadership is lost
+   * during the write, only some of the records may be in the log. The next active controller then makes the missing
+   * decisions again.
    *
-   * @throws the same errors as `append`, thrown or rejected. If the leadership is lost during the write, some records
-   * may be missing, and the next active controller decides about them again.
+   * @throws StateError in the same cases as `append`. If the result is a promise, it rejects with the error.
    */
   appendAll(epoch: number, records: readonly MetadataRecord[]): number | Promise<number> {
     if (records.length <= MAX_RECORDS_PER_TURN) return this.append(epoch, records);

@@ -16,7 +16,7 @@ export interface SnapshotLimits {
   readonly maxIntervalMs: number;
 }
 
-/** Creates a snapshot up to an offset; returns null if it exists. */
+/** Begins a snapshot of the metadata up to an offset. Returns null if that snapshot already exists. */
 type BeginSnapshot = (
   id: { readonly offset: number; readonly epoch: number },
   lastContainedLogTimestampMs: number,

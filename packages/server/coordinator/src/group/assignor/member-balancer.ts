@@ -11,12 +11,13 @@
  *              +-----------------------> members
  *                least loaded: expands rightwards
  * ```
- * The balancer keeps two ranges of members, the least loaded and the most loaded. All members of a range start with the
- * same number of partitions, which is the range's level. The members are balanced once the two levels differ by at most
- * one, whether or not the ranges touch. Source: UniformHeterogeneousAssignmentBuilder.MemberAssignmentBalancer.
+ * The balancer sorts the members by their number of partitions, and tracks two ranges of that list: the least loaded
+ * members and the most loaded members. All members of a range start with the same number of partitions, which is the
+ * range's level. The members are balanced once the two levels differ by at most one, even if other members lie between
+ * the ranges. Source: UniformHeterogeneousAssignmentBuilder.MemberAssignmentBalancer.
  */
 
-/** The balancer of one assignment; call `initialize` for each topic. */
+/** Balances the subscribers of one topic at a time. Call `initialize` before each topic. */
 export class MemberBalancer {
   /** Partition count per member; the caller updates it between calls. */
   readonly #sizes: readonly number[];
@@ -64,8 +65,8 @@ export class MemberBalancer {
   }
 
   /**
-   * Returns the member that gives up the next partition, and counts that partition as given up; -1 if no member has
-   * any.
+   * Returns the member that gives up the next partition, and counts that partition as given up. Returns -1 if no member
+   * has a partition to give up.
    */
   nextMostLoaded(): number {
     if (this.#nextMost < this.#mostStart) {

@@ -11,7 +11,7 @@ import { grownCapacity, hashOrder, tableSizeFor, uuidHashCode } from '@skarab/ba
 import type { Assignment } from '../consumer/assignment.ts';
 import type { GroupAssignment, GroupSpec, MemberSpec } from './assignor.ts';
 
-/** The progress of one topic. */
+/** Tracks how much of one topic has been assigned so far. */
 interface Topic {
   readonly partitionCount: number;
   subscriberCount: number;

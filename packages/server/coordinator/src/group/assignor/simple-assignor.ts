@@ -17,7 +17,7 @@ interface ShareMemberSpec {
   readonly assignment: Assignment;
 }
 
-/** A topic partition as the key of a set. */
+/** Encodes a topic ID and a partition number as one string, for use as the key of a set. */
 const textOf = (topicId: Uuid, partition: number): string => `${topicId}:${partition}`;
 
 /** Returns the partitions of each member; `assignable` lists the partitions of a topic that may be assigned. */
@@ -38,7 +38,7 @@ export function simpleAssignor(
   return new Map([...assigned].map(([memberId, partitions]) => [memberId, parsed(partitions)]));
 }
 
-/** Spreads partitions over members. Every member must subscribe to all of these partitions. */
+/** Spreads partitions over members. Every member must subscribe to the topics of all these partitions. */
 function balance(members: readonly ShareMemberSpec[], partitions: readonly string[]): Map<string, Set<string>> {
   const wanted = new Set(partitions);
   const sharing = partitions.length === 0 ? 0 : Math.ceil(members.length / partitions.length);

@@ -25,7 +25,7 @@ const NO_MEMBER = -1;
 interface Topic {
   readonly id: Uuid;
   readonly idBytes: Buffer;
-  /** Owner per partition. */
+  /** For each partition, the index of the member that owns it. */
   readonly owners: number[];
   /** The indexes of the members that subscribe to the topic, in ascending order. */
   readonly subscribers: number[];

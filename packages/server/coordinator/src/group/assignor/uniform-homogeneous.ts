@@ -52,9 +52,9 @@ export function assignUniformHomogeneous(group: GroupSpec): GroupAssignment | nu
     let takesExtra = extraCount > 0;
     const kept = keep(old, subscribed, minimumQuota + Number(takesExtra), unassigned);
     let { remainingQuota } = kept;
-    // If the partitions cannot be divided evenly, `extraCount` members take one extra partition.
-    // This member owns too few partitions to fill its quota, so it leaves the extra partition to a later member. The
-    // exception is when every remaining member must take an extra partition.
+    // If the partitions cannot be divided evenly, `extraCount` members get one extra partition. Give the extra
+    // partitions preferably to members that already own enough partitions, so that fewer partitions move. This member
+    // owns too few, so lower its quota, unless every remaining member must take an extra partition.
     if (remainingQuota > 0 && takesExtra && members.length - index > extraCount) {
       remainingQuota--;
       takesExtra = false;
@@ -68,7 +68,10 @@ export function assignUniformHomogeneous(group: GroupSpec): GroupAssignment | nu
   return fill(targets, unfilled, unassigned) ? targets : null;
 }
 
-/** Collects the partitions that are in no target assignment; returns the number of all partitions. */
+/**
+ * Adds the partitions that are in no member's target assignment to `unassigned`. Returns the total number of partitions
+ * of the topics.
+ */
 function collectUnassigned(group: GroupSpec, topicIds: readonly Uuid[], unassigned: TopicIdPartition[]): number {
   let total = 0;
   for (const topicId of topicIds) {
@@ -101,7 +104,10 @@ function keep(old: Assignment, subscribed: ReadonlySet<Uuid>, quota: number, una
   return { assignment: changed?.toAssignment() ?? old, remainingQuota };
 }
 
-/** Fills members up to their quota; returns false if partitions are left over. */
+/**
+ * Gives unassigned partitions to members until each member reaches its quota. Returns false if partitions are left
+ * over.
+ */
 function fill(
   targets: Map<string, Assignment>,
   unfilled: readonly UnfilledMember[],

@@ -43,7 +43,9 @@ export class ClassicGroup implements Group {
   readonly pendingJoinMembers = new Set<string>();
   /** Members that have received the new generation and have not synced yet. */
   readonly pendingSyncMembers = new Set<string>();
-  /** Whether a member has joined since the delay of the initial rebalance last expired. */
+  /**
+   * Whether a new member has joined during the current delay of the initial rebalance. If so, the delay is extended.
+   */
   newMemberAdded = false;
   generationId = 0;
   protocolType: string | null = null;
@@ -134,7 +136,7 @@ export class ClassicGroup implements Group {
     return this.leaderId === memberId;
   }
 
-  /** Number of members with a parked JoinGroup. */
+  /** The number of members that are waiting for their JoinGroup response. */
   get awaitingJoinCount(): number {
     return this.#awaitingJoinCount;
   }
@@ -156,7 +158,10 @@ export class ClassicGroup implements Group {
     return member;
   }
 
-  /** Adds a member with its parked JoinGroup. The first member sets the protocol type and leads. */
+  /**
+   * Adds a member, and keeps `reply` so that its JoinGroup can be answered later. The first member sets the group's
+   * protocol type and becomes the leader.
+   */
   add(member: ClassicMember, reply: Reply<JoinGroupResponse> | null): void {
     const { memberId, groupInstanceId } = member;
     if (groupInstanceId !== null) {
@@ -177,7 +182,7 @@ export class ClassicGroup implements Group {
     this.pendingJoinMembers.delete(memberId);
   }
 
-  /** Updates the protocols and timeouts of a member, and its parked JoinGroup. */
+  /** Updates the protocols and timeouts of a member, and replaces its pending JoinGroup request. */
   update(
     member: ClassicMember,
     protocols: readonly MemberProtocol[],
@@ -194,8 +199,8 @@ export class ClassicGroup implements Group {
   }
 
   /**
-   * Removes a member. Its parked requests fail, which makes a live client join again.
-   * `memberId` may also be a pending ID: one that a client has received but has not yet used to join.
+   * Removes a member and fails its pending requests, so that the client joins again if it is still running.
+   * `memberId` may also be an ID that a client has received but has not yet used to join.
    */
   remove(memberId: string): void {
     const member = this.members.get(memberId);
@@ -212,7 +217,7 @@ export class ClassicGroup implements Group {
     this.pendingSyncMembers.delete(memberId);
   }
 
-  /** Gives a static member a new ID; parked requests with the old ID are fenced. */
+  /** Gives a static member a new member ID. Pending requests with the old ID fail with FENCED_INSTANCE_ID. */
   replaceStaticMember(groupInstanceId: string, oldMemberId: string, newMemberId: string): ClassicMember {
     const old = this.member(oldMemberId);
     this.members.delete(oldMemberId);
@@ -230,8 +235,8 @@ export class ClassicGroup implements Group {
   }
 
   /**
-   * Parks a member's JoinGroup, replacing any earlier one. Replacing it is safe, because the connection of the earlier
-   * JoinGroup must be closed by now.
+   * Stores a member's JoinGroup so that it can be answered later. An earlier pending JoinGroup is replaced. That is
+   * safe, because a client only sends another JoinGroup after the earlier connection has closed.
    */
   #park(member: ClassicMember, reply: Reply<JoinGroupResponse> | null): void {
     const { memberId, awaitingJoin } = member;
@@ -240,20 +245,20 @@ export class ClassicGroup implements Group {
     awaitingJoin?.send(newJoinGroupResponse({ memberId, errorCode: ErrorCode.REBALANCE_IN_PROGRESS }));
   }
 
-  /** Replaces the parked SyncGroup of a member. */
+  /** Stores a member's SyncGroup so that it can be answered later. An earlier pending SyncGroup is replaced. */
   parkSync(member: ClassicMember, reply: Reply<SyncGroupResponse>): void {
     const { awaitingSync } = member;
     member.awaitingSync = reply;
     awaitingSync?.send(newSyncGroupResponse({ errorCode: ErrorCode.REBALANCE_IN_PROGRESS }));
   }
 
-  /** Responds to a member's parked JoinGroup, if any. */
+  /** Responds to a member's pending JoinGroup request, if it has one. */
   completeJoin(member: ClassicMember, response: JoinGroupResponse): void {
     member.awaitingJoin?.send(response);
     this.#park(member, null);
   }
 
-  /** Responds to a member's parked SyncGroup; returns false if there is none. */
+  /** Responds to a member's pending SyncGroup request. Returns false if the member has no such request. */
   completeSync(member: ClassicMember, response: SyncGroupResponse): boolean {
     const reply = member.awaitingSync;
     member.awaitingSync = null;
@@ -288,7 +293,9 @@ export class ClassicGroup implements Group {
     return selectProtocol(this.members.values(), this.#support.candidates(this.members.size));
   }
 
-  /** Starts the next generation with the members that have joined, even if there are none. */
+  /**
+   * Starts the next generation with the members that have joined. The generation starts even if no member has joined.
+   */
   initNextGeneration(nowMs: number): void {
     this.generationId++;
     const isEmpty = this.members.size === 0;

@@ -1,5 +1,5 @@
 /**
- * A member of a classic group, with its parked requests.
+ * A member of a classic group, with its JoinGroup and SyncGroup requests that are waiting for a response.
  *
  * Protocol metadata and assignments are copied from the request, because request buffers are reused. Source:
  * org.apache.kafka.coordinator.group.classic.ClassicGroupMember.
@@ -36,9 +36,9 @@ export class ClassicMember {
   /** The protocols that the member supports, in its order of preference. */
   protocols: readonly MemberProtocol[];
   assignment: Uint8Array = EMPTY_BYTES;
-  /** The parked JoinGroup. */
+  /** Sends the response to the member's pending JoinGroup; null if no JoinGroup is pending. */
   awaitingJoin: Reply<JoinGroupResponse> | null = null;
-  /** The parked SyncGroup. */
+  /** Sends the response to the member's pending SyncGroup; null if no SyncGroup is pending. */
   awaitingSync: Reply<SyncGroupResponse> | null = null;
   /** True until the member's first JoinGroup has received its response. */
   isNew = false;
@@ -67,8 +67,8 @@ export class ClassicMember {
   }
 
   /**
-   * True if the member need not send heartbeats, because it has a parked request. New members are an exception: they
-   * can be removed even while their JoinGroup is parked.
+   * True if the member need not send heartbeats, because it is waiting for a JoinGroup or SyncGroup response. Always
+   * false for a new member, which can expire even while its first JoinGroup is pending.
    */
   get hasSatisfiedHeartbeat(): boolean {
     return !this.isNew && (this.awaitingJoin !== null || this.awaitingSync !== null);
@@ -86,7 +86,7 @@ export class ClassicMember {
     return choice.name;
   }
 
-  /** Returns the member as a checkpoint of its group stores it. */
+  /** Converts the member to the format of the group's checkpoint record. */
   persisted(protocolName: string, assignment: Uint8Array): PersistedMember {
     const { memberId, groupInstanceId, clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs } = this;
     const identity = { memberId, groupInstanceId, clientId, clientHost };

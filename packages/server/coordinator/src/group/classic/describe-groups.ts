@@ -1,5 +1,5 @@
 /**
- * Handles DescribeGroups, which covers classic groups only, as of the last commit.
+ * Handles DescribeGroups, which describes only classic groups. The response reflects only committed records.
  *
  * Source: GroupMetadataManager.describeGroups.
  */

@@ -1,9 +1,8 @@
 /**
  * Decides JoinGroup for classic groups.
  *
- * The response waits until the first phase of the rebalance ends, unless the coordinator can respond immediately. A
- * JoinGroup with an unknown member ID never creates a group. Source:
- * GroupMetadataManager.classicGroupJoinToClassicGroup.
+ * The response is usually delayed until the join phase of the rebalance ends. A JoinGroup with an unknown member ID
+ * never creates a group. Source: GroupMetadataManager.classicGroupJoinToClassicGroup.
  */
 import { assert } from '@skarab/base';
 import { ErrorCode, newJoinGroupResponse } from '@skarab/protocol';
@@ -72,8 +71,8 @@ function joinClassicGroup(deps: JoinDependencies, group: ClassicGroup, joining: 
 }
 
 /**
- * Whether the group has room for a member. In the first phase of a rebalance, only members that have rejoined count. So
- * a group above its size limit drops the members that rejoin last.
+ * Whether the group has room for a member. During the join phase of a rebalance, only members that have already
+ * rejoined count towards the size limit. So a group that is too large loses the members that rejoin last.
  */
 function acceptsJoiningMember(group: ClassicGroup, memberId: string, maxSize: number): boolean {
   const member = group.members.get(memberId);
@@ -110,8 +109,8 @@ function joinExistingMember(
   const { request } = joining;
   const { memberId, groupInstanceId } = request;
   if (group.pendingJoinMembers.has(memberId)) {
-    // Only dynamic members get a member ID with MEMBER_ID_REQUIRED. So a static member that presents such an ID is not
-    // the client that the ID was assigned to.
+    // Reject a static member that uses a pending member ID. Only dynamic members receive such IDs (with
+    // MEMBER_ID_REQUIRED), so the ID was assigned to another client.
     if (groupInstanceId !== null) return reject(joining, '', ErrorCode.UNKNOWN_SERVER_ERROR);
     return addMember(deps, group, joining, memberId);
   }
@@ -157,7 +156,7 @@ function rejoin(
 }
 
 /**
- * Adds a new member with its parked JoinGroup.
+ * Adds a new member, whose JoinGroup stays pending.
  *
  * The member sends no heartbeats yet, and its connection is not read while the request is pending, so the coordinator
  * would not notice if the client disappeared. The first JoinGroup therefore has a long timeout of its own.

@@ -1,9 +1,12 @@
-/** A JoinGroup that is being decided. */
+/** Types and helpers for a JoinGroup request that the coordinator is processing. */
 import type { JoinGroupRequest, JoinGroupResponse } from '@skarab/protocol';
 import type { GroupRequestContext } from '../group-requests.ts';
 import type { Reply } from '../reply.ts';
 
-/** From this version on, a new dynamic member must join again with the ID that it is assigned. */
+/**
+ * From this JoinGroup version on, the coordinator first only assigns an ID to a new dynamic member. The member must
+ * then send a second JoinGroup with that ID.
+ */
 export const MEMBER_ID_REQUIRED_MIN_VERSION = 4;
 
 /** A JoinGroup with the callback for its response. */

@@ -1,6 +1,6 @@
 /**
- * Decides LeaveGroup for classic groups: a batch of members. Administrators identify static members by their instance
- * ID alone.
+ * Decides LeaveGroup for classic groups. One request can remove several members. An admin client identifies a static
+ * member by its instance ID alone.
  *
  * Source: GroupMetadataManager.classicGroupLeaveToClassicGroup.
  */
@@ -18,7 +18,7 @@ import type { ClassicGroup } from './classic-group.ts';
 import { maybeCompleteJoin, maybePrepareRebalance, type RebalanceDependencies } from './rebalance.ts';
 import { endSession } from './session.ts';
 
-/** Decides a LeaveGroup with a list of members, the form of version 3 and above. */
+/** Decides a LeaveGroup. The request must list its members, as in version 3 and later. */
 export function leaveGroup(
   deps: RebalanceDependencies,
   request: LeaveGroupRequest,

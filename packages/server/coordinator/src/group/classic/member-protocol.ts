@@ -9,7 +9,9 @@ export interface MemberProtocol {
   readonly metadata: Uint8Array;
 }
 
-/** Copies protocols from a request or a record, because the bytes of the request or record must not be kept. */
+/**
+ * Returns a deep copy of protocols, so that the group does not keep a reference to the buffer of a request or record.
+ */
 export function copyProtocols(protocols: readonly MemberProtocol[]): MemberProtocol[] {
   return protocols.map(({ name, metadata }) => ({ name, metadata: Uint8Array.from(metadata) }));
 }

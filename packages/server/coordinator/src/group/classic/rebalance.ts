@@ -24,7 +24,7 @@ function syncKey(groupId: string): string {
   return `sync-${groupId}`;
 }
 
-/** Starts a rebalance, or ends the first phase of the current one if all members have joined. */
+/** Starts a rebalance. If a rebalance is already in its join phase, ends that phase if all members have joined. */
 export function maybePrepareRebalance(
   deps: RebalanceDependencies,
   group: ClassicGroup,
@@ -83,8 +83,8 @@ function scheduleJoinPhaseEnd(deps: RebalanceDependencies, group: ClassicGroup, 
 }
 
 /**
- * Gives more members of a new group time to join. The delay is repeated as long as new members keep joining, up to the
- * rebalance timeout.
+ * Delays the first rebalance of a new group, so that more members can join. The delay is repeated as long as new
+ * members keep joining, up to the rebalance timeout.
  */
 function awaitFirstMembers(
   deps: RebalanceDependencies,
@@ -105,11 +105,11 @@ function awaitFirstMembers(
 }
 
 /**
- * Ends the join phase: removes dynamic members that have not joined, and sends the new generation to the members that
- * have.
+ * Ends the join phase. Removes the dynamic members that have not joined, and sends the new generation to the members
+ * that have joined.
  *
  * - Static members that have not joined stay until their session expires.
- * - If members remain but none has joined, the phase continues for another rebalance timeout.
+ * - If the group still has members but no member has joined, the phase continues for another rebalance timeout.
  * - If the group is empty, its generation is checkpointed immediately.
  */
 export function completeJoinPhase(
@@ -197,7 +197,7 @@ export function removePendingSync(
   if (group.pendingSyncMembers.size === 0) timers.cancel(syncKey(group.groupId));
 }
 
-/** Clears all assignments, and fails all parked SyncGroup requests. */
+/** Clears all assignments, and fails all pending SyncGroup requests. */
 export function propagateError(
   deps: SessionDependencies,
   group: ClassicGroup,
@@ -210,7 +210,7 @@ export function propagateError(
   }
 }
 
-/** Sets the assignments of all members, and completes all parked SyncGroup requests. */
+/** Sets the assignments of all members, and responds to all pending SyncGroup requests. */
 export function propagateAssignment(
   deps: SessionDependencies,
   group: ClassicGroup,

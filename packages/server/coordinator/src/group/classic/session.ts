@@ -1,8 +1,8 @@
 /**
  * The sessions of classic members: a member that sends no heartbeat in time is removed (see session-expiry.ts).
  *
- * A member with a parked JoinGroup or SyncGroup need not send heartbeats. The response to the parked request renews the
- * session.
+ * A member that is waiting for a JoinGroup or SyncGroup response need not send heartbeats. Sending that response renews
+ * the session.
  * Source: GroupMetadataManager.rescheduleClassicGroupMemberHeartbeat.
  */
 import type { Group } from '../group.ts';
@@ -46,7 +46,7 @@ export function endSession({ timers }: SessionDependencies, group: ClassicGroup,
   timers.cancel(sessionKey(group.groupId, memberId));
 }
 
-/** A commit renews the session like a heartbeat, if the classic group is stable or preparing a rebalance. */
+/** Renews a member's session after an offset commit, if its classic group is stable or preparing a rebalance. */
 export function renewSessionOnCommit(deps: SessionDependencies, group: Group, memberId: string, nowMs: number): void {
   if (!(group instanceof ClassicGroup) || !group.isIn('Stable', 'PreparingRebalance')) return;
   renewSession(deps, group, group.member(memberId), nowMs);

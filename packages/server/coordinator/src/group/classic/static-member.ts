@@ -76,8 +76,7 @@ interface MemberBefore {
 
 /**
  * Writes a checkpoint with the new member ID, without starting a new generation.
- * A rebalance may start before the write ends, and send the new ID to the client in its JoinGroup response. In that
- * case the new ID stays, even if the write fails.
+ * If the write fails, the old ID is restored, unless a rebalance has sent the new ID to the client in the meantime.
  */
 function keepGeneration(
   deps: RebalanceDependencies,

@@ -1,5 +1,6 @@
 /**
- * Decides SyncGroup for classic groups: members wait until the leader's assignment is committed.
+ * Decides SyncGroup for classic groups. The responses are delayed until the leader's assignment is committed to the
+ * log.
  *
  * Source: GroupMetadataManager.classicGroupSyncToClassicGroup.
  */
@@ -80,7 +81,7 @@ function checkpointAssignment(
   deps.logger.info({ groupId, generationId, memberId }, 'assignment received from leader');
 
   return checkpointed([group.toRecord(assignments)], null, (error, nowMs) => {
-    // A rebalance that has started since the assignment was appended invalidates the assignment.
+    // Discard the assignment if another rebalance has started since it was appended.
     if (!group.isIn('CompletingRebalance') || group.generationId !== generationId) return;
     if (error === ErrorCode.NONE) {
       propagateAssignment(deps, group, assignments, nowMs);

@@ -20,7 +20,7 @@ export interface TopicPartitionList {
 
 export const NO_PARTITIONS: ReadonlyMap<Uuid, never> = new Map<Uuid, never>();
 
-/** Returns the assignment of a record. */
+/** Converts a record's list of topic partitions to an `Assignment`. */
 export function assignmentOf(topics: readonly TopicPartitionList[]): Assignment {
   const byTopic = new Map(topics.map(({ topicId, partitions }) => [topicId, partitions]));
   const order = hashOrder([...byTopic.keys()], uuidHashCode, grownCapacity(byTopic.size));
@@ -66,7 +66,7 @@ export function topicPartitionsOf(assignment: EpochAssignment): { topicId: Uuid;
   return [...assignment].map(([topicId, partitions]) => ({ topicId, partitions: [...partitions.keys()] }));
 }
 
-/** Whether the assignment contains every listed partition; false if there is no list. */
+/** Whether the assignment contains every partition of `list`. Returns false if `list` is null. */
 export function isSubset(list: readonly TopicPartitionList[] | null, assignment: EpochAssignment): boolean {
   if (list === null) return false;
   return list.every(({ topicId, partitions }) => {

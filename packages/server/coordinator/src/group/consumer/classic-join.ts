@@ -135,8 +135,8 @@ function memberAfter(
 }
 
 /**
- * Responds once the member's records are committed, and then starts the timers that wait for the member's heartbeats
- * and its SyncGroup.
+ * Sends the JoinGroup response once the member's records are committed. Then starts the member's session timeout and
+ * its SyncGroup timeout.
  */
 function whenJoined(
   deps: MemberTimerDependencies,

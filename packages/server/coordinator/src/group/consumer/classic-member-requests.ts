@@ -66,7 +66,8 @@ export function syncConsumerGroup(
   if (protocolType !== null && protocolType !== CONSUMER_PROTOCOL_TYPE)
     return rejected(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   if (protocolName !== null && protocolName !== protocol?.name) return rejected(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
-  // A member that still has to revoke partitions gets its assignment first, even if that assignment is outdated.
+  // If the target assignment is newer than the member's epoch, the member must rejoin. A member that still has to
+  // revoke partitions is exempt: it first gets its outdated assignment.
   if (group.target.epoch > member.memberEpoch && member.state !== MemberState.UNREVOKED_PARTITIONS) {
     awaitJoin(deps, groupId, member, nowMs);
     return rejected(ErrorCode.REBALANCE_IN_PROGRESS);

@@ -43,11 +43,11 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
   readonly partitionEpochs: PartitionEpochs;
   readonly resolvedRegexes: TimelineMap<string, ResolvedRegex>;
   readonly subscriptions: TopicSubscriptions;
-  /** Number of members by regular expression. */
+  /** Maps each regular expression to the number of members that subscribe to it. */
   readonly regexCounts: TimelineMap<string, number>;
   /** Member IDs by instance ID. */
   readonly staticMembers: TimelineMap<string, string>;
-  /** Number of members by preferred assignor. */
+  /** Maps each assignor to the number of members that prefer it. */
   readonly assignorCounts: TimelineMap<string, number>;
   /**
    * Whether the log still holds a record with the group's topics, in the format that Kafka versions before 4.1 wrote.
@@ -57,7 +57,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
   readonly #metadataHash: TimelineValue<bigint>;
   readonly #targetMetadata: TimelineValue<TargetMetadata>;
   readonly #subscriptionType: TimelineValue<SubscriptionType>;
-  /** Number of classic members by supported protocol. */
+  /** Maps each protocol to the number of classic members that support it. */
   readonly #classicProtocolCounts: TimelineMap<string, number>;
   readonly #classicMemberCount: TimelineValue<number>;
   readonly #order = new TimelineTableOrder();
@@ -121,7 +121,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
     return members.every((member) => isReconciledTo(member, epoch)) ? 'Stable' : 'Reconciling';
   }
 
-  /** Returns the epochs of the group and of its target assignment, as of the last commit. */
+  /** Returns the committed epochs of the group and of its target assignment. */
   committedEpochs(): { groupEpoch: number; assignmentEpoch: number } {
     return { groupEpoch: this.#groupEpoch.getCommitted(), assignmentEpoch: this.#targetMetadata.getCommitted().epoch };
   }
@@ -136,7 +136,10 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
     return memberId === undefined ? undefined : this.members.get(memberId);
   }
 
-  /** Returns the target assignment of a member, or of the member that has its instance ID now. */
+  /**
+   * Returns the target assignment of a member. For a static member, returns the target assignment of the member that
+   * currently holds the instance ID.
+   */
   targetOf({ memberId, instanceId }: ConsumerMember): Assignment {
     const owner = instanceId === null ? memberId : this.staticMembers.get(instanceId);
     return (owner === undefined ? undefined : this.targets.get(owner)) ?? NO_PARTITIONS;
@@ -196,7 +199,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
     for (const { name } of member.classic.supportedProtocols) increment(this.#classicProtocolCounts, name);
   }
 
-  /** Sets what a regular expression matches; null if no member uses the expression. */
+  /** Sets the topics that a regular expression matches. Pass null when no member uses the expression any longer. */
   setResolvedRegex(regex: string, resolved: ResolvedRegex | null): void {
     const before = this.resolvedRegexes.get(regex);
     if (before !== undefined) {

@@ -17,7 +17,7 @@ import { type EpochAssignment, isSameEpochAssignment, NO_PARTITIONS } from './as
 
 /** A member's progress towards its target assignment. The numbers are those stored in records. */
 export const MemberState = {
-  /** The member has the target assignment of its epoch. */
+  /** The member owns exactly the partitions of the target assignment for its member epoch. */
   STABLE: 0,
   /** The member must revoke partitions, and has not confirmed that yet. */
   UNREVOKED_PARTITIONS: 1,
@@ -67,7 +67,7 @@ export function newConsumerMember(memberId: string): ConsumerMember {
   };
 }
 
-/** Returns the member with the metadata of a record. */
+/** Returns a copy of the member, updated with the fields of a member metadata record. */
 export function withMetadata(member: ConsumerMember, value: ConsumerGroupMemberMetadataValue): ConsumerMember {
   return {
     ...member,
@@ -87,7 +87,7 @@ function copyClassic({ sessionTimeoutMs, supportedProtocols }: ClassicMemberMeta
   return { sessionTimeoutMs, supportedProtocols: copyProtocols(supportedProtocols) };
 }
 
-/** Returns the member with the current assignment of a record. */
+/** Returns a copy of the member, updated with the fields of a current assignment record. */
 export function withCurrentAssignment(
   member: ConsumerMember,
   value: ConsumerGroupCurrentMemberAssignmentValue,
@@ -125,7 +125,7 @@ export function subscribedRegexOf(member: ConsumerMember | undefined): string | 
   return regex === '' ? null : regex;
 }
 
-/** Whether the member has the target assignment of this epoch. */
+/** Whether the member is stable and has reached `targetEpoch`. */
 export function isReconciledTo(member: ConsumerMember, targetEpoch: number): boolean {
   return member.state === MemberState.STABLE && member.memberEpoch === targetEpoch;
 }

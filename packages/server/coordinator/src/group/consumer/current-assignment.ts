@@ -17,7 +17,7 @@ import type { SubscribedTopicIds } from '../assignor/subscribed-topic-ids.ts';
 import { type Assignment, type EpochAssignment, NO_PARTITIONS, type TopicPartitionList } from './assignment.ts';
 import { type ConsumerMember, MemberState } from './consumer-member.ts';
 
-/** The inputs of a member's next step. */
+/** The inputs for computing a member's next reconciliation step. */
 interface Reconciliation {
   readonly member: ConsumerMember;
   readonly targetEpoch: number;
@@ -31,8 +31,8 @@ interface Reconciliation {
 }
 
 /**
- * Returns the member after its next reconciliation step, or the same member if no step is possible. Rejects a member
- * that must rejoin.
+ * Returns the member after its next reconciliation step, or the same member if no step is possible. Returns a
+ * `Rejection` if the member must rejoin.
  */
 export function nextAssignment(reconciliation: Reconciliation): ConsumerMember | Rejection {
   const { member, targetEpoch, hasSubscriptionChanged, owned } = reconciliation;
@@ -68,7 +68,7 @@ function ownsAny(owned: readonly TopicPartitionList[] | null, pending: EpochAssi
   });
 }
 
-/** Revokes the topics that the member no longer subscribes to, within its current epoch. */
+/** Revokes the partitions of topics that the member no longer subscribes to. The member epoch does not change. */
 function dropUnsubscribed({ member, subscribed, owned }: Reconciliation): ConsumerMember {
   const { assignedPartitions, partitionsPendingRevocation, memberEpoch } = member;
   const unsubscribed = [...assignedPartitions].filter(([topicId]) => !subscribed.has(topicId));

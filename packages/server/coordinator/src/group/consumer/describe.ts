@@ -1,5 +1,5 @@
 /**
- * Handles ConsumerGroupDescribe for one group, as of the last commit.
+ * Handles ConsumerGroupDescribe for one group. The response reflects only committed records.
  *
  * Source: GroupMetadataManager.consumerGroupDescribe, ConsumerGroup.asDescribedGroup,
  * ConsumerGroupMember.asConsumerGroupDescribeMember.

@@ -38,7 +38,7 @@ export function canDowngradeWithout(
   return isDowngradeEnabled(config.consumerMigrationPolicy) && remaining <= config.maxSize;
 }
 
-/** Whether the group becomes a classic group when a classic member replaces this one. */
+/** Whether the group becomes a classic group when a classic member replaces the given static member. */
 export function canDowngradeReplacing(
   { config }: Pick<ShardDependencies, 'config'>,
   group: ConsumerGroup,
@@ -69,8 +69,9 @@ export function downgradeWithout<R>(
 }
 
 /**
- * Converts the group to a classic group in which a classic member replaces a static member, and adds the records to
- * `records`. If `isStale` is true, the target assignment is outdated and all members must rejoin.
+ * Converts the group to a classic group, because a classic member replaces the last static member that uses the
+ * consumer protocol. Adds the records of the conversion to `records`. If `isStale` is true, the target assignment is
+ * outdated and all members must rejoin.
  */
 export function downgradeReplacing(
   deps: DowngradeDependencies,

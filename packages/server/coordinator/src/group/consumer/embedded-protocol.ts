@@ -50,7 +50,7 @@ export function embeddedVersion(bytes: Uint8Array): number | null {
   return read(bytes, (_reader, version) => version);
 }
 
-/** Encodes an assignment in a version of the protocol. */
+/** Encodes an assignment in the given version of the classic consumer protocol. */
 export function writeAssignment(assignment: Assignment, image: ClusterImage, version: number): Uint8Array {
   const assignedPartitions = [...assignment].flatMap(([topicId, partitions]) => {
     const topic = image.topicById(topicId)?.name;

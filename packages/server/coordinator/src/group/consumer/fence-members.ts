@@ -16,7 +16,7 @@ import { increment, type TopicSubscriptions } from './subscription-counts.ts';
 /** The shard dependencies that the removal of members needs. */
 export type FencingDependencies = DowngradeDependencies & MemberTimerDependencies;
 
-/** Removes distinct members, and responds with `response`. */
+/** Removes the members from the group, and responds with `response`. No member may be listed twice. */
 export function fenceMembers<R>(
   deps: FencingDependencies,
   group: ConsumerGroup,

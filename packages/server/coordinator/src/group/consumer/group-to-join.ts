@@ -15,8 +15,8 @@ import { newConsumerGroup } from './new-consumer-group.ts';
 import { type UpgradeDependencies, upgradeClassicGroup } from './upgrade.ts';
 
 /**
- * Returns the consumer group. If the group is new or was a classic group, the returned object is temporary, and the
- * replay of `records` creates the real group in the shard.
+ * Returns the consumer group. If the group is new or was a classic group, the returned object is only temporary. The
+ * shard creates the real group later, when it replays `records`.
  */
 export function consumerGroupToJoin(
   deps: UpgradeDependencies & Pick<ShardDependencies, 'registry'>,

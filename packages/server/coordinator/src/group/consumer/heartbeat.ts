@@ -37,7 +37,7 @@ import { maybeUpdateTargetAssignment, type TargetDependencies } from './target-a
 export type HeartbeatDependencies = FencingDependencies & TargetDependencies & Pick<ShardDependencies, 'random'>;
 
 /**
- * Decides a heartbeat that has passed the validation of its fields.
+ * Decides a heartbeat whose fields have already been validated.
  * Code path: group-heartbeat, step 5 — decides: updates the member, and the target assignment if the subscription has
  * changed.
  */

@@ -39,8 +39,8 @@ export function leaveConsumerGroup(
 }
 
 /**
- * Lets a static member leave temporarily and keep its partitions. The epoch in which those partitions were assigned is
- * reset to 0. So the next member with this instance ID appears to have always owned them.
+ * Lets a static member leave temporarily and keep its partitions. Resets the assignment epoch of those partitions to 0,
+ * so that the next member with this instance ID appears to have always owned them.
  */
 function leaveTemporarily(
   { groupId }: ConsumerGroup,

@@ -1,5 +1,6 @@
 /**
- * The directions in which groups with members may change between the classic and the consumer protocol.
+ * Interprets `group.consumer.migration.policy`, which says whether a non-empty classic group may become a consumer
+ * group, and the reverse.
  *
  * Source: org.apache.kafka.coordinator.group.ConsumerGroupMigrationPolicy.
  */

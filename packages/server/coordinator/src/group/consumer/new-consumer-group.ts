@@ -2,8 +2,8 @@ import { Timeline } from '../../runtime/timeline.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 
 /**
- * Creates a temporary group for a decision, with its own timeline. The replay of the decision's records creates the
- * group in the shard.
+ * Creates a temporary group with its own timeline, for use while a request is being decided. The shard creates the real
+ * group later, when it replays the resulting records.
  */
 export function newConsumerGroup(groupId: string): ConsumerGroup {
   return new ConsumerGroup(groupId, new Timeline());

@@ -1,5 +1,5 @@
 /**
- * The partitions of a group that have an owner, with the epoch of the owner.
+ * Maps each owned partition of a group to the member epoch of its owner.
  *
  * A partition keeps its owner until the owner has revoked it. Source: ConsumerGroup.currentPartitionEpoch.
  */

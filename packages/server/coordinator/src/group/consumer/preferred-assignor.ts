@@ -22,7 +22,7 @@ function mostPreferred(counts: Iterable<readonly [string, number]>): string | nu
   return best?.[0] ?? null;
 }
 
-/** Returns the preferred assignor as of the last commit, or null if no member prefers one. */
+/** Returns the preferred assignor according to the committed state, or null if no member prefers an assignor. */
 export function committedPreferredAssignor(group: ConsumerGroup): string | null {
   return mostPreferred(inTableOrder(group.assignorCounts.committedEntries()));
 }

@@ -15,7 +15,7 @@ import { nextAssignment } from './current-assignment.ts';
 import { awaitRevocation, endRevocation, type MemberTimerDependencies } from './sessions.ts';
 import { type MemberTarget, subscribedNames } from './target-assignment.ts';
 
-/** A member, its target assignment, and what its request reports. */
+/** The inputs for reconciling a member: the member, its target assignment, and the values from its request. */
 interface Reconciling {
   readonly member: ConsumerMember;
   readonly target: MemberTarget;
@@ -23,7 +23,7 @@ interface Reconciling {
   readonly owned: readonly TopicPartitionList[] | null;
 }
 
-/** Returns the member after the step; adds a record to `records` if the member has changed. */
+/** Returns the member after one reconciliation step. Adds a record to `records` if the member has changed. */
 export function maybeReconcile(
   deps: MemberTimerDependencies & Pick<ShardDependencies, 'topics'>,
   group: ConsumerGroup,
@@ -46,7 +46,7 @@ export function maybeReconcile(
 
   const { groupId } = group;
   records.push(currentAssignmentRecord(groupId, next));
-  // Members of the classic protocol have join and sync timers instead.
+  // A member of the classic protocol needs no revocation timer, because it has join and sync timers.
   if (next.classic !== null) return next;
 
   if (next.state === MemberState.UNREVOKED_PARTITIONS) awaitRevocation(deps, groupId, next, nowMs);

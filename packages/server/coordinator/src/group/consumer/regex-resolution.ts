@@ -24,7 +24,7 @@ import { compileTopicRegex, type TopicRegex } from './topic-regex.ts';
 const COST_PER_SLICE = 500;
 /** A match costs 1, plus the expression's length times the topic name's length divided by this number. */
 const PRODUCT_PER_COST = 1024;
-/** How often topics with a pending authorization decision are checked again. */
+/** The interval between checks of the topics whose authorization result is still pending. */
 const DECISION_INTERVAL_MS = 100;
 
 interface Resolution {
@@ -36,12 +36,12 @@ interface Resolution {
   scan: Scan | null;
 }
 
-/** The progress of matching the topics that existed at the first slice. */
+/** Tracks how many topics have been matched so far. A scan covers the topics that existed when it started. */
 interface Scan {
   readonly startedMs: number;
   readonly image: ClusterImage;
   names: Iterator<string>;
-  /** Topics for which `mayDescribe` has not decided yet. */
+  /** The topics whose authorization result from `mayDescribe` is still pending. */
   undecided: string[];
 }
 

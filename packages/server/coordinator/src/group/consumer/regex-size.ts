@@ -8,8 +8,8 @@ const TOKEN =
   /\\Q.*?(?:\\E|$)|\[\^?\]?(?:\[:\^?[a-z]+:\]|\\.|[^\]\\])*\]?|\\[pPx]\{[^}]*\}?|\\[pP].|\\.|\{(\d+)(?:,(\d*))?\}|./gs;
 
 /**
- * The sizes that are counted for two kinds of expensive tokens. A Unicode property has hundreds of ranges, and
- * compiling a case-insensitive wide range visits thousands of characters.
+ * The estimated sizes of two kinds of tokens that are expensive to compile. A Unicode property expands to hundreds of
+ * character ranges. A wide, case-insensitive character range expands to thousands of characters.
  */
 const PROPERTY_SIZE = 50;
 const WIDE_RANGE_SIZE = 2000;

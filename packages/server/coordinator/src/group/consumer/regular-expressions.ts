@@ -19,10 +19,16 @@ import { compileTopicRegex } from './topic-regex.ts';
 /** The minimum time between two resolutions of a group. */
 const MIN_REFRESH_INTERVAL_MS = 10_000;
 
-/** How a member's regular expression has changed; 'resolved' if the topics of the new one are already known. */
+/**
+ * How a member's regular expression has changed. 'resolved' means that it has changed to an expression whose matching
+ * topics are already known.
+ */
 type RegexChange = 'none' | 'changed' | 'resolved';
 
-/** Records a changed expression, and starts a resolution if one is due. Rejects an invalid expression. */
+/**
+ * Handles a change of a member's regular expression, and starts matching the group's expressions against the topics if
+ * that is due. Rejects an invalid expression.
+ */
 export function maybeUpdateRegexes(
   deps: ResolutionDependencies & Pick<ShardDependencies, 'config'>,
   group: ConsumerGroup,

@@ -1,5 +1,5 @@
 /**
- * Replays the records of consumer groups. No other code changes their hard state.
+ * Replays the records of consumer groups. No other code changes the persisted state of these groups.
  *
  * Each record sets its own part of the state and assumes nothing about the rest, because compaction may have removed
  * any earlier record.
@@ -17,7 +17,7 @@ import { newConsumerMember, withCurrentAssignment, withMetadata } from './consum
 
 /**
  * Applies one record.
- * Code path: group-heartbeat, step 6 — applies the records to the state, as after loading.
+ * Code path: group-heartbeat, step 6 — applies the records to the state, with the same code that loads the log.
  */
 export function replayConsumerGroupRecord(deps: ReplayDependencies, record: ConsumerGroupRecord): void {
   const group = replayedGroup(deps, ConsumerGroup, record);

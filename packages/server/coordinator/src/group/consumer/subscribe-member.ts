@@ -85,8 +85,8 @@ function joinStatic(
   const replacement = { ...existing, memberId, memberEpoch: 0, previousMemberEpoch: 0 };
   const { groupId } = group;
 
-  // The timers of the old member keep running in case the write fails. If the write succeeds, they find no member when
-  // they fire.
+  // Do not cancel the old member's timers, because they are still needed if the write fails. If the write succeeds,
+  // they find no member when they fire, and do nothing.
   records.push(
     ...memberTombstones(groupId, existing.memberId),
     memberRecord(groupId, replacement),

@@ -1,6 +1,6 @@
 /**
- * Counters on a group's timeline: members per assignor, regular expression and classic protocol, and subscriptions per
- * topic.
+ * The counters of a consumer group, which are reverted if a write fails. They count the members per assignor, per
+ * regular expression and per classic protocol, and the subscriptions per topic.
  *
  * Source: org.apache.kafka.coordinator.group.modern.SubscriptionCount, Utils.incValue, Utils.decValue.
  */
@@ -31,7 +31,7 @@ interface SubscriptionCount {
   readonly byRegex: number;
 }
 
-/** Subscriptions by topic; a topic without any is left out. */
+/** Maps each topic to its subscription counts. Topics without subscriptions are left out. */
 export class TopicSubscriptions {
   readonly #counts: TimelineMap<string, SubscriptionCount> | Map<string, SubscriptionCount>;
 
@@ -43,7 +43,7 @@ export class TopicSubscriptions {
     return new TopicSubscriptions(new TimelineMap(timeline));
   }
 
-  /** Returns a copy that is not on the timeline, for trying out changes. */
+  /** Returns a copy that can be changed without affecting the group or its timeline. */
   copy(): TopicSubscriptions {
     return new TopicSubscriptions(new Map(this.#counts));
   }

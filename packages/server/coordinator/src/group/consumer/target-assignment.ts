@@ -1,5 +1,6 @@
 /**
- * Computes the target assignment of a new group epoch, unless the previous target assignment is too recent (KIP-1263).
+ * Computes the target assignment of a new group epoch. The computation is postponed if the previous target assignment
+ * was computed too recently (KIP-1263).
  *
  * Source: GroupMetadataManager.maybeUpdateTargetAssignment,
  * org.apache.kafka.coordinator.group.modern.TargetAssignmentBuilder.
@@ -101,7 +102,7 @@ function groupSpecOf({ topics }: TargetDependencies, { group, subscriptionType, 
   };
 }
 
-/** The changed member, and the static member that it replaces, if any. */
+/** Returns the ID of the changed member, and the ID of the static member that it replaces, if there is one. */
 function changedMemberIds(group: ConsumerGroup, { memberId, instanceId }: ConsumerMember): string[] {
   const previous = instanceId === null ? undefined : group.staticMembers.get(instanceId);
   return previous === undefined || previous === memberId ? [memberId] : inHashOrder([memberId, previous]);

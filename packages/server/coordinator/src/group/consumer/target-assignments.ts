@@ -23,7 +23,7 @@ export class TargetAssignments {
     return this.#byMember.get(memberId);
   }
 
-  /** The target as of the last commit. */
+  /** Returns the member's committed target assignment. */
   getCommitted(memberId: string): Assignment {
     return this.#byMember.getCommitted(memberId) ?? NO_PARTITIONS;
   }

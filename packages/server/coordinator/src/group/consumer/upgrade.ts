@@ -1,7 +1,7 @@
 /**
- * Converts a classic group to a consumer group when a member of the consumer protocol joins. The existing members
- * continue with the classic protocol, in the epoch of their generation, and with the partitions that their leader has
- * assigned.
+ * Converts a classic group to a consumer group when a member of the consumer protocol joins. The existing members keep
+ * using the classic protocol, and keep the partitions that their leader has assigned. The group's generation ID becomes
+ * their member epoch.
  *
  * Source: GroupMetadataManager (validateOnlineUpgrade, convertToConsumerGroup), ConsumerGroup.fromClassicGroup,
  * createConsumerGroupRecords.
@@ -34,8 +34,8 @@ import { endTimers, type MemberTimerDependencies, renewConsumerSession } from '.
 export type UpgradeDependencies = MemberTimerDependencies & Pick<ShardDependencies, 'config' | 'topics' | 'logger'>;
 
 /**
- * Returns the converted group. The returned object is temporary, and the replay of `records` creates the real group in
- * the shard. Parked requests of the classic group fail, and their clients must repeat them.
+ * Returns the converted group. The returned object is only temporary: the shard creates the real group later, when it
+ * replays `records`. Pending JoinGroup and SyncGroup requests fail, so their clients must retry.
  */
 export function upgradeClassicGroup(
   deps: UpgradeDependencies,
@@ -104,7 +104,7 @@ interface ConvertedMember {
   readonly target: Assignment;
 }
 
-/** Returns the member for the new group, or why it cannot be converted. */
+/** Converts a classic member to a member of the new consumer group. Returns a rejection if that is not possible. */
 function convertMember(
   image: ClusterImage,
   member: ClassicMember,

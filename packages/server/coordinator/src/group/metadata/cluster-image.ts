@@ -1,5 +1,5 @@
 /**
- * The port through which groups see the cluster's topics.
+ * The interface through which groups read the cluster's topic metadata.
  *
  * Source: org.apache.kafka.coordinator.common.runtime.CoordinatorMetadataImage, CoordinatorMetadataDelta.
  */
@@ -10,7 +10,7 @@ export interface TopicMetadata {
   readonly name: string;
   /** Partitions are numbered from 0. */
   readonly partitionCount: number;
-  /** Returns the rack of every replica of a partition whose rack is known. */
+  /** Returns the racks of a partition's replicas. Replicas with an unknown rack are left out. */
   racksOf(partition: number): readonly string[];
 }
 

@@ -1,9 +1,9 @@
 /**
- * The topics of one shard's groups: the cluster image, the hashes of topics, and the groups that subscribe to each
+ * The topic information of one shard: the cluster image, the hashes of topics, and the groups that subscribe to each
  * topic.
  *
- * Subscriptions are hard state on the timeline; the rest can be computed again. Source: GroupMetadataManager
- * (metadataImage, topicHashCache, groupsByTopics, onMetadataUpdate).
+ * The subscriptions are on the timeline, so they are reverted if a write fails. The hashes are only a cache. Source:
+ * GroupMetadataManager (metadataImage, topicHashCache, groupsByTopics, onMetadataUpdate).
  */
 import { getOrInsert } from '@skarab/base';
 import type { Timeline } from '../../runtime/timeline.ts';
@@ -51,7 +51,7 @@ export class SubscribedTopicsIndex {
     return groups;
   }
 
-  /** Runs `change`, and updates the index with the topics that the group subscribes to before and after it. */
+  /** Runs `change`, and then updates the index if the group's subscribed topics have changed. */
   trackChange(group: SubscribedGroup, change: () => void): void {
     const before = new Set(group.subscriptions.topics());
     change();
@@ -75,7 +75,7 @@ export class SubscribedTopicsIndex {
     this.#hashes.delete(topic);
   }
 
-  /** Returns the combined hash of those topics that exist. */
+  /** Returns the combined hash of the given topics. Topics that do not exist are ignored. */
   hashOf(topics: Iterable<string>): bigint {
     const hashes = new Map<string, bigint>();
     for (const name of topics) {

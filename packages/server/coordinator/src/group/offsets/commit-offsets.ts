@@ -1,7 +1,7 @@
 /**
  * Decides OffsetCommit.
  *
- * The handler has authorized the topics and checked that they exist (see planOffsetCommit). Source:
+ * The request handler has already authorized the topics and checked that they exist (see planOffsetCommit). Source:
  * OffsetMetadataManager.commitOffset.
  */
 import {

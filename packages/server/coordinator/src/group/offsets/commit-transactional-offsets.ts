@@ -53,7 +53,9 @@ export function commitTransactionalOffsets(
   return decided(commit.records, newTxnOffsetCommitResponse({ topics }));
 }
 
-/** Maps an error for a transactional producer, which knows generations but not member epochs. */
+/**
+ * Replaces STALE_MEMBER_EPOCH with ILLEGAL_GENERATION, because a transactional producer does not know member epochs.
+ */
 function forProducer(error: ErrorCode): ErrorCode {
   return error === ErrorCode.STALE_MEMBER_EPOCH ? ErrorCode.ILLEGAL_GENERATION : error;
 }

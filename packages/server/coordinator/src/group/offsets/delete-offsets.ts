@@ -65,8 +65,7 @@ export function allOffsetTombstones(offsets: OffsetStore, groupId: string): Grou
 }
 
 /**
- * Returns tombstones for the offsets of deleted topics. An offset without a topic ID belongs to any topic with its
- * name.
+ * Returns tombstones for the offsets of deleted topics. An offset that has no topic ID is matched by topic name alone.
  */
 export function deletedTopicTombstones(offsets: OffsetStore, topics: readonly DeletedTopic[]): GroupRecord[] {
   const idsByName = Map.groupBy(topics, ({ name }) => name);

@@ -9,7 +9,7 @@ import { type GroupRecord, offsetCommitTombstone } from '../records/group-record
 import type { ShardDependencies } from '../shard-dependencies.ts';
 import type { OffsetAndMetadata } from './offset-and-metadata.ts';
 
-/** The tombstones of expired offsets, and whether the group has other offsets. */
+/** The tombstones of a group's expired offsets, and whether any offsets remain. */
 interface Expiry {
   readonly tombstones: readonly GroupRecord[];
   readonly hasOffsetsLeft: boolean;

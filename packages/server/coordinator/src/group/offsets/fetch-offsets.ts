@@ -28,7 +28,7 @@ import type { ByTopic } from './partition-table.ts';
 
 type GroupOffsets = ByTopic<OffsetAndMetadata> | undefined;
 
-/** Returns the offsets, or rejects a member that is unknown or has another epoch. */
+/** Returns the offsets. Rejects the request if its member is unknown or its member epoch is wrong. */
 export function fetchOffsets(
   { registry, offsets: store }: Pick<ShardDependencies, 'registry' | 'offsets'>,
   fetch: GroupOffsetFetch,
@@ -79,13 +79,13 @@ function allTopics(
       const isUnstable = requireStable && store.hasPending(group.groupId, name, index);
       partitions.push(isUnstable ? unstable(index) : present(index, offset));
     }
-    // The handler adds the topic ID if the version of the request has one.
+    // The request handler fills in the topic ID later, for the versions that use topic IDs.
     topics.push(newOffsetFetchResponseTopics({ topicId: ZERO_UUID, name, partitions }));
   }
   return topics;
 }
 
-/** An offset with another topic ID was committed for an earlier topic with the same name. */
+/** Whether the offset was committed for an earlier topic with the same name, which has a different topic ID. */
 function isOfOtherTopic(offset: OffsetAndMetadata, topicId: Uuid): boolean {
   return offset.topicId !== ZERO_UUID && topicId !== ZERO_UUID && offset.topicId !== topicId;
 }

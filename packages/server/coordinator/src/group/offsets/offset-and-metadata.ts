@@ -20,7 +20,7 @@ export interface OffsetAndMetadata {
   readonly recordOffset: number;
 }
 
-/** Returns the offset of a record. */
+/** Converts the value of an offset commit record to an `OffsetAndMetadata`. */
 export function offsetFromRecord(value: OffsetCommitValue, recordOffset: number): OffsetAndMetadata {
   return {
     committedOffset: value.offset,
@@ -33,7 +33,7 @@ export function offsetFromRecord(value: OffsetCommitValue, recordOffset: number)
   };
 }
 
-/** Returns the offset of a request. */
+/** Converts one partition of a commit request to an `OffsetAndMetadata`. */
 export function offsetFromRequest(
   partition: Pick<OffsetCommitRequestPartition, 'committedOffset' | 'committedLeaderEpoch' | 'committedMetadata'>,
   topicId: Uuid,

@@ -17,7 +17,7 @@ export class OffsetStore {
   readonly committed: PartitionTable<OffsetAndMetadata>;
   /** Offsets of open transactions, by producer ID. */
   readonly #pending: TimelineMap<number, PartitionTable<OffsetAndMetadata>>;
-  /** Number of producers with an open transaction on a partition. */
+  /** For each partition, the number of producers that have an offset for it in an open transaction. */
   readonly #openCounts: PartitionTable<number>;
 
   constructor(timeline: Timeline) {

@@ -1,4 +1,7 @@
-/** Values by group, topic and partition on a timeline. A group or topic without values is removed. */
+/**
+ * A table of values, keyed by group, topic and partition. Changes are tracked on a timeline, so they can be reverted. A
+ * group or topic without values is removed.
+ */
 
 import { getOrInsert } from '@skarab/base';
 import type { Timeline } from '../../runtime/timeline.ts';
@@ -41,9 +44,7 @@ export class PartitionTable<V> {
     return this.#groups.get(groupId);
   }
 
-  /**
-   * Returns a group's values as of the last commit. On the result, use only the methods that read the committed state.
-   */
+  /** Returns a group's committed values. On the result, use only the methods that read the committed state. */
   ofGroupCommitted(groupId: string): ByTopic<V> | undefined {
     return this.#groups.getCommitted(groupId);
   }

@@ -152,12 +152,15 @@ export function regexTombstone(groupId: string, regularExpression: string): Cons
   return { type: 'consumerGroupRegularExpression', key: { groupId, regularExpression }, value: null };
 }
 
-/** Deletes the record with the group's topics that Kafka versions before 4.1 wrote. */
+/**
+ * Returns the tombstone for the legacy record that listed the group's topics. Only Kafka versions before 4.1 wrote that
+ * record.
+ */
 export function partitionMetadataTombstone(groupId: string): ConsumerGroupRecord {
   return { type: 'consumerGroupPartitionMetadata', key: { groupId }, value: null };
 }
 
-/** Deletes a member. */
+/** Returns the tombstones that delete a member. */
 export function memberTombstones(groupId: string, memberId: string): ConsumerGroupRecord[] {
   const key = { groupId, memberId };
   return [
@@ -167,7 +170,7 @@ export function memberTombstones(groupId: string, memberId: string): ConsumerGro
   ];
 }
 
-/** Deletes a group with these members and regular expressions. */
+/** Returns the tombstones that delete a group with these members and regular expressions. */
 export function consumerGroupTombstones(
   groupId: string,
   memberIds: readonly string[],

@@ -9,7 +9,7 @@ interface KeyedRecord<T extends string, K, V> {
   readonly value: V | null;
 }
 
-/** The union of the records in a table that has the key and the value for each type. */
+/** Builds a union of record types from a table that maps each type name to its key and value types. */
 export type KeyedRecords<Table extends Record<string, [key: unknown, value: unknown]>> = {
   [T in keyof Table & string]: KeyedRecord<T, Table[T][0], Table[T][1]>;
 }[keyof Table & string];

@@ -41,7 +41,7 @@ export type ShareGroupRecord = KeyedRecords<{
   shareGroupStatePartitionMetadata: [ShareGroupStatePartitionMetadataKey, ShareGroupStatePartitionMetadataValue];
 }>;
 
-/** The only state of members of share groups. */
+/** The member state that records store. Members of share groups are always stable. */
 const STABLE = 0;
 
 export function shareGroupEpochRecord(groupId: string, epoch: number, metadataHash: bigint): ShareGroupRecord {
@@ -123,7 +123,7 @@ export function shareStatePartitionsRecord(
   };
 }
 
-/** Deletes a member. */
+/** Returns the tombstones that delete a member. */
 export function shareMemberTombstones(groupId: string, memberId: string): ShareGroupRecord[] {
   const key = { groupId, memberId };
   return [
@@ -133,7 +133,7 @@ export function shareMemberTombstones(groupId: string, memberId: string): ShareG
   ];
 }
 
-/** Deletes a group with these members. */
+/** Returns the tombstones that delete a group with these members. */
 export function shareGroupTombstones(groupId: string, memberIds: readonly string[]): ShareGroupRecord[] {
   const keys = memberIds.map((memberId) => ({ groupId, memberId }));
   return [

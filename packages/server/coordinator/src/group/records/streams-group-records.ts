@@ -64,7 +64,7 @@ export function isStreamsGroupRecord<R extends { readonly type: string }>(
   return streamsTypes.has(record.type);
 }
 
-/** The group epoch, and the state of the topics and configuration for which that epoch was created. */
+/** The group epoch, with the topic state and configuration that were current when the epoch was bumped. */
 export interface StreamsEpoch {
   readonly epoch: number;
   readonly metadataHash: bigint;
@@ -175,7 +175,7 @@ function storedWithEpochs(tasks: EpochTaskSet) {
   });
 }
 
-/** Deletes a member. */
+/** Returns the tombstones that delete a member. */
 export function streamsMemberTombstones(groupId: string, memberId: string): StreamsGroupRecord[] {
   const key = { groupId, memberId };
   return [
@@ -185,7 +185,7 @@ export function streamsMemberTombstones(groupId: string, memberId: string): Stre
   ];
 }
 
-/** Deletes a group without members. */
+/** Returns the tombstones that delete a group that has no members. */
 export function streamsGroupTombstones(groupId: string): StreamsGroupRecord[] {
   const key = { groupId };
   return [

@@ -22,7 +22,7 @@ import type { TopicPermission, TopicsView } from './topics-view.ts';
 /** From this version on, requests identify topics by ID. */
 const TOPIC_ID_MIN_VERSION = 10;
 
-/** A request for the coordinator, and the conversion of its response. */
+/** The request to forward to the coordinator, and a function that completes the coordinator's response. */
 interface OffsetCommitPlan {
   /** The request for the coordinator; null if nothing is left to commit. */
   readonly forward: OffsetCommitRequest | null;
@@ -33,7 +33,7 @@ interface OffsetCommitPlan {
   finish(response: OffsetCommitResponse | null): OffsetCommitResponse;
 }
 
-/** Plans an OffsetCommit of a client that may read the group. */
+/** Plans an OffsetCommit. The caller must already have checked that the client may read the group. */
 export function planOffsetCommit(
   request: OffsetCommitRequest,
   apiVersion: number,

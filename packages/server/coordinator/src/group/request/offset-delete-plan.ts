@@ -16,15 +16,18 @@ import {
 import { mergeTopic } from './merge-topic.ts';
 import type { TopicPermission, TopicsView } from './topics-view.ts';
 
-/** A request for the coordinator, and the conversion of its response. */
+/** The request to forward to the coordinator, and a function that completes the coordinator's response. */
 interface OffsetDeletePlan {
-  /** The request for the coordinator, which checks the group even if no partition is left. */
+  /**
+   * The request for the coordinator. It is forwarded even if no partition is left, because the coordinator must still
+   * validate the group.
+   */
   readonly forward: OffsetDeleteRequest;
   /** Adds the rejected partitions to the coordinator's response. */
   finish(response: OffsetDeleteResponse): OffsetDeleteResponse;
 }
 
-/** Plans an OffsetDelete of a client that may delete the group. */
+/** Plans an OffsetDelete. The caller must already have checked that the client may delete the group. */
 export function planOffsetDelete(
   request: OffsetDeleteRequest,
   view: TopicsView,

@@ -56,14 +56,16 @@ export function offsetFetchResponse(
   });
 }
 
-/** The request for one group, and the conversion of its response. */
+/**
+ * The request to forward to the coordinator for one group, and a function that completes the coordinator's response.
+ */
 interface OffsetFetchPlan {
   readonly forward: OffsetFetchRequestGroup;
   /** Adds the rejected topics to the coordinator's response, and removes the topics that the client may not see. */
   finish(response: OffsetFetchResponseGroup): OffsetFetchResponseGroup;
 }
 
-/** Plans the fetch of a group that the client may describe. */
+/** Plans the OffsetFetch for one group. The caller must already have checked that the client may describe the group. */
 export function planOffsetFetch(
   group: OffsetFetchRequestGroup,
   apiVersion: number,

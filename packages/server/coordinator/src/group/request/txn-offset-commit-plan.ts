@@ -18,7 +18,7 @@ import type { TopicPermission, TopicsView } from './topics-view.ts';
 /** Producers before this version do not know COORDINATOR_LOAD_IN_PROGRESS. */
 const LOADING_ERROR_MIN_VERSION = 2;
 
-/** A request for the coordinator, and the conversion of its response. */
+/** The request to forward to the coordinator, and a function that completes the coordinator's response. */
 interface TxnOffsetCommitPlan {
   /** The request for the coordinator; null if nothing is left to commit. */
   readonly forward: TxnOffsetCommitRequest | null;
@@ -29,7 +29,10 @@ interface TxnOffsetCommitPlan {
   finish(response: TxnOffsetCommitResponse | null): TxnOffsetCommitResponse;
 }
 
-/** Plans a TxnOffsetCommit of a client that may write in the transaction and read the group. */
+/**
+ * Plans a TxnOffsetCommit. The caller must already have checked that the client may write to the transactional ID and
+ * read the group.
+ */
 export function planTxnOffsetCommit(
   request: TxnOffsetCommitRequest,
   apiVersion: number,

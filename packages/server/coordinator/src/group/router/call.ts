@@ -1,6 +1,6 @@
 /**
- * The types through which requests reach the shard of their group: the router validates them, forwards them, and builds
- * the responses.
+ * The types that the request handlers share. A handler validates a request, forwards it to the shard of its group, and
+ * builds the response.
  */
 import type { ErrorCode } from '@skarab/protocol';
 import type { CoordinatorRuntime } from '../../runtime/coordinator-runtime.ts';
@@ -20,7 +20,7 @@ export interface GroupRouter {
   readonly config: GroupCoordinatorConfig;
   readonly assignors: ReadonlyMap<string, Assignor>;
   partitionFor(groupId: string): number;
-  /** Has the share coordinator initialize these states. */
+  /** Asks the share coordinator to initialize these share states. */
   initializeStates(states: StatesToInitialize): void;
 }
 
@@ -35,7 +35,7 @@ export interface Call<K extends GroupRequestKind> {
 /** Validates a request, forwards it to its shard, and responds. */
 export type Handler<K extends GroupRequestKind> = (router: GroupRouter, call: Call<K>) => void;
 
-/** Returns a completion that calls `onResponse` with the response, or `onError` if there is none. */
+/** Returns a completion callback that calls `onResponse` if the operation succeeds, and `onError` if it fails. */
 export function either<R>(
   onResponse: (response: R) => void,
   onError: (error: ErrorCode, message: string | null) => void,

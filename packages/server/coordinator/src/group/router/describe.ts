@@ -29,7 +29,7 @@ export function describeOne<D>(
   return description ?? newDescription({ groupId, errorCode: ErrorCode.NONE });
 }
 
-/** Describes groups in the order of their IDs in the request; an empty ID is invalid. */
+/** Describes the groups, in the order of the request. An empty group ID is invalid. */
 export function describeEach<D>(
   router: GroupRouter,
   groupIds: readonly string[],

@@ -40,7 +40,7 @@ import type { GroupRequest, GroupRequestKind, GroupResponse } from '../group-req
 
 /** From this version on, OffsetFetch has an error for the whole group. */
 const GROUP_ERROR_MIN_VERSION = 2;
-/** From this version on, a missing protocol in JoinGroup is null. */
+/** From this version on, a JoinGroup response uses null for a missing protocol name. */
 const NULL_PROTOCOL_MIN_VERSION = 7;
 
 type ErrorResponses = {

@@ -47,7 +47,7 @@ export function listGroups(router: GroupRouter, { request, reply, nowMs }: Call<
   reply.send(newListGroupsResponse(errorCode === ErrorCode.NONE ? { groups } : { errorCode }));
 }
 
-/** Responds after all shards have responded. */
+/** Handles DeleteGroups. Responds after all affected shards have finished. */
 export function deleteGroups(router: GroupRouter, { request, reply, nowMs }: Call<'deleteGroups'>): void {
   const groupIds = [...new Set(request.groupsNames)];
   const byPartition = Map.groupBy(groupIds, (groupId) => router.partitionFor(groupId));

@@ -109,7 +109,7 @@ export function heartbeat(router: GroupRouter, { request, reply, nowMs }: Call<'
   );
 }
 
-/** Before version 3, the request names a single member. */
+/** Handles LeaveGroup. Before version 3, the request names a single member. */
 export function leaveGroup(router: GroupRouter, { context, request, reply, nowMs }: Call<'leaveGroup'>): void {
   const { groupId, memberId } = request;
   const isBatch = context.apiVersion >= LEAVE_BATCH_MIN_VERSION;
@@ -128,7 +128,10 @@ export function leaveGroup(router: GroupRouter, { context, request, reply, nowMs
   );
 }
 
-/** UNKNOWN_MEMBER_ID applies to each member, any other error to the whole request. */
+/**
+ * Builds the error response to a LeaveGroup. UNKNOWN_MEMBER_ID is reported for each member. Any other error is reported
+ * for the whole request.
+ */
 function leaveError({ members }: LeaveGroupRequest, errorCode: ErrorCode): LeaveGroupResponse {
   if (errorCode !== ErrorCode.UNKNOWN_MEMBER_ID) return newLeaveGroupResponse({ errorCode });
   return newLeaveGroupResponse({

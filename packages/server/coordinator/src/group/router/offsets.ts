@@ -26,7 +26,10 @@ export function offsetCommit(router: GroupRouter, { context, request, reply, now
   );
 }
 
-/** Handles one group of an OffsetFetch. With `requireStable`, the response waits for the writes that it includes. */
+/**
+ * Handles one group of an OffsetFetch. With `requireStable`, the response is delayed until the offsets that it contains
+ * are committed to the log.
+ */
 export function offsetFetch(router: GroupRouter, { context, request, reply, nowMs }: Call<'offsetFetch'>): void {
   const { apiVersion } = context;
   const partition = router.partitionFor(request.group.groupId);

@@ -22,7 +22,10 @@ import { type Call, either, type GroupRouter } from './call.ts';
 import { describeEach } from './describe.ts';
 import { invalidRequest, validateNotBlank } from './invalid-request.ts';
 
-/** Requests missing states from the share coordinator once the records of the heartbeat are committed. */
+/**
+ * Handles ShareGroupHeartbeat. Once the heartbeat's records are committed, asks the share coordinator to initialize any
+ * missing share states.
+ */
 export function shareGroupHeartbeat(
   router: GroupRouter,
   { context, request, reply, nowMs }: Call<'shareGroupHeartbeat'>,

@@ -8,7 +8,7 @@ import { commitTransactionalOffsets } from '../offsets/commit-transactional-offs
 import { type Call, type GroupRouter, whenWritten } from './call.ts';
 import { errorResponse } from './error-response.ts';
 
-/** The records become part of the producer's transaction. */
+/** Handles TxnOffsetCommit. The offset records become part of the producer's transaction. */
 export function txnOffsetCommit(
   router: GroupRouter,
   { context, request, reply, nowMs }: Call<'txnOffsetCommit'>,

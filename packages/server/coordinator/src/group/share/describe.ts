@@ -1,5 +1,5 @@
 /**
- * Handles ShareGroupDescribe for one group, as of the last commit.
+ * Handles ShareGroupDescribe for one group. The response reflects only committed records.
  *
  * Source: GroupMetadataManager.shareGroupDescribe, ShareGroup.asDescribedGroup,
  * ShareGroupMember.asShareGroupDescribeMember.

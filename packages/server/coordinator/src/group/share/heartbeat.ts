@@ -1,9 +1,13 @@
 /**
  * Decides ShareGroupHeartbeat, with which members join a group, stay in it and leave it (KIP-932).
  *
- * A heartbeat updates the member and perhaps the group epoch, computes the target assignment of a new epoch, and gives
- * the member its partitions. It also finds the partitions that cannot be assigned until the share coordinator has
- * initialized a state for them. Source: GroupMetadataManager.shareGroupHeartbeat.
+ * A heartbeat has these steps:
+ * 1. Update the member, and the group epoch if necessary.
+ * 2. If the group epoch is new, compute its target assignment.
+ * 3. Give the member its partitions.
+ * 4. Find the partitions that cannot be assigned yet, because the share coordinator must first initialize their state.
+ *
+ * Source: GroupMetadataManager.shareGroupHeartbeat.
  */
 import type { Uuid } from '@skarab/base';
 import {
@@ -60,13 +64,13 @@ export interface StatesToInitialize extends ShareStates {
 const START_OF_ADDED_PARTITIONS = 0;
 const START_BY_CONFIGURATION = -1;
 
-/** The response, and the states to initialize, or null for none. */
+/** The heartbeat response, and the share states that must be initialized (null if there are no such states). */
 interface ShareHeartbeatOutcome {
   readonly response: ShareGroupHeartbeatResponse;
   readonly toInitialize: StatesToInitialize | null;
 }
 
-/** Decides a heartbeat that has passed the validation of its fields. */
+/** Decides a heartbeat whose fields have already been validated. */
 export function shareGroupHeartbeat(
   deps: ShareHeartbeatDependencies,
   context: GroupRequestContext,
@@ -123,7 +127,10 @@ function stay(
   return decided(records, { response: responseOf(deps, request, before, next), toInitialize });
 }
 
-/** Returns the member, or a new one if it joins. Rejects an unknown member or epoch. */
+/**
+ * Returns the existing member, or creates a member if the client is joining. Rejects an unknown member ID or a wrong
+ * epoch.
+ */
 function memberBefore(
   { config }: Pick<ShardDependencies, 'config'>,
   group: ShareGroup,

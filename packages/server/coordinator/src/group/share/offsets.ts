@@ -36,7 +36,7 @@ interface StatesToBegin {
   }[];
 }
 
-/** The response for the client once the share coordinator has initialized the states. */
+/** The response to send to the client after the share coordinator has initialized the share states. */
 export interface AlteredOffsets {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;

@@ -24,7 +24,7 @@ export class ShareGroup extends ModernGroup<ShareMember> implements Group {
   readonly subscriptions: TopicSubscriptions;
   readonly epoch: TimelineValue<{ readonly groupEpoch: number; readonly metadataHash: bigint }>;
   readonly target: TimelineValue<TargetMetadata>;
-  /** The partitions with a state at the share coordinator; null if there has never been one. */
+  /** The partitions that have a state at the share coordinator. Null if no partition has ever had such a state. */
   readonly states: TimelineValue<ShareStatePartitions | null>;
 
   constructor(groupId: string, timeline: Timeline) {

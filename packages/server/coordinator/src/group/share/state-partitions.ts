@@ -16,7 +16,7 @@ export interface StatePartitions {
 
 type ByTopic = ReadonlyMap<Uuid, StatePartitions>;
 
-/** The state partitions of one group. Immutable. */
+/** The partitions of one group, by the status of their share state. Immutable. */
 export interface ShareStatePartitions {
   readonly initializing: ByTopic;
   readonly initialized: ByTopic;
@@ -40,8 +40,8 @@ export function combined(a: ByTopic, b: ByTopic): ByTopic {
 }
 
 /**
- * Returns the subscribed partitions that have no share state. A partition whose state is still being initialized counts
- * as having none once the initialization takes too long.
+ * Returns the subscribed partitions that have no share state. A partition also counts as missing if the initialization
+ * of its state has been pending for too long.
  */
 export function missingStates(
   states: ShareStatePartitions,

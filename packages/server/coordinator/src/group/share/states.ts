@@ -38,7 +38,7 @@ export function onStatesInitialized(
   return decided([shareStatePartitionsRecord(groupId, states, image)], null);
 }
 
-/** Lists the partitions that have a state, as of the last commit. */
+/** Lists the partitions that have a share state, according to the committed records. */
 export function initializedStates({ registry }: Pick<ShardDependencies, 'registry'>, groupId: string): StateList {
   const group = registry.getCommitted(groupId);
   if (!(group instanceof ShareGroup)) return [];
@@ -46,13 +46,16 @@ export function initializedStates({ registry }: Pick<ShardDependencies, 'registr
   return [...initialized].map(([topicId, { partitions }]) => ({ topicId, partitions: [...partitions] }));
 }
 
-/** The states that the share coordinator must delete before the group can be deleted, or why it cannot be deleted. */
+/**
+ * The share states that must be deleted before the group can be deleted, or the error that prevents the group's
+ * deletion.
+ */
 export interface StatesToDelete {
   readonly errorCode: ErrorCode;
   readonly states: StateList;
 }
 
-/** Starts to delete the states of a share group; groups of other types have none. */
+/** Starts to delete the share states of a share group. Groups of other types have no share states. */
 export function beginStateDeletion(
   { registry, topics: { image } }: Pick<ShardDependencies, 'registry' | 'topics'>,
   groupId: string,

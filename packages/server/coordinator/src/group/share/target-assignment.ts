@@ -1,6 +1,6 @@
 /**
- * Computes the target assignment of a share group's new epoch, unless the previous target assignment is too recent
- * (KIP-1263).
+ * Computes the target assignment of a share group's new epoch. The computation is postponed if the previous target
+ * assignment was computed too recently (KIP-1263).
  *
  * Source: GroupMetadataManager.maybeUpdateTargetAssignment, TargetAssignmentBuilder.ShareTargetAssignmentBuilder.
  */

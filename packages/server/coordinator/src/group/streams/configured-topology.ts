@@ -32,7 +32,7 @@ export interface ConfiguredTopology {
   readonly problem: TopologyStatus | null;
 }
 
-/** Applies a topology to the topics of `image`. Rejects a topology that no topics could make valid. */
+/** Applies a topology to the topics of `image`. Rejects a topology that is invalid regardless of which topics exist. */
 export function configureTopology(topology: Topology, image: ClusterImage): ConfiguredTopology | Rejection {
   const { epoch } = topology;
 

@@ -1,6 +1,6 @@
 /**
- * The steps of a member from its current tasks to its target tasks. The member first revokes tasks, and then gets the
- * target tasks that no other process runs.
+ * Moves a member from its current tasks to its target tasks, step by step. The member first revokes tasks. It then gets
+ * the target tasks that no other process runs.
  *
  * Source: org.apache.kafka.coordinator.group.streams.CurrentAssignmentBuilder.
  */
@@ -20,7 +20,7 @@ import {
   withoutEpochs,
 } from './tasks.ts';
 
-/** The inputs of a member's next step. */
+/** The inputs for computing a member's next reconciliation step. */
 interface TaskStep {
   readonly member: StreamsMember;
   readonly targetEpoch: number;
@@ -31,8 +31,8 @@ interface TaskStep {
 }
 
 /**
- * Returns the member after its next reconciliation step, or the same member if no step is possible. Rejects a member
- * that must rejoin.
+ * Returns the member after its next reconciliation step, or the same member if no step is possible. Returns a
+ * `Rejection` if the member must rejoin.
  */
 export function nextTasks(step: TaskStep): StreamsMember | Rejection {
   const { member, targetEpoch, owned } = step;

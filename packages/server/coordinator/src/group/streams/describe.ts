@@ -1,5 +1,5 @@
 /**
- * Handles StreamsGroupDescribe for one group, as of the last commit.
+ * Handles StreamsGroupDescribe for one group. The response reflects only committed records.
  *
  * Source: StreamsGroup.asDescribedGroup, StreamsGroupMember.asStreamsGroupDescribeMember, ConfiguredTopology,
  * StreamsTopology.
@@ -53,7 +53,10 @@ export function describeStreamsGroup(
   });
 }
 
-/** Includes the partition counts of internal topics once the topology can run. */
+/**
+ * Describes the topology. If the topology can run, the description includes the partition counts of its internal
+ * topics.
+ */
 function describeTopology({ configured }: StreamsGroup, { epoch, subtopologies }: Topology): DescribedTopology {
   const sized = configured?.problem === null ? configured.subtopologies : null;
   return newTopology({

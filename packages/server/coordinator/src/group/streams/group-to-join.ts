@@ -20,8 +20,8 @@ import { newStreamsMember, type StreamsMember } from './streams-member.ts';
 import { type TaskSet, withoutEpochs } from './tasks.ts';
 
 /**
- * Returns the streams group. If the group is new or was a classic group, the returned object is temporary, and the
- * replay of `records` creates the real group in the shard.
+ * Returns the streams group. If the group is new or was a classic group, the returned object is only temporary. The
+ * shard creates the real group later, when it replays `records`.
  */
 export function streamsGroupToJoin(
   { registry, config, logger }: Pick<ShardDependencies, 'registry' | 'config' | 'logger'>,
@@ -44,12 +44,15 @@ export function streamsGroupToJoin(
     records.push(...group.tombstones());
   }
 
-  // A temporary group for the decision, with its own timeline. The replay of the records creates the group in the
-  // shard.
+  // This group is only used to decide the heartbeat, so it has its own timeline. The shard creates the real group when
+  // it replays the records.
   return new StreamsGroup(groupId, new Timeline());
 }
 
-/** Returns the member, or a new one if it joins. Rejects an unknown member or epoch. */
+/**
+ * Returns the existing member, or creates a member if the client is joining. Rejects an unknown member ID or a wrong
+ * epoch.
+ */
 export function findStreamsMember(
   group: StreamsGroup,
   request: StreamsGroupHeartbeatRequest,

@@ -44,7 +44,7 @@ import { updateTopology } from './update-topology.ts';
 
 /** The shard dependencies that members of a streams group need. */
 type StreamsHeartbeatDependencies = StreamsSessionDependencies & Pick<ShardDependencies, 'config' | 'topics'>;
-/** Decides a heartbeat that has passed the validation of its fields. */
+/** Decides a heartbeat whose fields have already been validated. */
 export function streamsGroupHeartbeat(
   deps: StreamsHeartbeatDependencies,
   context: GroupRequestContext,

@@ -40,17 +40,18 @@ function invalid(detail: string): InvalidTopologyError {
   return new InvalidTopologyError(ErrorCode.STREAMS_INVALID_TOPOLOGY, detail);
 }
 
-/** The number of partitions that a topic has, and the number that was decided for it. */
+/** The actual partition count of a topic, and the partition count that was computed for it. */
 interface TopicCounts {
   readonly existing: number | undefined;
   readonly decided: number | undefined;
 }
 
 /**
- * Returns a function that looks up the counts of a topic.
+ * Computes the partition counts of a topology's internal topics. Returns a function that looks up the counts of a
+ * topic.
  *
- * @throws WrongTopicsError
- * @throws InvalidTopologyError
+ * @throws WrongTopicsError if the existing topics do not fit the topology.
+ * @throws InvalidTopologyError if the topology itself is invalid.
  */
 export function decidePartitionCounts(
   topology: Topology,
@@ -77,8 +78,8 @@ function mustCount(topic: string, countOf: (topic: string) => number | undefined
 }
 
 /**
- * Decides the partition counts of the repartition topics that have no fixed count. For each such topic, finds the
- * subtopologies that write to it. The topic gets as many partitions as their largest source topic has.
+ * Decides the partition counts of the repartition topics that have no fixed count. Each such topic gets as many
+ * partitions as the largest source topic of the subtopologies that write to it.
  */
 function repartitionCounts(
   subtopologies: readonly Subtopology[],
@@ -145,7 +146,10 @@ function copartitionGroups({
   });
 }
 
-/** Returns the counts of the repartition topics in a group of topics that must have equal counts. */
+/**
+ * Returns the partition counts of the repartition topics in a copartition group, whose topics must all have the same
+ * count.
+ */
 function copartitioned(
   subtopologies: readonly Subtopology[],
   group: readonly string[],
@@ -177,8 +181,9 @@ function sameCount(topics: readonly string[], counts: ReadonlyMap<string, number
 }
 
 /**
- * As in JVM Kafka, every topic of the topology that has a fixed partition count is compared, even if it is not in the
- * copartition group.
+ * Returns the partition count for a copartition group of internal topics: the fixed count if there is one, and
+ * otherwise the largest count. As in JVM Kafka, all fixed counts in the topology must be equal, even those of topics
+ * outside this copartition group.
  */
 function internalCount(
   topics: readonly string[],

@@ -31,7 +31,7 @@ export class ProcessLoad {
     this.#counts.put(memberId, 0);
   }
 
-  /** Tasks per member. */
+  /** The average number of tasks per member of this process. */
   get load(): number {
     return this.#taskCount / this.#counts.size;
   }

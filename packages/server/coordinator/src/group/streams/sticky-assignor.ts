@@ -26,8 +26,8 @@ interface SubtopologyTasks {
 }
 
 /**
- * Returns the tasks of each member. `members` come in the iteration order of a JVM coordinator, `subtopologies` sorted
- * by ID.
+ * Returns the tasks of each member. `members` must be in the iteration order of a JVM coordinator. `subtopologies` must
+ * be sorted by ID.
  */
 export function assignTasks(
   members: readonly AssignedMember[],
@@ -38,8 +38,8 @@ export function assignTasks(
 }
 
 /**
- * The maximum number of tasks per member. Each time a member is full, the remaining tasks are divided among the
- * remaining members.
+ * The maximum number of tasks per member. Each time a member reaches the quota, the quota is computed again from the
+ * remaining tasks and the remaining members.
  */
 class Quota {
   #tasks: number;
@@ -201,7 +201,8 @@ class StickyAssignment {
   }
 
   /**
-   * Returns the least loaded member in `members`. Returns undefined if the first member's process already has `task`.
+   * Returns the least loaded member in `members`. As in JVM Kafka, returns undefined if the process of `members[0]`
+   * already has `task`, even if another member could take the task.
    */
   #leastLoaded(members: readonly AssignedMember[], task: Task | null): AssignedMember | undefined {
     const [first, ...others] = members;

@@ -2,9 +2,13 @@
  * A streams group (KIP-1071): its members, the topology that they run, the target assignment, and each member's
  * progress towards that target.
  *
- * The state is persisted, and changes only when records are replayed. There are three exceptions. The configured
- * topology can be computed again. The endpoint epoch and a requested shutdown are lost when the coordinator changes, as
- * they are in JVM Kafka. Source: org.apache.kafka.coordinator.group.streams.StreamsGroup.
+ * The state is persisted, and changes only when records are replayed. Three values are not persisted:
+ * - The configured topology, which can be computed again.
+ * - The endpoint epoch.
+ * - A member's request to shut down the application.
+ *
+ * As in JVM Kafka, the last two values are lost when the group moves to another coordinator. Source:
+ * org.apache.kafka.coordinator.group.streams.StreamsGroup.
  */
 import type { Uuid } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
@@ -35,7 +39,7 @@ export class StreamsGroup extends ModernGroup<StreamsMember> implements Group {
   readonly topology: TimelineValue<Topology | null>;
   readonly epoch: TimelineValue<StreamsEpoch>;
   readonly target: TimelineValue<TargetMetadata>;
-  /** The topology as it was applied to the topics at the last check. It is not persisted. */
+  /** The topology with the partition counts that were computed at the last check of the topics. It is not persisted. */
   configured: ConfiguredTopology | null = null;
   /** Increases whenever the partitions of an endpoint change. It is not persisted. */
   endpointEpoch = 0;

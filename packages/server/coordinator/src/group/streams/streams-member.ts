@@ -13,7 +13,7 @@ import { type EpochTaskSet, type EpochTasks, isSameEpochTasks, NO_EPOCH_TASKS, t
 
 /** A member's progress towards its target tasks. The numbers are those stored in records. */
 export const StreamsMemberState = {
-  /** The member has the target tasks of its epoch. */
+  /** The member owns exactly the tasks of the target assignment for its member epoch. */
   STABLE: 1,
   /** The member must revoke tasks, and has not confirmed that yet. */
   UNREVOKED_TASKS: 2,
@@ -63,7 +63,7 @@ export function newStreamsMember(memberId: string): StreamsMember {
   };
 }
 
-/** Returns the member with the metadata of a record. */
+/** Returns a copy of the member, updated with the fields of a member metadata record. */
 export function withStreamsMetadata(member: StreamsMember, value: StreamsGroupMemberMetadataValue): StreamsMember {
   const { userEndpoint } = value;
   return {
@@ -80,7 +80,7 @@ export function withStreamsMetadata(member: StreamsMember, value: StreamsGroupMe
   };
 }
 
-/** Returns the member with the current tasks of a record. */
+/** Returns a copy of the member, updated with the fields of a current assignment record. */
 export function withCurrentTasks(
   member: StreamsMember,
   value: StreamsGroupCurrentMemberAssignmentValue,
@@ -114,7 +114,7 @@ function epochTaskSetOf(taskIds: readonly StoredTaskIds[], memberEpoch: number):
   return new Map(taskIds.map((tasks) => [tasks.subtopologyId, epochsByPartition(tasks, memberEpoch)]));
 }
 
-/** Whether the member has the target tasks of this epoch. */
+/** Whether the member is stable and has reached `targetEpoch`. */
 export function isStreamsReconciledTo(member: StreamsMember, targetEpoch: number): boolean {
   return member.state === StreamsMemberState.STABLE && member.memberEpoch === targetEpoch;
 }

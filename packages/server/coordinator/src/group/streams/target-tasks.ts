@@ -1,6 +1,6 @@
 /**
- * Computes the target assignment of a new group epoch, unless the group still waits for its first members or the last
- * target is too recent.
+ * Computes the target assignment of a new group epoch. The computation is postponed during the initial rebalance delay,
+ * or if the previous target assignment was computed too recently.
  *
  * Source: GroupMetadataManager (maybeUpdateStreamsTargetAssignment, computeDelayedTargetAssignment),
  * org.apache.kafka.coordinator.group.streams.TargetAssignmentBuilder.
@@ -20,7 +20,7 @@ import { StreamsGroup } from './streams-group.ts';
 import type { StreamsMember } from './streams-member.ts';
 import { isSameTasks, NO_TASKS, type Tasks } from './tasks.ts';
 
-/** The tasks that a member should reach, and their epoch. */
+/** A member's target tasks, and the epoch of the target assignment. */
 export interface TasksTarget {
   readonly epoch: number;
   readonly tasks: Tasks;
@@ -44,8 +44,8 @@ function initialRebalanceKey(groupId: string): string {
 }
 
 /**
- * Returns the member's target. Adds the records of a new target assignment to `records`, or the reason for a delay to
- * `status`.
+ * Returns the member's target tasks. If a new target assignment is computed, adds its records to `records`. If the
+ * computation is postponed, adds the reason to `status`.
  */
 export function maybeUpdateTargetTasks(
   deps: StreamsSessionDependencies,
@@ -111,7 +111,7 @@ function newTargets({ group, member, topology, standbyCount }: StreamsChange): M
   );
 }
 
-/** Lets a new group wait for more members before it assigns tasks. */
+/** Starts the initial rebalance delay, during which more members can join a new group before tasks are assigned. */
 export function awaitInitialMembers(deps: StreamsSessionDependencies, group: StreamsGroup, nowMs: number): void {
   const { groupId } = group;
   const key = initialRebalanceKey(groupId);
@@ -120,7 +120,7 @@ export function awaitInitialMembers(deps: StreamsSessionDependencies, group: Str
   deps.timers.schedule(key, nowMs + delayMs, null, (dueMs) => firstTarget(deps, groupId, dueMs));
 }
 
-/** Ends the wait for the first members of a group that is deleted or replaced. */
+/** Cancels the timer of the initial rebalance delay. Call this when the group is deleted or replaced. */
 export function endInitialWait({ timers }: Pick<ShardDependencies, 'timers'>, groupId: string): void {
   timers.cancel(initialRebalanceKey(groupId));
 }

@@ -1,5 +1,6 @@
 /**
- * The processes that run each task of a group, including tasks that they have not revoked yet.
+ * Maps each task of a group to the processes that run it. A process counts as running a task until it has revoked the
+ * task.
  *
  * This state is derived from the members. Source: StreamsGroup (currentActiveTaskToProcessId,
  * currentStandbyTaskToProcessIds, currentWarmupTaskToProcessIds).
@@ -31,7 +32,10 @@ export class TaskProcesses {
     return new Set(this.#claims.warmup.of(keyOf(subtopologyId, partition)));
   }
 
-  /** Updates the processes after a change of a member; undefined means that the member does not exist. */
+  /**
+   * Updates the owners of tasks after a member has changed. `before` is undefined for a new member, and `after` is
+   * undefined for a removed member.
+   */
   update(before: StreamsMember | undefined, after: StreamsMember | undefined): void {
     for (const role of ROLES) {
       if (before !== undefined)

@@ -36,7 +36,7 @@ const none = new Map<never, never>();
 export const NO_TASKS: Tasks = { active: none, standby: none, warmup: none };
 export const NO_EPOCH_TASKS: EpochTasks = NO_TASKS as unknown as EpochTasks;
 
-/** Returns the tasks of a message. */
+/** Converts the task list of a request or record to a `TaskSet`. */
 export function taskSetOf(taskIds: readonly TaskIds[]): TaskSet {
   return new Map(taskIds.map(({ subtopologyId, partitions }) => [subtopologyId, new Set(partitions)]));
 }

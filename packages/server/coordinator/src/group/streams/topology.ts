@@ -21,11 +21,11 @@ export interface Topology {
   readonly epoch: number;
   /** The subtopologies by ID, in the iteration order of a Java `HashMap`. */
   readonly subtopologies: ReadonlyMap<string, Subtopology>;
-  /** The ID of the subtopology that reads each source topic. */
+  /** Maps each source topic to the ID of the subtopology that reads it. */
   readonly subtopologyOfSource: ReadonlyMap<string, string>;
 }
 
-/** Returns the topology of a record. */
+/** Converts the value of a topology record to a `Topology`. */
 export function topologyOf({ epoch, subtopologies }: StreamsGroupTopologyValue): Topology {
   const byId = new Map(subtopologies.map((subtopology) => [subtopology.subtopologyId, subtopology]));
   const ordered = inHashOrder([...byId.keys()]).map((id) => byId.get(id)!);
@@ -52,7 +52,7 @@ export function requiredTopics({ subtopologies }: Topology): string[] {
   return inHashOrder([...new Set(names)]);
 }
 
-/** Returns the record value of a topology that a member has sent. */
+/** Converts the topology in a member's request to the value of a topology record. */
 export function toTopologyValue({
   epoch,
   subtopologies,

@@ -1,6 +1,6 @@
 /**
- * The part of a heartbeat that concerns the topology: chooses the group's topology, applies it to the topics, and bumps
- * the group epoch if needed.
+ * Handles the topology in a heartbeat. It chooses the group's topology and checks it against the existing topics. It
+ * then bumps the group epoch if needed.
  *
  * Source: GroupMetadataManager (streamsGroupHeartbeat, maybeUpdateTopology, maybeSetTopologyStaleStatus,
  * throwIfRequestContainsInvalidTasks).
@@ -36,7 +36,10 @@ interface GroupAfter {
   readonly standbyCount: number;
 }
 
-/** Updates the group; adds records to `records`, and problems that the member should know to `status`. */
+/**
+ * Updates the group's topology and epoch. Adds the resulting records to `records`. Adds any problems that the response
+ * must report to `status`.
+ */
 export function updateTopology(
   deps: Pick<ShardDependencies, 'topics' | 'groupConfigs' | 'logger'>,
   { group, member, hasChanged, request }: MemberHeartbeat,

@@ -11,7 +11,7 @@ import type { SharePartitionKey } from '../share-partition-key.ts';
 import type { ShareStateShard } from '../share-state-shard.ts';
 import { checkExists, checkPartition, rejectedWith, type StateResult } from './state-result.ts';
 
-/** Decides the deletion of one state. Succeeds without a record if there is none. */
+/** Decides the deletion of one share state. If the state does not exist, succeeds without writing a record. */
 export function deleteState(shard: ShareStateShard, key: SharePartitionKey): Decision<StateResult, ShareRecord> {
   const wrong = checkPartition(key) ?? checkExists(shard, key);
   if (wrong !== null) return rejectedWith(key, wrong);

@@ -50,7 +50,10 @@ export function readState(
   return decided([stateChangeRecord(shard, state, change, nowMs)], result);
 }
 
-/** Decides a read of the group's progress, which changes no epoch. */
+/**
+ * Decides ReadShareGroupStateSummary, which reads the group's progress. Unlike `readState`, it does not update the
+ * leader epoch.
+ */
 export function readStateSummary(
   shard: ShareStateShard,
   key: SharePartitionKey,

@@ -9,8 +9,8 @@ import { type ShareRecord, shareSnapshotRecord } from '../records/share-record.t
 import type { ShareStateShard } from '../share-state-shard.ts';
 
 /**
- * Decides the snapshots that are due by the configured interval. Writes none if every state already has a cold
- * snapshot.
+ * Decides new snapshots for the states that have not been written within the configured interval. Writes nothing if the
+ * latest snapshot of every state was itself written by this function.
  */
 export function snapshotColdPartitions(shard: ShareStateShard, nowMs: number): Decision<null, ShareRecord> {
   const states = [...shard.states()];

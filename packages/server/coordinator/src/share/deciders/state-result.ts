@@ -39,13 +39,13 @@ export function checkPartition({ partition }: SharePartitionKey): StateProblem |
   return partition < 0 ? { error: ErrorCode.INVALID_REQUEST, text: NEGATIVE_PARTITION } : null;
 }
 
-/** Returns a problem if the request's leader epoch is stale; -1 is not checked. */
+/** Returns a problem if the request's leader epoch is stale. A leader epoch of -1 skips the check. */
 export function checkLeaderEpoch(state: SharePartitionState, leaderEpoch: number): StateProblem | null {
   const isFenced = leaderEpoch !== -1 && state.leaderEpoch > leaderEpoch;
   return isFenced ? problem(ErrorCode.FENCED_LEADER_EPOCH) : null;
 }
 
-/** Returns a problem if the request's state epoch is stale; -1 is not checked. */
+/** Returns a problem if the request's state epoch is stale. A state epoch of -1 skips the check. */
 export function checkStateEpoch(state: SharePartitionState | undefined, stateEpoch: number): StateProblem | null {
   const isFenced = stateEpoch !== -1 && (state?.stateEpoch ?? stateEpoch) > stateEpoch;
   return isFenced ? problem(ErrorCode.FENCED_STATE_EPOCH) : null;

@@ -1,5 +1,6 @@
 /**
- * Decides WriteShareGroupState for one partition: an update, or a snapshot after a configured number of updates.
+ * Decides WriteShareGroupState for one partition. It usually writes an update record. After a configured number of
+ * updates, it writes a snapshot instead.
  *
  * Source: ShareCoordinatorShard.writeState, generateShareStateRecord.
  */

@@ -11,7 +11,7 @@
  */
 import { compareDelivery, compareStateBatches, type StateBatch, stateBatchOf } from './state-batch.ts';
 
-/** Returns the merged batches in offset order. A `startOffset` of -1 removes nothing. */
+/** Returns the merged batches in offset order. If `startOffset` is -1, no offsets are dropped. */
 export function combineStateBatches(
   known: readonly StateBatch[],
   added: readonly StateBatch[],
@@ -33,7 +33,7 @@ function sortUnique(batches: StateBatch[]): StateBatch[] {
   return batches.filter((batch, index) => index === 0 || compareStateBatches(batches[index - 1]!, batch) !== 0);
 }
 
-/** Merges the first pair that can be merged, until there is none. */
+/** Repeatedly merges the first two batches that can be merged, until no such pair is left. */
 function merge(pending: StateBatch[]): StateBatch[] {
   const merged: StateBatch[] = [];
   for (;;) {
@@ -59,8 +59,8 @@ function insert(pending: StateBatch[], batch: StateBatch): void {
 }
 
 /**
- * Returns one to three batches that replace two overlapping ones, or two adjacent ones with the same state. `earlier`
- * sorts before `later`.
+ * Combines two batches that overlap, or that are adjacent and have the same state. Returns one to three batches that
+ * replace them. `earlier` must sort before `later`.
  */
 function combinePair(earlier: StateBatch, later: StateBatch): StateBatch[] {
   const order = compareDelivery(later, earlier);

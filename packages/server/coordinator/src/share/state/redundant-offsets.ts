@@ -22,7 +22,10 @@ export class RedundantOffsets {
     this.#limit = new TimelineValue<number | null>(timeline, null);
   }
 
-  /** Called when a snapshot or a tombstone (`isEnd`) of `key` is replayed. Equal keys must be the same object. */
+  /**
+   * Called when a snapshot or a tombstone of `key` is replayed. `isEnd` is true for a tombstone. Keys are compared by
+   * identity, so always pass the same object for the same key.
+   */
   onSnapshot(key: SharePartitionKey, offset: number, isEnd: boolean): void {
     const limit = Math.min(this.#limit.get() ?? offset, offset);
     this.#offsets.set(key, offset);

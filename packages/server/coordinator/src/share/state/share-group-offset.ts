@@ -24,7 +24,10 @@ export interface ShareGroupOffset {
   readonly stateBatches: readonly StateBatch[];
   /** When a request last wrote the whole state; wall clock in ms. */
   readonly createTimestampMs: bigint;
-  /** When the snapshot was written: later than `createTimestampMs` for a snapshot of a cold partition. */
+  /**
+   * When the snapshot was written. This is later than `createTimestampMs` if the coordinator has rewritten the snapshot
+   * of an idle partition.
+   */
   readonly writeTimestampMs: bigint;
 }
 
@@ -41,7 +44,7 @@ export function offsetFromSnapshot(value: ShareSnapshotValue): ShareGroupOffset 
   };
 }
 
-/** Returns the state after an update; `before` is undefined if the update has no snapshot before it. */
+/** Returns the state after an update record. `before` is undefined if no snapshot precedes the update in the log. */
 export function offsetAfterUpdate(before: ShareGroupOffset | undefined, value: ShareUpdateValue): ShareGroupOffset {
   const { leaderEpoch, startOffset, deliveryCompleteCount } = value;
   if (before === undefined)

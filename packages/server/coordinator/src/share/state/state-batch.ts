@@ -8,7 +8,7 @@
 export interface StateBatch {
   readonly firstOffset: bigint;
   readonly lastOffset: bigint;
-  /** A `RecordState`; an acquired record is persisted with its previous state. */
+  /** A `RecordState`. ACQUIRED is never persisted: an acquired record is stored with the state that it had before. */
   readonly deliveryState: number;
   readonly deliveryCount: number;
 }

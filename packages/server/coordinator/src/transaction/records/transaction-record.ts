@@ -10,7 +10,7 @@ export interface TransactionRecord {
   readonly valueVersion: number;
 }
 
-/** Returns the value version to write at a finalized level of the feature transaction.version. */
+/** Returns the version of the record value to write, given the finalized level of the feature transaction.version. */
 export function valueVersionFor(transactionVersion: number): number {
   return transactionVersion >= 1 ? 1 : 0;
 }

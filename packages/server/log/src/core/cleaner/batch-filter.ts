@@ -43,8 +43,8 @@ export class BatchFilter {
   /** True to retain tombstones of older formats, which cannot store a delete horizon. Set for each segment. */
   retainsLegacyTombstones = true;
   /**
-   * True if the cleaning found a tombstone that was never cleaned, although it lies below the cleaner checkpoint. The
-   * log may then still have earlier values for the tombstone's key.
+   * True if the cleaning found a tombstone below the cleaner checkpoint that no earlier cleaning has processed. The
+   * checkpoint is then wrong, and the log may still have earlier values for the tombstone's key.
    */
   hasFoundUncleaned = false;
   readonly #firstDirtyOffset: number;
@@ -93,7 +93,7 @@ export class BatchFilter {
   }
 
   /**
-   * Returns a batch with the retained records of a message of an older format, or null.
+   * Filters a message of format v0 or v1. Returns a batch with the retained records, or null if the message is dropped.
    *
    * @throws CorruptDataError
    */

@@ -13,7 +13,10 @@ import {
   type RecordBatch,
 } from '@skarab/records';
 
-/** Returns a batch with the records at these indexes, in the same compression; `deleteHorizonMs` is null for none. */
+/**
+ * Returns a batch with only the records at these indexes, and the same compression. Pass null as `deleteHorizonMs` if
+ * the batch needs no delete horizon.
+ */
 export function rewriteBatch(
   batch: RecordBatch,
   retained: readonly number[],

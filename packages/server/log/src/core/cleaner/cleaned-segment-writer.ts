@@ -33,7 +33,7 @@ export class CleanedSegmentWriter extends LogSegment {
   }
 
   /**
-   * Appends bytes that are not a valid batch unchanged, so that recovery can deal with them.
+   * Appends damaged bytes, which do not form a valid batch, without changing them. Recovery deals with them later.
    *
    * @throws StorageError
    */
@@ -45,7 +45,8 @@ export class CleanedSegmentWriter extends LogSegment {
   /**
    * Appends batches in one write.
    *
-   * @throws CorruptDataError if they exceed the size or offset range of a segment, `StorageError`.
+   * @throws CorruptDataError if the batches exceed the size or offset range of a segment.
+   * @throws StorageError if a file cannot be written.
    */
   append(batches: readonly Uint8Array[]): void {
     const chunks = mergeAdjacent(batches);
@@ -69,7 +70,7 @@ export class CleanedSegmentWriter extends LogSegment {
   }
 }
 
-/** Merges views that are adjacent in the same buffer. */
+/** Merges batches that lie next to each other in the same buffer into one chunk. */
 function mergeAdjacent(batches: readonly Uint8Array[]): Uint8Array[] {
   const chunks: Uint8Array[] = [];
   for (const bytes of batches) {

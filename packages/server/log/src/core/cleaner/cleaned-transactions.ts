@@ -63,7 +63,10 @@ export class CleanedTransactions {
     }
   }
 
-  /** Processes data outside of any transaction. */
+  /**
+   * Advances the read position to `lastOffset`, which activates the aborted transactions that begin at or before that
+   * offset.
+   */
   onOffset(lastOffset: number): void {
     for (let next = this.#upcoming.at(-1); next !== undefined; next = this.#upcoming.at(-1)) {
       if (next.firstOffset > lastOffset) return;

@@ -32,7 +32,10 @@ export class CleaningPlan {
   /** The segments to be cleaned, by base offset. */
   readonly #segments: ReadonlyMap<number, LogSegment>;
 
-  /** @throws CorruptDataError if the first segment to clean is damaged, `StorageError`. */
+  /**
+   * @throws CorruptDataError if the first segment to clean is damaged.
+   * @throws StorageError if a file cannot be read.
+   */
   constructor({ log, firstDirtyOffset, upperBoundOffset }: LogToClean, options: PlanOptions) {
     const { state } = log;
     const segments = state.segments.all().filter(({ baseOffset }) => baseOffset < upperBoundOffset);
@@ -66,9 +69,9 @@ export class CleaningPlan {
   }
 
   /**
-   * Replaces old segments with a new one; returns false if the log has changed in the meantime.
+   * Replaces old segments with a new one. Returns false if the log has changed since the cleaning was planned.
    *
-   * @throws StorageError. The log is then no longer usable in this process.
+   * @throws StorageError if a file operation fails. The log is then no longer usable in this process.
    */
   commit(cleaned: CleanedSegment): boolean {
     const state = this.#state;
@@ -79,9 +82,10 @@ export class CleaningPlan {
   }
 
   /**
-   * Replaces a segment whose offsets are out of range for its indexes with the parts it was split into.
+   * Replaces a segment with the parts that it was split into. A segment is split if its offsets are too far apart to
+   * fit in its indexes.
    *
-   * @throws the same errors as `commit`.
+   * @throws StorageError if a file operation fails. The log is then no longer usable in this process.
    */
   commitSplit(baseOffset: number, parts: readonly Omit<CleanedSegment, 'replaces'>[]): boolean {
     const state = this.#state;

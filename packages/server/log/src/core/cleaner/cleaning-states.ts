@@ -11,7 +11,7 @@
 import { assert, getOrInsert } from '@skarab/base';
 
 interface State {
-  /** Cancels the running cleaning; null if there is none. */
+  /** The function that cancels the running cleaning. Null if no cleaning is running. */
   cancel: (() => void) | null;
   isCancelled: boolean;
   pauseCount: number;
@@ -37,7 +37,10 @@ export class CleaningStates {
     return (this.#states.get(log)?.cancel ?? null) !== null;
   }
 
-  /** Records that the cleaning of a free log has started. `cancel` is called if it must end. */
+  /**
+   * Records that the cleaning of a log has started. The log must be neither paused nor already being cleaned. `cancel`
+   * is called if the cleaning must stop early.
+   */
   start(log: string, cancel: () => void): void {
     assert(this.isFree(log), `${log} is being cleaned or paused`);
     this.#states.set(log, { cancel, isCancelled: false, pauseCount: 0, waiters: [] });
@@ -69,7 +72,9 @@ export class CleaningStates {
     for (const log of this.#states.keys()) this.cancel(log);
   }
 
-  /** Cancels the running cleaning and prevents further ones until `resume` has been called as many times as `pause`. */
+  /**
+   * Cancels the running cleaning, and prevents new cleanings until `resume` has been called as many times as `pause`.
+   */
   pause(log: string): void {
     const state = getOrInsert(this.#states, log, () => ({
       cancel: null,

@@ -18,7 +18,7 @@ export interface SegmentToClean {
 export interface LastRecord {
   readonly producerId: number;
   readonly producerEpoch: number;
-  /** Offset of its last data record; -1 if there is none. */
+  /** The offset of the producer's last data record, or -1 if the producer has no data record. */
   readonly lastDataOffset: number;
 }
 

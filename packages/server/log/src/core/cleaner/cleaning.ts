@@ -49,7 +49,7 @@ export class Cleaning {
     this.#legacyHorizonMs = legacyHorizonMs(task);
   }
 
-  /** The first offset that will not be clean afterwards. */
+  /** The first offset that will still be dirty after this cleaning. */
   get endOffset(): number {
     return Math.max(this.#map.latestOffset + 1, this.#task.firstDirtyOffset);
   }
@@ -63,8 +63,8 @@ export class Cleaning {
   }
 
   /**
-   * Reads the dirty section into the offset map until the map is full. Then reads on until it has found the markers of
-   * all transactions that have records in the map.
+   * Reads the dirty section into the offset map until the map is full. Then continues reading, only to find the markers
+   * of the transactions that have records in the map.
    */
   *buildMap(): Steps<void> {
     const { segments, laterSegments, firstDirtyOffset, firstDirtyPosition, upperBoundOffset } = this.#task;
@@ -76,8 +76,8 @@ export class Cleaning {
       const start = isFirst ? firstDirtyPosition : 0;
       yield* this.#read(segment, start, (piece) => builder.add(piece));
       if (builder.isFull && !builder.awaitsMarkers) break;
-      // Let the map cover the segment up to its end. Offsets that are missing at the end of the segment have no records
-      // to map.
+      // Advance the map's latest offset to the end of the segment. Any offsets after the segment's last batch have no
+      // records, so they need no entries.
       if (!builder.isFull) this.#map.latestOffset = nextBaseOffset - 1;
     }
     for (const segment of laterSegments)
@@ -157,8 +157,8 @@ export class Cleaning {
 }
 
 /**
- * Returns the horizon for tombstones of older formats: they can be removed from segments that were last modified at or
- * before this time.
+ * Returns the delete horizon for tombstones of formats v0 and v1. Such tombstones can be removed from segments that
+ * were last modified at or before this time.
  */
 function legacyHorizonMs({ segments, firstDirtyOffset, config }: CleaningTask): number {
   const lastClean = segments.findLast(({ baseOffset }) => baseOffset < firstDirtyOffset);

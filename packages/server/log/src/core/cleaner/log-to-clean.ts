@@ -22,7 +22,9 @@ export interface LogToClean {
   readonly cleanableBytes: number;
   /** The cleanable bytes as a fraction of all bytes below `upperBoundOffset`; 0 if there are no such bytes. */
   readonly cleanableRatio: number;
-  /** How long the oldest dirty record has exceeded `max.compaction.lag.ms`; 0 if it has not. */
+  /**
+   * By how many milliseconds the age of the oldest dirty record exceeds `max.compaction.lag.ms`; 0 if it is younger.
+   */
   readonly compactionDelayMs: number;
   /**
    * True if the cleaner checkpoint was outside the log's offset range. `firstDirtyOffset` is then the log start offset.
@@ -31,7 +33,8 @@ export interface LogToClean {
 }
 
 /**
- * Assesses a log that was cleaned up to `checkpoint`, or never if it is null.
+ * Computes how dirty a log is. `checkpoint` is the offset up to which the log was cleaned, or null if it was never
+ * cleaned.
  *
  * @throws StorageError
  */
@@ -86,7 +89,8 @@ function firstUncleanableOffset(log: PartitionLog, firstDirtyOffset: number, now
 
 function compactionDelayMs({ state }: PartitionLog, firstDirtyOffset: number, nowMs: number): number {
   const { maxCompactionLagMs } = state.config;
-  // With no effective `max.compaction.lag.ms`, skip reading the first timestamps of the segments.
+  // If `max.compaction.lag.ms` is so large that no record can exceed it, skip reading the first timestamps of the
+  // segments.
   if (maxCompactionLagMs >= nowMs) return 0;
   const cleanUntilMs = nowMs - Math.max(maxCompactionLagMs, 0);
   let earliestMs = Number.POSITIVE_INFINITY;

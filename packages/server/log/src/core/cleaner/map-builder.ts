@@ -52,7 +52,7 @@ export class MapBuilder {
   }
 
   /**
-   * Adds complete batches; returns false once no more are needed.
+   * Adds the records of complete batches to the map. Returns false once the builder needs no more batches.
    *
    * @throws CorruptDataError
    */
@@ -73,7 +73,8 @@ export class MapBuilder {
   }
 
   /**
-   * Reads batches after the end of the map; returns false once no more are needed.
+   * Searches batches beyond the mapped range for the markers of transactions that have records in the map. Returns
+   * false once all those markers are found.
    *
    * @throws CorruptDataError
    */
@@ -103,10 +104,10 @@ export class MapBuilder {
   }
 
   /**
-   * Checks a marker against the transaction index.
+   * Checks that a marker agrees with the transaction index.
    *
-   * @throws CorruptDataError if the marker aborts records that are in the map, where they would supersede committed
-   * records.
+   * @throws CorruptDataError if the marker aborts a transaction that the index does not list. The aborted records are
+   * then in the map, where they would supersede committed records.
    */
   #confirm(marker: RecordBatch): void {
     if (!this.#unconfirmed.delete(marker.producerId)) return;

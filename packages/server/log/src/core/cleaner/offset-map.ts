@@ -25,7 +25,7 @@ export function offsetMapCapacity(maxBytes: number, loadFactor: number): number 
 }
 
 interface OffsetMapOptions {
-  /** Maximum size of the table in bytes; a key takes 24. */
+  /** The maximum size of the table in bytes. Each key takes 24 bytes. */
   readonly maxBytes: number;
   /** Maximum fraction of used slots, in (0, 1]. */
   readonly loadFactor: number;
@@ -129,8 +129,8 @@ export class OffsetMap {
 }
 
 /**
- * Returns the smallest prime above `bound`. The table is made larger than its capacity, so that it always has a free
- * slot.
+ * Returns the smallest prime above `bound`. Using a prime strictly above the capacity ensures that the table always has
+ * a free slot.
  */
 function primeAbove(bound: number): number {
   let candidate = bound + 1;

@@ -16,7 +16,7 @@ type PieceVisitor = (piece: Uint8Array, position: number) => boolean;
 export class PieceReader {
   readonly #buffer: Uint8Array;
 
-  /** `size`: size of the buffer in bytes. */
+  /** Creates a reader whose buffer has `size` bytes. */
   constructor(size: number) {
     this.#buffer = new Uint8Array(size);
   }
@@ -44,7 +44,10 @@ export class PieceReader {
   }
 }
 
-/** Returns the size of the batch at an index of a piece; -1 if the piece ends before the batch's size field. */
+/**
+ * Returns the size of the batch that starts at index `at` of `piece`. Returns -1 if the piece ends before the batch's
+ * size field.
+ */
 function batchSize(piece: Uint8Array, at: number, file: StorageFile, position: number): number {
   try {
     return nextBatchSize(piece, at);

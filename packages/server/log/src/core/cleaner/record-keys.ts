@@ -10,8 +10,8 @@ import { decompress, type RecordBatch } from '@skarab/records';
 
 export class RecordKeys {
   /**
-   * This field and the following ones describe the current record until the next call of `next`. `key` is a view of the
-   * batch or of its decompressed records.
+   * `offset` and the fields below it describe the current record, and are valid until the next call of `next`. `key` is
+   * a view of the batch or of its decompressed records.
    */
   offset = -1;
   key: Uint8Array | null = null;
@@ -24,7 +24,7 @@ export class RecordKeys {
   /**
    * The batch must have a valid CRC.
    *
-   * @throws CorruptDataError, including for a batch that decompresses to more than `maxBytes`.
+   * @throws CorruptDataError if the batch is malformed, or decompresses to more than `maxBytes`.
    */
   constructor(batch: RecordBatch, maxBytes?: number) {
     this.#left = batch.recordCount;

@@ -16,7 +16,10 @@ interface SegmentLimits {
 
 const MAX_RELATIVE_OFFSET = 0x7fffffff;
 
-/** Returns groups whose total size before cleaning is within the limits. No group is empty. */
+/**
+ * Splits the segments into non-empty groups. The total size of each group before cleaning is within the limits of one
+ * segment.
+ */
 export function groupSegments(segments: readonly SegmentToClean[], limits: SegmentLimits): SegmentToClean[][] {
   const { segmentBytes, segmentIndexBytes } = limits;
   const groups: SegmentToClean[][] = [];

@@ -25,7 +25,7 @@ export class Throttle {
     return Math.max(0, waitMs);
   }
 
-  /** Starts a new period. */
+  /** Starts a new measurement period. Call this after waiting for the time that `observe` has returned. */
   onWaited(nowMs: number): void {
     this.#periodStartMs = nowMs;
     this.#bytes = 0;

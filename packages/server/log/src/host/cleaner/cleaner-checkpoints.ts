@@ -20,7 +20,7 @@ interface Directory {
   readonly file: OffsetCheckpoint;
   /** By `<topic>-<partition>`. */
   readonly offsets: Map<string, PartitionOffset>;
-  /** The last requested write. */
+  /** Resolves when the most recently requested write of the checkpoint file has finished. */
   written: Promise<void>;
 }
 
@@ -77,7 +77,7 @@ export class CleanerCheckpoints {
     }
   }
 
-  /** Resolves once the files are up to date, unless they cannot be written. */
+  /** Resolves once all requested writes of the checkpoint files have finished or failed. */
   async settled(): Promise<void> {
     await Promise.all([...this.#directories.values()].map(({ written }) => written));
   }

@@ -37,7 +37,10 @@ export class CleanerMetrics {
     return Math.floor((100 * written) / Math.max(read, 1));
   }
 
-  /** Called after an assessment of all cleanable logs; `chosen` will be cleaned next. */
+  /**
+   * Called after the cleaner has computed how dirty each log is. `chosen` is the log that will be cleaned next, or
+   * null.
+   */
   onAssessed(logs: readonly LogToClean[], chosen: LogToClean | null, nowMs: number): void {
     this.lastRunMs = nowMs;
     this.maxDirtyPercent = Math.floor(100 * Math.max(0, ...logs.map((log) => log.cleanableRatio)));

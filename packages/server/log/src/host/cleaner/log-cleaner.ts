@@ -1,10 +1,10 @@
 /**
- * Compacts a broker's logs in the background: the dirtiest one first, as many concurrently as there are threads.
+ * Compacts a broker's logs in the background. The dirtiest log is cleaned first, and each thread cleans one log at a
+ * time.
  *
  * The cleaner repeats these steps:
- * 1. Assess all compacted logs.
- * 2. If a log needs cleaning, plan the cleaning, clean and commit one group of segments after the other, and update the
- *    checkpoint.
+ * 1. Compute how dirty each compacted log is.
+ * 2. If a log needs cleaning, clean and commit its segments, one group at a time. Then update the checkpoint.
  * 3. If no log needs cleaning, apply retention and wait for `log.cleaner.backoff.ms`.
  *
  * Operations on a log never wait for its cleaning: a cancelled cleaning no longer changes the log, and ends by itself.
@@ -40,7 +40,7 @@ import { ThreadRunner } from './thread-runner.ts';
 
 /** Provides the logs to clean; a `LogManager`. */
 interface LogCleanerOwner extends Pick<LogEnvironment, 'clock' | 'logger' | 'storage' | 'onStorageError'> {
-  /** Returns all loaded logs. Future ones are ignored. */
+  /** Returns all loaded logs. The cleaner ignores the future logs among them. */
   logs(): readonly PartitionLog[];
   /** Returns the paths of the online log directories. */
   onlineDirectories(): readonly string[];
@@ -123,7 +123,9 @@ export class LogCleaner {
     return new Promise((resolve) => this.#states.whenIdle(name, resolve));
   }
 
-  /** Like `abortCleaning`, but also prevents further cleanings until `resumeCleaning` has been called as many times. */
+  /**
+   * Like `abortCleaning`, but also pauses the cleaning of the log. Each call needs a matching call of `resumeCleaning`.
+   */
   abortAndPauseCleaning(topicPartition: TopicPartition): Promise<void> {
     this.#states.pause(logDirectoryName(topicPartition));
     return this.abortCleaning(topicPartition);
@@ -147,8 +149,8 @@ export class LogCleaner {
   }
 
   /**
-   * Called after a log was copied to its future log, including the gaps that compaction has left. Resolves once the
-   * future log has the same cleaner checkpoint.
+   * Copies the cleaner checkpoint of a log to its future log, which has the same offset gaps from compaction. Call this
+   * after the records have been copied.
    */
   async onCopied(log: PartitionLog, future: PartitionLog): Promise<void> {
     const firstDirtyOffset = this.#checkpoints.get(log);
@@ -234,8 +236,8 @@ export class LogCleaner {
   }
 
   /**
-   * Returns the dirtiest log that needs cleaning, or null. Assesses the logs after any assessment that is already
-   * running.
+   * Returns the dirtiest log that needs cleaning, or null. If another search is already running, waits for it to finish
+   * first.
    */
   async #findDirtiest(): Promise<LogToClean | null> {
     while (this.#assessing !== null) await this.#assessing;
@@ -282,7 +284,7 @@ export class LogCleaner {
   async #clean({ log }: LogToClean): Promise<boolean> {
     if (!this.#isCleanable(log)) return false;
 
-    // The assessment took several event-loop turns, so this log may have changed.
+    // Assess the log again. The search took several event loop iterations, so the log may have changed.
     const found = assessLog(log, this.#checkpoints.get(log), this.#owner.clock.nowMs());
     if (!needsCleaning(found)) return false;
 
@@ -385,7 +387,7 @@ export class LogCleaner {
     return this.#forEachFree((log) => log.deleteOldSegments());
   }
 
-  /** Visits the compacted logs that are not being cleaned, in slices. */
+  /** Visits the compacted logs that are not being cleaned, and yields to the event loop from time to time. */
   async #forEachFree(visit: (log: PartitionLog) => void): Promise<void> {
     await mapSliced(this.#owner.clock, this.#owner.logs(), (log) => {
       if (!log.config.compact || !this.#isCleanable(log)) return;
@@ -399,8 +401,8 @@ export class LogCleaner {
 }
 
 /**
- * Returns the first segment of a plan whose offsets are out of range for its indexes; undefined if there is none, or if
- * a segment is damaged.
+ * Returns the first segment of a plan whose offsets are out of range for its indexes. Returns undefined if there is no
+ * such segment, or if a segment is damaged.
  */
 function overflowedIn(plan: CleaningPlan): LogSegment | undefined {
   try {

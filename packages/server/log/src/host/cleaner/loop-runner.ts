@@ -1,6 +1,6 @@
 /**
- * Cleans on the event loop in slices of a few milliseconds: for in-memory storage, for small logs, and if no thread can
- * be started.
+ * Runs cleanings on the event loop, in time slices of a few milliseconds. This runner is used for in-memory storage,
+ * for small logs, and if no thread can be started.
  */
 import type { Clock } from '@skarab/base';
 import type { Storage } from '@skarab/storage';

@@ -1,7 +1,9 @@
 /**
- * Runs one cleaning: drives the steps of `Cleaning`, applies the throttle, syncs each new segment and commits it.
+ * Runs one cleaning. It executes the steps of `Cleaning` within the I/O rate limit, and syncs and commits each new
+ * segment.
  *
- * Used on the event loop, to which it yields every few milliseconds, and in worker threads.
+ * This code runs both in worker threads and on the main thread, where it yields to the event loop every few
+ * milliseconds.
  */
 import { assert, type Clock, nextTurn, sleep } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
@@ -22,7 +24,8 @@ export type CommitCleaned = (cleaned: CleanedSegment) => Promise<boolean>;
 
 export interface CleaningRunner {
   /**
-   * Rejects with any failure, including storage errors and damaged data. A cancelled cleaning resolves as incomplete.
+   * Runs one cleaning. Rejects if the cleaning fails, for example because of a storage error or damaged data. A
+   * cancelled cleaning resolves with an incomplete outcome.
    */
   run(task: CleaningTask, commit: CommitCleaned, signal: AbortSignal): Promise<CleaningOutcome>;
   /** Stops the threads. No cleaning may be running. */
@@ -150,8 +153,8 @@ class CleaningRun {
   }
 
   /**
-   * Throws if the cleaning was cancelled. Must be called after each `await` and before changing a file. The directory
-   * of a deleted log has been renamed, and a failed asynchronous write to the old path would be mistaken for a disk
+   * Throws if the cleaning was cancelled. Call this after each `await` and before changing a file. If the log has been
+   * deleted, its directory has been renamed. A write to the old path would then fail, and be mistaken for a disk
    * failure.
    */
   #checkWanted(): void {
@@ -163,7 +166,7 @@ class CleaningRun {
   }
 }
 
-/** Deletes the files of an uncommitted segment. If that fails, loading deletes them. */
+/** Deletes the files of an uncommitted segment. If that fails, the files are deleted when the log is next loaded. */
 function deleteIfPossible(target: CleanedSegmentWriter): void {
   try {
     target.closeFiles();

@@ -43,9 +43,9 @@ export class BatchInspector {
   }
 
   /**
-   * Sends a batch to a worker thread for validation before its append, if it needs decompression or recompression.
-   * `validateProduceBatches` must have accepted `bytes`. Returns undefined, or resolves with null, if the append must
-   * validate the batch itself.
+   * Sends a batch to a worker thread for validation before its append, if the batch needs decompression or
+   * recompression. `validateProduceBatches` must have accepted `bytes`. If the result is undefined or resolves with
+   * null, no thread has validated the batch, and the append must do so.
    */
   inspectAhead(log: PartitionLog, bytes: Uint8Array): Promise<Inspection | null> | undefined {
     const { config } = log;
@@ -78,7 +78,9 @@ export class BatchInspector {
    * 2. If `find` stops at a large batch that may contain the record, searches that batch in slices.
    * 3. If the record is not in the batch, calls `find` again after the batch.
    *
-   * @throws CorruptDataError, and those of `find`.
+   * Errors that `find` throws are passed on.
+   *
+   * @throws CorruptDataError if the batch is damaged.
    */
   async locate<Found extends TimestampAndOffset | number | null>(
     find: (fromOffset: number) => Found,
@@ -94,7 +96,9 @@ export class BatchInspector {
     }
   }
 
-  /** Yields to the event loop if the slice is used up; otherwise returns undefined. */
+  /**
+   * If the current time slice is used up, returns a promise that yields to the event loop. Otherwise returns undefined.
+   */
   readonly pause: Pause = () => {
     if (this.#clock.monotonicMs() - this.#sliceStartMs < SLICE_MS) return undefined;
     return new Promise((resolve) => {

@@ -5,8 +5,8 @@ import { mailboxOfThread } from '@skarab/threads';
 import type { InspectionRequest, InspectionResponse } from './messages.ts';
 
 /**
- * Limits how much a rebuilt batch may grow, because it waits in memory and the request budget counts only the original
- * size.
+ * The maximum factor by which a rebuilt batch may be larger than the original. The rebuilt batch waits in memory, but
+ * the memory limit for requests counts only the original size.
  */
 const MAX_GROWTH = 4;
 
@@ -41,8 +41,8 @@ function validate(bytes: Uint8Array, rules: InspectionRequest): ValidatedBatch |
 }
 
 /**
- * Sends the results after each group of batches that arrived together. Waiting for the end of the turn would delay them
- * while further groups are queued.
+ * Sends the results as soon as all batches that arrived together are validated. Waiting for the end of the event loop
+ * iteration would delay the results while more batches are queued.
  */
 function flushAfterGroup(): void {
   if (isFlushDue) return;

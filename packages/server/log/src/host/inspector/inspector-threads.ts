@@ -10,7 +10,7 @@ import { type AppendOptions, type InspectedBatch, RecordBatch, type ValidationFa
 import { keptBytes, Thread, type ThreadLoad } from '@skarab/threads';
 import type { InspectionRequest, InspectionResponse } from './messages.ts';
 
-/** The main thread validates batches up to this total size itself in each event-loop turn. */
+/** In each event loop iteration, the main thread validates batches itself until their total size reaches this limit. */
 const KEPT_BYTES = 4 * 1024;
 /** A thread with this many pending bytes counts as busy, because it needs most of a millisecond to validate them. */
 const BUSY_BYTES = 256 * 1024;
@@ -20,8 +20,8 @@ const BUSY_BYTES = 256 * 1024;
  */
 const MAX_PENDING_BYTES = 2 * 1024 * 1024;
 /**
- * Thread utilization is averaged over this time before another thread starts, because a single large request fills
- * several threads for a moment.
+ * The time over which thread utilization is averaged before another thread is started. Averaging is needed because a
+ * single large request can keep several threads busy for a moment.
  */
 const OBSERVED_MS = 250;
 const MAX_UTILIZATION = 0.7;
@@ -90,7 +90,10 @@ export class InspectorThreads {
     return true;
   }
 
-  /** Prefers the first threads, so that a light load wakes only one. */
+  /**
+   * Chooses the thread for the next batch. Prefers the earliest threads in the list, so that a light load uses only one
+   * thread.
+   */
   #choose(): InspectorThread | undefined {
     const maxThreads = this.#maxThreads();
     let best: InspectorThread | undefined;

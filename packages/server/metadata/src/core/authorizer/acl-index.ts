@@ -4,7 +4,7 @@
 import { getOrInsert } from '@skarab/base';
 import type { AclsImage, StandardAcl } from '../image/acls-image.ts';
 
-/** Resource name that matches all resources of a type, and host that matches all hosts. */
+/** The wildcard. As a resource name it matches all resources of a type, and as a host it matches all hosts. */
 export const WILDCARD = '*';
 const PREFIXED = 4;
 

@@ -30,7 +30,9 @@ const LITERAL = 3;
 const ANY_USER = 'User:*';
 const NO_RESOURCE = 'hardcode';
 
-/** For each operation that can be implied, the other operations whose permission implies it. */
+/**
+ * Maps an operation to the operations that imply it. For example, permission to READ implies permission to DESCRIBE.
+ */
 const IMPLYING: Readonly<Record<string, readonly string[]>> = {
   DESCRIBE: ['READ', 'WRITE', 'DELETE', 'ALTER'],
   DESCRIBE_CONFIGS: ['ALTER_CONFIGS'],

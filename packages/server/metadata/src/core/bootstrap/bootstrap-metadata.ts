@@ -1,5 +1,6 @@
 /**
- * Bootstrap metadata: the records chosen by formatting, which the first active controller writes.
+ * Bootstrap metadata: the initial records that are chosen when the storage is formatted. The first active controller
+ * writes them to the metadata log.
  *
  * Source: org.apache.kafka.metadata.bootstrap.BootstrapMetadata.
  */
@@ -12,7 +13,7 @@ import type { MetadataRecord } from '../record/metadata-record.ts';
 export interface BootstrapMetadata {
   readonly records: readonly MetadataRecord[];
   readonly metadataVersion: number;
-  /** Origin of the records, for messages. */
+  /** Describes where the records came from, for use in log and error messages. */
   readonly source: string;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The first records of a new active controller: the bootstrap records of a new cluster, or the abort of an open
- * transaction.
+ * Decides the first records that a controller writes when it becomes active. In a new cluster, these are the bootstrap
+ * records. If a metadata transaction is open, the record aborts it.
  *
  * Source: org.apache.kafka.controller.ActivationRecordsGenerator; KIP-868.
  */

@@ -54,7 +54,7 @@ export class AlterConfigs {
     return decideAtomically(records, newAlterConfigsResponse({ responses }), request.validateOnly);
   }
 
-  /** Changes single configurations of the given resources. */
+  /** Changes individual configuration keys of the given resources. */
   incrementalAlter(
     request: IncrementalAlterConfigsRequest,
     access: AlterConfigsAccess,

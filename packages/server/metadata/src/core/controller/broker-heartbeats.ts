@@ -1,7 +1,7 @@
 /**
- * The active controller's soft state about brokers: last contact, applied metadata offset, and controlled shutdown.
- * This state is lost when the controller loses the leadership, and the next controller rebuilds it from the next
- * heartbeats.
+ * The active controller's in-memory state about brokers: last contact, applied metadata offset, and controlled
+ * shutdown. This state is lost when the controller loses the leadership, and the next controller rebuilds it from the
+ * next heartbeats.
  *
  * Source: org.apache.kafka.controller.BrokerHeartbeatManager, BrokerHeartbeatTracker.
  */
@@ -36,13 +36,13 @@ interface Session extends BrokerIdAndEpoch {
   readonly firstContactMs?: number;
   lastContactMs: number;
   /**
-   * True if this controller has received a heartbeat in this session, and has not suspected the broker since.
+   * True if this controller has received a heartbeat in this session, and `suspect` has not been called since.
    * When a controller becomes active, it starts sessions without a heartbeat. Those sessions are unconfirmed at first.
    */
   isConfirmed: boolean;
 }
 
-/** Heartbeats of all brokers. Units: monotonic milliseconds. */
+/** Tracks the heartbeats of all brokers. All times are milliseconds on a monotonic clock. */
 export class BrokerHeartbeats {
   readonly #sessionTimeoutMs: number;
   readonly #brokers = new Map<number, HeartbeatState>();
@@ -56,7 +56,7 @@ export class BrokerHeartbeats {
     this.#sessionTimeoutMs = sessionTimeoutMs;
   }
 
-  /** Records a heartbeat of an incarnation. */
+  /** Records a heartbeat from the broker with this ID and broker epoch. */
   track(broker: BrokerIdAndEpoch, nowMs: number): void {
     const key = `${broker.id}:${broker.epoch}`;
     const session = this.#sessions.get(key);
@@ -76,8 +76,8 @@ export class BrokerHeartbeats {
   }
 
   /**
-   * Notes that the incarnation's process may have ended. Its session continues, but a new process that has the same log
-   * directories may now replace it.
+   * Marks the broker's session as unconfirmed, because its process may have ended. The session continues, but a new
+   * process that has the same log directories may now register without waiting for the session to expire.
    */
   suspect(broker: BrokerIdAndEpoch): void {
     const session = this.#sessions.get(`${broker.id}:${broker.epoch}`);
@@ -89,12 +89,15 @@ export class BrokerHeartbeats {
     return [...this.#sessions.values()].filter(({ isConfirmed }) => !isConfirmed);
   }
 
-  /** Whether this controller has received a heartbeat of the incarnation and has not suspected it since. */
+  /**
+   * Whether this controller has received a heartbeat from this broker incarnation, and `suspect` has not been called
+   * since.
+   */
   isConfirmed(broker: BrokerIdAndEpoch): boolean {
     return this.#sessions.get(`${broker.id}:${broker.epoch}`)?.isConfirmed === true;
   }
 
-  /** Returns the time of the last heartbeat, or undefined without a session. */
+  /** Returns the time of the last heartbeat, or undefined if the broker has no session. */
   lastContactMs(broker: BrokerIdAndEpoch): number | undefined {
     return this.#sessions.get(`${broker.id}:${broker.epoch}`)?.lastContactMs;
   }
@@ -133,7 +136,7 @@ export class BrokerHeartbeats {
     return session.lastContactMs + this.#sessionTimeoutMs < nowMs;
   }
 
-  /** Adds a broker, or updates its fencing, after its registration has changed. */
+  /** Starts tracking a broker, or updates whether it is fenced. Call this after its registration has changed. */
   register(id: number, fenced: boolean): void {
     const broker = this.#brokers.get(id);
     if (broker === undefined) this.#brokers.set(id, { fenced, metadataOffset: -1, controlledShutdownOffset: -1 });

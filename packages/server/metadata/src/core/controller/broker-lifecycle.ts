@@ -1,8 +1,9 @@
 /**
- * Decides on broker heartbeats and unregistration, and their effects on partitions: fencing, controlled shutdown,
- * offline and cordoned directories.
+ * Decides on broker heartbeats and unregistration. This includes the partition changes that result from fencing,
+ * controlled shutdown, and offline or cordoned directories.
  *
- * Unlike other deciders, this decider also changes state directly: it updates the soft state in `BrokerHeartbeats`.
+ * Unlike other deciders, this decider also changes state directly: it updates the in-memory state in
+ * `BrokerHeartbeats`.
  * Source: org.apache.kafka.controller.ReplicationControlManager (processBrokerHeartbeat, handleBroker…); KIP-631,
  * KIP-858, KIP-966, KIP-1066.
  */
@@ -115,8 +116,8 @@ export class BrokerLifecycle {
   }
 
   /**
-   * Returns the records that remove a broker's previous incarnation from its partitions. After an unclean shutdown,
-   * that incarnation may have lost data.
+   * Returns the records that remove a restarted broker from the leadership and the ISR of its partitions. If
+   * `isCleanShutdown` is false, the broker may have lost data.
    */
   shutdownRecords(brokerId: number, isCleanShutdown: boolean): MetadataRecord[] {
     const { index, elrEnabled } = this.#state;

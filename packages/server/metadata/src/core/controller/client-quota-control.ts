@@ -48,7 +48,7 @@ const HOST = /^(?:[0-9a-fA-F:]*:[0-9a-fA-F:.]*|(?=.{1,253}$)[A-Za-z0-9](?:[A-Za-
 
 type EntryResult = { readonly records: readonly MetadataRecord[] } | { readonly error: ErrorValue };
 
-/** Alters the quotas of each entity separately. */
+/** Alters client quotas. Each entity of the request succeeds or fails on its own. */
 export function alterClientQuotas(
   state: ControllerState,
   request: AlterClientQuotasRequest,
@@ -121,9 +121,9 @@ function reasonInvalidValue(keys: QuotaKeys, { key, value }: OpData): string | n
 const MatchType = { EXACT: 0, DEFAULT: 1, SPECIFIED: 2 } as const;
 
 interface QuotaFilter {
-  /** Required names by type; null for the default entity. */
+  /** Maps an entity type to the name that must match exactly. A null name selects the default entity. */
   readonly exact: Map<string, string | null>;
-  /** Types that must be present with any name. */
+  /** The entity types that a matching entity must have, with any name. */
   readonly present: Set<string>;
 }
 

@@ -88,8 +88,8 @@ export class ClusterControl {
 
     const record = this.#registrationRecord(request, epoch, isSameIncarnation ? existing : undefined);
     this.#state.heartbeats.register(request.brokerId, record.data.fenced);
-    // The registration record comes last. If only the earlier batches survive a controller failover, the broker
-    // registers again.
+    // Write the registration record last. The records may be split into several batches. If a controller failover loses
+    // the later batches, the broker then has to register again, which repeats all these records.
     return decide([...records, record], newBrokerRegistrationResponse({ brokerEpoch: BigInt(epoch) }));
   }
 
@@ -195,8 +195,7 @@ export class ClusterControl {
    *
    * Two conditions must hold:
    * - The new process has all log directories of the previous process. A running process would still have them locked.
-   * - The previous process is not confirmed as alive: either this controller has received no heartbeat from it, or has
-   *   suspected it since the last heartbeat.
+   * - The previous process's session is unconfirmed (see `BrokerHeartbeats.isConfirmed`).
    */
   #isSuccessor({ logDirs }: BrokerRegistrationRequest, existing: BrokerRegistration): boolean {
     const { directories } = existing;

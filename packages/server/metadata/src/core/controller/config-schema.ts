@@ -1,5 +1,6 @@
 /**
- * The port to the definitions of configurations, which the controller needs for validation and effective values.
+ * The interface through which the controller reads the definitions of configurations. The controller needs them to
+ * validate configurations and to compute effective values.
  *
  * Source: org.apache.kafka.controller.ConfigurationValidator, org.apache.kafka.metadata.KafkaConfigSchema.
  */
@@ -45,11 +46,7 @@ export interface ConfigSchema {
   isList(type: ConfigResourceType, name: string): boolean;
   /** Returns the default value, or null if there is none. */
   defaultValue(type: ConfigResourceType, name: string): string | null;
-  /**
-   * Returns the effective value of one topic configuration.
-   *
-   * @throws asserts that it is defined.
-   */
+  /** Returns the effective value of one topic configuration. `name` must be a defined topic configuration. */
   effectiveTopicConfig(name: string, layers: ConfigLayers): EffectiveConfig;
   /** Returns all effective topic configurations. Internal configurations are included only if the topic sets them. */
   effectiveTopicConfigs(layers: ConfigLayers): readonly EffectiveConfig[];

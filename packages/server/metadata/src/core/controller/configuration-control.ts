@@ -1,9 +1,9 @@
 /**
  * Decides on changes of configurations, and computes the effective configurations of topics.
  *
- * A resource changes completely or not at all. With eligible leader replicas enabled, min.insync.replicas can only be
- * set for topics and for the whole cluster, not for single brokers. Changing min.insync.replicas then clears the
- * eligible leader replicas.
+ * The changes of one resource are applied atomically. With eligible leader replicas enabled, min.insync.replicas can
+ * only be set for topics and for the whole cluster, not for single brokers. Changing min.insync.replicas then clears
+ * the eligible leader replicas.
  * Source: org.apache.kafka.controller.ConfigurationControlManager; KIP-226, KIP-339, KIP-966, KIP-1066.
  */
 import { getOrInsert } from '@skarab/base';
@@ -73,7 +73,7 @@ export class ConfigurationControl {
     this.#options = options;
   }
 
-  /** Changes single configurations of a resource. */
+  /** Changes individual configuration keys of a resource. */
   incrementalAlter(
     resource: ConfigResource,
     changes: readonly ConfigChange[],
@@ -170,7 +170,10 @@ export class ConfigurationControl {
     };
   }
 
-  /** Returns the value after a change, null if it removes the configuration, or an error. */
+  /**
+   * Returns the value of a configuration after a change. Returns null if the change removes the configuration, and an
+   * error if the change is invalid.
+   */
   #valueAfter(resource: ConfigResource, change: ConfigChange, before: string | null): string | null | ErrorValue {
     const { schema } = this.#options;
 

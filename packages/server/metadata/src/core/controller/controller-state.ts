@@ -1,5 +1,6 @@
 /**
- * The state that deciders read: the newest image with its index, and the soft state of the active controller.
+ * The state that deciders read: the newest metadata image, its partition index, and the active controller's in-memory
+ * state about brokers.
  *
  * Deciders never change the image; only `apply`, `loadSnapshot` and `deactivate` do.
  */
@@ -42,16 +43,16 @@ export class ControllerState {
     return this.#metadata.transactionStartOffset;
   }
 
-  /** @throws asserts that this controller is active. */
+  /** The heartbeat state of the brokers. May be read only while this controller is active. */
   get heartbeats(): BrokerHeartbeats {
     assert(this.#heartbeats !== null, 'the controller is not active');
     return this.#heartbeats;
   }
 
   /**
-   * Level of `metadata.version`.
+   * The level of `metadata.version`.
    *
-   * @throws StateError before the bootstrap records.
+   * @throws StateError if the bootstrap records have not been applied yet.
    */
   get metadataVersion(): number {
     return metadataVersionOrThrow(this.image.features);
@@ -99,7 +100,10 @@ export class ControllerState {
     for (const [index, record] of batch.records.entries()) this.#followBroker(record, before, batch.baseOffset + index);
   }
 
-  /** Replaces all metadata with the contents of a snapshot; yields between records and changes the state at the end. */
+  /**
+   * Replaces all metadata with the contents of a snapshot. The generator yields between records, and the state changes
+   * only after the last record.
+   */
   *loadSnapshot(records: Iterable<MetadataRecord>, provenance: MetadataProvenance): Steps<MetadataUpdate> {
     const update = yield* this.#metadata.loadSnapshot(records, provenance);
     this.#rebuild();

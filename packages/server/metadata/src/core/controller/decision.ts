@@ -30,7 +30,10 @@ export function decide<T>(records: readonly MetadataRecord[], response: T): Deci
 /** Maximum number of records in a batch. */
 export const MAX_RECORDS_PER_BATCH = 10_000;
 
-/** Returns a decision whose records must be one batch. A dry run is validated in the same way, but has no records. */
+/**
+ * Returns a decision whose records must be written as one batch. For a dry run, checks the number of records in the
+ * same way, but returns a decision without records.
+ */
 export function decideAtomically<T>(records: readonly MetadataRecord[], response: T, isDryRun = false): Decision<T> {
   if (records.length > MAX_RECORDS_PER_BATCH)
     return reject(ErrorCode.POLICY_VIOLATION, 'Unable to perform excessively large batch operation.');

@@ -1,8 +1,8 @@
 /**
  * Decides on CreateDelegationToken, RenewDelegationToken and ExpireDelegationToken, and removes expired tokens.
  *
- * Clients identify a token by its HMAC. The HMAC is not stored but computed by a port, so a lookup computes and
- * compares the HMACs of all tokens. Errors are always returned in the response. Source:
+ * Clients identify a token by its HMAC. The HMAC is not stored, so a lookup computes and compares the HMACs of all
+ * tokens. Errors are always returned in the response. Source:
  * org.apache.kafka.controller.DelegationTokenControlManager, org.apache.kafka.security.DelegationTokenManager; KIP-48,
  * KIP-373, KIP-900.
  */
@@ -45,7 +45,10 @@ export interface DelegationTokenSettings {
 const MAX_RECORDS_PER_SWEEP = 1000;
 const MAX_INT64 = 2n ** 63n - 1n;
 
-/** Decider of delegation tokens. `requester` sent the request; `nowMs` is wall-clock time. */
+/**
+ * Decides on delegation token requests. In all methods, `requester` is the principal that sent the request, and `nowMs`
+ * is wall-clock time.
+ */
 export class DelegationTokenControl {
   readonly #state: ControllerState;
   readonly #settings: DelegationTokenSettings;
@@ -120,7 +123,7 @@ export class DelegationTokenControl {
     return decideAtomically([record], newRenewDelegationTokenResponse({ expiryTimestampMs }));
   }
 
-  /** Sets the remaining validity of a token, or deletes it immediately for a negative period. */
+  /** Sets how much longer a token is valid. If the requested period is negative, deletes the token immediately. */
   expire(
     request: ExpireDelegationTokenRequest,
     requester: Principal,

@@ -21,8 +21,8 @@ interface TokenDescriptionOptions {
 }
 
 /**
- * Returns the tokens of the requested owners and renewers, or all tokens if the request names none. Tokens that the
- * requester may not see are left out.
+ * Returns the tokens that the principals in the request own, have requested or may renew. If `owners` is null, returns
+ * all tokens. Tokens that the requester may not see are left out.
  */
 export function describeDelegationTokens(
   image: DelegationTokensImage,

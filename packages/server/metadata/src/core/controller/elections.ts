@@ -57,8 +57,8 @@ export class Elections {
   }
 
   /**
-   * Moves leadership back to the preferred leaders. A broker that has just joined gets its leaderships only in the next
-   * run, which is `periodMs` later. The decision's response is true if more partitions remain.
+   * Moves leadership back to the preferred leaders. A broker that has only just joined is skipped until the next run,
+   * which is `periodMs` later. The decision's response is true if more partitions remain.
    */
   balanceLeaders(nowMs: number, periodMs: number): Decision<boolean> {
     const newcomers = this.#state.heartbeats.joinedAfter(nowMs - Math.min(periodMs, NEWCOMER_MS));

@@ -1,7 +1,8 @@
 /**
- * Decides on UpdateFeatures: validates levels, downgrades, and the support of all nodes.
+ * Decides on UpdateFeatures. It validates the levels and any downgrade, and checks that all nodes support the new
+ * levels.
  *
- * `kraft.version` belongs to the raft layer and is upgraded through a port.
+ * `kraft.version` belongs to the raft layer, and is upgraded through `KraftVersionPort`.
  * Source: org.apache.kafka.controller.FeatureControlManager, QuorumFeatures; KIP-584, KIP-853, KIP-1022.
  */
 import { KafkaError } from '@skarab/base';
@@ -31,7 +32,7 @@ import { type Decision, decideAtomically, type ErrorValue, failure } from './dec
 /** Protocol numbers of the upgrade types in UpdateFeatures. */
 const UpgradeType = { UNKNOWN: 0, UPGRADE: 1, SAFE_DOWNGRADE: 2, UNSAFE_DOWNGRADE: 3 } as const;
 
-/** The port to `kraft.version`, which the raft layer finalizes. */
+/** The interface for reading and upgrading `kraft.version`, which the raft layer finalizes. */
 export interface KraftVersionPort {
   readonly current: number;
   /** Upgrades the version; returns an error if that is rejected. */
@@ -189,8 +190,8 @@ export class FeatureControl {
         : invalidUpdate(update, "Can't downgrade the version of this feature.");
     }
     const error = this.#kraftVersion.upgrade(update.level, validateOnly);
-    // Write a NoOpRecord after the raft layer's own records, so that the response has an offset whose commit it can
-    // wait for.
+    // Write a NoOpRecord after the raft layer's own records. The response then waits for this record to be committed,
+    // which implies that the upgrade is committed too.
     return error === null ? { records: [{ type: 'NoOpRecord', version: 0, data: newNoOpRecord() }] } : { error };
   }
 }

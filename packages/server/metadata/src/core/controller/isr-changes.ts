@@ -32,7 +32,7 @@ import { minLeaderEpochOf } from './min-leader-epoch.ts';
 
 /** First version of AlterPartition with broker epochs. */
 const BROKER_EPOCHS_VERSION = 3;
-/** The broker epoch of a proposed ISR member whose epoch must not be checked. */
+/** The broker epoch that a leader sends for a proposed ISR member to skip the epoch check. */
 const NO_BROKER_EPOCH = -1n;
 /**
  * The maximum number of leader epochs that one request may skip, because each skipped epoch takes a record. A leader

@@ -1,5 +1,6 @@
 /**
- * Builds partition changes with the controller's view of eligible leaders; used by all deciders that change partitions.
+ * Builds partition change records, based on which brokers the controller currently accepts as leaders. All deciders
+ * that change partitions use it.
  *
  * Source: org.apache.kafka.controller.ReplicationControlManager (LeaderAcceptor, generateLeaderAndIsrUpdates).
  */
@@ -17,7 +18,7 @@ import { buildPartitionChange, type PartitionChangeContext, type PartitionTarget
 interface BrokerTransition {
   /** Broker that leaves its ISRs and must not lead. */
   readonly leaving?: number;
-  /** Broker that may lead from now on. */
+  /** A broker that is becoming active, and can therefore be elected as a leader. */
   readonly joining?: number;
   /** A broker that is removed from its ISRs and ELRs, because it may have lost data. */
   readonly uncleanlyStopped?: number;
@@ -65,7 +66,10 @@ export class Leadership {
     });
   }
 
-  /** Returns the context that all partitions of a topic share; cached for consecutive calls. */
+  /**
+   * Returns the election settings of a topic, which all its partitions share. The result for the most recent topic is
+   * cached.
+   */
   #settings(topic: TopicImage): ElectionSettings {
     const { image } = this.#state;
     if (this.#known?.image === image && this.#known.topic === topic) return this.#known.settings;

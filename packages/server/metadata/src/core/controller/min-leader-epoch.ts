@@ -1,9 +1,8 @@
 /**
- * Skarab's addition to AlterPartition: a tagged field with which a leader asks for a leader epoch of at least some
- * value.
+ * A Skarab extension of AlterPartition: a tagged field with which a leader requests a minimum leader epoch.
  *
- * The field is needed when a controller was restored from a backup, and has forgotten leader epochs whose records are
- * in remote storage. JVM controllers ignore the field.
+ * The field is needed after a controller was restored from a backup. The restored leader epoch may then be lower than
+ * the epochs of records in remote storage. JVM controllers ignore the field.
  */
 import { Buffer } from 'node:buffer';
 import type { AlterPartitionRequestPartitionData } from '@skarab/protocol';

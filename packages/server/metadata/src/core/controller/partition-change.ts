@@ -6,8 +6,11 @@
  * acknowledged, and it becomes an eligible leader replica (ELR). If broker 1 then fails, replica 2 is elected. Replica
  * 3, which left the ISR earlier, is elected only by an unclean election.
  *
- * The caller specifies targets. This file completes a finished reassignment, elects a leader if necessary, maintains
- * the eligible replicas, and determines whether the leader epoch changes. The order of these steps is Kafka's.
+ * The caller specifies the target state. The steps are then the same as in Kafka:
+ * 1. Complete a reassignment that has finished.
+ * 2. Update the eligible replicas, and elect a leader if necessary.
+ * 3. Determine whether the leader epoch changes.
+ *
  * Source: org.apache.kafka.controller.PartitionChangeBuilder; KIP-455, KIP-704, KIP-858, KIP-966.
  */
 import type { Uuid } from '@skarab/base';

@@ -32,7 +32,7 @@ export class PartitionCreation {
     this.#planner = planner;
   }
 
-  /** Adds partitions to each topic separately. */
+  /** Adds partitions to topics. Each topic of the request succeeds or fails on its own. */
   createPartitions(
     context: ControllerRequestContext,
     request: CreatePartitionsRequest,
@@ -59,7 +59,7 @@ export class PartitionCreation {
     return decideAtomically(records, newCreatePartitionsResponse({ results }), request.validateOnly);
   }
 
-  /** `room` is the number of partitions that the request may still create. */
+  /** Plans the new partitions of one topic. `room` is the number of partitions that the request may still create. */
   #create(context: ControllerRequestContext, request: CreatePartitionsTopic, room: number): Planned<MetadataRecord[]> {
     const topic = this.#state.image.topics.byName.get(request.name);
     if (topic === undefined) return { error: failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) };

@@ -1,6 +1,6 @@
 /**
- * An index of the newest image: partitions by broker and directory, and the partitions that may need an election or are
- * being reassigned.
+ * An index of the partitions in the newest image. It finds partitions by broker and by directory. It also lists the
+ * partitions that may need an election, and the partitions that are being reassigned.
  *
  * The index is updated with each delta, and rebuilt after a snapshot or a revert. Invariant: it equals an index built
  * from the image.
@@ -40,7 +40,10 @@ export class PartitionIndex {
     return index;
   }
 
-  /** Returns a topic whose name collides with `name` in metrics, if there is one. */
+  /**
+   * Returns an existing topic that would have the same metric name as `name`, because the two names differ only in '.'
+   * and '_'.
+   */
   collidingTopic(name: string): string | undefined {
     if (!hasCollisionCharacters(name)) return undefined;
     return this.#collidingNames.get(unifyCollisionCharacters(name))?.values().next().value;

@@ -5,7 +5,7 @@
 import { getOrInsert, type Uuid } from '@skarab/base';
 import type { TopicIdPartition } from '../image/topics-image.ts';
 
-/** A mutable set of partitions; those of a topic are iterated in ascending order. */
+/** A mutable set of partitions. The partitions of each topic are iterated in ascending order. */
 export class PartitionSet implements Iterable<TopicIdPartition> {
   readonly #byTopic = new Map<Uuid, Bits>();
 
@@ -89,7 +89,7 @@ class Bits implements Iterable<number> {
     this.#count--;
   }
 
-  /** Reflects additions and deletions during the iteration, like a Set. */
+  /** As with a Set, the iteration sees elements that are added or deleted while it runs. */
   *[Symbol.iterator](): Generator<number> {
     for (let index = 0; index < this.#words.length; index++) {
       if (this.#words[index] === 0) continue;

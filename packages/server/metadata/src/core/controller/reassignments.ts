@@ -40,7 +40,7 @@ export class Reassignments {
     this.#planner = planner;
   }
 
-  /** Starts, changes or cancels the reassignment of each partition separately. */
+  /** Starts, changes or cancels reassignments. Each partition of the request succeeds or fails on its own. */
   alter(request: AlterPartitionReassignmentsRequest): Decision<AlterPartitionReassignmentsResponse> {
     const { allowReplicationFactorChange } = request;
     const records: MetadataRecord[] = [];

@@ -1,6 +1,6 @@
 /**
- * The data of a controller request besides its body. The controller has no authorizer, so the caller passes predicates
- * that authorize.
+ * The data of a controller request other than its body. The controller has no authorizer, so the caller passes
+ * functions that check the client's permissions.
  *
  * Source: org.apache.kafka.controller.ControllerRequestContext.
  */
@@ -8,7 +8,10 @@ import type { Principal } from '@skarab/security';
 import type { ConfigResource } from '../image/configurations-image.ts';
 import type { ErrorValue } from './decision.ts';
 
-/** The client that sent a request. An active controller in another process needs it to authorize the request again. */
+/**
+ * The client that sent a request. If the request is forwarded to an active controller in another process, that
+ * controller uses this information to authorize the request again.
+ */
 export interface RequestOrigin {
   readonly principal: Principal;
   /** IP address as a string. */

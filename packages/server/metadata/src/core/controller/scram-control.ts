@@ -1,7 +1,7 @@
 /**
  * Decides on AlterUserScramCredentials, and describes the credentials of an image.
  *
- * A port derives the keys, because deciders have no access to cryptography.
+ * The caller supplies the function that derives the keys, because deciders have no access to cryptography.
  * Source: org.apache.kafka.controller.ScramControlManager, org.apache.kafka.image.ScramImage; KIP-554, KIP-900.
  */
 import {

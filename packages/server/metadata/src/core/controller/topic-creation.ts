@@ -67,7 +67,7 @@ export class TopicCreation {
   }
 
   /**
-   * Creates each topic separately.
+   * Creates topics. Each topic of the request succeeds or fails on its own.
    * Code path: create-topics, step 7 — decides: validates names, configurations and numbers, places the replicas, and
    * returns records.
    */

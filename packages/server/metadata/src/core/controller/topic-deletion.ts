@@ -40,7 +40,7 @@ export class TopicDeletion {
     this.#isEnabled = isEnabled;
   }
 
-  /** Deletes each topic separately. */
+  /** Deletes topics. Each topic of the request succeeds or fails on its own. */
   deleteTopics(
     context: ControllerRequestContext,
     request: DeleteTopicsRequest,
@@ -73,7 +73,7 @@ export class TopicDeletion {
     return decideAtomically(records, newDeleteTopicsResponse({ responses: results }));
   }
 
-  /** Returns the topics to delete, and adds a result for every other requested topic. */
+  /** Returns the topics to delete. For each requested topic that cannot be deleted, adds an error result. */
   #resolve(
     request: DeleteTopicsRequest,
     access: DeleteTopicsAccess,
@@ -111,7 +111,9 @@ export class TopicDeletion {
   }
 }
 
-/** Returns the names and IDs that occur exactly once; adds a result for invalid entries. */
+/**
+ * Returns the topic names and IDs that occur exactly once in the request. Adds an error result for each invalid entry.
+ */
 function collect(
   request: DeleteTopicsRequest,
   results: DeletableTopicResult[],

@@ -21,7 +21,7 @@ interface ClientQuotaChanges {
 
 export class ClientQuotasDelta {
   readonly image: ClientQuotasImage;
-  /** By `quotaEntityKey`. */
+  /** The changes of each entity, keyed by `quotaEntityKey`. */
   readonly changes = new Map<string, ClientQuotaChanges>();
 
   constructor(image: ClientQuotasImage) {

@@ -54,9 +54,9 @@ export class ClusterDelta {
   }
 
   /**
-   * Applies a change to the broker's registration with `epoch`.
+   * Applies a change to a broker's registration.
    *
-   * @throws CorruptDataError if that is not the current one.
+   * @throws CorruptDataError if `epoch` is not the broker's current epoch.
    */
   replayChange(brokerId: number, epoch: bigint, change: BrokerChange): void {
     const broker = this.broker(brokerId);

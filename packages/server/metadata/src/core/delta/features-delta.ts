@@ -28,8 +28,8 @@ export class FeaturesDelta {
       }
       this.metadataVersionChange = featureLevel;
     } else if (name !== KRAFT_VERSION_FEATURE) {
-      // kraft.version is finalized by control records of the raft log. Older Kafka versions also wrote a
-      // FeatureLevelRecord for it by mistake.
+      // Ignore records for kraft.version, which is finalized by control records of the raft log. Older Kafka versions
+      // also wrote a FeatureLevelRecord for it by mistake.
       this.changes.set(name, featureLevel === 0 ? null : featureLevel);
     }
   }

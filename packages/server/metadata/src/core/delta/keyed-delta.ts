@@ -1,5 +1,5 @@
 /**
- * Changes since an image that consists of one persistent map: ACLs, SCRAM credentials, delegation tokens.
+ * The delta of an image that consists of a single persistent map. ACLs, SCRAM credentials and delegation tokens use it.
  *
  * Source: org.apache.kafka.image.AclsDelta, ScramDelta, DelegationTokenDelta.
  */

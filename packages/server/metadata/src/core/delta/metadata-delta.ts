@@ -119,8 +119,10 @@ export class MetadataDelta {
 type Replayer<T extends MetadataRecordType> = (delta: MetadataDelta, data: MetadataRecordFields[T]) => void;
 
 /**
- * The replayer of records that have no effect on the image: no-op records, records left over from ZooKeeper migrations,
- * and transaction records, which the state machine handles.
+ * The replayer of records that have no effect on the image:
+ * - No-op records.
+ * - Records left over from ZooKeeper migrations.
+ * - Transaction records, which the state machine handles.
  */
 const ignore = (): void => {};
 

@@ -19,7 +19,7 @@ export class TopicDelta {
   readonly image: TopicImage;
   /** New and changed partitions by ID. */
   readonly partitionChanges = new Map<number, PartitionRegistration>();
-  /** Elections of leaders that may lack committed records. */
+  /** The number of unclean leader elections in this delta. */
   uncleanElections = 0;
 
   constructor(image: TopicImage) {

@@ -20,7 +20,7 @@ export class TopicsDelta {
   readonly image: TopicsImage;
   /** New and changed topics, except deleted ones. */
   readonly changedTopics = new Map<Uuid, TopicDelta>();
-  /** Deleted topics of the image. */
+  /** The IDs of the topics that exist in the image and are deleted by this delta. */
   readonly deletedTopicIds = new Set<Uuid>();
   readonly #createdTopics = new Map<string, Uuid>();
 

@@ -67,9 +67,9 @@ export function defaultLevel(feature: Feature, metadataVersion: number): number 
 }
 
 /**
- * Validates the level `wanted` of a feature against the `finalized` levels of the others.
+ * Validates the level `wanted` of a feature against the `finalized` levels of the other features.
  *
- * @throws KafkaError INVALID_FEATURE_LEVEL with Kafka's message.
+ * @throws KafkaError INVALID_FEATURE_LEVEL if the level does not exist or a dependency is not met.
  */
 export function validateFeatureLevel(feature: Feature, wanted: number, finalized: ReadonlyMap<string, number>): void {
   const entry = feature.levels.find((candidate) => candidate.level === wanted);

@@ -10,8 +10,8 @@ import { KafkaError } from '@skarab/base';
 export const METADATA_VERSION_FEATURE = 'metadata.version';
 
 /**
- * A metadata version level with its release and internal version. `changedMetadata` is true if the level changed the
- * schema of any record.
+ * One level of `metadata.version`, with the two parts of its name: the release and the internal version (4.3 and IV0 in
+ * `4.3-IV0`). `changedMetadata` is true if the level changed the schema of any record.
  */
 interface Row {
   readonly level: number;

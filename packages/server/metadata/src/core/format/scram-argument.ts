@@ -24,7 +24,7 @@ const MECHANISMS: Readonly<Record<string, number>> = {
 const MIN_ITERATIONS = 4096;
 const MAX_ITERATIONS = 16384;
 
-/** @throws StateError with Kafka's message. */
+/** @throws StateError if the argument is invalid. */
 export function parseScramArgument(argument: string): ScramArgument {
   const input = argument.trim();
   const equals = input.indexOf('=');

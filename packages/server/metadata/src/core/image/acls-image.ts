@@ -8,7 +8,7 @@ import { type AccessControlEntryRecord, newAccessControlEntryRecord } from '@ska
 import { PersistentMap } from '../persistent-map.ts';
 import type { MetadataRecord } from '../record/metadata-record.ts';
 
-/** An access control entry; the numbers are those of the protocol. */
+/** An access control entry. The numeric fields use the values of the Kafka protocol. */
 export interface StandardAcl {
   readonly resourceType: number;
   readonly resourceName: string;

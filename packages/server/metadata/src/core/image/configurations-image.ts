@@ -1,6 +1,6 @@
 /**
- * Dynamic configurations by resource: topics, brokers (an empty name is the cluster-wide default), groups, client
- * metrics.
+ * The dynamic configurations of topics, brokers, groups and client metrics, by resource. The broker resource with an
+ * empty name holds the cluster-wide defaults.
  *
  * Source: org.apache.kafka.image.ConfigurationsImage, org.apache.kafka.common.config.ConfigResource.
  */

@@ -10,9 +10,12 @@ import { METADATA_VERSION_FEATURE } from '../feature/metadata-version.ts';
 import type { MetadataRecord } from '../record/metadata-record.ts';
 
 export interface FeaturesImage {
-  /** Levels above 0 of all features except `metadata.version` and `kraft.version`. */
+  /**
+   * The levels of all enabled features, except `metadata.version` and `kraft.version`. Features at level 0 are left
+   * out.
+   */
   readonly finalizedVersions: ReadonlyMap<string, number>;
-  /** Level of `metadata.version`; null before the bootstrap records. */
+  /** The level of `metadata.version`. Null until the bootstrap records have been applied. */
   readonly metadataVersion: number | null;
 }
 
@@ -21,7 +24,7 @@ export const EMPTY_FEATURES: FeaturesImage = { finalizedVersions: new Map(), met
 /**
  * Returns the metadata version.
  *
- * @throws StateError before the bootstrap records.
+ * @throws StateError if the bootstrap records have not been applied yet.
  */
 export function metadataVersionOrThrow(features: FeaturesImage): number {
   if (features.metadataVersion === null) throw new StateError('The metadata version is not known yet');

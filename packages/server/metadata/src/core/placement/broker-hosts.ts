@@ -2,7 +2,10 @@
 import { sharedHosts, sharesHost } from '@skarab/config';
 import type { MetadataImage } from '../image/metadata-image.ts';
 
-/** Returns a host number for each broker that shares its host with another broker, by broker ID. See `sharedHosts`. */
+/**
+ * Maps the ID of each broker that shares its host with another broker to a number that identifies that host. See
+ * `sharedHosts`.
+ */
 export function hostsOf({ cluster }: MetadataImage): ReadonlyMap<number, number> {
   return sharedHosts(
     cluster.brokers.values().map(({ id, rack, listeners }) => {

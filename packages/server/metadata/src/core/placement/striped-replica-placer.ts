@@ -97,8 +97,8 @@ function spreadOverHosts(assignments: readonly number[][], brokers: readonly Usa
 const reject = (reason: string): Placement => ({ ok: false, reason });
 
 /**
- * Brokers in round-robin order. Each round is called an epoch. In each epoch, the start of the list advances by one and
- * every broker is returned once.
+ * A list of brokers that is traversed round-robin. Each round is called an epoch, and returns every broker once. Each
+ * epoch starts one position later in the list than the previous epoch.
  */
 class BrokerList {
   readonly #brokers: number[] = [];
@@ -139,14 +139,16 @@ class Rack {
   readonly fenced = new BrokerList();
   readonly unfenced = new BrokerList();
 
-  /** Returns the next broker of this rack in this epoch, unfenced ones first, or -1. */
+  /**
+   * Returns the next broker of this rack in this epoch, or -1 if all have been returned. Unfenced brokers come first.
+   */
   next(epoch: number): number {
     const broker = this.unfenced.next(epoch);
     return broker >= 0 ? broker : this.fenced.next(epoch);
   }
 }
 
-/** Racks with their brokers, and the start of the next stripe. */
+/** The racks with their brokers. It tracks the rack in which the next partition's placement starts. */
 class RackList {
   readonly #random: Random;
   readonly #racks: Rack[];
@@ -197,7 +199,7 @@ class RackList {
 
     while (replicas.length < replicationFactor) {
       let broker = -1;
-      // The leader's rack already contributed a replica to the first round.
+      // Skip the leader's rack in the first round, because that rack has already provided a replica.
       if (rackIndex === leaderRack) leaderRack = -1;
       else broker = this.#racks[rackIndex]!.next(this.#epoch);
       rackIndex = (rackIndex + 1) % this.#racks.length;
@@ -209,7 +211,7 @@ class RackList {
     return replicas;
   }
 
-  /** Adds an unfenced broker and returns the index of its rack. */
+  /** Chooses an unfenced broker as the leader and adds it to `replicas`. Returns the index of its rack. */
   #placeLeader(replicas: number[]): number {
     for (let rackIndex = this.#offset; ; rackIndex = (rackIndex + 1) % this.#racks.length) {
       const broker = this.#racks[rackIndex]!.unfenced.next(this.#epoch);

@@ -21,7 +21,10 @@ interface ClientQuotaLimit {
   readonly sharedBy: string;
 }
 
-/** Entity name as in the image; undefined if the entity has no part of this type. */
+/**
+ * The name of a user or client ID in a quota entity. Null means the default entity. Undefined means that the entity has
+ * no part of this type.
+ */
 type Name = string | null | undefined;
 
 /** The quotas of one key, such as `producer_byte_rate`. */

@@ -19,7 +19,10 @@ const MIN_PURGE_SIZE = 64;
 
 /** The quota of one request. */
 interface MutationQuota {
-  /** Charges created or deleted partitions. Returns null, or the milliseconds to wait if the quota rejects them. */
+  /**
+   * Charges created or deleted partitions to the quota. Returns null if the quota allows them, and otherwise the number
+   * of milliseconds to wait.
+   */
   charge(partitionCount: number, nowMs: number): number | null;
   /** Returns the throttle time of the response in milliseconds. */
   throttleMs(nowMs: number): number;
@@ -33,7 +36,7 @@ export interface MutationUsage {
   readonly clientId: string | null;
   /** Created and deleted partitions per second. */
   readonly perSecond: number;
-  /** The permits that are left; negative if some are owed. */
+  /** The permits that are left. Negative if clients have exceeded the quota. */
   readonly tokens: number;
   /** Average of the recent throttle times, in milliseconds; 0 if there were none. */
   readonly throttleMs: number;
@@ -72,7 +75,7 @@ export class MutationQuotas {
   #limits: ClientQuotaLimits | undefined;
   #purgeAt = MIN_PURGE_SIZE;
 
-  /** `burstSeconds`: `controller.quota.window.num` × `controller.quota.window.size.seconds`. */
+  /** `burstSeconds` is `controller.quota.window.num` × `controller.quota.window.size.seconds`. */
   constructor(burstSeconds: number) {
     this.#burstSeconds = burstSeconds;
   }
@@ -113,7 +116,10 @@ export class MutationQuotas {
     return bucket;
   }
 
-  /** Removes full buckets once there are twice as many buckets as after the last purge. */
+  /**
+   * Removes the buckets that are full, because they equal a new bucket. This runs only once the number of buckets has
+   * doubled since the last purge.
+   */
   #purge(limit: number, nowMs: number): void {
     if (this.#buckets.size < this.#purgeAt) return;
     for (const [key, bucket] of this.#buckets) if (bucket.isFull(limit, nowMs)) this.#buckets.delete(key);

@@ -17,7 +17,7 @@ export class TokenBucket {
     this.#burstSeconds = burstSeconds;
   }
 
-  /** Returns how long it takes until no permit is owed, in milliseconds. */
+  /** Returns the number of milliseconds until the number of permits is no longer negative. */
   debtMs(ratePerSecond: number, nowMs: number): number {
     const tokens = this.tokens(ratePerSecond, nowMs);
     return tokens >= 0 ? 0 : Math.min(Math.round((-tokens / ratePerSecond) * 1000), MAX_DEBT_MS);
@@ -28,7 +28,7 @@ export class TokenBucket {
     this.#tokens -= count;
   }
 
-  /** Returns the permits that are left; negative if some are owed. */
+  /** Returns the permits that are left. The result is negative if more permits were taken than were available. */
   tokens(ratePerSecond: number, nowMs: number): number {
     this.#refill(ratePerSecond, nowMs);
     return this.#tokens;

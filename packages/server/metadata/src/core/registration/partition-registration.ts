@@ -22,7 +22,7 @@ export type LeaderRecoveryState = 0 | 1;
 
 export interface PartitionRegistration {
   readonly replicas: readonly number[];
-  /** IDs of the log directories, parallel to `replicas`. */
+  /** The log directory ID of each replica, in the same order as `replicas`. */
   readonly directories: readonly Uuid[];
   readonly isr: readonly number[];
   readonly removingReplicas: readonly number[];
@@ -131,7 +131,9 @@ export function mergePartitionChange(
   };
 }
 
-/** Clears the eligible leader replicas, as ClearElrRecord does; returns the same value if there are none. */
+/**
+ * Clears the eligible leader replicas, as ClearElrRecord does. Returns `partition` itself if there is nothing to clear.
+ */
 export function clearElr(partition: PartitionRegistration): PartitionRegistration {
   if (partition.elr.length === 0 && partition.lastKnownElr.length === 0) return partition;
   return { ...partition, elr: NONE, lastKnownElr: NONE, partitionEpoch: partition.partitionEpoch + 1 };
@@ -165,7 +167,7 @@ export function partitionToRecord(
   return { type: 'PartitionRecord', version: partitionRecordVersion(options.metadataVersion), data };
 }
 
-/** Returns the directory ID of a replica, or undefined if the partition is not assigned to it. */
+/** Returns the directory ID of the partition's replica on a broker, or undefined if that broker has no replica. */
 export function replicaDirectory(partition: PartitionRegistration, replica: number): Uuid | undefined {
   const index = partition.replicas.indexOf(replica);
   return index === -1 ? undefined : partition.directories[index];
