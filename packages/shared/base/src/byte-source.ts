@@ -5,7 +5,7 @@
  */
 import { assert } from './assert.ts';
 
-/** The position of bytes in an open file, for zero-copy senders. */
+/** The location of bytes in an open file. It lets a sender transfer them with zero-copy. */
 export interface FileRegion {
   readonly fd: number;
   readonly position: number;
@@ -26,9 +26,9 @@ export interface ByteSource {
 }
 
 /**
- * Returns all bytes of the source, and blocks the event loop while local storage reads them.
+ * Returns all bytes of the source. The event loop is blocked while they are read from local storage.
  *
- * @throws any error of the source.
+ * @throws Error if reading the source fails.
  */
 export function toBytes(source: Uint8Array | ByteSource): Uint8Array {
   if (source instanceof Uint8Array) return source;
@@ -48,7 +48,7 @@ export function toBytes(source: Uint8Array | ByteSource): Uint8Array {
 /**
  * Returns all bytes of the source without blocking the event loop.
  *
- * @throws Error with any error of the source.
+ * @throws Error if reading the source fails.
  */
 export async function readBytes(source: Uint8Array | ByteSource): Promise<Uint8Array> {
   if (source instanceof Uint8Array) return source;

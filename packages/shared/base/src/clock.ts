@@ -39,5 +39,5 @@ function realClock(keepsProcessAlive: boolean): Clock {
 /** The system's clock. Its timers do not keep the process alive. */
 export const systemClock: Clock = realClock(false);
 
-/** The system's clock, for waits that a user's program depends on. Its timers keep the process alive. */
+/** The system's clock, with timers that keep the process alive. Use it when a user's program awaits the timer. */
 export const foregroundClock: Clock = realClock(true);

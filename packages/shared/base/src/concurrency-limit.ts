@@ -12,7 +12,7 @@ export class ConcurrencyLimit {
     this.#limit = limit;
   }
 
-  /** Changes the limit. Running operations go on. */
+  /** Changes the limit. Operations that are already running are not interrupted. */
   resize(limit: number): void {
     this.#limit = limit;
     this.#admit();

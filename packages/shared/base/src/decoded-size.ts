@@ -41,16 +41,17 @@ export function addDecodedSize(bytes: number): void {
 }
 
 /**
- * Charges the items of a list to the budget, because each may take only one encoded byte. It throws as `addDecodedSize`
- * does.
+ * Charges `count` list items to the memory budget. An item can take far more memory than its one encoded byte.
+ *
+ * @throws CorruptDataError if the budget is used up.
  */
 export const addDecodedItems = (count: number): void => addDecodedSize(count * FIELD_SIZE);
 
 /**
- * Returns the JSON string if it is safe to parse. A small compressed batch can hold JSON with a hundred million empty
- * arrays.
+ * Returns `text` unchanged after checking that parsing it cannot exhaust memory. The check is needed because a small
+ * compressed batch can hold JSON with a hundred million empty arrays.
  *
- * @throws CorruptDataError if it has more than two million values.
+ * @throws CorruptDataError if the JSON has more than two million values.
  */
 export function boundedJson(text: string): string {
   if (text.length <= MAX_JSON_VALUES) return text;

@@ -1,14 +1,14 @@
 /**
- * The exceptions of Skarab, for calls that failed. Expected outcomes are return values, violated invariants fail an
- * `assert`.
+ * The exceptions that Skarab throws when a call fails. Expected outcomes are returned instead of thrown, and violated
+ * invariants fail an `assert`.
  *
- * All extend `KafkaError`. Users should match `code`, not the class or the message. `@skarab/protocol` adds `ApiError`
- * for protocol error codes.
+ * All these classes extend `KafkaError`. Users should match `code`, not the class or the message. `@skarab/protocol`
+ * adds `ApiError` for protocol error codes.
  */
 
 /**
- * Marks the errors of every copy of this file. Published packages bundle their own copies, and a process may load
- * several.
+ * A global symbol that identifies a `KafkaError`, whichever copy of this module created it. Published packages bundle
+ * their own copies, and a process may load several.
  */
 const BRAND = Symbol.for('skarab.KafkaError');
 

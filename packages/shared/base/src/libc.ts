@@ -1,4 +1,4 @@
-/** Calls of the C library for which Node has no function. They go through `node:ffi`, on Linux only. */
+/** Calls C library functions that Node does not expose. It uses `node:ffi`, and works only on Linux. */
 import { reportSlowPath } from './slow-paths.ts';
 
 /** The C types of a function's parameters and result, such as `i32` and `pointer`. */

@@ -1,6 +1,8 @@
 import { TransportError } from './errors.ts';
 
-/** Returns the TransportError LISTEN for a server that cannot bind `address`, with what to do about it. */
+/**
+ * Creates a TransportError with the code LISTEN for a server that cannot bind `address`. The message suggests a remedy.
+ */
 export function listenError(address: string, cause: NodeJS.ErrnoException): TransportError {
   return new TransportError('LISTEN', `cannot listen on ${address}: ${adviceFor(cause)}`, { cause });
 }

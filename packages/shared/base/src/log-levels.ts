@@ -55,7 +55,7 @@ function namesFor(logger: string): string[] {
 
 export class LogLevels {
   readonly #own = new Map<string, LoggerLevel | undefined>();
-  /** The levels that `levelOf` has found since the last change. */
+  /** Caches the results of `levelOf` until a level changes. */
   readonly #effective = new Map<string, LoggerLevel>();
 
   constructor(root: LoggerLevel) {
@@ -108,7 +108,7 @@ export class LogLevels {
   }
 }
 
-/** Passes the lines that its level allows to another logger. */
+/** A logger that filters lines by level, and forwards the remaining lines to another logger. */
 export class LevelledLogger implements Logger {
   readonly levels: LogLevels;
   readonly #inner: Logger;

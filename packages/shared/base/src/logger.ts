@@ -14,7 +14,7 @@ export interface Logger {
   info(fields: LogFields, message: string): void;
   /** Logs a problem from which the program recovers. */
   warn(fields: LogFields, message: string): void;
-  /** Logs a problem that needs a person. */
+  /** Logs a problem that someone has to fix. */
   error(fields: LogFields, message: string): void;
   /** Returns a logger that adds `fields` to every line. */
   child(fields: LogFields): Logger;

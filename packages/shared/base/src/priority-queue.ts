@@ -6,7 +6,7 @@ export class PriorityQueue<T> {
   readonly #heap: T[] = [];
   readonly #isBefore: (a: T, b: T) => boolean;
 
-  /** Orders the items by `keyOf`, and those with equal keys by `tieOf`. */
+  /** Orders the items by `keyOf`, and breaks ties with `tieOf`. */
   constructor(keyOf: (item: T) => number, tieOf: (item: T) => number = () => 0) {
     this.#isBefore = (a, b) => (keyOf(a) === keyOf(b) ? tieOf(a) < tieOf(b) : keyOf(a) < keyOf(b));
   }

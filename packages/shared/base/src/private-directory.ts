@@ -18,10 +18,11 @@ const MAX_LINKS = 40;
 const isShared = ({ mode }: Stats): boolean => (mode & STICKY) !== 0 && (mode & WRITABLE_BY_ALL) !== 0;
 
 /**
- * Returns the directory `NAME-UID` in the system's temporary directory, and creates it if necessary. Only this user can
- * enter it. With `holdsCode`, nobody else may be able to rename it either.
+ * Returns the directory `NAME-UID` in the system's temporary directory, and creates it if necessary. Only the current
+ * user can access it. With `holdsCode`, the function also requires that no other user can rename the directory.
  *
- * @throws StateError if another user owns it or can write to it; Node's error if it cannot be created.
+ * @throws StateError if another user owns the directory or can write to it.
+ * @throws Error if the directory cannot be created.
  */
 export function privateDirectory(name: string, { holdsCode = false } = {}): string {
   const uid = process.geteuid?.();

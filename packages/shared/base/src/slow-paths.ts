@@ -16,7 +16,7 @@ const loggers = new Set<Logger>();
 
 const log = (logger: Logger, { level, message, reason }: SlowPath): void => logger[level]({ reason }, message);
 
-/** Ignores a message that has been reported before. */
+/** Records that a fast path is unavailable. A report that repeats an earlier message is ignored. */
 export function reportSlowPath(path: SlowPath): void {
   if (reported.has(path.message)) return;
   reported.set(path.message, path);

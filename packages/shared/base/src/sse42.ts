@@ -8,15 +8,16 @@ import { Buffer } from 'node:buffer';
 declare const WebAssembly: { validate(bytes: Uint8Array): boolean } | undefined;
 
 /**
- * A module with the single type `(func (result v128))`, which V8 refuses on a processor without vector instructions.
+ * A WebAssembly module, in hex, that declares only the type `(func (result v128))`. V8 rejects it on a CPU without
+ * vector instructions.
  */
 const VECTOR_MODULE = '0061736d010000000105016000017b';
 /** How much of /proc/cpuinfo is read, which covers the first CPU. The whole file is slow to read on a large machine. */
 const CPU_INFO_BYTES = 4096;
 
 /**
- * Returns whether the CPU lacks SSE 4.2. The result is exact only on Linux, which lists a CPU's instruction sets. Other
- * platforms miss CPUs that have older vector instructions but no SSE 4.2, such as the Core 2.
+ * Returns whether the CPU lacks SSE 4.2. The result is exact only on Linux, which lists a CPU's instruction sets. On
+ * other platforms, it is wrongly false for CPUs that have older vector instructions but no SSE 4.2, such as the Core 2.
  */
 export function lacksSse42(): boolean {
   if (process.arch !== 'x64') return false;

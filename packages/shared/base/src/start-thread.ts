@@ -5,9 +5,9 @@ import type { Worker, WorkerOptions } from 'node:worker_threads';
  * executable.
  *
  * `name` is the file name of the thread's entry point without its extension, and `besideUrl` is the `import.meta.url`
- * of a module in the same directory. tools/build/bundle.ts must list the entry point.
+ * of a module in the same directory. tools/build/bundle.ts must list the entry point. The thread emits `error` if it
+ * cannot load the entry point.
  *
- * @throws the thread emits `error` if it cannot load the entry point.
  * @example
  * const thread = startThread('cleaner-thread', import.meta.url, { name: 'log-cleaner' });
  */
@@ -16,7 +16,7 @@ export function startThread(name: string, besideUrl: string, options: Omit<Worke
   const file = `${name}${besideUrl.endsWith('.ts') ? '.ts' : '.mjs'}`;
   const executableUrl = process.getBuiltinModule('node:url').pathToFileURL(process.execPath).href;
   if (!besideUrl.startsWith(`${executableUrl}/`)) return new Worker(new URL(file, besideUrl), options);
-  // A new thread cannot load the files inside the executable until it has run their loader.
+  // In the single executable, a new thread must first run the loader that gives it access to the embedded files.
   const loader = process.getBuiltinModule('node:sea').getAsset('loader.mjs', 'utf8');
   return new Worker(new URL(`data:text/javascript,${encodeURIComponent(loader)}`), { ...options, argv: [file] });
 }

@@ -33,7 +33,7 @@ export class TimeSlice {
     return this.#clock.monotonicMs() - this.#startMs >= this.#sliceMs;
   }
 
-  /** Resolves in the next turn of the event loop, with a new slice. */
+  /** Yields to the event loop once, and then starts a new time slice. */
   async renew(): Promise<void> {
     await nextTurn(this.#clock);
     this.#startMs = this.#clock.monotonicMs();

@@ -24,7 +24,7 @@ export function uuidToBytes(uuid: Uuid, target: Uint8Array, position = 0): void 
   Buffer.from(target.buffer, target.byteOffset, target.byteLength).write(uuid, position, 16, 'base64url');
 }
 
-/** Whether `text` is a valid text form. */
+/** Returns whether `text` is a UUID in Kafka's 22-character base64 form. */
 export function isUuid(text: string): boolean {
   return /^[A-Za-z0-9_-]{21}[AQgw]$/.test(text);
 }

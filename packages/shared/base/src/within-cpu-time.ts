@@ -7,8 +7,8 @@
 import type { Context, Script } from 'node:vm';
 
 /**
- * The share of the wall-clock timeout that a computation must have received as CPU time for the timeout to count. The
- * share is below 1, because even an idle machine does not give a computation the CPU all the time.
+ * A timeout counts only if the computation had the CPU for at least this fraction of the timeout. The fraction is below
+ * 1, because even an idle machine does not give a computation the CPU all the time.
  */
 const MIN_CPU_SHARE = 0.8;
 

@@ -57,8 +57,8 @@ export class ConfigDef {
   }
 
   /**
-   * Returns the values of all configurations: the given ones, else defaults. Given texts are parsed, and all values are
-   * validated. Undefined names are ignored.
+   * Parses and validates the `given` values, and fills in defaults for the other configurations. Unknown names are
+   * ignored.
    *
    * @throws ConfigError for the first configuration that is invalid, or required and missing.
    */

@@ -36,7 +36,10 @@ export function catchConfigProblem(
   }
 }
 
-/** Returns the configurations if all have values, else the problem. `kind` is "topic", "group" or "client metrics". */
+/**
+ * Returns the configurations if no value is null, and a `ConfigProblem` otherwise. `kind` is "topic", "group" or
+ * "client metrics".
+ */
 export function withoutNulls(
   configs: ReadonlyMap<string, string | null>,
   kind: string,

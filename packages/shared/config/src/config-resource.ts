@@ -19,7 +19,7 @@ export function configDefOf(resourceType: number): ConfigDef | undefined {
   return defs.get(resourceType);
 }
 
-/** Whether values can be appended and subtracted. */
+/** Returns whether the configuration is a list, and so supports the APPEND and SUBTRACT operations. */
 export function isListConfig(resourceType: number, name: string): boolean {
   return defs.get(resourceType)?.get(name)?.type === 'LIST';
 }

@@ -14,15 +14,18 @@ export interface ConfigProvider {
 }
 
 /**
- * Creates the provider for a class name with its parameters, `config.providers.<name>.param.*`; undefined if the class
- * is unknown.
+ * Creates a config provider from its class name and its `config.providers.<name>.param.*` parameters. Returns undefined
+ * if the class is unknown.
  */
 export type ConfigProviderFactory = (
   className: string,
   parameters: ReadonlyMap<string, string>,
 ) => ConfigProvider | undefined;
 
-/** Shorter pieces of a secret value are not searched for in error messages, because they would match by chance. */
+/**
+ * The minimum length of a fragment of a secret that is searched for in error messages. Shorter fragments would match by
+ * chance.
+ */
 const MIN_QUOTED_LENGTH = 3;
 const variablePattern = /\$\{([^}]*?):(?:([^}]*?):)?([^}]*?)\}/g;
 
@@ -131,7 +134,8 @@ export function configuredProviders(
 }
 
 /**
- * Rejects a provider's allowlist that has a wrong prefix, because the provider would then read everything.
+ * Rejects a provider's allowlist setting if its name has a wrong prefix. The setting would be ignored, and the provider
+ * could read everything.
  *
  * @throws ConfigError
  */

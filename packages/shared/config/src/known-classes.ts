@@ -1,8 +1,8 @@
 /**
  * The Java class names that are valid for configurations of type CLASS.
  *
- * Classes cannot be loaded. A name refers to a built-in feature, or it "could not be found", which is the JVM's message
- * for a missing class.
+ * Skarab cannot load classes. Each valid name selects a built-in feature. Any other name is rejected with "could not be
+ * found", the JVM's message for a missing class.
  */
 
 const oauth = 'org.apache.kafka.common.security.oauthbearer';

@@ -4,7 +4,7 @@
  */
 
 /**
- * The placeholder that a response has instead of a secret. A request may send the placeholder back to keep the stored
+ * The placeholder that replaces a secret in a response. A request may send the placeholder back to keep the stored
  * secret.
  */
 export const HIDDEN = '[hidden]';
@@ -14,9 +14,12 @@ const SECRET_NAME =
 const SUSPECT_NAME =
   /password|passwd|passphrase|authorization|secret|jaas|credential|token|user\.info|(private|api|access|keystore)[._-]?key/i;
 const SUSPECT_VALUE = /(password|pwd|secret|token|(api|access|account)[_-]?key)=|authorization.?:/i;
-/** Any header can carry a key, whatever its name. */
+/** Matches settings that hold HTTP headers. Any header can contain an API key, whatever the header's name. */
 const HEADERS_NAME = /(^|[._])headers(\.(additional|custom|extra|static))?$/i;
-/** The path of a webhook's URL is often its only protection. */
+/**
+ * Matches settings that hold a webhook URL. Such a URL is a secret, because knowing its path is often enough to call
+ * the webhook.
+ */
 const WEBHOOK_NAME = /(^|\.)(http(\.api)?|webhook)\.ur[il]$/i;
 const ADDRESS_NAME = /(^|[._])(host(name)?|port|ur[il]s?|servers|endpoint)$/i;
 const PROTECTION_NAME = /security\.protocol|sasl\.mechanism|trust|sslmode|sslrootcert|identification\.algorithm/i;

@@ -1,9 +1,9 @@
 /**
  * The settings of clients and services: each has a name in property files, a default, and valid values.
  *
- * A table of settings is the only place that describes them. The types of options, the checks, the parsing of property
- * files and environment variables, and the reference pages all follow from it. The docstring above an entry is its
- * documentation: editors show it, and bundles do not contain it.
+ * Each setting is declared once, in a table. The option types, the validation, the parsers and the reference pages are
+ * all derived from that table. A setting's documentation is the docstring above its entry, so editors show it and
+ * bundles do not contain it.
  *
  * @example
  * const settings = { isEligible: flag('leader.eligibility', true) };
@@ -19,7 +19,9 @@ export interface Setting<T> {
   readonly fallback: T;
   /** Describes the valid values, for documentation and error messages. */
   readonly values: string;
-  /** Replaces `values` in error messages, if `values` leaves out a limit that rarely matters. */
+  /**
+   * A more precise version of `values` for error messages. Set it if `values` leaves out a limit that rarely matters.
+   */
   readonly exactValues?: string;
   /** Returns whether a value is valid. */
   readonly accepts: (value: unknown) => boolean;
@@ -166,8 +168,8 @@ export function readSetting<T>(setting: Setting<T>, given: string): T {
 }
 
 /**
- * Returns an error about a setting that was read without `prefix`, with the setting's full name. Other errors are
- * returned as they are.
+ * Adds `prefix` to the setting name in a ConfigError. Use it when the settings were read with their prefix removed.
+ * Other errors are returned unchanged.
  */
 export function withFullName(prefix: string, error: unknown): unknown {
   if (!(error instanceof ConfigError)) return error;

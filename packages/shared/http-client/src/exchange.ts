@@ -19,9 +19,11 @@ export interface RawResponse {
 /**
  * Sends one request and reads its response.
  *
- * This function must use nothing outside itself, because `requestSync` runs its source text in another thread.
+ * This function must not refer to anything outside its own body, because `requestSync` runs its source text in another
+ * thread.
  *
- * @throws the errors of node:http; an Error with the code TIMEOUT or RESPONSE_TOO_LARGE.
+ * @throws Error with the code TIMEOUT or RESPONSE_TOO_LARGE if a limit is exceeded.
+ * @throws the errors of node:http.
  */
 export function exchange(
   url: string,

@@ -51,7 +51,7 @@ export interface ReceivedResponse extends RawResponse {
   json(): unknown;
 }
 
-/** An idle connection is closed after this time, or earlier if the server announces a shorter one. */
+/** An idle connection is closed after this time, or earlier if the server announces a shorter keep-alive timeout. */
 const IDLE_MS = 5000;
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Keeps outgoing requests out of private networks. The check follows the DNS lookup of each connection, because any
- * name may resolve to a private address.
+ * Blocks outgoing requests to private networks. The addresses are checked after the DNS lookup for each connection,
+ * because any name may resolve to a private address.
  */
 import { BlockList, isIP, type LookupFunction } from 'node:net';
 import { KafkaError } from '@skarab/base';

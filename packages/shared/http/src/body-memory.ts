@@ -1,9 +1,9 @@
 /**
- * Limits the total memory for the request bodies that handlers read as a whole.
+ * Limits the total memory of the request bodies that are buffered for handlers.
  *
  * One client may use all of the memory while no other client needs it. When the memory runs out, the server can make
- * room by aborting an unfinished body of the client that uses the most memory. It does so only if the new request's
- * client, or its body, needs much less memory.
+ * room by aborting an unfinished body of the client that uses the most memory. See `DISPLACING_RATIO` for when it does
+ * so.
  */
 import { HttpError } from './http-error.ts';
 

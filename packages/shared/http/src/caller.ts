@@ -9,8 +9,8 @@ export interface Caller {
    */
   readonly credentials?: CallerCredentials;
   /**
-   * The time at which the caller's token or certificate expires, in ms since the epoch. A service ends the caller's
-   * streams then.
+   * When the caller's token or certificate expires, in ms since the epoch. A service closes the caller's streams at
+   * that time.
    */
   readonly expiresAtMs?: number;
   /**
@@ -23,7 +23,7 @@ export interface Caller {
 /** The secret with which a caller has authenticated. */
 export type CallerCredentials =
   | { readonly kind: 'password'; readonly username: string; readonly password: string }
-  /** `latest` resolves with the current token, if the service itself refreshes the caller's token. */
+  /** `latest` is set if the service refreshes the caller's token itself. It resolves with the current token. */
   | { readonly kind: 'token'; readonly token: string; readonly latest?: () => Promise<string> };
 
 /** The caller of every request that is not authenticated. */

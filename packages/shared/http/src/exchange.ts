@@ -52,8 +52,8 @@ export class Exchange {
   }
 
   /**
-   * Aborts with an HttpError when the response is no longer needed. The signal is created on demand, because most
-   * requests have no work to abort.
+   * A signal that is aborted, with an HttpError as its reason, when the response is no longer needed. It is created on
+   * demand, because most requests have no work to abort.
    */
   get signal(): AbortSignal {
     this.#controller ??= new AbortController();
@@ -86,7 +86,7 @@ export class Exchange {
   /**
    * Reserves memory for a part of the body until the request ends.
    *
-   * @throws HttpError 503.
+   * @throws HttpError 503 if not enough memory is available.
    */
   reserve(bytes: number): void {
     if (this.#isOver) return;

@@ -147,7 +147,8 @@ export class HttpPort {
   }
 
   /**
-   * Closes HTTP/1.1 connections. HTTP/2 connections close themselves after `close`, once their last response is sent.
+   * Closes all HTTP/1.1 connections. HTTP/2 connections need no such call: after `close`, each ends once its last
+   * response is sent.
    */
   closeHttp1(): void {
     this.#server.closeAllConnections();
@@ -201,8 +202,8 @@ export class HttpPort {
 
     socket
       .on('readable', onReadable)
-      // Never remove this error listener. Without it, Node would go on reading after a TLS error, and keep all further
-      // bytes in memory.
+      // Never remove this error listener. Without it, Node would keep reading after a TLS error, and buffer everything
+      // that it receives.
       .on('error', onEnd)
       .on('end', onEnd)
       .on('timeout', onEnd)
@@ -238,8 +239,8 @@ export class HttpPort {
       if (!stream.endAfterHeaders) joinSmallChunks(stream, this.#options.clock);
       let deadline: Timer | undefined;
       stream.once('finish', () => {
-        // The rest of the request is no longer needed, but some clients send the whole request before they read the
-        // response. Give such clients a limited time to finish.
+        // The response is complete, so the rest of the request is not needed. Some clients read the response only after
+        // sending the whole request, so give them a limited time to finish.
         if (!stream.destroyed)
           deadline = this.#options.clock.after(this.#options.limits.requestMs, () => stream.close());
       });

@@ -22,7 +22,7 @@ import type { HttpServerOptions } from './http-server.ts';
 import { type HttpSettings, httpSettings } from './http-settings.ts';
 import { ServerCertificates } from './tls/server-certificates.ts';
 
-/** What parsing the properties needs from the process. */
+/** The process-level dependencies that are needed to parse the properties. */
 export interface HttpEnvironment {
   /** Environment variables, which can name a JAAS file. */
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -55,8 +55,8 @@ const CLIENT_AUTH = { NONE: 'none', REQUESTED: 'requested', REQUIRED: 'required'
 const LOGIN_MODULE = 'PropertyFileLoginModule';
 const NO_LIMIT = Number.MAX_SAFE_INTEGER;
 /**
- * Properties that only one authentication method reads. Each entry has the name, the method, and a pattern for the
- * values that restrict nothing.
+ * Properties that only one authentication method reads. Each entry is the property name, the method, and a pattern that
+ * matches the values which impose no restriction.
  */
 const OF_METHOD = [
   [httpSettings.usersFile.kafkaName, 'BASIC', /^$/],
@@ -76,7 +76,7 @@ export function isSecurityProperty(name: string): boolean {
   );
 }
 
-/** Returns the error for a restricting property that would have no effect. */
+/** Creates the error for a property that is meant to restrict access, but would have no effect. */
 export function withoutEffect(name: string, reason: string): ConfigError {
   const text = `${name} would have no effect, and access would be less restricted than it seems: ${reason}. Correct it or remove it.`;
   return new ConfigError(name, null, text, text);
@@ -190,8 +190,8 @@ function authenticationOf(
 }
 
 /**
- * Without `authentication.users.file`, this finds the file as Confluent's services do: in the JAAS entry that is named
- * after the realm.
+ * Loads the user file. If `authentication.users.file` is not set, the path comes from the JAAS entry named after the
+ * realm, as in Confluent's services.
  */
 function usersOf({ usersFile, realm, roles }: HttpSettings, { env, clock, logger }: HttpEnvironment): UserFile {
   const { SCHEMA_REGISTRY_OPTS = '', KAFKAREST_OPTS = '', KAFKA_OPTS = '' } = env;

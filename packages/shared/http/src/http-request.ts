@@ -1,5 +1,6 @@
 /**
- * A request as handlers see it, and its body, which is read only on demand: as a whole within limits, or as a stream.
+ * The request object that handlers receive. Its body is read only on demand, either buffered up to a size limit or as a
+ * stream.
  */
 
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
@@ -39,15 +40,15 @@ export class HttpRequest {
     this.#limits = limits;
   }
 
-  /** The IPv4 address or the IPv6 network of the client, by which limits group clients. */
+  /** The client's IPv4 address or IPv6 network. Per-client limits use it as their key. */
   get network(): string {
     return networkOf(this.#exchange.address);
   }
 
   /**
-   * A signal that aborts when the client has disconnected, or when the server stops.
-   * At a stop, it aborts immediately for WebSockets and for responses with an `AsyncIterable` body. For other requests,
-   * it aborts at the end of the grace period.
+   * A signal that aborts when the client disconnects or the server shuts down.
+   * On shutdown, it aborts immediately for WebSockets and for responses with an `AsyncIterable` body. For other
+   * requests, it aborts at the end of the grace period.
    */
   get signal(): AbortSignal {
     return this.#exchange.signal;
@@ -56,8 +57,10 @@ export class HttpRequest {
   /**
    * Reads the whole body. Call it only once.
    *
-   * @throws HttpError 413 if the body is too large, 503 if all bodies together take too much memory, 408 if it arrives
-   * too slowly, 400 if the client gives up.
+   * @throws HttpError 413 if the body is too large.
+   * @throws HttpError 503 if all bodies together take too much memory.
+   * @throws HttpError 408 if the body arrives too slowly.
+   * @throws HttpError 400 if the client aborts the request.
    */
   async bytes(): Promise<Uint8Array> {
     if (Number(this.headers['content-length'] ?? 0) > this.#limits.maxBodyBytes) throw this.#tooLarge();
@@ -114,9 +117,8 @@ export class HttpRequest {
   }
 
   /**
-   * Collects a body within the limits.
-   *
-   * @throws HttpError 413, 503.
+   * Creates a buffer for the body that enforces the memory limits. Its `add` throws HttpError 413 if the body is too
+   * large, and 503 if all bodies together take too much memory.
    */
   #newBodyCollector(): { readonly add: (chunk: Uint8Array) => void; readonly whole: () => Uint8Array } {
     const collected = new ByteCollector();
@@ -137,9 +139,9 @@ export class HttpRequest {
   }
 
   /**
-   * Returns the body as it arrives, without a limit on its length or duration.
+   * Yields the chunks of the body as they arrive, without a limit on total size or duration.
    *
-   * @throws HttpError 400 when the client gives up.
+   * @throws HttpError 400 if the client aborts the request.
    */
   async *chunks(): AsyncIterable<Uint8Array> {
     try {

@@ -74,7 +74,7 @@ export interface HttpServerOptions {
    * authentication allows all names, and any other server allows no further names.
    */
   readonly allowedHosts?: readonly string[];
-  /** The names that the server is known to have, such as the one that it advertises. */
+  /** The server's own host names, such as the name that it advertises. */
   readonly ownHosts?: readonly string[];
   /** The address at which browsers reach the server's own pages through a proxy. */
   readonly publicUrl?: string | undefined;
@@ -211,8 +211,8 @@ export class HttpServer {
   }
 
   /**
-   * Code path: gateway-request, step 1 — tracks the request for logs, metrics and traces, and has its response computed
-   * and sent.
+   * Code path: gateway-request, step 1 — computes and sends the response, and tracks the request for logs, metrics and
+   * traces.
    */
   async #serve(incoming: Incoming, outgoing: Outgoing): Promise<void> {
     const exchange = new Exchange(incoming, this.#proxies.clientOf(incoming));
@@ -340,8 +340,8 @@ export class HttpServer {
 }
 
 /**
- * A DNS rebinding attack has neither the server's certificate nor credentials. So with TLS or authentication, the Host
- * header need not be checked by default.
+ * Creates the guard against browser-based attacks. With TLS or authentication, the Host header is not checked by
+ * default, because a DNS rebinding attacker has neither the server's certificate nor any credentials.
  */
 function browserGuardOf(options: HttpServerOptions, cors: Cors): BrowserGuard {
   const { host, allowedHosts, ownHosts = [], publicUrl, certificates, authentication, hasOwnAuthentication } = options;

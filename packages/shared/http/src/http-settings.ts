@@ -42,13 +42,13 @@ export const httpSettings = {
    * 127.0.0.1.
    */
   listener: checkedText('listeners', 'one address, such as http://0.0.0.0:8081 or https://0.0.0.0:8081', isHttpUrl),
-  /** The accepted authentication methods. A request needs one of them. */
+  /** The accepted authentication methods. A request must authenticate with one of them. */
   methods: restricting(methods),
   /** The realm in the `WWW-Authenticate` header. It is also the name of the JAAS entry that can name the user file. */
   realm: text('authentication.realm', 'Skarab'),
   /**
-   * The users for `BASIC`, with a line such as `alice: password,role` for each. Confluent's JAAS file, which names such
-   * a file, works too.
+   * The file with the users for `BASIC`, one per line, such as `alice: password,role`. As in Confluent's services, a
+   * JAAS file can name the user file instead.
    */
   usersFile: restricting(text('authentication.users.file', undefined)),
   /** With `BASIC`, a user needs one of these roles. */
@@ -95,8 +95,8 @@ export const httpSettings = {
   /** How many requests, streams and WebSockets each caller may have at a time. By default, there is no limit. */
   requestsInFlight: restricting(integer('max.requests.in.flight.per.caller', undefined, 1)),
   /**
-   * The most connections of all clients. 0 keeps the service's own limit: 1,000 for the registry and 10,000 for the
-   * gateway.
+   * The maximum number of connections from all clients together. 0 selects the service's default: 1,000 for the
+   * registry and 10,000 for the gateway.
    */
   maxConnections: restricting(integer('server.connection.limit', 0)),
   /** The most connections from one IPv4 address or IPv6 network. By default, there is no limit. */

@@ -1,5 +1,6 @@
 /**
- * One log line and one measurement for each request. Neither contains query parameters or headers, which can be secret.
+ * Logs each request and records its duration. Query parameters and headers are never recorded, because they can contain
+ * secrets.
  */
 
 import { getOrInsert, type Logger } from '@skarab/base';
@@ -22,8 +23,8 @@ export class RequestLog {
   }
 
   /**
-   * `isSent` is false if the client left before it had the whole response. `durationMs` ends with the last byte of the
-   * response.
+   * Records a finished request. `isSent` is false if the client disconnected before receiving the whole response.
+   * `durationMs` is measured up to the last byte of the response.
    */
   add({ incoming, address, path, route, caller }: Exchange, status: number, isSent: boolean, durationMs: number): void {
     const { method = '' } = incoming;

@@ -1,8 +1,8 @@
 /**
- * Traces requests with OpenTelemetry, by its conventions for HTTP servers. A span continues the trace that the client
- * names in `traceparent`, and the clients that a handler uses continue the span.
+ * Traces requests with OpenTelemetry, following its conventions for HTTP servers. Each request's span joins the trace
+ * in the `traceparent` header, and is the parent of the spans that the handler's clients create.
  *
- * The application passes `@opentelemetry/api`, so that this package does not depend on it and both use the same
+ * The application passes in `@opentelemetry/api`, so that this package does not depend on it and both use the same
  * version.
  * Source: https://opentelemetry.io/docs/specs/semconv/http/http-spans/
  */

@@ -50,7 +50,11 @@ export class RouteTable<Found extends Pick<Route, 'method' | 'path' | 'acceptsEn
     }
   }
 
-  /** @throws HttpError 404, 405 with `Allow`, 400 for a path that is badly encoded. */
+  /**
+   * @throws HttpError 404 if no route matches the path.
+   * @throws HttpError 405, with an `Allow` header, if the path has no route for this method.
+   * @throws HttpError 400 if the path is badly encoded.
+   */
   find(method: string, givenPath: string): RouteMatch<Found> {
     const path = method === 'GET' || method === 'HEAD' ? givenPath.replace(/(?<=.)\/$/, '') : givenPath;
     const [matches] = this.#router.match(ANY_METHOD, decodeExceptSlashes(path)) as [[Found, Record<string, string>][]];

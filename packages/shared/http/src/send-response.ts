@@ -67,7 +67,7 @@ async function sendPieces(
   target.once('close', () => {
     hasLeft = true;
     onWritable?.();
-    // Cancel the production of the next piece, if it has begun.
+    // Stop the body's iterator, which may already be producing the next piece.
     iterator.return?.()?.catch(() => {});
   });
 

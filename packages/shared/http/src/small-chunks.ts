@@ -8,8 +8,8 @@ import { ByteCollector } from './byte-collector.ts';
 
 const SMALL_BYTES = 512;
 /**
- * The first small chunks of a body, up to this number, are passed on without being joined. Most bodies have no more
- * chunks than that.
+ * Joining starts only after this many small chunks of a body. Most bodies have fewer chunks, and so pass through
+ * unchanged.
  */
 const FREE_CHUNKS = 16;
 /** After this many small chunks in one turn, the connection yields to the event loop. */

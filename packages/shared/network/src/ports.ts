@@ -29,7 +29,8 @@ export interface PeerConnection {
   clientSoftware: { readonly name: string; readonly version: string };
   readonly isClosed: boolean;
   /**
-   * Starts no requests of the connection for this time, and stops reading. Running requests still get their response.
+   * Stops reading from the connection and starts none of its requests for `durationMs`. Running requests still get
+   * their response.
    */
   mute(durationMs: number): void;
   /** Closes the connection immediately; logs the `reason`, if any. */
@@ -40,11 +41,13 @@ export interface PeerConnection {
 
 /** Handles the requests of connections. A frame is a request without its length. */
 export interface FrameHandler {
-  /** Whether this request may start while earlier ones that also overlap are still running. */
+  /**
+   * Returns whether this request may run concurrently with earlier requests for which this method also returned true.
+   */
   overlaps(frame: Buffer): boolean;
   /**
-   * Handles one request. Calls `respond` exactly once: with the response, or with null if the request has none.
-   * Must not throw; after an error that no response can report, it calls `connection.close(reason)`.
+   * Handles one request. Calls `respond` exactly once: with the response, or with null if the request has no response.
+   * It must not throw. If an error cannot be reported in a response, it calls `connection.close(reason)`.
    */
   handle(connection: PeerConnection, frame: Buffer, respond: (response: ResponseChunks | null) => void): void;
   /** Called once when a connection is closed. Later responses are dropped. */

@@ -23,7 +23,7 @@ export interface Transport {
   readonly queuedBytes: number;
   /** Starts to read. Must be called once. */
   start(events: TransportEvents): void;
-  /** Stops reading until `resume`; may be called from an event. */
+  /** Stops reading until `resume` is called. It is safe to call from an event handler. */
   pause(): void;
   resume(): void;
   /** Queues pieces in order without concatenating them; returns their total size. */
@@ -33,8 +33,8 @@ export interface Transport {
   /** Sends file bytes without copying them through this process; absent if the transport cannot do that. */
   sendFile?(source: ByteSource, offset: number): SendFileResult;
   /**
-   * Like `write`, for a transport that reads files itself and releases them afterwards. Returns undefined, and does
-   * nothing, if a source is not in a file.
+   * Like `write`, but also accepts file sources, which the transport reads and then releases. Only some transports have
+   * this method. It does nothing and returns undefined if a source is not backed by a file.
    */
   writeFiles?(chunks: readonly (Uint8Array | ByteSource)[]): number | undefined;
   /** Closes the connection immediately; queued bytes may be lost. `onClosed` follows, with `error` if given. */

@@ -25,8 +25,8 @@ import { receiveRange } from './range.ts';
 import { type Failure, failureOfStatus, type RequestOptions, Requests, unreachable } from './requests.ts';
 
 /**
- * Without a connection string, a key or a token, the SDK finds credentials in the environment, a workload or managed
- * identity, or Azure's tools.
+ * If no connection string, key or token is given, the SDK looks for credentials in the environment, in a workload or
+ * managed identity, and in Azure's command-line tools.
  */
 export interface AzureStoreOptions extends RequestOptions {
   readonly container: string;

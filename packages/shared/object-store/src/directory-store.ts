@@ -27,11 +27,11 @@ export interface DirectoryStoreOptions extends RequestOptions {
   readonly root: string;
 }
 
-/** The directory below the root that has the files of unfinished uploads. It exists only while they do. */
+/** The subdirectory of the root that holds unfinished uploads. It is removed when it is empty. */
 const UPLOADS = '.uploads';
 /**
- * How often a step that needs a directory is tried. Deleting another key removes empty directories, and may remove the
- * directory that the step has just created.
+ * The maximum number of attempts to create a directory and use it. Retries are needed because deleting another key
+ * removes empty directories, possibly including the one just created.
  */
 const MAX_ATTEMPTS = 10;
 /**
@@ -187,8 +187,8 @@ export class DirectoryStore implements ObjectStore {
   }
 
   /**
-   * Closes and removes the temporary file of an upload. The work continues after its deadline, because the file must be
-   * closed even if it opens late.
+   * Closes and removes the temporary file of an upload. The cleanup continues in the background after a timeout,
+   * because the file must be closed even if opening it finishes late.
    */
   async #cleanUp(key: string, upload: string, opening: Promise<FileHandle>): Promise<void> {
     const cleanUp = async (): Promise<void> => {
@@ -224,7 +224,7 @@ export class DirectoryStore implements ObjectStore {
     }
   }
 
-  /** Removes a directory and its parents as far as they are empty. */
+  /** Removes a directory and then its parents, stopping at the first one that is not empty. */
   async #prune(directory: string): Promise<void> {
     try {
       for (let path = directory; path !== this.#root; path = dirname(path)) await rmdir(path);

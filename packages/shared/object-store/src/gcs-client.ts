@@ -1,5 +1,6 @@
 /**
- * Calls Google's client for Cloud Storage with a signal and the current credentials, and explains its errors.
+ * Wraps Google's Cloud Storage client. It adds an abort signal and the current credentials to each request, and
+ * classifies the errors.
  *
  * The client is `@googleapis/storage`, because the requests of `@google-cloud/storage` cannot be aborted.
  */

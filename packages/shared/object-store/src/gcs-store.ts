@@ -208,8 +208,8 @@ export class GcsStore implements ObjectStore {
   }
 
   /**
-   * Returns the result of a request that does not need an existing object, such as an upload. If such a request gets
-   * "not found", the bucket itself is missing, so this throws.
+   * Returns `result`, and throws if it is undefined. Use it for requests that need no existing object, such as uploads.
+   * For those, "not found" means that the bucket is missing.
    */
   #inBucket<Result>(result: Result | undefined): Result {
     if (result !== undefined) return result;

@@ -27,20 +27,24 @@ export interface ReadOptions {
   /** The size of the range in bytes, at least 1. */
   readonly size: number;
   /**
-   * Takes the pieces of the range in order. A piece is valid only during the call, and none comes after the read has
-   * ended.
+   * Called with each piece of the range, in order. A piece is valid only during the call. It is never called after
+   * `read` has settled.
    */
   receive(piece: Uint8Array): void;
 }
 
 export interface PutOptions {
   readonly signal: AbortSignal;
-  /** The version that the put may replace, or null if the key must be unused. Default: it replaces any object. */
+  /**
+   * Makes the put conditional: the existing object must have this version, or must not exist if this is null. By
+   * default, the put is unconditional.
+   */
   readonly replaces?: string | null | undefined;
 }
 
 /**
- * Every request has a deadline, is retried a few times if a cloud is unavailable, and ends when its signal is aborted.
+ * A store of objects by key. Every request has a deadline, and is canceled when its signal aborts. Requests to a cloud
+ * store are retried a few times if the store is unavailable.
  *
  * @throws ObjectStoreError
  */
@@ -60,9 +64,10 @@ export interface ObjectStore {
    */
   read(key: string, options: ReadOptions): Promise<number | undefined>;
   /**
-   * Stores an object of any size with bounded memory. Readers see all of it or nothing. The source may reuse a piece
-   * once the next one is requested. An error of the source is passed on as it is. After a failure, `delete` removes
-   * what is left.
+   * Stores an object of any size with bounded memory. Readers see all of it or nothing.
+   *
+   * The `pieces` iterator may reuse a piece's buffer once the next piece is requested. If the iterator throws, its
+   * error is rethrown unchanged. After a failure, call `delete` to remove the unfinished upload.
    */
   upload(key: string, pieces: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void>;
   /** Deletes an object if it exists, and the unfinished uploads of its key. */

@@ -16,8 +16,8 @@ interface Part {
 }
 
 /**
- * Gathers pieces into parts of `size` bytes, which share one buffer. The last part may be smaller, and is empty only if
- * the object is.
+ * Regroups pieces into parts of `size` bytes. All parts reuse one buffer. The last part may be smaller, and is empty
+ * only for an empty object.
  */
 export async function* splitIntoParts(pieces: AsyncIterable<Uint8Array>, size = 8 << 20): AsyncGenerator<Part> {
   const buffer = Buffer.allocUnsafeSlow(size);

@@ -4,8 +4,8 @@ import { freeMemory } from '@skarab/base';
 import type { ReadOptions } from './object-store.ts';
 
 /**
- * Passes the body of a response to the caller of `read`, and returns the body's size. `signal` is the request's abort
- * signal. When it aborts, the body is destroyed.
+ * Streams the body of a response to the `receive` callback of a `read` call, and returns the body's size. If `signal`
+ * aborts, the body is destroyed.
  */
 export async function receiveRange(
   body: Readable,

@@ -42,8 +42,8 @@ export class Requests {
   }
 
   /**
-   * Returns undefined if the key does not exist. `request` is called for each attempt, and must create its body each
-   * time.
+   * Runs a request with retries. Returns its result, or undefined if the key does not exist. `request` is called for
+   * each attempt, and must create a new body each time.
    */
   find<Result>(
     what: string,
@@ -54,7 +54,7 @@ export class Requests {
     return this.#retried(signal, sentBytes, (limitMs) => this.#attempt(what, signal, request, limitMs));
   }
 
-  /** Like `find`, for a request that needs its key or its upload to exist. */
+  /** Like `find`, but throws if the key or the upload does not exist. */
   send<Result>(what: string, signal: AbortSignal, request: Request<Result>, sentBytes = 0): Promise<Result> {
     return this.#retried(signal, sentBytes, async (limitMs) => {
       const found = await this.#attempt(what, signal, async (limited) => ({ result: await request(limited) }), limitMs);
@@ -144,7 +144,7 @@ export class Requests {
   }
 }
 
-/** Returns what an HTTP status means. Only the first line of `text` is used. */
+/** Classifies an HTTP error status. The reason includes only the first line of `text`. */
 export function failureOfStatus(status: number, text: string): Reason {
   const reason = `status ${status}, ${firstLine(text)}`;
   if (status === 412) return { code: 'CONFLICT', reason };
@@ -158,11 +158,11 @@ const NETWORK_ADVICE: Readonly<Record<string, string>> = {
   EPROTO: 'the address does not speak TLS; check whether the endpoint must begin with http://',
 };
 
-/** Returns what an error without a response means. */
+/** Classifies an error that occurred before any response arrived, such as a network error. */
 export function unreachable({ name, message, code }: Error & { readonly code?: unknown }): Reason {
   const [advice, text] = [NETWORK_ADVICE[String(code)], firstLine(message || String(code ?? name))];
   return { code: 'UNAVAILABLE', reason: advice === undefined ? text : `${advice} (${text})` };
 }
 
-/** The query of a URL can contain a signature, so it is left out. */
+/** Returns the first line of an error text. URL queries are removed, because they can contain signatures. */
 const firstLine = (text: string): string => text.split('\n', 1)[0]!.replaceAll(/\?\S+/g, '').slice(0, 300);

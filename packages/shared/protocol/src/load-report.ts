@@ -1,10 +1,10 @@
 /**
- * Skarab's addition to DescribeLogDirs: the counters from which a rebalancer derives the load of brokers and
+ * Skarab's extension of DescribeLogDirs: the counters from which a rebalancer derives the load of brokers and
  * partitions.
  *
- * A client asks for the counters with an empty tagged field in the request, which JVM brokers ignore. Only then does
- * the response have a tagged field with the broker's counters, and a tagged field in each partition that has had
- * traffic. Each field is a row of doubles, to which later versions may append.
+ * A client asks for the counters with an empty tagged field in the request, which JVM brokers ignore. The response then
+ * has a tagged field with the broker's counters, and a tagged field in each partition that has had traffic. Each field
+ * is a sequence of doubles, and later versions may append more.
  */
 import type { TaggedField } from './wire/values.ts';
 
@@ -15,7 +15,7 @@ export const LOAD_REQUEST: TaggedField[] = [{ tag: TAG, data: new Uint8Array(0) 
 
 /** Totals since the broker's start. `busyMs` is the time for which its event loop was not idle. */
 export const BROKER_COUNTERS = ['uptimeMs', 'busyMs', 'produceRequests', 'produceMs'] as const;
-/** Totals of clients' requests since the broker opened the replica. */
+/** The per-partition counters of client traffic. They are totals since the broker opened the replica. */
 export const PARTITION_COUNTERS = ['bytesIn', 'bytesOut', 'appends', 'records'] as const;
 
 interface Tagged {

@@ -1,5 +1,6 @@
 /**
- * The copy operations of the codecs, which copy sixteen bytes at a time if there is space to write beyond the end.
+ * The copy routines of the codecs. They copy sixteen bytes at a time when the output has room to be overwritten past
+ * the copied range.
  *
  * Callers must ensure that the copied ranges lie within their blocks. Nothing is written at or after `limit`.
  */
@@ -26,8 +27,8 @@ export function copyMatch(to: usize, limit: usize, offset: usize, length: usize)
 }
 
 /**
- * Copies `length` bytes from `from` to `to`, after which up to 15 more bytes may be overwritten. Nothing is read at or
- * after `end`.
+ * Copies `length` bytes from `from` to `to`. It may overwrite up to 15 bytes past the end of the copy. Nothing is read
+ * at or after `end`.
  */
 export function copyAhead(from: usize, end: usize, to: usize, length: usize): void {
   if (length > 64 || end - from < length + 16) {

@@ -16,7 +16,7 @@ const HASH_BITS = 13;
  * For each hash, the table holds the last position with that hash. Positions are uint16 values, relative to the block.
  */
 const TABLE_SIZE: usize = 2 << HASH_BITS;
-/** The step grows by one after 2^SKIP_SHIFT misses. */
+/** The search advances one more byte per attempt after every 2^SKIP_SHIFT attempts without a match. */
 const SKIP_SHIFT: usize = 6;
 
 /** Encodes the block `[from, end)` of at most 64 KiB to `to`. `table` has 16 KiB. Returns the size of the output. */

@@ -5,8 +5,8 @@ const MIN_MATCH: usize = 4;
 const EXTENDED: usize = 15;
 
 /**
- * Writes the literals from `from` on and a match. Nothing is read at or after `end`. Returns the position after the
- * output.
+ * Writes one sequence: the literals that start at `from`, followed by a match. Nothing is read at or after `end`.
+ * Returns the position after the output.
  */
 export function writeLz4Sequence(
   from: usize,

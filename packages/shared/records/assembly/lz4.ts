@@ -20,8 +20,8 @@ import {
 const MIN_MATCH: usize = 4;
 const EXTENDED: usize = 15;
 /**
- * The space that the fast loop needs at both ends: more than a sequence without extended lengths reads or writes,
- * including the overshoot of its copies.
+ * The bytes that must remain in both the input and the output for the fast loop to run. This is more than a sequence
+ * without extended lengths reads or writes, including the overshoot of its copies.
  */
 const SHORT_SEQUENCE_ROOM: usize = 48;
 

@@ -2,8 +2,8 @@
 import { copyAhead } from './copy';
 
 /**
- * Writes the literals from `from` on and a match. Nothing is read at or after `end`. Returns the position after the
- * output.
+ * Writes the literals that start at `from`, followed by a match. Nothing is read at or after `end`. Returns the
+ * position after the output.
  */
 export function writeSnappySequence(
   from: usize,
@@ -14,7 +14,7 @@ export function writeSnappySequence(
   to: usize,
 ): usize {
   to = writeSnappyLiterals(from, end, literals, to);
-  // The last copy should be at least four bytes long, so that it may have the short form.
+  // Split a long match so that its last part has at least four bytes, which the shortest copy encoding requires.
   while (length > 64) {
     const part: usize = length < 68 ? 60 : 64;
     to = writeCopy(part, offset, to);

@@ -38,7 +38,7 @@ export function decodeSnappy(from: usize, end: usize, first: usize, limit: usize
         if (lengthBytes > end - from) return TRUNCATED_LENGTH;
         length = 0;
         for (let i: usize = 0; i < lengthBytes; i++) length |= usize(load<u8>(from++)) << (i * 8);
-        // Adding one to the length 2^32 - 1 would overflow.
+        // Check the length before adding one to it, because 2^32 - 1 would overflow.
         if (length >= end - from) return LITERALS_TOO_LONG;
         length++;
       }

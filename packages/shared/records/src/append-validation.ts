@@ -56,9 +56,12 @@ export interface ValidatedBatch {
   readonly recordCount: number;
   /** The largest record timestamp, or -1 if no record has one. */
   readonly maxTimestamp: number;
-  /** The offset for the time index: the last offset of the batch, as in Kafka; -1 if no record has a timestamp. */
+  /**
+   * The offset to store with `maxTimestamp` in the time index. As in Kafka, it is the last offset of the batch. It is
+   * -1 if no record has a timestamp.
+   */
   readonly offsetOfMaxTimestamp: number;
-  /** The timestamp that was given to all records; -1 if they keep their own. */
+  /** The append time that was stamped on all records, or -1 if the records keep their own timestamps. */
   readonly logAppendTimeMs: number;
   readonly sourceCompression: CompressionType;
   /** True if the batch was recompressed or renumbered. */
@@ -81,14 +84,17 @@ interface RecordSummary {
   readonly isContiguous: boolean;
 }
 
-/** Limits the work to what fits into one turn of the event loop (`ONE_TURN`); undefined for no limit. */
+/**
+ * If set, validation does only as much work as fits into one event loop turn (`ONE_TURN`). If undefined, the work is
+ * unlimited.
+ */
 type Bound = ExpansionAllowance | undefined;
 
 const scanned: ScanResult = { minTimestamp: 0, maxTimestamp: 0 };
 
 /**
- * Validates the only batch in `bytes`, rebuilds it if the topic requires that, and stamps it. An incomplete batch after
- * it is ignored.
+ * Validates the single batch in `bytes`, rebuilds it if the topic requires that, and stamps it. An incomplete trailing
+ * batch is ignored.
  */
 export function validateAndAssignOffsets(
   bytes: Uint8Array,
@@ -100,8 +106,8 @@ export function validateAndAssignOffsets(
 }
 
 /**
- * Like `validateAndAssignOffsets`, but returns null without changes if it would take too long for one turn of the event
- * loop; see `inspectBatch`.
+ * Like `validateAndAssignOffsets`, but returns null and changes nothing if the work would not fit into one event loop
+ * turn. The caller should then use `inspectBatch`.
  */
 export function validateAtOnce(
   bytes: Uint8Array,
@@ -159,8 +165,8 @@ export function targetOf(batch: RecordBatch, target: AppendOptions['targetCompre
 }
 
 /**
- * Returns whether the validation of a batch decompresses it, or compresses it for a topic with `compression.type` =
- * `target`.
+ * Returns whether validating the batch requires decompression or compression. `target` is the topic's
+ * `compression.type`.
  */
 export function needsCodec(bytes: Uint8Array, target: AppendOptions['targetCompression']): boolean {
   return (bytes[ATTRIBUTES + 1]! & COMPRESSION_MASK) !== 0 || (target !== 'producer' && target !== 'uncompressed');
@@ -185,8 +191,7 @@ function validateRecords(
   if (found.isContiguous && source === target) return stamp(batch, found.maxTimestamp, options, source, false);
   if (bound !== undefined && records.length > ONE_TURN.compressedBytes) return null;
 
-  // Decompress into a buffer of its own, because the compression overwrites the scratch space that would otherwise hold
-  // the records.
+  // Decompress into a new buffer instead of the scratch space, because recompressing overwrites the scratch space.
   const owned = decompress(source, batch.recordBytes, maxDecompressedBytes);
   const rebuild = found.isContiguous && batch.timestampType === 'CreateTime' ? recompress : reencode;
   const rebuilt = rebuild(batch, owned, target, options.compressionLevel);
@@ -202,8 +207,8 @@ function validateRecords(
 }
 
 /**
- * Decompresses to scratch space; null if there are too many records, or if decompression fails or exceeds the
- * allowance.
+ * Decompresses the records into the scratch space. Returns null if the batch has too many records, if decompression
+ * fails, or if the result exceeds `allowance`.
  */
 function decompressAtOnce(batch: RecordBatch, allowance: ExpansionAllowance): Uint8Array | null {
   if (batch.recordCount > ONE_TURN.scannedRecords) return null;

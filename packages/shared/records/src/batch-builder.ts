@@ -15,7 +15,10 @@ import { sizeOfVarint } from './varint.ts';
 /** The header fields of a batch. Omitted fields get Kafka's default or "none" value. */
 export interface BatchOptions {
   readonly baseOffset?: number;
-  /** The last offset of the batch if it is not that of the last record, as after compaction. */
+  /**
+   * The last offset of the batch. Set it only if it differs from the offset of the last record, which can happen after
+   * compaction.
+   */
   readonly lastOffset?: number;
   readonly partitionLeaderEpoch?: number;
   readonly compression?: CompressionType;
@@ -52,8 +55,8 @@ export function setProducerState(batch: Uint8Array, producer: Required<Omit<Prod
 }
 
 /**
- * Rewrites the header of a stored batch as a producer sends it. The checksum is wrong until `setProducerState` is
- * called.
+ * Resets the header of a stored batch to the form in which a producer would send it. The checksum is wrong until
+ * `setProducerState` is called.
  */
 export function resetHeader(batch: Uint8Array, compression: CompressionType, isTransactional: boolean): void {
   writeInt64(batch, layout.BASE_OFFSET, 0);
@@ -78,7 +81,10 @@ export class BatchBuilder {
    */
   compressed: Uint8Array | undefined;
 
-  /** `memory` is the initial capacity, or a buffer to use until it is too small. */
+  /**
+   * `memory` is either the initial capacity in bytes, or an initial buffer. The builder switches to a larger buffer
+   * when needed.
+   */
   constructor(options: BatchOptions = {}, memory: number | Buffer = INITIAL_CAPACITY) {
     this.options = options;
     this.baseOffset = options.baseOffset ?? 0;
@@ -127,8 +133,8 @@ export class BatchBuilder {
   }
 
   /**
-   * Returns the finished batch. `producer` sets the producer state if it is known only now. The builder must not be
-   * used afterwards.
+   * Returns the finished batch. Pass `producer` if the producer state was not known when the builder was created. The
+   * builder must not be used afterwards.
    */
   build(producer: ProducerState = {}): Uint8Array {
     const compression = this.options.compression ?? 'none';

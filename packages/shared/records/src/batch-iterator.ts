@@ -37,8 +37,8 @@ export function* iterateBatches(
     }
 
     const batch = batchAt(bytes, position);
-    // Verify the CRC of an old message at once. No checksum covers the magic byte of a batch, so a damaged batch can
-    // look like an old message.
+    // Verify the CRC of a v0 or v1 message at once. No checksum covers the magic byte of a batch, so a damaged v2 batch
+    // can look like such a message.
     if (magic < layout.MAGIC_V2) batch.ensureValid();
     yield batch;
     position += size;

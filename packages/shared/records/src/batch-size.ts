@@ -6,8 +6,8 @@ import { CorruptDataError, readInt32 } from '@skarab/base';
 import * as layout from './batch-layout.ts';
 
 /**
- * Returns the size of the batch or legacy message at `position`, or -1 if its size and magic are not completely before
- * `end`.
+ * Returns the size of the batch or legacy message at `position`. Returns -1 if too few bytes remain before `end` to
+ * read its size and magic fields.
  *
  * @throws CorruptDataError for an invalid size or magic.
  */

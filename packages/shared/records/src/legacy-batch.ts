@@ -1,6 +1,6 @@
 /**
- * A message of the formats v0 and v1 as a batch. It contains several records if it is compressed, and has no producer
- * and no leader epoch.
+ * Presents a message of the formats v0 and v1 as a batch. A compressed message contains several records. These formats
+ * have no producer ID and no leader epoch.
  *
  * Kafka 4 no longer accepts such messages from producers, but old segments still contain them. They are read-only: the
  * setters of a batch do not apply. Source: org.apache.kafka.common.record.internal.AbstractLegacyRecordBatch.
@@ -16,7 +16,10 @@ const CRC = 12;
 const ATTRIBUTES = 17;
 const TIMESTAMP = 18;
 
-/** Returns the timestamp of the message at `position`: the largest one of its records in v1, and -1 in v0. */
+/**
+ * Returns the timestamp of the message at `position`. In v1, that is the largest timestamp of its records. In v0, it is
+ * -1.
+ */
 export function legacyTimestamp(bytes: Uint8Array, position: number): number {
   const hasTimestamp = bytes[position + layout.MAGIC] === 1 && position + TIMESTAMP + 8 <= bytes.length;
   return hasTimestamp ? readSaturatedInt64(bytes, position + TIMESTAMP) : layout.NO_TIMESTAMP;
@@ -98,7 +101,7 @@ export class LegacyBatch extends RecordBatch {
   }
 
   /**
-   * Returns the messages with the fields of their own format.
+   * Yields the contained messages in their original v0 or v1 format, without converting them to v2 records.
    *
    * @throws CorruptDataError
    */

@@ -14,7 +14,10 @@ export const ONE_TURN = {
   compressedBytes: 128 * 1024,
 } as const;
 
-/** How many bytes batches may decompress to in one turn in addition to `ordinaryBytes`. */
+/**
+ * The size of the `ExpansionAllowance`: how many decompressed bytes beyond `ordinaryBytes` all batches together may
+ * produce in one turn.
+ */
 const EXTRAORDINARY_BYTES = 8 * 1024 * 1024;
 
 /**
@@ -46,7 +49,10 @@ export class ExpansionAllowance {
     return Math.min(ONE_TURN.decompressedBytes, ordinaryBytes(compressedBytes) + this.#left);
   }
 
-  /** Records that a batch was decompressed to this size, or that its decompression was stopped there. */
+  /**
+   * Charges a batch's decompressed size to the allowance. If decompression was stopped early, pass the size that it had
+   * reached.
+   */
   use(compressedBytes: number, decompressedBytes: number): void {
     const extraordinary = decompressedBytes - ordinaryBytes(compressedBytes);
     if (extraordinary <= 0) return;

@@ -2,8 +2,8 @@
  * A record batch v2 as a view of bytes. Fields are decoded on access; the setters write only the fields that a broker
  * stamps.
  *
- * Create instances for results of `iterateBatches`, or after checking that the header is complete. `isValidCrc` checks
- * the rest. A view is valid until its bytes are reused. Source:
+ * The bytes must contain a complete header, which `iterateBatches` guarantees. `isValidCrc` checks the rest of the
+ * batch. A view is valid until its bytes are reused. Source:
  * org.apache.kafka.common.record.internal.DefaultRecordBatch.
  */
 import {
@@ -229,7 +229,7 @@ export class RecordBatch {
   }
 
   /**
-   * Returns a batch with the same records in the format v2: this one, unless it is a `LegacyBatch`.
+   * Returns the batch in format v2. A `LegacyBatch` is converted, and any other batch returns itself.
    *
    * @throws CorruptDataError
    */

@@ -1,6 +1,6 @@
 /**
- * Thorough check of the records of a batch that `scanRecords` did not accept: finds the errors of each record, if there
- * are any.
+ * Thoroughly checks the records of a batch that the fast `scanRecords` did not accept, and reports the errors of each
+ * invalid record.
  *
  * Source: org.apache.kafka.storage.internals.log.LogValidator (validateRecord).
  */
@@ -34,7 +34,7 @@ export interface RecordFindings {
 const MAX_REPORTED_ERRORS = 10_000;
 const MAX_INT64 = 2n ** 63n - 1n;
 
-/** Adds or subtracts like Java's `long`, with overflow. Numbers from 2^63 on stand for Long.MAX_VALUE. */
+/** Adds or subtracts like Java's `long`, with overflow. A `right` of 2^63 or more is treated as Long.MAX_VALUE. */
 function javaSum(left: number, right: number, sign: 1n | -1n): bigint {
   return BigInt.asIntN(64, BigInt(left) + sign * (right >= 2 ** 63 ? MAX_INT64 : BigInt(right)));
 }

@@ -1,8 +1,8 @@
 /**
- * Decodes the outlines of a batch's records from pieces of any size, without keeping their contents: a batch may
- * decompress to more than fits into memory.
+ * Decodes the offset, timestamp and field sizes of each record (its "outline") from pieces of any size. Keys and values
+ * are skipped, because a batch may decompress to more than fits into memory.
  *
- * `record.ts` describes the shape of a record; its `readRecord` decodes whole records with keys and values.
+ * `record.ts` describes the layout of a record, and its `readRecord` decodes whole records.
  */
 import { CorruptDataError, saturate } from '@skarab/base';
 import type { RecordContext } from './record.ts';
@@ -16,8 +16,8 @@ export interface RecordOutline {
   timestamp: number;
   /** The size of the key, or -1 for a null key. */
   keySize: number;
-  valueSize: number;
   /** The size of the value, or -1 for a null value. */
+  valueSize: number;
 }
 
 const MAX_INT_SHIFT = 28;

@@ -11,7 +11,7 @@ import { type RecordHeader, readHeaders } from './record.ts';
 import type { RecordBatch } from './record-batch.ts';
 import { RecordCursor } from './varint.ts';
 
-/** Where the fields of a record are. Sizes are -1 for null. */
+/** The positions and sizes of a record's fields within `bytes`. A size of -1 means null. */
 export interface RecordPositions {
   /** The decompressed records. */
   readonly bytes: Uint8Array;

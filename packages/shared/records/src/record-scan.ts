@@ -62,8 +62,8 @@ function skipHeaders(bytes: Uint8Array, position: number, end: number, count: nu
 }
 
 /**
- * Returns true if `[from, end)` consists of exactly `count` valid records with consecutive offset deltas; sets `result`
- * to their timestamps.
+ * Returns true if `[from, end)` consists of exactly `count` valid records with consecutive offset deltas. Their minimum
+ * and maximum timestamps are stored in `result`.
  */
 export function scanRecords(
   bytes: Uint8Array,

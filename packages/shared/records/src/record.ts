@@ -84,9 +84,9 @@ export function sizeOfRecordBody(record: TextRecord, offsetDelta: number, timest
   return size;
 }
 
-/** The maximum size of all numbers of a record without headers. */
+/** The maximum total size of a record's numeric fields, not counting those in its headers. */
 const MAX_NUMBERS = 40;
-/** The maximum size of the numbers of a header. */
+/** The maximum total size of the two length prefixes in a record header. */
 const MAX_HEADER_NUMBERS = 10;
 
 function maxSizeOf(value: FieldValue): number {
@@ -157,7 +157,7 @@ export function writeRecord(
   return writeSizeBefore(target, position, start, at);
 }
 
-/** Reads the headers at the cursor, which end a record. */
+/** Reads a record's headers, which are its last field, from the cursor's position. */
 export function readHeaders(cursor: RecordCursor): readonly RecordHeader[] {
   const count = cursor.readVarint();
   if (count === 0) return noHeaders;

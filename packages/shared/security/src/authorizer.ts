@@ -72,9 +72,9 @@ export interface Authorizer {
   authorize(action: Action): AccessDecision;
   /** Whether the action is allowed on any resource of the type (KIP-679). */
   authorizeByResourceType(action: Omit<Action, 'resourceName'>): AccessDecision;
-  /** True if another process decides, so that some decisions arrive later. */
+  /** True if the authorizer asks another process, so that its methods may return promises. */
   readonly isRemote?: boolean;
-  /** Why requests about ACLs fail with SECURITY_DISABLED; undefined if the authorizer uses ACLs. */
+  /** If set, ACL requests fail with SECURITY_DISABLED and this message. It is undefined if the authorizer uses ACLs. */
   readonly reasonAgainstAcls?: string | undefined;
 }
 

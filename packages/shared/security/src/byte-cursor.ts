@@ -31,7 +31,7 @@ export class ByteCursor {
     return this.take(size).readUIntBE(0, size);
   }
 
-  /** Reads a size that has `prefixSize` bytes, and returns that many bytes. */
+  /** Reads a length-prefixed field, whose length prefix has `prefixSize` bytes. */
   counted(prefixSize: 2 | 4): Buffer {
     return this.take(this.unsigned(prefixSize));
   }

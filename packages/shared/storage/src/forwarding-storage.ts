@@ -1,6 +1,9 @@
 import type { DirectoryEntry, FileStatus, Storage } from './ports.ts';
 
-/** The base of simulated storages that wrap another one. It passes on the synchronous calls about a path. */
+/**
+ * The base class of simulated storages that wrap other storages. It forwards each synchronous call to the storage that
+ * `storageFor` returns for the path.
+ */
 export abstract class ForwardingStorage {
   protected abstract storageFor(path: string): Storage;
 

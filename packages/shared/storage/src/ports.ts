@@ -20,7 +20,7 @@ export interface FileStatus {
 }
 
 /**
- * A file by its path. Creating the object touches nothing: the first call that needs a descriptor opens it, and it may
+ * A handle to a file at a path. Creating it does no I/O. The descriptor is opened when a call first needs it, and may
  * be closed between any two calls unless the file is retained. The first `write` creates the file.
  */
 export interface StorageFile {
@@ -35,7 +35,7 @@ export interface StorageFile {
   write(chunks: readonly Uint8Array[], position: number): void;
   /** Same as `write`, without blocking the event loop. The chunks must not change until the promise settles. */
   writeAsync(chunks: readonly Uint8Array[], position: number): Promise<void>;
-  /** Fills `target`, or less at the end of the file; returns the number of bytes. */
+  /** Reads into `target` until it is full or the file ends. Returns the number of bytes read. */
   read(target: Uint8Array, position: number): number;
   /** Same as `read`, without blocking the event loop. `target` must not be used until the promise settles. */
   readAsync(target: Uint8Array, position: number): Promise<number>;
@@ -57,8 +57,8 @@ export interface StorageFile {
   retain(): void;
   release(): void;
   /**
-   * Returns where the operating system has these bytes, or undefined unless the file is retained and its descriptor can
-   * read them.
+   * Returns the descriptor and position of a byte range, for zero-copy sending. Returns undefined unless the file is
+   * retained and the bytes can be read through its descriptor.
    */
   region(position: number, length: number): FileRegion | undefined;
   /** Closes the descriptor, after the last release if the file is retained. The file can still be used. */
@@ -92,7 +92,7 @@ export interface Storage {
    * had to wait for the disk.
    */
   readonly blockingWriteBytes: number;
-  /** Returns the file at a path without touching it. */
+  /** Returns a handle to the file at a path, without doing any I/O. */
   file(path: string): StorageFile;
   status(path: string): FileStatus | null;
   /** Returns the entries of a directory, sorted by name. */
@@ -126,13 +126,13 @@ export interface Storage {
   /** Returns the size of the volume and how much of it this process can use. */
   space(path: string): { readonly totalBytes: number; readonly usableBytes: number };
   /**
-   * Returns when the machine was started, in milliseconds since the epoch. Everything written since then is in the
-   * files, even if the process that wrote it was killed before a sync.
+   * Returns when the machine was booted, in milliseconds since the epoch. No write since then has been lost, even if
+   * the process that made it was killed before a sync.
    */
   upSinceMs(): number;
   /**
-   * Locks a directory for this process by its file `name`. Returns the function that releases it, or null if another
-   * owner holds the lock.
+   * Locks a directory for this process, using the lock file `name` inside it. Returns a function that releases the
+   * lock, or null if another owner holds it.
    */
   lock(directory: string, name: string): (() => void) | null;
   /** Closes all descriptors of files that are not retained. */

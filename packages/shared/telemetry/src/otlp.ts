@@ -15,7 +15,7 @@ export interface MetricPoint {
   readonly type: 'counter' | 'gauge';
   readonly value: number;
   readonly attributes: Attributes;
-  /** Since when a counter counts, in milliseconds since the epoch. */
+  /** When a counter started counting, in milliseconds since the epoch. */
   readonly startMs: number;
 }
 
@@ -29,7 +29,7 @@ export interface Span {
   readonly traceState: string;
   readonly name: string;
   readonly kind: keyof typeof SPAN_KINDS;
-  /** Milliseconds since the epoch, as all times of a span. */
+  /** The start time in milliseconds since the epoch. The span's other times use the same unit. */
   readonly startMs: number;
   readonly endMs: number;
   readonly events: readonly { readonly name: string; readonly timeMs: number }[];
@@ -93,7 +93,7 @@ function ofResource(resource: Attributes, scope: string, items: readonly Buffer[
   return delimited(1, delimited(1, ...encodeAttributes(1, resource)), delimited(2, name, ...items));
 }
 
-/** Encodes the attributes as fields with this number. */
+/** Encodes each attribute as a Protobuf field with the field number `number`. */
 export function encodeAttributes(number: number, attributes: Attributes): Buffer[] {
   return Object.entries(attributes).flatMap(([name, value]) => {
     if (value === undefined) return [];

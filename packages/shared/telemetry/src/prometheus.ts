@@ -14,7 +14,10 @@ const MAX_MS = 2;
 const QUANTILE_LABELS = ['0.50', '0.75', '0.95', '0.98', '0.99', '0.999'];
 const QUANTILES = QUANTILE_LABELS.map(Number);
 
-/** Yields the text in pieces that take little time. `monotonicMs` returns the current time. */
+/**
+ * Yields the Prometheus text in pieces, each of which takes about `MAX_MS` or less to render. `monotonicMs` returns the
+ * current time.
+ */
 export function* renderPrometheus(registry: MetricsRegistry, monotonicMs: () => number): Generator<string> {
   let lines: string[] = [];
   let startMs = monotonicMs();

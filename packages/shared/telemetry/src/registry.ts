@@ -10,7 +10,9 @@ import { Summary } from './summary.ts';
 /** The labels of one series. */
 export type Labels = Readonly<Record<string, string>>;
 
-/** One name, or several under which the same series are served. The first one is documented. */
+/**
+ * A metric's name, or a list of names that all serve the same series. Only the first name appears in the documentation.
+ */
 export type MetricName = string | readonly [string, ...string[]];
 
 /** A monotonically increasing count. */
@@ -97,12 +99,18 @@ export class MetricsRegistry {
     return this.#series(name, help, 'histogram', labels, () => new Histogram(bounds)) as Histogram;
   }
 
-  /** Registers quantiles of recent values, by default of values that the caller observes. */
+  /**
+   * Registers a summary, which reports quantiles of recent values. Pass `values` to report an existing `Summary`.
+   * Otherwise a new one is created, and the caller records values in it.
+   */
   summary(name: MetricName, help: string, labels: Labels = {}, values?: Summary): Summary {
     return this.#series(name, help, 'summary', labels, () => values ?? new Summary()) as Summary;
   }
 
-  /** If several parts of a node register the same series, its value is their sum. */
+  /**
+   * Registers a gauge. If several components register the same name and labels, the reported value is the sum of their
+   * values.
+   */
   gauge(name: MetricName, help: string, read: GaugeRead, labels: Labels = {}): void {
     const { series } = this.#family(name, help, 'gauge', Object.keys(labels));
     const key = JSON.stringify(labels);

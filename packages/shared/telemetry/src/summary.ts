@@ -6,7 +6,7 @@
  * The window therefore contains at least the last minute, and everything since the last read.
  */
 const BUCKETS_PER_OCTAVE = 4;
-/** The buckets cover values up to 2³² thousandths of the unit, which for milliseconds is more than an hour. */
+/** The buckets count values in thousandths of the unit, up to 2³². For milliseconds, that covers more than an hour. */
 const BUCKETS = 32 * BUCKETS_PER_OCTAVE;
 const RESOLUTION = 1000;
 const WINDOW_MS = 60_000;
@@ -65,7 +65,7 @@ export class Summary {
     });
   }
 
-  /** Returns the last two windows, and starts the next one if the last is old enough. */
+  /** Returns the current and the previous time window. It also starts a new window if the current one is old enough. */
   #read(nowMs: number): [recent: Window, previous: Window] {
     const windows: [Window, Window] = [this.#recent, this.#previous];
     if (nowMs - this.#movedMs >= WINDOW_MS) {
@@ -77,7 +77,10 @@ export class Summary {
   }
 }
 
-/** Returns the bucket of a value in thousandths: its highest set bit, and the two bits after that. */
+/**
+ * Returns the bucket index for a value given in thousandths. The index is computed from the position of the value's
+ * highest set bit, and from the next two bits.
+ */
 function bucketOf(thousandths: number): number {
   const value = thousandths >= 2 ** 32 ? 0xffffffff : thousandths >>> 0;
   if (value < BUCKETS_PER_OCTAVE) return value;

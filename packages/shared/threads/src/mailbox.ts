@@ -1,5 +1,5 @@
 /**
- * One end of the exchange between two threads: messages in both directions, each with optional bytes, in order.
+ * One end of an ordered, two-way message channel between two threads. Each message may carry bytes.
  *
  * Waking a thread costs as much as handling a small request. So the messages of one turn of the event loop travel
  * together, and their bytes are copied through shared memory. A sender never waits for room in the shared memory: if it
@@ -41,7 +41,10 @@ export class Mailbox<Sent> {
   #isDueSoon = false;
   #isDueLater = false;
 
-  /** `outgoing` is the memory of the ring that the other thread passes to `receiveEnvelopes`. */
+  /**
+   * `outgoing` is the shared memory of the ring that this mailbox writes to. The other thread passes the same memory to
+   * `receiveEnvelopes`.
+   */
   constructor(port: Port, outgoing: SharedArrayBuffer) {
     this.#port = port;
     this.#ring = new SharedRing(outgoing);
@@ -142,7 +145,7 @@ export function receiveEnvelopes<Message>(port: Port, incoming: SharedArrayBuffe
   });
 }
 
-/** Returns a copy of the bytes of a message that stays valid after the call of its receiver. */
+/** Copies the bytes of a message, so that they can be kept after the receiver callback has returned. */
 export function keptBytes(bytes: Buffer): Buffer {
   const kept = Buffer.allocUnsafe(bytes.length);
   copyBytes(bytes, kept, 0);

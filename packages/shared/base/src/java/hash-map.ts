@@ -1,13 +1,13 @@
 import { grownCapacity, type HashOf, hashOrder } from './hash-order.ts';
 
 /**
- * A `HashMap` whose iteration order matters. The entries are in JavaScript maps; only the capacity of the Java table is
- * tracked.
+ * A map that iterates in the same order as Java's `HashMap`. The entries are stored in JavaScript maps, and only the
+ * capacity of the Java table is simulated.
  *
  * `put` appends a new key to its bucket; Java's `compute`, `computeIfAbsent` and `merge` prepend it.
  */
 export class JavaHashMap<K, V> {
-  /** Prepended keys, oldest first. */
+  /** The entries that `compute` has prepended to their buckets, oldest first. */
   readonly #front = new Map<K, V>();
   readonly #back = new Map<K, V>();
   readonly #hashOf: HashOf<K>;

@@ -31,7 +31,7 @@ export function copiedSetCapacity(size: number): number {
   return tableSizeFor(Math.max(Math.trunc(size / 0.75) + 1, 16));
 }
 
-/** Returns items with distinct keys in the iteration order of a `HashMap` with this capacity. */
+/** Sorts items into the iteration order of a `HashMap` with this capacity. Their keys must be distinct. */
 export function sortByBucket<Item>(items: readonly Item[], hashOf: HashOf<Item>, capacity: number): Item[] {
   const buckets = new Array<Item[] | undefined>(capacity);
   for (const item of items) {
@@ -51,7 +51,10 @@ export function hashOrder<K>(keys: readonly K[], hashOf: HashOf<K>, capacity: nu
   return keys.length < 2 ? [...keys] : sortByBucket([...new Set(keys)], hashOf, capacity);
 }
 
-/** Returns distinct strings in the iteration order of a `HashMap` or `HashSet` that has grown with them. */
+/**
+ * Returns the distinct strings in the iteration order of a default-sized `HashMap` or `HashSet` to which they were
+ * added one by one.
+ */
 export function inHashOrder(keys: readonly string[]): string[] {
   return hashOrder(keys, javaHashCode, grownCapacity(keys.length));
 }

@@ -1,4 +1,7 @@
-/** Java's hash codes, collection order, parsing and printing, wherever they show in Kafka's bytes or messages. */
+/**
+ * Reproduces Java's hash codes, collection order, parsing and printing, where they affect Kafka's data formats or
+ * messages.
+ */
 
 export { bigDecimalToText } from './big-decimal.ts';
 export { dateToText } from './date-text.ts';

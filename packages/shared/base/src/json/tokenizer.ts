@@ -36,7 +36,10 @@ for (const [kind, firsts] of Object.entries({
 }))
   for (const first of firsts) KINDS[first.charCodeAt(0)] = kind as JsonKind;
 
-/** Reads one value after the other. Call `peek`, and then the method for the kind that it has returned. */
+/**
+ * Reads JSON values in sequence. Call `peek` to get the kind of the next value, and then the method that reads that
+ * kind.
+ */
 export class JsonTokenizer {
   readonly #text: string;
   readonly #syntax: JsonSyntax;
@@ -110,7 +113,7 @@ export class JsonTokenizer {
     return this.takes(':') ? name : this.#fail('a colon');
   }
 
-  /** Moves past `text` if it comes next. */
+  /** Consumes `text` if it comes next in the input, and returns whether it did. */
   takes(text: string): boolean {
     this.#skipSpace();
     if (!this.#text.startsWith(text, this.#position)) return false;

@@ -8,7 +8,7 @@ import { parseConfigValue } from '../config-def.ts';
 import { brokerConfigDef } from '../resource-defs.ts';
 
 /**
- * Limits the values in `configs`; returns a message for each that changed.
+ * Clamps the assignment intervals in `configs` in place. Returns a message for each value that changed.
  *
  * @throws ConfigError
  */

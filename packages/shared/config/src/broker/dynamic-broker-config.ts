@@ -1,11 +1,14 @@
 /**
- * A broker's configuration with its dynamic layers: the properties file, the defaults of the cluster, and the overrides
- * of this broker.
+ * A broker's configuration in three layers: the properties file, the dynamic cluster-wide defaults, and the dynamic
+ * overrides of this broker.
  *
  * The broker owns one instance. Metadata records of the resource type BROKER replace a layer, and listeners are
- * notified of changes. The current configuration is always valid: a layer that cannot be applied does not change it.
- * Only `validate` limits how much a single update may change, because stored configurations have already passed that
- * check, or were set before this broker started. Source: DynamicBrokerConfig.
+ * notified of changes. The current configuration is always valid, and stays as it is if a layer cannot be applied.
+ *
+ * The limits on how far one update may change a value are checked only in `validate`. They are not checked when stored
+ * configurations are applied, because those were validated earlier or were set before this broker started.
+ *
+ * Source: DynamicBrokerConfig.
  */
 import { ConfigError } from '@skarab/base';
 import { type ConfigProblem, catchConfigProblem, invalidRequest } from '../config-problem.ts';
@@ -29,14 +32,14 @@ const RETENTION = /^log\.(retention\.|cleanup\.policy|cleaner\.(delete\.retentio
 export interface BrokerConfigChange {
   readonly previous: BrokerConfig;
   readonly current: BrokerConfig;
-  /** The names of changed values; overrides of listeners have their full name. */
+  /** The names of the configurations that changed. A per-listener override appears with its listener prefix. */
   readonly changed: ReadonlySet<string>;
 }
 
 /** The result of replacing a layer. */
 export interface LayerUpdate {
   readonly changed: ReadonlySet<string>;
-  /** Messages for the log: what was ignored or limited, or why the layer was not applied. */
+  /** Warnings to log. They say which values were ignored or clamped, or why the layer was not applied. */
   readonly warnings: readonly string[];
 }
 
@@ -178,7 +181,7 @@ export class DynamicBrokerConfig {
       this.#unapplied.set('merged', retentionIn(this.#clusterConfigs, this.#brokerConfigs));
       const merged = this.#merge([this.#clusterConfigs, this.#brokerConfigs]);
       warnings.push(...clampDynamicConfigs(merged));
-      // Dynamic values can also refer to the providers of the file.
+      // Dynamic values can also refer to the config providers that the properties file defines.
       this.#current = withResolvedVariables(merged, this.#providerFor, BrokerConfig.fromProperties);
       this.#unapplied.delete('merged');
     };

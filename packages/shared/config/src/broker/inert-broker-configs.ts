@@ -1,9 +1,9 @@
 /**
- * Broker configurations of Kafka that have no effect in Skarab.
+ * Kafka's broker configurations that have no effect in Skarab.
  *
- * They are accepted so that existing files work, and listed in a warning at the start if they are set, so that nothing
- * is ignored silently. To implement a feature, remove its lines from the table; `npm run check` then requires that the
- * sources read each of its configurations.
+ * They are accepted so that existing files work. If any are set, a warning lists them at startup, so that nothing is
+ * ignored silently. When you implement one, remove it from the table. `npm run check` then verifies that the code reads
+ * that configuration.
  */
 
 import { formatValue } from '../config-value.ts';
@@ -24,7 +24,7 @@ const providers = 'there are no Java security providers';
 const threads = 'the broker uses an event loop instead of thread pools';
 const windows = 'metrics are cumulative, or cover the last minute';
 
-/** Pairs of a reason and the affected names. A name that ends with a dot is a prefix. */
+/** Pairs of a configuration name and the reason why it has no effect. A name that ends with a dot is a prefix. */
 const table: readonly (readonly [string, string])[] = [
   ['auto.include.jmx.reporter', jmx],
   ['kafka.metrics.polling.interval.secs', jmx],
@@ -78,7 +78,10 @@ const table: readonly (readonly [string, string])[] = [
 const exact = new Map(table.filter(([name]) => !name.endsWith('.')));
 const prefixes = table.filter(([name]) => name.endsWith('.'));
 
-/** Returns why a broker configuration, or a listener's override of it, has no effect; undefined if it has one. */
+/**
+ * Returns why a broker configuration, or its per-listener override, has no effect. Returns undefined if the
+ * configuration does have an effect.
+ */
 export function inertReason(name: string): string | undefined {
   const base = withoutListener(name);
   return exact.get(base) ?? prefixes.find(([prefix]) => base.startsWith(prefix))?.[1];

@@ -1,9 +1,8 @@
 /**
- * The settings of the authorizer that asks Open Policy Agent, which are not part of the broker's configuration
- * definitions.
+ * The settings of the Open Policy Agent authorizer. They are not part of the broker's configuration definitions.
  *
  * Source: org.openpolicyagent.kafka.OpaAuthorizer 1.5.1, a plugin for JVM Kafka. `opa.authorizer.token` is from other
- * versions of it.
+ * versions of that plugin.
  */
 import { ConfigError } from '@skarab/base';
 
@@ -31,7 +30,7 @@ export const OPA_AUTHORIZER_CONFIGS: ReadonlySet<string> = new Set(Object.keys(D
 export interface OpaAuthorizerSettings {
   /** The policy to query, such as `http://localhost:8181/v1/data/kafka/authz/allow`. */
   readonly url: URL;
-  /** Whether actions are allowed while no decision can be obtained. */
+  /** Whether an action is allowed when the query to Open Policy Agent fails. */
   readonly allowsOnError: boolean;
   readonly cache: { readonly maxSize: number; readonly lifetimeMs: number };
   /** The certificates to trust; null for those that the platform trusts. */

@@ -1,8 +1,8 @@
 /**
- * A node's configuration with typed values and the settings derived from them, before the rules between configurations
- * are checked.
+ * A node's parsed configuration, with typed values and derived settings. Rules that involve several configurations have
+ * not been checked yet.
  *
- * Immutable. Outside of this package only `BrokerConfig` is used, which is validated.
+ * Immutable. Other packages use only the validated `BrokerConfig`.
  * Source: KafkaConfig, AbstractKafkaConfig.
  */
 
@@ -154,13 +154,18 @@ export class ParsedBrokerConfig {
     return this.get('authorizer.class.name') === OPA_AUTHORIZER ? opaAuthorizerSettings(this.originals) : undefined;
   }
 
-  /** The maximum time between records before the controller writes a no-op record; undefined if it writes none. */
+  /**
+   * How long the metadata log may be idle before the controller writes a no-op record. Undefined if no-op records are
+   * disabled.
+   */
   get metadataMaxIdleIntervalMs(): number | undefined {
     const intervalMs = this.get('metadata.max.idle.interval.ms');
     return intervalMs > 0 ? intervalMs : undefined;
   }
 
-  /** The names that are not defined, not even after a listener prefix; plugins may use them. */
+  /**
+   * The configured names that the broker does not recognize, with or without a listener prefix. Plugins may use them.
+   */
   get unknownNames(): readonly string[] {
     const { tieringNames } = this;
     return [...this.originals.keys()].filter((name) => !isBrokerConfig(name) && !tieringNames.includes(name));
@@ -212,7 +217,7 @@ export function otherBrokerConfigs(): string[] {
 /** Kafka 4.4 requires an OAuth issuer and audience, and added these settings to opt out. Skarab follows that rule. */
 const OAUTH_WAIVERS = ['sasl.oauthbearer.allow.unverified.audience', 'sasl.oauthbearer.allow.unverified.issuer'];
 
-/** True if a broker knows the configuration, also after the prefix of a listener. */
+/** Returns whether `name` is a known broker configuration, with or without a listener prefix. */
 export function isBrokerConfig(name: string): boolean {
   if (brokerConfigDef.has(name) || brokerQuotaConfigDef.has(name)) return true;
   if (STANDARD_AUTHORIZER_CONFIGS.has(name) || OPA_AUTHORIZER_CONFIGS.has(name)) return true;

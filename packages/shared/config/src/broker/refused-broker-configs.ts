@@ -1,8 +1,8 @@
 /**
- * Broker configurations that prevent the start if they have an unsupported value, because ignoring them would be
- * dangerous: for example, access would not be checked.
+ * Broker configurations that make startup fail if they have an unsupported value. Ignoring them would be dangerous: for
+ * example, access would not be checked.
  *
- * Most of them name Java classes, which cannot be loaded here.
+ * Most of them name Java classes, which Skarab cannot load.
  */
 import { ConfigError } from '@skarab/base';
 import type { ConfigKey } from '../config-key.ts';

@@ -55,8 +55,8 @@ const RESTRICTING = [
   'ssl.truststore.location',
 ];
 /**
- * These configurations restrict what clients may do only if they are false. Many files misspell them with the value
- * true, which is harmless.
+ * These configurations restrict clients only when set to false. A misspelled name with the value true is common and
+ * harmless, so it is not rejected.
  */
 const RESTRICTING_IF_FALSE = ['auto.create.topics.enable', 'delete.topic.enable'];
 /**
@@ -149,7 +149,10 @@ function refuse(name: string, advice: string): never {
   throw new ConfigError(name, null, text, text);
 }
 
-/** Returns the right spelling of a name; undefined unless it is meant to restrict access. */
+/**
+ * If `name` is a misspelling of a configuration that restricts access, returns the correct name. Otherwise returns
+ * undefined.
+ */
 function meantName(
   name: string,
   listeners: readonly string[],
@@ -185,8 +188,8 @@ function meantDefault(config: ParsedBrokerConfig, name: string, value: string): 
 }
 
 /**
- * Repairs a listener prefix: completes `listener.external.…` and `external.…`, and removes a `listener.name.` that no
- * listener name follows.
+ * Repairs a malformed listener prefix. `listener.external.…` and `external.…` become `listener.name.external.…`. The
+ * prefix `listener.name.` is removed if no listener name follows it.
  */
 function withWholePrefix(name: string, listeners: readonly string[]): string {
   if (brokerConfigDef.get(name) !== undefined) return name;
@@ -198,11 +201,11 @@ function withWholePrefix(name: string, listeners: readonly string[]): string {
 }
 
 /**
- * Repairs a listener name. A container's environment variables turn the listener SASL_SSL into `sasl.ssl`, unless its
- * underscore is doubled.
+ * Repairs a listener name that was split at an underscore. When environment variables are converted to properties, the
+ * listener SASL_SSL becomes `sasl.ssl` unless its underscore is doubled.
  */
 function withWholeListener(name: string, listeners: readonly string[]): string {
-  // The name is right as it is, even if another listener's name begins like it.
+  // Keep a name that is already valid, even if its prefix also matches the dotted name of another listener.
   if (isBrokerConfig(OF_LISTENER.exec(name)?.[4] ?? '') && listeners.includes(name.split('.')[2] ?? '')) return name;
   const dotted = (listener: string): string => `listener.name.${listener.replace(/[_-]/g, '.')}.`;
   const split = listeners.find((one) => /[_-]/.test(one) && name.startsWith(dotted(one)));

@@ -1,19 +1,19 @@
 /**
- * How the nodes that `--nodes N` runs on one host are numbered and stored, and how others recognize them.
+ * The node IDs and directories of the nodes that `--nodes N` runs on one host, and the detection of such nodes.
  *
- * Kafka's metadata has no field for a host. Such nodes have the same rack, the same advertised host name, and the same
- * last four digits in their IDs.
+ * Kafka's metadata has no field for a host. Nodes count as sharing a host if they have the same rack, the same
+ * advertised host name, and the same last four digits in their IDs.
  */
 
 /**
- * The distance between the node IDs of one host. The ID of a host's first node is below this number, so hosts with
- * different first IDs have no ID in common.
+ * The difference between consecutive node IDs on one host. The ID of a host's first node is below this number, so hosts
+ * with different first IDs have no ID in common.
  */
 export const NODE_ID_STEP = 10_000;
 
 /**
- * The subdirectory, in each log directory of a host's first node, that holds the log directories of the other nodes,
- * named by node ID.
+ * The log directories of a host's other nodes are in this subdirectory of each log directory of the first node. They
+ * are named by node ID.
  */
 export const FURTHER_NODES_DIRECTORY = 'nodes';
 

@@ -53,7 +53,9 @@ export function checkDynamicConfigs(configs: Configs, perBroker: boolean, fixedP
   );
 }
 
-/** Returns the stored configurations that can be applied, and messages about the others. */
+/**
+ * Filters stored dynamic configurations. Returns those that can be applied, and warnings about those that were dropped.
+ */
 export function applicableConfigs(
   configs: Configs,
   perBroker: boolean,

@@ -41,8 +41,8 @@ export function reconfigurationFault(from: BrokerConfig, to: BrokerConfig): stri
 }
 
 /**
- * Returns the error message for clients. The reason stands where the value normally does, because JVM Kafka passes it
- * to its exception that way.
+ * Returns the error message for clients. It has the form "Invalid value REASON for configuration …", because JVM Kafka
+ * passes the reason to its exception in place of the value.
  */
 export function reconfigurationMessage(fault: string): string {
   return `Invalid value org.apache.kafka.common.config.ConfigException: ${fault} for configuration Invalid dynamic configuration`;

@@ -38,8 +38,8 @@ export interface ClientMetricsSubscription {
   readonly metrics: readonly string[];
   readonly intervalMs: number;
   /**
-   * Java regular expressions by client attribute, such as `client_id`. A client is selected if each expression matches
-   * the whole value of its attribute.
+   * Maps client attributes, such as `client_id`, to Java regular expressions. The subscription applies to a client if
+   * each expression matches the whole value of its attribute.
    */
   readonly patterns: ReadonlyMap<string, string>;
 }
@@ -77,7 +77,7 @@ export function validateClientMetricsConfigs(
 /**
  * Parses the configurations of a subscription.
  *
- * @throws ConfigError for configurations that were never valid.
+ * @throws ConfigError if a value is invalid. Validated configurations never cause this error.
  */
 export function clientMetricsSubscription(configs: ReadonlyMap<string, string>): ClientMetricsSubscription {
   const values = clientMetricsConfigDef.parse(configs);
@@ -92,7 +92,7 @@ export function clientMetricsSubscription(configs: ReadonlyMap<string, string>):
   };
 }
 
-/** @throws ConfigError for configurations that were never valid. */
+/** @throws ConfigError if a value is invalid. Validated configurations never cause this error. */
 export function describeClientMetrics(
   overrides: ReadonlyMap<string, string>,
   options: DescribeOptions = {},

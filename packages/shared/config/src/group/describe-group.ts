@@ -18,7 +18,7 @@ import {
 import { groupConfigDef } from '../resource-defs.ts';
 import { groupValues } from './group-config.ts';
 
-/** @throws ConfigError for overrides that were never valid. */
+/** @throws ConfigError if an override is invalid. Validated overrides never cause this error. */
 export function describeGroup(
   overrides: ReadonlyMap<string, string>,
   broker: DynamicBrokerConfig,

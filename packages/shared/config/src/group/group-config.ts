@@ -35,10 +35,10 @@ export interface GroupConfig {
 }
 
 /**
- * Returns the effective configuration of a group. Overrides are limited to the broker's bounds, which may have changed
- * since they were set.
+ * Returns the effective configuration of a group. Overrides are clamped to the broker's minimum and maximum values,
+ * which may have changed since the overrides were set.
  *
- * @throws ConfigError for overrides that were never valid.
+ * @throws ConfigError if an override is invalid. Validated overrides never cause this error.
  */
 export function resolveGroupConfig(overrides: ReadonlyMap<string, string>, broker: BrokerConfig): GroupConfig {
   const values = groupValues(overrides, broker);

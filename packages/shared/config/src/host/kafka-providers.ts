@@ -102,8 +102,8 @@ function directoryProvider(allowed: (path: string) => string | undefined): Confi
 }
 
 /**
- * Returns a function that maps a path to the one to read, or to undefined if `allowed.paths` does not cover it. Without
- * `allowed.paths`, every path may be read.
+ * Returns a function that checks a path against `allowed.paths`. That function returns the path to read, or undefined
+ * if the path is not allowed. Without `allowed.paths`, every path is allowed.
  *
  * @throws ConfigError
  */

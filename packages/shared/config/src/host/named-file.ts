@@ -4,12 +4,11 @@ import { readFileSync, statSync } from 'node:fs';
 const MAX_SIZE = 16 << 20;
 
 /**
- * Reads a file whose path a setting names, such as a key store. Callers of an API can choose such paths, so this
- * function refuses files that would block the event loop or fill the memory: a pipe, a device, or a file of more than
- * 16 MiB.
+ * Reads a file whose path comes from a setting, such as a key store. API callers can choose such paths, so this
+ * function refuses files that would block the event loop or fill the memory.
  *
- * @throws Error
- * @throws Node's error if the file cannot be read.
+ * @throws Error if the path is a pipe or a device, or if the file is larger than 16 MiB.
+ * @throws Error if the file cannot be read.
  */
 export function readNamedFile(path: string): Buffer {
   const stats = statSync(path, { throwIfNoEntry: false });

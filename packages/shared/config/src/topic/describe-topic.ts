@@ -22,9 +22,9 @@ import { topicValues } from './topic-config.ts';
 type Configs = ReadonlyMap<string, string>;
 
 /**
- * Describes a topic on this broker.
+ * Describes a topic's configurations, using this broker's defaults.
  *
- * @throws ConfigError for overrides that were never valid.
+ * @throws ConfigError if an override is invalid. Validated overrides never cause this error.
  */
 export function describeTopic(
   overrides: Configs,

@@ -21,7 +21,9 @@ export interface LogConfig {
   readonly segmentJitterMs: number;
   /** `segment.index.bytes`: maximum size of each index file. */
   readonly segmentIndexBytes: number;
-  /** `flush.messages`: once this many records are not synced, further ones become visible only after a sync. */
+  /**
+   * `flush.messages`: once this many records are waiting for an fsync, new records become visible only after the fsync.
+   */
   readonly flushMessages: number;
   readonly flushMs: number;
   /** `retention.bytes`, or -1 for unlimited. */
@@ -37,7 +39,7 @@ export interface LogConfig {
   readonly copiesToRemote: boolean;
   /** True if `remote.log.delete.on.disable` is set for a log that is not tiered (any more). */
   readonly deletesRemote: boolean;
-  /** The limits for the local segments of a log that copies to remote storage. -1: unlimited. */
+  /** The retention limits for the local segments of a tiered log, or -1 for unlimited. */
   readonly localRetentionBytes: number;
   readonly localRetentionMs: number;
   /**

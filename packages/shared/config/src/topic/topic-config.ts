@@ -13,7 +13,7 @@ import { topicDefaults } from './topic-defaults.ts';
 
 export interface TopicConfig extends LogConfig {
   readonly minInsyncReplicas: number;
-  /** Replicas that are throttled by their leaders, and those that throttle themselves as followers. */
+  /** The replicas whose replication is throttled on the leader side, and those throttled on the follower side. */
   readonly leaderThrottledReplicas: ThrottledReplicas;
   readonly followerThrottledReplicas: ThrottledReplicas;
 }

@@ -1,6 +1,7 @@
 /**
- * The rules between the configurations of a topic that concern tiered storage. Source:
- * LogConfig.validateTopicLogConfigValues.
+ * Validates the tiered storage configurations of a topic against each other.
+ *
+ * Source: LogConfig.validateTopicLogConfigValues.
  */
 import { ConfigError } from '@skarab/base';
 import type { BrokerConfig } from '../broker/broker-config.ts';
@@ -74,7 +75,7 @@ export function checkTieredDefaults(broker: BrokerConfig): void {
   checkLocalRetention(topicValues(new Map(), broker));
 }
 
-/** @throws ConfigError if more would be retained locally than in the whole log. */
+/** @throws ConfigError if `local.retention.*` exceeds the corresponding `retention.*`. */
 function checkLocalRetention(values: ConfigValues<TopicConfigValues>): void {
   for (const unit of UNITS) {
     const name = `local.retention.${unit}` as const;

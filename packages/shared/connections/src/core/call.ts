@@ -17,7 +17,10 @@ export interface Call<Request = object, Response = object> {
 /** A call that must go to a particular broker. */
 export interface BrokerCall<Request = object, Response = object> extends Call<Request, Response> {
   readonly nodeId: number;
-  /** How long the broker may park the request. This adds to `requestTimeoutMs`. Default: 0. */
+  /**
+   * How long the broker may delay its response on purpose, as in a long poll. This time is added to `requestTimeoutMs`.
+   * Default: 0.
+   */
   readonly waitMs?: number;
 }
 

@@ -35,7 +35,7 @@ export interface MembershipSettings {
   readonly groupId: string;
   /** Makes the member static, so that it keeps its assignment if it returns within the session timeout. */
   readonly groupInstanceId?: string | undefined;
-  /** The kind of group, such as `consumer`. All members must have the same. */
+  /** The kind of group, such as `consumer`. All members must use the same protocol type. */
   readonly protocolType: string;
   readonly sessionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
@@ -105,7 +105,7 @@ export class ClassicMembership {
   #failures = 0;
   #heartbeatAtMs = 0;
   #isHeartbeatInFlight = false;
-  /** The assignments for the SyncGroup request of the next step. */
+  /** The assignments that the next `step` sends in a SyncGroup request. */
   #assignments: SyncGroupRequest['assignments'] | undefined;
 
   constructor(settings: MembershipSettings, protocol: GroupProtocol, ports: MembershipPorts) {
@@ -128,7 +128,10 @@ export class ClassicMembership {
     return { calls, wakeAtMs };
   }
 
-  /** Continues after `onJoined`. The leader passes the assignments of all members, and the other members pass none. */
+  /**
+   * Call this after `onJoined` to send the SyncGroup request. The group leader passes the assignments of all members,
+   * and the other members pass an empty list.
+   */
   sync(assignments: readonly SyncGroupRequest['assignments'][number][]): void {
     this.#assignments = [...assignments];
   }
@@ -237,7 +240,7 @@ export class ClassicMembership {
     this.lastHeartbeatMs = nowMs;
   }
 
-  /** Runs code that decodes bytes from other members. */
+  /** Runs `work`, which decodes data from other members. If the data is corrupt, the join fails. */
   #decode(work: () => void, nowMs: number): void {
     try {
       work();

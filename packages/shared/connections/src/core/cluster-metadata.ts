@@ -46,7 +46,7 @@ export class ClusterMetadata {
     return this.#brokers.get(nodeId);
   }
 
-  /** Returns the error of a topic in the last response that named it, or NONE. */
+  /** Returns the topic's error code from the last metadata response that included the topic, or NONE. */
   errorOf(topic: string): ErrorCode {
     return this.#topics.get(topic)?.errorCode ?? ErrorCode.NONE;
   }

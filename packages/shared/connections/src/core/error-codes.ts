@@ -1,7 +1,7 @@
 /** Finds error codes in any response, and classifies them. */
 import { type AnyApi, ErrorCode } from '@skarab/protocol';
 
-/** Returns whether a response contains such an error code, at any depth. */
+/** Returns whether any error code in a response, at any nesting depth, matches the given predicate. */
 export function hasErrorCode(
   { errorCodes }: Pick<AnyApi, 'errorCodes'>,
   response: unknown,

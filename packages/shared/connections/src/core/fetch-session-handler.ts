@@ -42,12 +42,12 @@ const MAX_EPOCH = 0x7fffffff;
 export class FetchSessionHandler {
   #sessionId = NO_SESSION;
   #nextEpoch = INITIAL_EPOCH;
-  /** The partitions of the session, as the broker has them. */
+  /** The partitions and fetch positions that the broker has cached for this session. */
   #partitions = new Map<string, FetchPosition>();
 
   /**
-   * Returns the request that fetches exactly the `wanted` partitions, which may have any unique keys. Returns undefined
-   * if the request would be empty.
+   * Returns the session fields of a request that fetches exactly the `wanted` partitions. The map's keys can be any
+   * strings that identify the partitions. Returns undefined if the request would be empty.
    */
   build(wanted: ReadonlyMap<string, FetchPosition>): SessionRequest | undefined {
     if (this.#nextEpoch === INITIAL_EPOCH) {
@@ -74,7 +74,10 @@ export class FetchSessionHandler {
     };
   }
 
-  /** Updates the session; returns false if the response holds no partitions because of an error. */
+  /**
+   * Updates the session from a Fetch response. Returns false if the response has a top-level error, and so contains no
+   * partitions.
+   */
   onResponse(errorCode: ErrorCode, sessionId: number): boolean {
     if (errorCode !== ErrorCode.NONE) {
       if (errorCode === ErrorCode.FETCH_SESSION_ID_NOT_FOUND) this.#sessionId = NO_SESSION;

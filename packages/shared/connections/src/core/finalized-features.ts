@@ -1,7 +1,7 @@
 /**
- * The levels of a cluster's features, from the ApiVersions responses of its nodes.
+ * Tracks a cluster's finalized feature levels, from the ApiVersions responses of its nodes.
  *
- * Nodes learn of changes at different times, so the response with the highest epoch counts. Source:
+ * Nodes learn of changes at different times, so the response with the highest epoch wins. Source:
  * org.apache.kafka.clients.ApiVersions.
  */
 import type { ApiVersionsResponse } from '@skarab/protocol';

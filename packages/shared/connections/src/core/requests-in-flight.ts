@@ -51,7 +51,7 @@ export class RequestsInFlight<Context> {
     return this.#queue[0]?.correlationId === correlationId ? this.#queue.shift() : undefined;
   }
 
-  /** The earliest deadline; undefined without requests. */
+  /** The earliest deadline of any request in flight, or undefined if no request is in flight. */
   get nextDeadlineMs(): number | undefined {
     let earliest: number | undefined;
     for (const { deadlineMs } of this.#queue)

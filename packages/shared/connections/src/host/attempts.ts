@@ -9,7 +9,7 @@ import { type BackoffSettings, type Clock, ExponentialBackoff, KafkaError, type 
 export class Attempts {
   readonly #backoff: ExponentialBackoff;
   readonly #clock: Clock;
-  /** Why the last attempt of `repeat` has failed; undefined if it has not. */
+  /** The error of the last attempt made by `repeat`, or undefined if that attempt did not fail. */
   lastError: unknown;
   #failures = 0;
   #notBeforeMs = 0;
@@ -46,7 +46,8 @@ export class Attempts {
   /**
    * Calls `attempt` until it resolves.
    *
-   * @throws the last error after `timeoutMs`; immediately an error that is not retriable.
+   * @throws the error of an attempt at once, if it is not retriable.
+   * @throws the error of the last attempt, once `timeoutMs` has passed.
    */
   async repeat<T>(attempt: () => Promise<T>, timeoutMs: number): Promise<T> {
     const deadlineMs = this.#clock.monotonicMs() + timeoutMs;
@@ -77,7 +78,7 @@ export class Attempts {
     this.#failures++;
   }
 
-  /** Ends the pause before the next attempt. */
+  /** Cuts the current backoff short, so that a pending `next` call resolves now. */
   cancel(): void {
     this.#endPause?.();
   }

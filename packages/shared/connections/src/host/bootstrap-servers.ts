@@ -15,8 +15,8 @@ import { type ChannelSettings, NodeChannel } from './node-channel.ts';
 export type Bootstrap = readonly Address[] | (() => Promise<readonly Address[]>);
 
 /**
- * The brokers of the last Metadata response. Clients of one cluster share this list, so that a new client finds the
- * cluster even after the bootstrap servers have left it.
+ * The broker addresses from the last Metadata response. Clients of one cluster share this list, so that a new client
+ * can connect even after the bootstrap servers have been removed from the cluster.
  */
 export interface SeenBrokers {
   addresses: readonly Address[];

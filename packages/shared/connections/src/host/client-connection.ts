@@ -54,7 +54,7 @@ export interface ClientConnectionOptions {
    * resolved.
    */
   readonly openingSignal?: AbortSignal;
-  /** Called when the node has named its versions and features. */
+  /** Called with the node's ApiVersions response, which lists its API versions and features. */
   readonly onVersions?: (response: ApiVersionsResponse) => void;
   /** Called when the connection ends after `open` has resolved, unless `close` ended it. */
   readonly onLost?: () => void;
@@ -78,7 +78,7 @@ interface Caller {
 
 const versionsApi: Api<ApiVersionsRequest, ApiVersionsResponse> = {
   ...apiVersionsApi,
-  // A node that does not support the version of the request responds in version 0.
+  // If a node does not support the request's ApiVersions version, it encodes its error response in version 0.
   decodeResponse: (reader, version) => {
     const errorCode = reader.int16();
     reader.position -= 2;
@@ -114,9 +114,12 @@ export class ClientConnection {
   /**
    * Connects, negotiates versions and authenticates.
    *
-   * @throws TransportError REFUSED (nothing listens at the address), CONNECT (other failures to connect), DISCONNECTED,
-   * TIMEOUT, UNSUPPORTED_VERSION, AUTHENTICATION (the node rejects the credentials or the certificate, or has not
-   * proved its own).
+   * @throws TransportError REFUSED if nothing listens at the address.
+   * @throws TransportError CONNECT if connecting fails for another reason.
+   * @throws TransportError DISCONNECTED or TIMEOUT if the connection closes or times out while it is being set up.
+   * @throws TransportError UNSUPPORTED_VERSION if the two sides have no API version in common.
+   * @throws TransportError AUTHENTICATION if the node rejects the client's credentials or certificate, or if the node's
+   * own identity cannot be verified.
    */
   static async open(address: Address, options: ClientConnectionOptions): Promise<ClientConnection> {
     const connection = new ClientConnection(address, options);
@@ -199,8 +202,8 @@ export class ClientConnection {
    * Sends a request in the highest version that both sides support. Resolves with the response, even if it contains
    * error codes. The caller owns the response and may keep views of it.
    *
-   * @throws TransportError TIMEOUT, DISCONNECTED, UNSUPPORTED_VERSION, TOO_MANY_REQUESTS, BAD_RESPONSE; all but
-   * UNSUPPORTED_VERSION are retriable.
+   * @throws TransportError TIMEOUT, DISCONNECTED, TOO_MANY_REQUESTS or BAD_RESPONSE, which are retriable.
+   * @throws TransportError UNSUPPORTED_VERSION, which is not retriable.
    */
   async send<Request, Response>(
     api: Api<Request, Response>,
@@ -279,7 +282,7 @@ export class ClientConnection {
     });
   }
 
-  /** Sends a request of the caller, after a pending authentication. */
+  /** Sends a caller's request. If a SASL authentication is in progress, the request waits for it to finish. */
   #sendInOrder<Request, Response, Result = Response>(
     api: Api<Request, Response>,
     request: Request,

@@ -81,8 +81,8 @@ function saslClient(properties: ReadonlyMap<string, string>): SaslClient {
 }
 
 /**
- * Without the property `sasl.jaas.config`, the module comes from the file that `KAFKA_OPTS` names, as for Kafka's
- * tools.
+ * Returns the JAAS login module. If `sasl.jaas.config` is not set, the module is read from the JAAS file named in
+ * `KAFKA_OPTS`, as in Kafka's tools.
  */
 function loginModule(configured: string | undefined, mechanism: string): LoginModule {
   if (configured !== undefined) return parseJaasConfig(configured);

@@ -1,11 +1,9 @@
 /**
- * Requests to the brokers of one cluster: to a given broker, to any broker, and to the leader of a partition once that
- * is known.
+ * Sends requests to the brokers of one cluster: to a given broker, to any broker, or to the leader of a partition.
  *
- * The first metadata comes from a bootstrap server, later metadata from any broker. Metadata requests are shared by all
- * callers. While responses contain nothing new, the delay between requests increases.
- * The metadata itself is kept in `ClusterMetadata`. Source: org.apache.kafka.clients.NetworkClient, KIP-899 (return to
- * the bootstrap servers).
+ * The first metadata comes from a bootstrap server, and later metadata from any broker. Concurrent callers share one
+ * metadata request. The client backs off while the metadata responses contain nothing new. The metadata itself is kept
+ * in `ClusterMetadata`. Source: org.apache.kafka.clients.NetworkClient, KIP-899 (rebootstrap).
  */
 import {
   type BackoffSettings,
@@ -45,9 +43,9 @@ export interface ClusterClientSettings extends ChannelSettings {
   /** The age after which metadata is refreshed (`metadata.max.age.ms`). */
   readonly metadataMaxAgeMs: number;
   /**
-   * How long metadata requests may fail before the client starts again with the bootstrap servers
-   * (`metadata.recovery.rebootstrap.trigger.ms`). If undefined, the client never starts again, even if it can reach no
-   * known broker.
+   * How long metadata requests may fail before the client goes back to the bootstrap servers
+   * (`metadata.recovery.rebootstrap.trigger.ms`). If undefined, the client never goes back to them, even if no known
+   * broker is reachable.
    */
   readonly rebootstrapAfterMs: number | undefined;
 }
@@ -65,8 +63,8 @@ const SEEN_MAX_AGE_MS = 10_000;
 
 const DEFAULTS: Omit<ClusterClientSettings, 'clientId'> = {
   dialer: tcpDialer,
-  // This limit is above the number of batches that producers keep in flight, which leaves room for their metadata
-  // requests.
+  // This limit is higher than the number of batches that a producer keeps in flight, so that its metadata requests are
+  // not blocked.
   maxInFlight: 100,
   // This limit also detects a port that speaks HTTP or TLS. Read as a frame size, the first bytes of such a response
   // exceed the limit.
@@ -97,13 +95,13 @@ export class ClusterClient {
   /** Channels that `sendToAny` has used since the metadata last changed. */
   readonly #used = new Set<NodeChannel>();
   /**
-   * Whether brokers may create the topics that metadata is requested for. Initially the setting; consumers change it
-   * with their subscription.
+   * Whether metadata requests allow brokers to create missing topics. It starts with the configured value, and a
+   * consumer updates it when its subscription changes.
    */
   createsTopics: boolean;
   /** For how long after the last `useTopic` call a topic stays in metadata requests. Default: forever. */
   topicMaxIdleMs: number = Number.POSITIVE_INFINITY;
-  /** The topics of metadata requests, and when they were last used. */
+  /** Maps each topic that metadata requests include to the time when it was last used. */
   readonly #topics = new Map<string, number>();
   readonly #refreshes: Attempts;
   #refreshing: Promise<KafkaError | undefined> | undefined;
@@ -264,7 +262,8 @@ export class ClusterClient {
    * Resolves with the leader of a partition, and requests metadata until the leader is known. If the previous leader
    * has rejected a request, call `metadata.markStale` first.
    *
-   * @throws after `timeoutMs` the last ApiError or TransportError; immediately an error that is not retriable.
+   * @throws ApiError or TransportError at once, if the error is not retriable.
+   * @throws ApiError or TransportError from the last attempt, once `timeoutMs` has passed.
    */
   async leaderOf(
     topic: string,
@@ -427,8 +426,8 @@ function isUnreachable(error: unknown): error is TransportError {
 }
 
 /**
- * Adds to a connection error where the broker's address came from. Without this hint, users would look for the address
- * in their own settings.
+ * Extends the message of a connection error to say where the broker's address came from. Without this hint, users would
+ * look for the address in their own settings.
  */
 function explained(error: unknown, nodeId: number): unknown {
   if (!isUnreachable(error)) return error;

@@ -29,7 +29,7 @@ export class CoordinatorChannel {
     this.#searches = new Attempts(settings.retry, settings);
   }
 
-  /** The coordinator, if the last request has found it. */
+  /** The coordinator's node ID, or undefined while the coordinator is unknown. */
   get nodeId(): number | undefined {
     return this.#nodeId;
   }
@@ -58,7 +58,7 @@ export class CoordinatorChannel {
     }
   }
 
-  /** Looks for the coordinator again before the next request. */
+  /** Forgets the coordinator, so that the next request looks it up again. */
   forget(): void {
     this.#nodeId = undefined;
   }
@@ -71,8 +71,8 @@ export class CoordinatorChannel {
         const found = coordinators[0]!;
         if (found.errorCode === ErrorCode.NONE) return found.nodeId;
         const error = new ApiError(found.errorCode, found.errorMessage);
-        // The bootstrap server may be cut off from the cluster. As long as no other broker is known, it would get all
-        // further requests.
+        // Try to discover other brokers. Otherwise, all further requests would go to the bootstrap server, which may be
+        // cut off from the cluster.
         if (error.retriable && this.#cluster.metadata.brokerIds.length === 0) await this.#cluster.refreshMetadata();
         throw error;
       }, this.#cluster.settings.requestTimeoutMs)

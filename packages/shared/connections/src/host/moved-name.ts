@@ -23,7 +23,9 @@ export const lookUpAddresses: AddressLookup = async (host) => {
   return found.map(({ address }) => address);
 };
 
-/** Destroys a socket that is still connecting when `host` has none of the addresses that the socket is trying. */
+/**
+ * Watches a connecting socket, and destroys it if `host` no longer resolves to any address that the socket is trying.
+ */
 export function abandonWhenMoved(socket: Socket, host: string, clock: Clock, lookUp = lookUpAddresses): void {
   if (isIP(host) !== 0) return;
   const tried = new Set<string>();

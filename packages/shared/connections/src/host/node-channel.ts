@@ -37,8 +37,9 @@ export interface NodeChannelOptions extends ChannelSettings {
   /** Returns undefined while the address is unknown. */
   readonly address: () => Address | undefined;
   /**
-   * Called when a connection attempt begins, and returns a check. The channel calls the check if the attempt is slow,
-   * and aborts the attempt if the check resolves with true. The check must never reject.
+   * Called when a connection attempt begins. It returns a function that decides whether to give up. If the attempt is
+   * slow, the channel calls that function, and aborts the attempt if it resolves with true. The function must never
+   * reject.
    */
   readonly onAttempt?: (() => () => Promise<boolean>) | undefined;
 }
@@ -105,7 +106,10 @@ export class NodeChannel {
     return (this.#usable() ?? (await this.#connect())).post(api, request);
   }
 
-  /** As `send`, but lends the response to `use`; see `ClientConnection.exchange`. */
+  /**
+   * Like `send`, but passes the response to `use`, and reuses the response's buffer afterwards. See
+   * `ClientConnection.exchange`.
+   */
   async exchange<Request, Response, Result>(
     api: Api<Request, Response>,
     request: Request,

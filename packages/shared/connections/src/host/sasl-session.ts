@@ -53,7 +53,9 @@ export class SaslSession {
    * Authenticates the connection. After an error, the connection must be closed, because this authentication may still
    * be running.
    *
-   * @throws TransportError AUTHENTICATION if the server rejects the credentials, TIMEOUT, or those of `send`.
+   * @throws TransportError AUTHENTICATION if the server rejects the credentials.
+   * @throws TransportError TIMEOUT if the authentication takes too long.
+   * @throws the same errors as `send`.
    */
   authenticate(): Promise<void> {
     const timedOut = (): never => {
@@ -93,7 +95,10 @@ export class SaslSession {
     this.#renewAtMs = lifetimeMs > 0 ? startMs + lifetimeMs * RENEWAL_FRACTION : Number.POSITIVE_INFINITY;
   }
 
-  /** @throws ApiError if the server rejects the token, or those of `send`. */
+  /**
+   * @throws ApiError if the server rejects the token.
+   * @throws the same errors as `send`.
+   */
   async #exchange(authBytes: Uint8Array): Promise<SaslAuthenticateResponse> {
     const response = await this.#send(saslAuthenticateApi, newSaslAuthenticateRequest({ authBytes }));
     if (response.errorCode !== ErrorCode.NONE) throw new ApiError(response.errorCode, response.errorMessage);

@@ -26,7 +26,10 @@ export function onreadOption(events: SocketEvents): OnReadOpts {
   };
 }
 
-/** `openEvent` is the event after which the socket carries frames. */
+/**
+ * Wraps a Node socket as a channel. `openEvent` is the socket event that signals that requests can be sent, such as
+ * `secureConnect`.
+ */
 export function wrapSocket(
   socket: Socket,
   openEvent: 'connect' | 'secureConnect',
@@ -51,7 +54,7 @@ export function wrapSocket(
     isRefused = isConnectionRefused(error);
     // With TLS 1.3, a server refuses a certificate after the handshake, but before its first response.
     isUntrusted = openEvent === 'secureConnect' && isTlsFailure(error) && socket.bytesRead === 0;
-    // Node leaves a socket open after a record that cannot be decrypted.
+    // Destroy the socket explicitly, because Node leaves it open after a TLS record fails to decrypt.
     socket.destroy();
   });
   socket.on('end', () => socket.destroy());
@@ -83,7 +86,7 @@ function isTlsFailure({ code }: NodeJS.ErrnoException): boolean {
   return code !== undefined && (code.startsWith('ERR_') || !code.startsWith('E'));
 }
 
-/** Errors of a machine that cannot reach a whole address family, such as IPv6. */
+/** The error codes which mean that this machine cannot use an address family at all, such as IPv6. */
 const UNREACHABLE_FAMILY = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'ENETUNREACH']);
 
 /** Returns true if every reachable address of a name has refused the connection. */

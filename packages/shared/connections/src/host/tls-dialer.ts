@@ -34,7 +34,7 @@ export function tlsDialer(tls: () => ClientTls, addressOf = (host: string, _port
         port,
         secureContext: context,
         onread: onreadOption(events),
-        // Addresses are not allowed as names for SNI.
+        // Send SNI only for a host name, because SNI does not allow IP addresses.
         ...(isIP(host) === 0 && { servername: host }),
         ...(!isHostVerified && { checkServerIdentity: () => undefined }),
       };

@@ -57,8 +57,10 @@ export class Authentication {
   /**
    * Returns the authenticated caller.
    *
-   * @throws HttpError 401 without valid credentials, 403 if a token lacks a scope, 429 after too many attempts, 503 if
-   * too many checks are pending.
+   * @throws HttpError 401 if the request has no valid credentials.
+   * @throws HttpError 403 if a token lacks a required scope.
+   * @throws HttpError 429 after too many failed attempts.
+   * @throws HttpError 503 if too many credential checks are pending.
    */
   async callerOf(incoming: Incoming, address = incoming.socket.remoteAddress): Promise<Caller> {
     const { users, tokens, nodes, allowsAnonymous } = this.#options;

@@ -30,9 +30,10 @@ export class BrowserGuard {
   }
 
   /**
-   * `isPage` allows links from other sites to the route.
+   * Checks the Host header and the origin of a request. If `isPage` is true, other sites may link to the route.
    *
-   * @throws HttpError 403 for an unknown host or origin, and 415 for a cross-origin POST that needs no preflight.
+   * @throws HttpError 403 for an unknown host or origin.
+   * @throws HttpError 415 for a cross-origin POST that needs no preflight.
    */
   check({ method, headers }: Incoming, isPage = false): void {
     const { hosts, cors } = this.#options;

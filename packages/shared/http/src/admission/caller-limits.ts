@@ -30,9 +30,9 @@ export class CallerUsage {
   }
 
   /**
-   * Counts a request. Call the returned function once at its end.
+   * Counts a request against the caller's limits. Call the returned function once, when the request ends.
    *
-   * @throws HttpError 429.
+   * @throws HttpError 429 if a limit is exceeded.
    */
   enter(caller: Caller, address: string, nowMs: number): () => void {
     const { requestsPerSecond, requestsInFlight } = this.#limits;

@@ -3,8 +3,8 @@ import type { Clock, Timer } from '@skarab/base';
 import type { Caller } from '../caller.ts';
 
 /**
- * The interval between credential checks. A stream is closed only by the second failed check, so that its handler has
- * time to end it with an error of its own.
+ * The interval between credential checks. A stream is closed only after two failed checks, so that its handler has time
+ * to end the stream with its own error.
  */
 const CHECK_INTERVAL_MS = 2500;
 
@@ -24,7 +24,8 @@ export class CredentialWatch {
   }
 
   /**
-   * Returns a function that stops watching, or undefined if the caller's credentials can neither expire nor be revoked.
+   * Watches a caller's credentials, and calls `close` once they are no longer valid. Returns a function that stops
+   * watching, or undefined if the credentials can neither expire nor be revoked.
    */
   add(caller: Caller, close: () => void): (() => void) | undefined {
     if (caller.expiresAtMs === undefined && caller.isRevoked === undefined) return undefined;

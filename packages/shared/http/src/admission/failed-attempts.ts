@@ -11,10 +11,10 @@ interface Attempts {
 }
 
 export class FailedAttempts {
-  /** The attempts of each source, in the order in which their windows began. */
+  /** Maps each source to its failed attempts. The source whose counting window began first comes first. */
   readonly #attempts = new Map<string, Attempts>();
 
-  /** Returns 0, or the seconds after which the source may try again. */
+  /** Returns how many seconds the source must wait before its next attempt, or 0 if it may try now. */
   waitSeconds(source: string, nowMs: number): number {
     const known = this.#attempts.get(source);
     if (known === undefined || known.count < MAX_ATTEMPTS) return 0;

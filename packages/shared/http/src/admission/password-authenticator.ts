@@ -52,7 +52,8 @@ export class PasswordAuthenticator {
   /**
    * Returns whether the password is right.
    *
-   * @throws HttpError 429 after too many wrong passwords, 503 if too many checks are pending.
+   * @throws HttpError 429 after too many wrong passwords.
+   * @throws HttpError 503 if too many checks are pending.
    */
   async check(network: string, credentials: PasswordCredentials): Promise<boolean> {
     const source = `${network} ${credentials.username}`;

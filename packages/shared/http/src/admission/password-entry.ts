@@ -1,6 +1,4 @@
-/**
- * The password of a user as a user file contains it: in plain text, or as `SCRYPT:SALT:KEY`.
- */
+/** A user's password as stored in a user file: either in plain text, or as `SCRYPT:SALT:KEY`. */
 import { Buffer } from 'node:buffer';
 import { promisify } from 'node:util';
 import { ConfigError, crypto } from '@skarab/base';

@@ -11,7 +11,7 @@ type Path = readonly (string | number)[];
 
 /** The reason why a request does not fit its schema. */
 export interface Problem {
-  /** `missing` also covers a body that is null, and `type` is a value of another JSON type. */
+  /** The kind of problem. `missing` includes a null body, and `type` means that the value has the wrong JSON type. */
   readonly kind: 'missing' | 'unknown' | 'type' | 'value';
   /** The keys and indexes that lead to the field. It is empty for the body itself. */
   readonly path: Path;
@@ -30,8 +30,8 @@ export type QueryOf<Entries extends v.ObjectEntries> = v.InferOutput<v.ObjectSch
 const badRequest: Refuse = ({ message }) => new HttpError(400, message);
 
 /**
- * The words for valibot's types in error messages. `custom` means an object, because all other custom schemas have
- * their own message.
+ * Maps valibot's type names to the wording used in error messages. `custom` is described as an object, because all
+ * other custom schemas have their own message.
  */
 const TYPES: Readonly<Record<string, string>> = {
   string: 'a string',
@@ -60,9 +60,9 @@ function reasonOf({ type, expected, input }: v.BaseIssue<unknown>): string {
 const CONFIG = { abortEarly: true, message: reasonOf };
 
 /**
- * Returns the value as the schema converts it. `at` is its path in the body.
+ * Validates a value against a schema, and returns the converted value. `at` is the value's path in the request body.
  *
- * @throws the errors of `refuse`, which by default is HttpError 400.
+ * @throws the error that `refuse` returns, which is HttpError 400 by default.
  */
 export function check<Value>(schema: Schema<Value>, value: unknown, refuse = badRequest, at: Path = []): Value {
   const result = v.safeParse(schema, value, CONFIG);

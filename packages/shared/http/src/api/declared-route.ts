@@ -22,11 +22,11 @@ export interface RouteDetails<
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Body;
   /**
-   * The schema of the response's body. The compiler checks the handler against it, so it costs nothing at run time.
+   * The schema of the response body. It is used to type-check the handler, and responses are not validated at run time.
    * Default: no body.
    */
   readonly returns?: Result;
-  /** The statuses with which `returns` is sent. The first is the usual one. Default: 200, or 204 without `returns`. */
+  /** The HTTP statuses of a successful response, the usual one first. Default: 200, or 204 without `returns`. */
   readonly statuses?: readonly number[];
   /** The content types of the body, for OpenAPI. Default: application/json. */
   readonly bodyTypes?: readonly string[];
@@ -71,7 +71,8 @@ class WholeResponse {
 }
 
 /**
- * A handler returns this to send a response of its own, such as a stream, or one with another status or more headers.
+ * Marks a complete response that the route sends unchanged. A handler uses it to return a stream, another status or
+ * more headers.
  */
 export function asIs(response: HttpResponse): WholeResponse {
   return new WholeResponse(response);

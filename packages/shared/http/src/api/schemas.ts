@@ -28,7 +28,7 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === 'object' && value !== null && !Array.isArray(value) && !isRawJSON(value);
 }
 
-/** Returns a schema that checks as `schema` does, and that OpenAPI describes as `description`. */
+/** Returns a schema that validates like `schema`, but appears in the OpenAPI document as `description`. */
 export function describedAs<Value>(description: v.GenericSchema, schema: Schema<Value>): Schema<Value> {
   // The OpenAPI converter reads `pipe` if there is one, whereas validation ignores it.
   return { ...schema, pipe: [description] } as Schema<Value>;

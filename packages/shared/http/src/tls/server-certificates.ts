@@ -32,8 +32,8 @@ export class ServerCertificates {
   /** The state of the files when they were last loaded. */
   #loadedFiles: string;
   /**
-   * The state of the files at the last check. Changed files are loaded only after two checks agree, because they may be
-   * written in several steps.
+   * The state of the files at the last check. Changed files are loaded only once two consecutive checks see the same
+   * state, because a writer may update them in several steps.
    */
   #changedFiles = '';
   #onReplaced: (options: TlsOptions) => void = () => {};

@@ -31,7 +31,10 @@ export class Backlog {
     }
   }
 
-  /** Removes the oldest bytes and passes them to `use`, for the duration of the call. The backlog must not be empty. */
+  /**
+   * Removes the oldest block and passes its bytes to `use`. They are valid only during that call. The backlog must not
+   * be empty.
+   */
   shift(use: (bytes: Buffer) => void): void {
     const { bytes, length } = this.#blocks.shift()!;
     use(bytes.subarray(0, length));

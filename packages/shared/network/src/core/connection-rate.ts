@@ -24,7 +24,7 @@ export class ConnectionRate {
     return Math.min(this.#rate.excessMs(this.#limitPerSecond(), nowMs), this.#windows.sizeMs);
   }
 
-  /** True if the windows contain no connection. */
+  /** Returns true if no connection was recorded in any of the current quota windows. */
   isIdle(nowMs: number): boolean {
     return this.#rate.isIdle(nowMs);
   }

@@ -43,7 +43,7 @@ export class ConnectionSlots {
     this.#counts.set(listener, 0);
   }
 
-  /** Removes a listener without connections. */
+  /** Removes a listener. It must have no open connections. */
   unregister(listener: CountedListener): void {
     this.#counts.delete(listener);
   }

@@ -13,7 +13,7 @@ import { FrameSlabs, MAX_SMALL_FRAME } from './frame-slabs.ts';
 
 const MIN_SHIFT = 14;
 const MAX_SHIFT = 22;
-/** The byte that overwrites released memory in tests. No valid batch, length or offset begins with it. */
+/** The fill byte with which tests overwrite released memory. No valid batch, length or offset begins with this byte. */
 const OVERWRITTEN = 0xdd;
 
 /** The unused buffers of one size. */

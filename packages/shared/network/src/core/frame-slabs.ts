@@ -22,7 +22,7 @@ export class FrameSlabs {
   /** Allocated bytes of the current slab. */
   #used = 0;
 
-  /** `onUnheld` is called for each slab before its reuse. */
+  /** `onUnheld` is called when all frames of a slab have been released, before the slab is reused. */
   constructor(onUnheld: (slab: ReusedMemory) => void) {
     this.#onUnheld = onUnheld;
     this.#current = this.#newSlab();

@@ -19,7 +19,7 @@ export class MemoryStall {
   #movedBytes = 0;
   #stalledMs = 0;
 
-  /** Counts bytes that were received, or whose request has its response. */
+  /** Records progress: bytes that were received, or the bytes of a request that has been answered. */
   onMoved(bytes: number): void {
     this.#movedBytes += bytes;
   }

@@ -1,9 +1,9 @@
 /**
- * Limits the total bytes of requests that busy connections start in one turn of the event loop. However many clients
- * flood a listener, a request from a low-volume ("small") client is then read and answered soon.
+ * Limits the total size of the requests that busy connections may start in one turn of the event loop. This keeps the
+ * latency low for a low-volume ("small") client, however many other clients flood a listener.
  *
- * Connections that find the turn's budget used up continue in later turns, in order of arrival. The budget is low only
- * while there are low-volume clients, because a higher budget batches more appends into one write.
+ * Once a turn's budget is used up, connections wait for later turns, in order of arrival. The budget is low only while
+ * there are low-volume clients, because a higher budget batches more appends into one write.
  */
 import type { Clock } from '@skarab/base';
 
@@ -17,7 +17,10 @@ export class RequestAdmission {
   /** The byte budget of the current turn. The last request of a turn may exceed it. */
   #turnBytes = LONG_TURN_BYTES;
   #shortUntilMs = 0;
-  /** The bytes started in the current turn. `#nextTurn` is scheduled while this is above 0. */
+  /**
+   * The total size of the requests that have started in this event loop turn. While it is above 0, a call of
+   * `#nextTurn` is scheduled.
+   */
   #usedBytes = 0;
   /** The `onTurn` callbacks of connections that wait, in order. */
   readonly #waiting = new Set<() => void>();
@@ -35,7 +38,10 @@ export class RequestAdmission {
     this.#shortUntilMs = nowMs + SHORT_TURNS_MS;
   }
 
-  /** Counts a request that is about to start. If it returns false, the request must wait until `onTurn` is called. */
+  /**
+   * Charges a request that is about to start to this turn's budget. Returns false if the budget is used up. The request
+   * must then wait until `onTurn` is called.
+   */
   take(bytes: number, onTurn: () => void): boolean {
     if (this.#usedBytes >= this.#turnBytes) {
       this.#waiting.add(onTurn);
@@ -46,7 +52,7 @@ export class RequestAdmission {
     return true;
   }
 
-  /** Cancels the call of `onTurn`. */
+  /** Removes a waiting connection, so that its `onTurn` callback is not called. */
   stopWaiting(onTurn: () => void): void {
     this.#waiting.delete(onTurn);
   }

@@ -23,7 +23,10 @@ export class RequestBudget {
   /** The `onFree` callbacks of connections that wait for memory, in order. */
   readonly #awaiting = new Set<() => void>();
 
-  /** `maxBytes` limits the memory of queued and running requests, and of large ones that are being received. */
+  /**
+   * `maxBytes` limits the total memory of queued requests, running requests, and large requests that are still being
+   * received.
+   */
   constructor(maxRequests: number, maxBytes: number) {
     this.#maxRequests = maxRequests;
     this.#maxBytes = maxBytes;
@@ -58,7 +61,7 @@ export class RequestBudget {
     return true;
   }
 
-  /** Cancels the call of `onFree`. */
+  /** Removes a waiting connection, so that its `onFree` callback is not called. */
   stopWaiting(onFree: () => void): void {
     this.#awaiting.delete(onFree);
   }
@@ -74,7 +77,7 @@ export class RequestBudget {
     this.#requests -= requests;
   }
 
-  /** Releases the memory of requests that have their response, or that will never be received completely. */
+  /** Releases the memory of requests that have been answered, or that will never be received completely. */
   release(bytes: number): void {
     this.#bytes -= bytes;
     for (const onFree of this.#awaiting) {

@@ -10,7 +10,7 @@
  * - A request that does not overlap starts only when no other request is running.
  */
 
-/** One request from its frame to its response. */
+/** A request in the queue, together with its response once it has finished. */
 export interface QueuedRequest<Frame, Response> {
   readonly frame: Frame;
   readonly overlaps: boolean;

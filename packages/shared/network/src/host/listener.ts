@@ -28,7 +28,9 @@ export interface ListenerOptions {
   readonly maxIdleMs: number;
   /** Maximum number of connections. Default: no limit. */
   readonly maxConnections?: () => number;
-  /** Whether this listener accepts connections even if all listeners together have reached their connection limit. */
+  /**
+   * Whether this listener still accepts connections when the connection limit shared by all listeners has been reached.
+   */
   readonly isProtected?: boolean;
   /** Limits connections; may be shared with other listeners. Default: no limits. */
   readonly slots?: ConnectionSlots;
@@ -84,7 +86,7 @@ export class Listener implements ServerListener {
   /** Whether `connectionDelayMs` has already counted the first waiting connection. */
   #isFirstCounted = false;
   #delayTimer: Timer | undefined;
-  /** Connections that are never served, with the timers that close them. */
+  /** Maps each refused connection to the timer that will close it. */
   readonly #refused = new Map<Socket, Timer>();
   #reaper: Timer | undefined;
   #onEmpty: (() => void) | undefined;
@@ -320,8 +322,10 @@ export class Listener implements ServerListener {
   }
 
   /**
-   * Periodically closes connections that are idle, that have not authenticated in time, or whose stalled requests hold
-   * memory that others need.
+   * Schedules a periodic check that closes these connections:
+   * - Idle connections.
+   * - Connections that have not authenticated in time.
+   * - Stalled connections that hold request memory which other connections need.
    */
   #armReaper(): void {
     const { maxIdleMs: idleMs, maxAuthenticationMs = DEFAULT_MAX_AUTHENTICATION_MS, clock } = this.#options;

@@ -14,9 +14,12 @@ import { nextSendingTurn, onShortResponse } from './sending-turns.ts';
 const PIECE_BYTES = 128 * 1024;
 /** A connection that has sent this many bytes at once yields to the other connections. */
 const LONG_PIECE_BYTES = 128 * 1024;
-/** The size of the piece that is written to a full socket to learn when it is writable again. */
+/**
+ * When a socket's send buffer is full, a piece of this size is written to it. That write completes when the socket is
+ * writable again.
+ */
 const SHORT_PIECE_BYTES = 4 * 1024;
-/** No further request of the connection starts while more bytes than this are queued. */
+/** While more than this many response bytes are queued, the connection starts no new requests. */
 const HIGH_WATER_BYTES = 512 * 1024;
 
 export const UNREADABLE_FILE = 'UNREADABLE_FILE';
@@ -54,7 +57,7 @@ export class ResponseWriter {
     return this.#streaming || this.#transport.queuedBytes > HIGH_WATER_BYTES;
   }
 
-  /** True when the operating system has taken everything written. */
+  /** True if all written bytes have been handed to the operating system. */
   get isIdle(): boolean {
     return !this.#streaming && this.#transport.queuedBytes === 0;
   }

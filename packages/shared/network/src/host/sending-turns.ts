@@ -10,8 +10,8 @@ import { realTimers } from '@skarab/base';
 import { yieldCpu } from './sendfile.ts';
 
 /**
- * For this many turns after a short response, which last a few milliseconds, the thread yields the CPU before each
- * turn.
+ * After a short response, the thread yields the CPU before each of this many event loop turns. Together they last a few
+ * milliseconds.
  */
 const YIELDING_TURNS = 64;
 

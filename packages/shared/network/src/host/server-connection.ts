@@ -1,8 +1,9 @@
 /**
- * One accepted connection: bytes in, frames to the handler, responses out in order.
+ * One accepted connection. It splits the received bytes into frames, passes them to the handler, and sends the
+ * responses in order.
  *
- * Reading stops while too many requests are queued or the peer does not read its responses. The connection depends on
- * no particular transport, and on no Kafka message: only the `FrameHandler` knows those.
+ * Reading stops while too many requests are queued or the peer does not read its responses. This class works with any
+ * transport, and only the `FrameHandler` knows about Kafka messages.
  */
 
 import type { Buffer } from 'node:buffer';
@@ -76,7 +77,7 @@ export class ServerConnection implements PeerConnection {
   #isAppending = false;
   readonly #onMemory = (): void => this.#pump();
   #busyAtMs = Number.NEGATIVE_INFINITY;
-  /** True while the next request waits for the turn of other connections. */
+  /** True while the next request waits for a later event loop turn, so that other connections can run first. */
   #isYielding = false;
   readonly #onTurn = (): void => {
     this.#isYielding = false;
@@ -152,14 +153,19 @@ export class ServerConnection implements PeerConnection {
     return this.lastActiveMs < monotonicMs && (!this.#hasRequests || !this.#writer.isIdle || this.#hasEnded);
   }
 
-  /** Call this every `intervalMs`. Returns whether the connection keeps much request memory without making progress. */
+  /**
+   * Call this every `intervalMs`. Returns whether the connection has stalled while it holds a large amount of request
+   * memory.
+   */
   checkStall(intervalMs: number): boolean {
     const awaitsAppends = this.#requests.running > 0 && this.#isAppending;
     const isExcused = !this.#reading && !this.#writer.isCongested && (this.#mute.isOn || this.#isYielding);
     return this.#stall.check(this.#reservedBytes + this.#requestBytes, awaitsAppends || isExcused, intervalMs);
   }
 
-  /** Whether an authentication that was due or had begun before this time is still unfinished. */
+  /**
+   * Returns whether the connection has needed authentication since before this time, and has still not completed it.
+   */
   isUnauthenticatedSince(monotonicMs: number): boolean {
     const { sasl } = this;
     if (sasl === undefined) return false;
@@ -335,7 +341,7 @@ export class ServerConnection implements PeerConnection {
     this.#dropIncomplete();
   }
 
-  /** Frees the memory of a request whose rest will never arrive. */
+  /** Frees the memory of a partly received request that will never be completed. */
   #dropIncomplete(): void {
     this.#settings.budget.stopWaiting(this.#onMemory);
     this.#assembler.discard();

@@ -23,7 +23,10 @@ export const sharedReceiveBuffer = Buffer.allocUnsafeSlow(RECEIVE_BUFFER_BYTES);
 const NOTHING = Buffer.alloc(0);
 
 export abstract class SocketTransport implements Transport {
-  /** The accepted socket until `start`, then the one that carries frames. */
+  /**
+   * The socket in use. It is the accepted socket at first, and `start` replaces it with the socket that carries the
+   * frames.
+   */
   protected socket: Socket;
   /** The bytes received since the socket was last empty, or since it last yielded to other connections. */
   #burstBytes = 0;

@@ -27,7 +27,7 @@ import { type TlsSettings, TlsTransport } from './tls-transport.ts';
 const MAX_WAITING = 5_000;
 const MAX_HANDSHAKES = 1_000;
 
-/** Secures the connections of one listener, in this thread or in others. */
+/** Provides TLS for the connections of one listener. The TLS work runs either in this thread or in network threads. */
 export interface Acceptor {
   /** Creates the transport of an accepted connection. */
   readonly transport: TransportFactory;
@@ -121,7 +121,7 @@ function addToPhase(phase: Set<TlsTransport>, transport: TlsTransport, limit: nu
   oldest.close(new Error(`more than ${limit} unfinished TLS handshakes`));
 }
 
-/** Returns the accepted socket below a TLS socket. */
+/** Returns the TCP socket that a TLS socket wraps. */
 function acceptedSocketOf(secured: TLSSocket): Socket {
   return (secured as unknown as { readonly _parent: Socket })._parent;
 }

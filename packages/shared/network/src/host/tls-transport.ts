@@ -1,6 +1,4 @@
-/**
- * One connection over TLS as a transport. `TlsAcceptor` decides when its handshake runs.
- */
+/** The transport of one TLS connection. `TlsAcceptor` decides when its handshake runs. */
 
 import type { Buffer } from 'node:buffer';
 import type { Socket } from 'node:net';
@@ -11,7 +9,7 @@ import type { TlsSession, TransportEvents } from '../transport.ts';
 import { readInto } from './read-into.ts';
 import { SocketTransport, sharedReceiveBuffer } from './socket-transport.ts';
 
-/** The first byte of a TLS connection: a record of the handshake. */
+/** The content type of a TLS handshake record, which is the first byte of every TLS connection. */
 const HANDSHAKE_RECORD = 22;
 
 /** What a connection reports to its `TlsAcceptor`. */
@@ -58,7 +56,7 @@ export class TlsTransport extends SocketTransport {
 
   /** Runs the handshake, whose first message has arrived. */
   handshake(server: Server): void {
-    // Sockets emit 'close' only some time after they are destroyed.
+    // Check whether the socket is already destroyed, because its 'close' event comes only some time later.
     if (this.#accepted.destroyed) return;
     this.#isHandshaking = true;
     server.emit('connection', this.#accepted);
@@ -99,7 +97,7 @@ export class TlsTransport extends SocketTransport {
       secured.on('data', (chunk: Buffer) => events.onBytes(chunk, chunk.length));
     secured.on('drain', () => events.onDrained());
 
-    // After a TLS error, Node would go on reading, and keep all further bytes in memory.
+    // Close on a TLS error. Otherwise Node would keep reading, and buffer everything that it receives.
     secured.on('error', (error) => this.close(error));
     secured.allowHalfOpen = true;
     secured.on('end', () => events.onEnded());

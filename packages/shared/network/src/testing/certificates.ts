@@ -32,8 +32,8 @@ export class CertificateAuthority {
   }
 
   /**
-   * Returns a new certificate with the subject `CN=name`, which is valid for `validMs` from now; negative for one that
-   * has expired. `hosts` are the names and IPv4 addresses that clients may connect to.
+   * Returns a new certificate with the subject `CN=name`, which is valid for `validMs` from now. A negative `validMs`
+   * gives an expired certificate. `hosts` are the names and IPv4 addresses that clients may connect to.
    */
   issue(name: string, hosts: readonly string[] = [], validMs = VALIDITY_MS): Identity {
     const { publicKey, privateKey } = newKeys();

@@ -1,4 +1,4 @@
-/** Reads a part of a file in a network thread, through the descriptor of the main thread. */
+/** Reads a part of a file in a network thread, using a file descriptor that the main thread has opened. */
 import { read, readSync } from 'node:fs';
 import { promisify } from 'node:util';
 import type { ByteSource } from '@skarab/base';

@@ -4,7 +4,10 @@ import type { FileRegion } from '@skarab/base';
 import type { TlsConfiguration } from '../host/tls-transport.ts';
 import type { TlsSession } from '../transport.ts';
 
-/** Bytes of a file whose descriptor the main thread keeps open until their write is confirmed. */
+/**
+ * A range of a file to send. The main thread keeps the file descriptor open until the network thread confirms the
+ * write.
+ */
 export interface FilePart extends FileRegion {
   readonly byteLength: number;
   readonly isRecent: boolean;
@@ -45,13 +48,13 @@ export type FromConnection =
   /** Bytes have arrived. They are attached to the message. */
   | { readonly kind: 'received'; readonly id: number }
   /**
-   * The operating system has accepted this connection's oldest pending writes, and `writes` is their number. If it is
-   * 0, only a part of the oldest write was accepted.
+   * Confirms that the operating system has accepted the connection's oldest pending writes. `writes` is how many were
+   * completed. It is 0 if only a part of the oldest write was accepted.
    */
   | { readonly kind: 'written'; readonly id: number; readonly writes: number }
   | { readonly kind: 'ended'; readonly id: number }
   | { readonly kind: 'closed'; readonly id: number; readonly failure: Failure | undefined }
-  /** The last message: the thread reads none of the connection's files any more. */
+  /** The last message for a connection. It says that the network thread has stopped reading the connection's files. */
   | { readonly kind: 'released'; readonly id: number };
 
 export type FromThread =

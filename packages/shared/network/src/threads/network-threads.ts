@@ -20,7 +20,7 @@ import type { TlsConfiguration, TlsSettings } from '../host/tls-transport.ts';
 import { errorOf, type FromThread, type ToThread } from './messages.ts';
 import { ThreadTransport } from './thread-transport.ts';
 
-/** The most idle memory that the pool keeps for bytes that paused connections receive. */
+/** The maximum idle memory in the pool that buffers the incoming bytes of paused connections. */
 const IDLE_POOL_BYTES = 4 * 1024 * 1024;
 const TICKET_KEY_BYTES = 48;
 
@@ -33,7 +33,7 @@ interface SocketHandle {
 interface NetworkThread {
   readonly thread: Thread<ToThread, FromThread>;
   readonly transports: Map<number, ThreadTransport>;
-  /** What the thread knows about each listener. */
+  /** The TLS configuration that was last sent to the thread, by listener name. */
   readonly configurations: Map<string, TlsConfiguration>;
 }
 
@@ -50,7 +50,7 @@ export class NetworkThreads {
   readonly #pool = openFramePool(IDLE_POOL_BYTES);
   #nextId = 0;
 
-  /** `onFailed` is called if a thread ends. Its connections are closed then. */
+  /** If a thread ends unexpectedly, its connections are closed and `onFailed` is called. */
   constructor(onFailed: (error: StateError) => void) {
     this.#onFailed = onFailed;
   }

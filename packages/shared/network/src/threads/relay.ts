@@ -13,8 +13,8 @@ import { filePartSource } from './file-part-source.ts';
 import { type FromConnection, failureOf, type ToConnection, type WritePart } from './messages.ts';
 
 /**
- * Writes are confirmed without waking the main thread until they add up to this size. This is safe because the main
- * thread stops starting requests only when several times this size is unconfirmed.
+ * A write confirmation wakes the main thread only once the written bytes add up to this size. The delay is safe,
+ * because the main thread keeps starting requests until several times as many bytes are unconfirmed.
  */
 const URGENT_BYTES = 128 * 1024;
 
@@ -43,7 +43,7 @@ export class Relay {
   #received: FromConnection | undefined;
   #isReading = true;
   #unconfirmedWrites = 0;
-  /** Bytes that were written since the last confirmation that has woken the main thread. */
+  /** The number of bytes written since a confirmation last woke the main thread. */
   #quietBytes = 0;
   #isAwaited = false;
   #isConfirming = false;
@@ -134,8 +134,8 @@ export class Relay {
   }
 
   /**
-   * Confirms the writes once the operating system has accepted them. While a file is being sent, the writer calls this
-   * again.
+   * Sends a confirmation to the main thread once the operating system has accepted the pending writes. If a file is
+   * still being sent, the confirmation is left to a later call, which the response writer makes when it has finished.
    */
   async #confirm(): Promise<void> {
     if (this.#isConfirming) return;

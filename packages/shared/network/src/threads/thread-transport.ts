@@ -1,8 +1,9 @@
 /**
- * The transport of a connection whose socket is in a network thread. `Relay` is the other end.
+ * The main thread's transport for a connection whose socket is in a network thread. `Relay` is the other end.
  *
- * Received bytes, the end of the stream and a failure are passed on in order. What arrives during a pause waits here,
- * limited by `ReadCredit`. A file stays open until the thread has confirmed that it no longer reads from it.
+ * Received bytes, the end of the stream and errors are delivered in order. While the transport is paused, they are
+ * buffered here, up to the limit that `ReadCredit` sets. A file stays open until the network thread has confirmed that
+ * it no longer reads from it.
  */
 import type { Buffer } from 'node:buffer';
 import type { Socket } from 'node:net';
@@ -40,7 +41,7 @@ export class ThreadTransport implements Transport {
   #events: TransportEvents | undefined;
   readonly #writes: PendingWrite[] = [];
   #flushed: PromiseWithResolvers<void> | undefined;
-  /** What has arrived during a pause. */
+  /** The bytes that have arrived while the transport was paused. */
   readonly #backlog: Backlog;
   #isEndDue = false;
   #isPaused = false;

@@ -48,7 +48,10 @@ export class FaultyObjectStore implements ObjectStore {
   /** Chooses the fault of a request. If it returns undefined, `probabilities` apply. */
   script: (operation: Operation, key: string) => Fault | undefined = () => undefined;
   probabilities: Partial<Record<Fault, number>> = {};
-  /** How long each request takes besides its bytes. With 0 and unlimited speed, the clock need not advance. */
+  /**
+   * The fixed latency of each request, in addition to its transfer time. If it is 0 and `bytesPerMs` is unlimited,
+   * requests complete without advancing the clock.
+   */
   delayMs = 0;
   /** The speed of each request. */
   bytesPerMs = Number.POSITIVE_INFINITY;
@@ -68,7 +71,7 @@ export class FaultyObjectStore implements ObjectStore {
     this.#requests = new Requests('the faulty store', unreachable, { ...options, maxAttempts: 1 });
   }
 
-  /** Flips a bit of a stored object for good. */
+  /** Permanently flips a bit of a stored object. */
   damage(key: string, position?: number): void {
     const object = this.memory.objects.get(key)!;
     this.memory.objects.set(key, { ...object, bytes: this.#flipped(object.bytes, position) });

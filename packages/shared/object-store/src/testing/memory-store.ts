@@ -15,7 +15,10 @@ export class MemoryObjectStore implements ObjectStore {
   readonly objects = new Map<string, StoredObject & { readonly modifiedMs?: number }>();
   /** The keys of the uploads that have begun, and have been neither finished nor deleted. */
   readonly unfinishedUploads = new Set<string>();
-  /** Decides the outcome of each put. It may call `apply` at any time or never, and may throw before or after that. */
+  /**
+   * A hook that decides the outcome of each put. `apply` stores the object. The hook may call it at any time or never,
+   * and may throw before or after calling it.
+   */
   onPut: (key: string, apply: () => ObjectInfo) => ObjectInfo | Promise<ObjectInfo> = (_, apply) => apply();
   #putCount = 0;
   readonly #clock: Pick<Clock, 'nowMs'> | undefined;

@@ -1,9 +1,9 @@
 /** A field of a record's schema. */
 export interface RecordField {
   readonly name: string;
-  /** The first version with the field, if not all have it. */
+  /** The first version that has the field. Omitted if the field has existed from the start. */
   readonly min?: number;
-  /** The last version with the field, if not all have it. */
+  /** The last version that has the field. Omitted if the latest version still has it. */
   readonly max?: number;
   /** The default of a tagged field as JSON. The field is omitted while it has this value. */
   readonly default?: string;

@@ -11,7 +11,10 @@ export interface Api<Request, Response> extends ApiInfo {
   decodeRequest(reader: Reader, version: number): Request;
   encodeResponse(writer: Writer, response: Response, version: number): void;
   decodeResponse(reader: Reader, version: number): Response;
-  /** Where responses have error codes: property names separated by dots, the same for structs and arrays of structs. */
+  /**
+   * The paths of the error code fields in a response, as property names separated by dots. A path goes through an array
+   * of structs in the same way as through a single struct.
+   */
   readonly errorCodes: readonly string[];
 }
 
@@ -22,7 +25,10 @@ export type RequestOf<A extends AnyApi> = ReturnType<A['decodeRequest']>;
 
 export type ResponseOf<A extends AnyApi> = ReturnType<A['decodeResponse']>;
 
-/** Returns the API limited to some of its versions. With a lower maximum, the highest version is stable. */
+/**
+ * Returns a copy of the API that is restricted to a range of versions. If the maximum version is lowered, the copy's
+ * latest version counts as stable.
+ */
 export function withVersions<Request, Response>(
   api: Api<Request, Response>,
   limits: Partial<VersionRange>,

@@ -39,9 +39,9 @@ export function unknownTag(struct: string, tag: number, version: number, positio
 }
 
 /**
- * Returns the value.
+ * Returns the value of a field that is not nullable in this version.
  *
- * @throws ApiError if it is null, which the version does not allow.
+ * @throws ApiError if the value is null.
  */
 export function notNull<T>(value: T | null, field: string, version: number): T {
   if (value === null)

@@ -38,7 +38,7 @@ const FIRST_ALLOCATION_BYTES = (1 << 20) + (1 << 16);
 const MIN_SPACE_BYTES = 64 * 1024;
 
 export class FrameAssembler {
-  /** The longest frame accepted, for frames that have not begun yet. */
+  /** The maximum frame size. A change applies only to frames that have not started to arrive. */
   maxBytes: number;
   readonly #memory: FrameMemory;
   readonly #onFrame: (frame: Buffer) => void;
@@ -60,7 +60,7 @@ export class FrameAssembler {
     return this.#headerLength > 0;
   }
 
-  /** Length of the frame that is arriving if it has filled its first buffer, else 0. */
+  /** The length of the incoming frame once `FIRST_ALLOCATION_BYTES` of it have arrived, and 0 before that. */
   get largeFrameBytes(): number {
     return this.#received >= FIRST_ALLOCATION_BYTES ? this.#frameLength : 0;
   }

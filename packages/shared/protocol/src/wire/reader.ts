@@ -37,9 +37,9 @@ export class Reader {
   readonly #base: number;
   readonly #end: number;
   #position: number;
-  /** How many more elements all further arrays may have. */
+  /** The number of array elements that may still be read before the limit is exceeded. */
   #elementsLeft: number;
-  /** How much the first long string is charged against the element limit. */
+  /** The cost that is subtracted from `#elementsLeft` when the first long string is read. */
   #longStringCost = 0;
   #unhashedStringCost = 0;
 
@@ -314,7 +314,7 @@ export class Reader {
   /**
    * Adds an unknown tagged field to `found`.
    *
-   * @throws ProtocolError for tags out of order, which could not be written again.
+   * @throws ProtocolError if the tags are out of order, because such fields could not be encoded again.
    */
   unknownTaggedField(found: TaggedField[] | undefined, tag: number, end: number): TaggedField[] {
     const field = { tag, data: this.rawBytes(end - this.position) };

@@ -3,7 +3,10 @@
  */
 import type { ByteSource } from '@skarab/base';
 
-/** The value of a records field. Decoded messages have views; responses may also refer to bytes in storage. */
+/**
+ * The value of a records field. In a decoded message, it is a view of the frame. In a response that is being sent, it
+ * may also be a `ByteSource` that reads from storage.
+ */
 export type RecordsPayload = Uint8Array | ByteSource;
 
 /** A tagged field with an unknown tag. */

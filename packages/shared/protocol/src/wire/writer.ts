@@ -13,7 +13,7 @@ import { ErrorCode } from '../generated/errors.ts';
 import { writeUuid } from './text.ts';
 import type { RecordsPayload, TaggedField } from './values.ts';
 
-/** Higher than any tag; the limit for unknown tagged fields after the last known one. */
+/** A value higher than any tag. Pass it as the `limit` of `unknownTaggedFields` to write all remaining fields. */
 export const NO_TAG = 0x80000000;
 
 const SLAB_SIZE = 64 * 1024;
@@ -21,7 +21,7 @@ const SLAB_SIZE = 64 * 1024;
 const MIN_REUSED_SIZE = 512;
 /** The maximum size of a string in bytes. */
 const MAX_STRING_SIZE = 0x7fff;
-/** Strings up to this length are first written as ASCII, byte by byte. */
+/** For strings up to this length, the writer first tries a fast path that copies ASCII characters byte by byte. */
 const SHORT_STRING = 32;
 
 /** A buffer that successive writers share. Bytes before `used` belong to earlier messages. */

@@ -20,7 +20,7 @@ const ALIGNMENT = 16;
 /** The encoders' hash table, at the start of the memory. */
 const TABLE_SIZE = 16 * 1024;
 
-/** Error messages by the decoders' return values, see assembly/fault.ts. */
+/** Maps the decoders' negative return values to error messages. See assembly/fault.ts. */
 const faults: Readonly<Record<number, string>> = {
   [-1]: 'truncated length',
   [-2]: 'literals are too long',
@@ -36,7 +36,10 @@ declare const WebAssembly: {
   readonly Instance: new (module: object) => { readonly exports: object };
 };
 
-/** The exports of the module. Positions refer to its memory; a negative result is a fault. */
+/**
+ * The exports of the WebAssembly module. Positions are offsets into its memory, and a negative result is an error code
+ * (see `faults`).
+ */
 interface Exports {
   readonly memory: { readonly buffer: ArrayBuffer; grow(pages: number): number };
   encodeLz4(table: number, from: number, end: number, to: number): number;

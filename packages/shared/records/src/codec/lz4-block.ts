@@ -1,6 +1,6 @@
 /**
- * Encodes LZ4 blocks whose matches a thorough search has found; `block-codec.ts` encodes with a fast search, and
- * decodes.
+ * Encodes LZ4 blocks from the matches that `thorough-search.ts` has found. `block-codec.ts` has the fast encoder and
+ * the decoder.
  *
  * Layout: a block consists of sequences of
  * `token | literal length… | literals | match offset uint16 LE | match length…`. The high four bits of the token are

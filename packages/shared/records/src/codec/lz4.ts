@@ -19,9 +19,9 @@ import { xxhash32 } from './xxhash32.ts';
 const FRAME_MAGIC = 0x184d2204;
 const FLAGS = 0x60;
 const DESCRIPTOR = 0x40;
-/** The size of a written frame before its blocks. */
+/** The size of the frame header that this module writes. */
 export const LZ4_FRAME_HEADER_SIZE = 7;
-/** The size of a written frame after its blocks. */
+/** The size of the end mark that this module writes after the last block of a frame. */
 export const LZ4_FRAME_END_SIZE = 4;
 const STORED = 0x80000000;
 
@@ -149,7 +149,7 @@ export function* lz4Blocks(bytes: Uint8Array): Generator<Uint8Array> {
   yield* reader.blocks();
 }
 
-/** Returns the position after the output. */
+/** Encodes one block with the search that `level` selects. Returns the position after the output. */
 function encode(input: Viewed, start: number, end: number, level: number, target: Viewed, to: number): number {
   if (level === FAST_LEVEL) return encodeBlock('lz4', input.bytes, start, end, target.bytes, to);
   plan ??= new MatchPlan();
@@ -158,8 +158,8 @@ function encode(input: Viewed, start: number, end: number, level: number, target
 }
 
 /**
- * Compresses to one frame. Level 9, the default, uses the fast search; all others use a search that gets more thorough
- * from 1 to 17.
+ * Compresses to one LZ4 frame. Level 9, the default, uses the fast match search. The other levels, from 1 to 17, use
+ * the thorough search and try harder as the level rises.
  */
 export function lz4Compress(bytes: Uint8Array, level: number): Uint8Array {
   const input = viewed(bytes);

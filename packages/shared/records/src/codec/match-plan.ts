@@ -1,6 +1,6 @@
 /**
- * The division of an LZ4 block into literals and matches: the output of the thorough search and the input of the
- * encoder. All instances are scratch space for one synchronous call at a time.
+ * The list of literals and matches that make up an LZ4 block. The thorough search fills it, and the encoder reads it.
+ * Instances are reused, so their content is valid only during one synchronous call.
  */
 
 /** The maximum block size: match offsets have 16 bits. */
@@ -40,7 +40,10 @@ export function viewed(bytes: Uint8Array): Viewed {
   return { bytes, view: new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength) };
 }
 
-/** Returns how many bytes are equal from positions `a` and `b` on, with `b` > `a` and not reading beyond `end`. */
+/**
+ * Returns the length of the common prefix of the bytes at positions `a` and `b`. `b` must be greater than `a`. Nothing
+ * is read beyond `end`.
+ */
 export function commonLength({ bytes, view }: Viewed, a: number, b: number, end: number): number {
   const start = b;
   while (b + 4 <= end) {

@@ -10,7 +10,9 @@ export function zlib(): typeof import('node:zlib') {
 
 const MIN_CHUNK_BYTES = 1024;
 const MAX_CHUNK_BYTES = 256 * 1024;
-/** An estimate that lets most batches decompress to a single chunk. */
+/**
+ * The assumed compression ratio, which sizes the output chunk. With it, most batches decompress into a single chunk.
+ */
 const USUAL_RATIO = 5;
 
 /** Returns the options for decompressing `bytes` to at most `maxBytes`. */

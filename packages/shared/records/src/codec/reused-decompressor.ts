@@ -22,7 +22,7 @@ interface Stream {
   on(event: 'error', listener: () => void): Stream;
   reset?(): void;
   readonly _handle?: { writeSync?(flush: number, ...inputAndOutput: [...Range, ...Range]): void };
-  /** The unused bytes of output and input after a write. */
+  /** After a write, this holds the remaining output space and the number of unconsumed input bytes. */
   readonly _writeState?: Uint32Array;
   readonly _finishFlushFlag?: number;
 }
@@ -38,8 +38,8 @@ export class ReusedDecompressor {
   }
 
   /**
-   * Decompresses `bytes` to scratch space. Returns null if the caller must use the functions of node:zlib: for
-   * malformed input, trailing bytes, a large result, or a version of Node that works differently.
+   * Decompresses `bytes` to scratch space. Returns null if the caller must fall back on the functions of node:zlib.
+   * That happens for malformed input, trailing bytes, a large result, or a Node version with different internals.
    *
    * @throws CorruptDataError if the result exceeds `maxBytes`.
    */

@@ -7,7 +7,7 @@
 import { Buffer } from 'node:buffer';
 import { type Viewed, viewed } from './match-plan.ts';
 
-/** A larger buffer is not reused. */
+/** A scratch buffer that grows beyond this size is not kept for reuse. */
 const RETAINED_BYTES = 8 * 1024 * 1024;
 const INITIAL_BYTES = 256 * 1024;
 

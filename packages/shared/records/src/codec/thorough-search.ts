@@ -20,12 +20,12 @@ import {
 } from './match-plan.ts';
 
 const HASH_BITS = 15;
-/** The search does not look for a better match than one of this length. */
+/** The search stops looking for a longer match once it has found one of this length. */
 const LONG_MATCH = 128;
 
 /** The tables of the search, allocated on first use. */
 let heads = new Int32Array(0);
-/** The previous position with the same hash, relative to the block, or -1. */
+/** For each position, the previous position with the same hash, or -1. Positions are relative to the block. */
 let chain = heads;
 let longest = heads;
 let offsets = heads;
@@ -71,7 +71,7 @@ function improve(input: Viewed, start: number, i: number, limit: number, candida
   const { bytes } = input;
   let best = longest[i]!;
   for (let left = attempts; candidate >= 0 && left > 0; left--) {
-    // A longer match must also match in the byte after the current length.
+    // Reject most candidates quickly: a candidate can beat the best match only if its byte at index `best` matches too.
     if (bytes[start + candidate + best] === bytes[start + i + best]) {
       const length = commonLength(input, start + candidate, start + i, limit);
       if (length > best && length >= MIN_MATCH) {

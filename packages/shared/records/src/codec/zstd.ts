@@ -11,7 +11,10 @@ const reused = new ReusedDecompressor('zstd', () => zlib().createZstdDecompress(
 /** The parameter value that node:zlib treats as "not set". */
 const NOT_SET = -1;
 
-/** Returns node:zlib's options for a level. It cannot set level -1, so -2 is used instead. */
+/**
+ * Returns node:zlib's options for a compression level. node:zlib treats -1 as "not set", so level -1 is replaced with
+ * -2.
+ */
 export function zstdCompressOptions(level: number): { readonly params: Record<number, number> } {
   return { params: { [zlib().constants.ZSTD_c_compressionLevel]: level === NOT_SET ? -2 : level } };
 }

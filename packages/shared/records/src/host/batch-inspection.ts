@@ -23,8 +23,9 @@ export type InspectionOptions = Omit<AppendOptions, 'offsetStart' | 'leaderEpoch
 class TooLarge extends Error {}
 
 /**
- * Validates the records of the only batch in `bytes`, whose header `validateAtOnce` has accepted, and recompresses them
- * if the topic requires it. The caller must not modify or reuse the bytes until the returned promise settles.
+ * Validates the records of the single batch in `bytes`, and recompresses them if the topic requires it.
+ * `validateAtOnce` must already have accepted the batch's header. The caller must not modify or reuse the bytes until
+ * the returned promise settles.
  */
 export async function inspectBatch(
   bytes: Uint8Array,
@@ -70,8 +71,8 @@ async function inspect(
   const { errors, errorCount, maxTimestamp, isContiguous } = check.finish();
   if (errorCount > 0) return recordFailure(errors, errorCount);
   if (!isContiguous || (isRebuilt && batch.timestampType !== 'CreateTime')) {
-    // No real client sends non-consecutive offset deltas, and renumbering so many records would need all of them in
-    // memory.
+    // Reject the batch instead of renumbering it, which would need all of its records in memory. No real client sends
+    // non-consecutive offset deltas.
     const message = `Offsets of a large record batch in the append to ${options.topicPartition} are not consecutive`;
     return batchFailure(ValidationErrorCode.INVALID_RECORD, message);
   }

@@ -6,15 +6,19 @@ import { DEFAULT_MAX_DECOMPRESSED_BYTES } from '../codec/codec.ts';
 import type { RecordBatch } from '../record-batch.ts';
 import { decompressPieces } from './codec-pieces.ts';
 
-/** Called several times per millisecond. Yields to the event loop if it is time to; returns undefined if not. */
+/**
+ * A callback that the decoding loop calls several times per millisecond. It returns a promise if the loop should yield
+ * to the event loop now, and undefined otherwise.
+ */
 export type Pause = () => Promise<void> | undefined;
 
 const SLICE_BYTES = 32 * 1024;
 
 /**
- * Yields each piece after `decoder` has processed it.
+ * Yields each decompressed piece after `decoder` has processed it.
  *
- * @throws CorruptDataError, and those thrown by `decoder`.
+ * @throws CorruptDataError if the batch cannot be decompressed.
+ * @throws any error that `decoder` throws.
  */
 export async function* decodeInPieces(
   batch: RecordBatch,

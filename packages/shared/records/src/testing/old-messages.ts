@@ -37,7 +37,7 @@ export function oldMessage({
   return Buffer.concat([head, body]);
 }
 
-/** Returns a message whose value is the compressed message set `inner`. */
+/** Returns a wrapper message, whose value is the message set `inner` compressed with `codec`. */
 export const oldWrapper = (codec: CompressionType, inner: Uint8Array, fields: OldMessage): Buffer =>
   oldMessage({
     ...fields,

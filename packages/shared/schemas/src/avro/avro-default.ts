@@ -1,6 +1,6 @@
 /**
- * Checks the defaults of fields as Avro for Java does: any string fits an enum or a fixed, and a value of any branch
- * fits a union.
+ * Checks field defaults as leniently as Avro for Java does. Any string is a valid default for an enum or a fixed, and a
+ * union's default may match any of its branches.
  */
 import { isJsonArray, isJsonObject, type JsonNode, JsonNumber } from '../json/json-text.ts';
 import { SchemaError } from '../schema.ts';

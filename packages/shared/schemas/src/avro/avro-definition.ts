@@ -30,8 +30,8 @@ function bodyOf(type: AvroNamedType): JsonNode {
 }
 
 /**
- * Describes a type for comparison. A named type is reduced to its name, because its own definitions are compared
- * separately.
+ * Returns a JSON description of a type, for comparison. A named type is represented only by its name, because its
+ * definitions are compared separately.
  */
 function useOf(type: AvroType): JsonNode {
   if (isNamed(type)) return type.fullName;

@@ -5,7 +5,7 @@ import type { AvroType } from './avro-type.ts';
 /** Limits the scale of decimals, because the text of a value has at least as many digits as the scale. */
 const MAX_SCALE = 10_000;
 
-/** The Avro types that each logical type of the specification refines. */
+/** Maps each logical type of the specification to the Avro types that it may annotate. */
 const REFINED: ReadonlyMap<string, readonly AvroType['type'][]> = new Map([
   ['decimal', ['bytes', 'fixed']],
   ['big-decimal', ['bytes']],

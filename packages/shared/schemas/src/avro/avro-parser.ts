@@ -58,7 +58,7 @@ export class AvroParser {
   }
 
   /**
-   * Later documents may use the types of earlier ones.
+   * Parses one schema document. It may refer to the named types of documents that were parsed earlier.
    *
    * @throws SchemaError
    */

@@ -65,7 +65,7 @@ export class AvroSchema implements ParsedSchema {
   }
 }
 
-/** A primitive may be written without quotes: `string`. */
+/** Adds quotes to a schema that is only a bare primitive name, such as `string`, so that it becomes valid JSON. */
 function withQuotes(text: string): string {
   if (text.trim() === '') throw new SchemaError('The schema is empty');
   return AVRO_PRIMITIVES.has(text.trim()) ? JSON.stringify(text.trim()) : text;

@@ -81,7 +81,7 @@ export function formatAvro(root: AvroType, { known, isNormalized, isSorted = isN
   try {
     return formatJson(nodeOf(root, ''));
   } catch (error) {
-    // Types that use each other by name can be nested deeper than the stack allows.
+    // A RangeError is a stack overflow. A long chain of named types that refer to each other can cause one.
     if (error instanceof RangeError) throw new SchemaError('The schema is too complex', { cause: error });
     throw error;
   }

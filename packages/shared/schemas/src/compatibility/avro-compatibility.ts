@@ -18,7 +18,7 @@ import {
 import { Comparisons } from './comparisons.ts';
 import type { Incompatibility, SideNames } from './incompatibility.ts';
 
-/** For each type of a reader, the types of a writer that Avro promotes to it. */
+/** Maps each reader type to the writer types that Avro can promote to it. */
 const PROMOTIONS: Readonly<Record<string, readonly string[]>> = {
   long: ['int'],
   float: ['int', 'long'],
@@ -31,8 +31,8 @@ export class AvroCompatibility {
   readonly #comparisons = new Comparisons();
   readonly #names: SideNames;
   /**
-   * The places at which Avro resolves the raw values, but where the logical types of reader and writer give those
-   * values different meanings.
+   * The places where the raw Avro types are compatible, but the reader's and the writer's logical types interpret the
+   * values differently.
    */
   readonly changedMeanings: Incompatibility[] = [];
 

@@ -23,8 +23,8 @@ export class TooComplexError extends Error {
 }
 
 /**
- * Returns whether a comparison gave up. A RangeError means that the stack overflowed, or that a call had too many
- * arguments.
+ * Returns whether an error means that the schemas are too complex to compare. That includes a RangeError, which means
+ * that the stack overflowed or that a call had too many arguments.
  */
 export function isTooComplex(error: unknown): boolean {
   return error instanceof TooComplexError || error instanceof RangeError;
@@ -85,9 +85,9 @@ export class Comparisons {
   }
 
   /**
-   * Counts the steps of a search.
+   * Charges `steps` to the work limit `MAX_STEPS`.
    *
-   * @throws TooComplexError
+   * @throws TooComplexError if the limit is exceeded.
    */
   search(steps: number): void {
     this.#steps += steps;

@@ -14,7 +14,10 @@ export interface Incompatibility {
   readonly detail?: string;
 }
 
-/** The words that messages use for the two schemas: a registry that checks BACKWARD calls the reader's schema `new`. */
+/**
+ * The words that error messages use for the reader's and the writer's schema. For example, in a BACKWARD check the
+ * reader's schema is called `new`.
+ */
 export interface SideNames {
   readonly reader: string;
   readonly writer: string;

@@ -22,8 +22,8 @@ import { JsonWriter, schemasIn } from './json-writer.ts';
 import { matchesPattern } from './property-pattern.ts';
 
 /**
- * After this many cases, the comparison stops splitting the writer's schemas into cases, so that its time stays
- * bounded.
+ * The comparison splits a writer's alternatives, such as `anyOf` branches, into separate cases. To bound its running
+ * time, it stops splitting after this many cases.
  */
 const MAX_CASES = 10_000;
 
@@ -54,7 +54,10 @@ export class JsonCompatibility {
     return [...new Map(found.map((one) => [`${one.type} ${one.path}`, one])).values()];
   }
 
-  /** A written value satisfies all schemas in `writer`. */
+  /**
+   * Compares the reader's schema with the intersection of the schemas in `writer`: every written value satisfies all of
+   * them.
+   */
   #compare(reader: JsonNode, writer: readonly JsonNode[], path: string): readonly Incompatibility[] {
     if (reader === true || writer.some((schema) => this.#identity.isSame(reader, schema))) return [];
     return this.#comparisons.compare([reader, ...new Set(writer)], () => {
@@ -72,8 +75,8 @@ export class JsonCompatibility {
   }
 
   /**
-   * Compares each case of the writer separately, because the reader may allow each for a different reason. Returns
-   * undefined if it compared no cases.
+   * Splits the writer's schema into cases, such as its `anyOf` branches, and compares each with the reader. A different
+   * part of the reader may accept each case. Returns undefined if no cases were compared.
    */
   #compareCases(
     reader: JsonObject,

@@ -1,6 +1,6 @@
 /**
- * Compares what two JSON Schemas say about properties and elements, with the names that Confluent's Schema Registry
- * gives to the differences.
+ * Compares the object properties and array elements of two JSON Schemas. Differences are reported under the names that
+ * Confluent's Schema Registry uses.
  */
 
 import { isJsonArray, isJsonObject, type JsonNode, type JsonObject, membersOf } from '../json/json-text.ts';
@@ -16,9 +16,9 @@ interface Comparer {
   readonly isLenient: boolean;
   readonly compare: (reader: JsonNode, writer: readonly JsonNode[], path: string) => readonly Incompatibility[];
   /**
-   * Counts the steps of a search.
+   * Charges `steps` to the comparison's work limit.
    *
-   * @throws TooComplexError
+   * @throws TooComplexError if the limit is exceeded.
    */
   readonly search: (steps: number) => void;
 }
@@ -38,7 +38,10 @@ export class JsonContentComparison {
     this.#search = search;
   }
 
-  /** A written value satisfies all schemas in `parts`. */
+  /**
+   * Compares the reader's properties with those of the writer. The writer is the intersection of the schemas in
+   * `parts`.
+   */
   compareProperties(reader: JsonObject, parts: readonly JsonObject[], path: string): readonly Incompatibility[] {
     const all = [reader, ...parts];
     const names = new Set(all.flatMap((schema) => [...membersOf(schema, 'properties').keys()]));
@@ -69,7 +72,7 @@ export class JsonContentComparison {
     const length = Math.max(...[reader, ...parts].map(tupleLength));
     const found: Incompatibility[] = [];
 
-    // The last index stands for all elements beyond the tuples.
+    // The last iteration checks all the elements that come after the longest tuple.
     for (let index = 0; index <= length; index++) {
       if (parts.some((part) => isBeyondEnd(part, index))) break;
       const rule = ruleOfElement(reader, index);
@@ -231,7 +234,8 @@ export class JsonContentComparison {
       const written = part.get('contains');
       const [writtenLeast, writtenMost] = containsLimits(part);
       if (written === undefined || writtenLeast < least || writtenMost > most) return false;
-      // Under an upper limit, the reader must not count more elements than the writer.
+      // If the reader has a `maxContains` limit, its `contains` schema must not match more elements than the writer's
+      // does.
       const countsMore = most !== Number.POSITIVE_INFINITY && this.#compare(written, [schema], place).length > 0;
       return !countsMore && this.#compare(schema, [written], place).length === 0;
     });

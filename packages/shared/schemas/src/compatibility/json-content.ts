@@ -1,8 +1,8 @@
 /**
- * What a JSON Schema says about the members of objects and the elements of arrays.
+ * Finds the rules that a JSON Schema has for object properties and array elements.
  *
- * The content model is open if a schema allows members that it does not declare, closed if it forbids them, and
- * partially open if they need a type.
+ * A content model is open if the schema allows undeclared members, and closed if it forbids them. It is partially open
+ * if undeclared members must have a certain type.
  */
 import { isJsonArray, type JsonNode, type JsonObject, membersOf } from '../json/json-text.ts';
 import { matchesPattern } from './property-pattern.ts';
@@ -43,7 +43,7 @@ export function ruleOfElement(schema: JsonObject, index: number): ContentRule | 
   if (declared !== undefined) return { schema: declared, path: `${keyword}/${index}`, isDeclared: true };
   const keywordOfRest = schema.has(restKeyword) ? restKeyword : 'unevaluatedItems';
   const rest = schema.get(keywordOfRest);
-  // Without a tuple, `items` counts as declaring all elements.
+  // If the schema has no tuple, every element counts as declared by `items`.
   return rest === undefined ? undefined : { schema: rest, path: keywordOfRest, isDeclared: elements.length === 0 };
 }
 

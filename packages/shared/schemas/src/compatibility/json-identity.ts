@@ -6,7 +6,7 @@ import type { JsonReferences } from '../json/json-references.ts';
 import { isJsonArray, isJsonObject, type JsonNode, type JsonObject } from '../json/json-text.ts';
 import { keyOfValue } from './json-values.ts';
 
-/** A schema that is nested deeper than this gets a unique, uncertain ID. */
+/** A schema that is nested deeper than this is not inspected. It gets a new ID, which is added to `#uncertain`. */
 const MAX_DEPTH = 100;
 /**
  * The most steps that all traversals of recursive schemas may take together. After that, only schemas with the same ID
@@ -74,7 +74,9 @@ export class JsonIdentity {
     return true;
   }
 
-  /** Returns the elements or members, with the target in place of a `$ref`. */
+  /**
+   * Returns the elements of an array or the members of an object. If the node is a `$ref`, its target is used instead.
+   */
   #partsOf(node: JsonNode): ReadonlyMap<string | number, JsonNode> {
     let schema = node;
     for (let depth = 0; isJsonObject(schema) && depth < MAX_DEPTH; depth++) {

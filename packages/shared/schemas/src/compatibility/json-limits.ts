@@ -86,7 +86,7 @@ function compareMultiples(
   return [{ type: written.length === 0 ? 'MULTIPLE_OF_ADDED' : 'MULTIPLE_OF_CHANGED', keyword: 'multipleOf' }];
 }
 
-/** Returns the inclusive limit that allows the same integers. */
+/** Converts a limit to the equivalent inclusive limit for integers. For example, `< 5` becomes `<= 4`. */
 function nextInteger({ value, isExclusive }: Limit, isUpper: boolean): Limit {
   const rounded = isUpper ? Math.floor(value) : Math.ceil(value);
   const beyond = isExclusive && rounded === value ? (isUpper ? -1 : 1) : 0;
@@ -102,7 +102,7 @@ function limitOf(schemas: readonly JsonObject[], limit: LimitKeyword): Limit | u
   );
 }
 
-/** Returns whether every number within `inner` is within `outer`. */
+/** Returns whether the limit `inner` is at least as strict as the limit `outer`. */
 function isWithin(inner: Limit, outer: Limit, isUpper: boolean): boolean {
   if (inner.value === outer.value) return inner.isExclusive || !outer.isExclusive;
   return isUpper ? inner.value < outer.value : inner.value > outer.value;

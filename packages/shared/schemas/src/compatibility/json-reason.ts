@@ -1,6 +1,6 @@
 /**
- * The sentences with which Confluent's Schema Registry describes why JSON Schemas are incompatible. One sentence serves
- * several types.
+ * The messages with which Confluent's Schema Registry explains why JSON Schemas are incompatible. Several types of
+ * incompatibility share one message.
  */
 import type { Incompatibility, SideNames } from './incompatibility.ts';
 

@@ -8,7 +8,7 @@ import {
   type JsonObject,
 } from '../json/json-text.ts';
 
-/** The type `number` consists of `integer` and `fraction`. */
+/** The JSON types, with `number` split into `integer` and `fraction` (numbers that are not integers). */
 export type JsonType = 'null' | 'boolean' | 'object' | 'array' | 'string' | 'integer' | 'fraction';
 
 const ALL_TYPES: readonly JsonType[] = ['null', 'boolean', 'object', 'array', 'string', 'integer', 'fraction'];

@@ -12,7 +12,7 @@ const MAX_VALUES = 100;
 /** Keywords whose subschemas apply to the value itself, not to its properties or elements. */
 const APPLICATORS = ['allOf', 'anyOf', 'oneOf', 'if', 'then', 'else', 'dependentSchemas'];
 
-/** Keywords that evaluate properties without naming them. */
+/** Keywords that apply to properties without listing their names. */
 const OPENING = ['additionalProperties', 'unevaluatedProperties', 'patternProperties'];
 
 /**
@@ -122,7 +122,10 @@ export class JsonWriter {
     });
   }
 
-  /** Returns the names of evaluated properties, and whether all others are evaluated too. */
+  /**
+   * Returns the properties that count as evaluated for `unevaluatedProperties`: their names, and whether all other
+   * properties count as evaluated too.
+   */
   #evaluatedBy(
     schema: JsonObject,
     applicators: readonly string[],

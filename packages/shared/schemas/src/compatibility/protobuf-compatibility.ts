@@ -34,7 +34,7 @@ export class ProtobufCompatibility {
       this.#found.push({ type: 'PACKAGE_CHANGED', path: '#/', message });
     }
     this.#pairDeclared(reader, writer, writer.file.messageType, '');
-    // Comparing fields adds pairs of further messages.
+    // `#pairs` grows during the iteration, because comparing two messages can add further pairs.
     for (const [own, other] of this.#pairs.values()) this.#compareMessages(own, other);
     return this.#found;
   }

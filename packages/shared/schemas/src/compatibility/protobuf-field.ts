@@ -1,5 +1,6 @@
 /**
- * What the wire format says about a Protobuf field. A map is a repeated message with the fields 1 and 2.
+ * Describes a Protobuf field as it appears on the wire. There, a map is a repeated message with the key in field 1 and
+ * the value in field 2.
  */
 import type { DescEnum, DescField, DescMessage } from '@bufbuild/protobuf';
 import { scalarNameOf } from '../protobuf/scalar-types.ts';
@@ -21,7 +22,7 @@ export interface ProtobufField {
 /** The value of LEGACY_REQUIRED in google.protobuf.FeatureSet.FieldPresence. */
 const REQUIRED = 3;
 
-/** The kinds within each group have compatible encodings. */
+/** Groups of field kinds. Kinds in the same group are compatible on the wire. */
 const WIRE_GROUPS: readonly (readonly string[])[] = [
   ['int32', 'int64', 'uint32', 'uint64', 'bool', 'enum'],
   ['sint32', 'sint64'],

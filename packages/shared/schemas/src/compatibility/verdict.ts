@@ -14,15 +14,15 @@ export interface Verdict {
   /** The reasons why the reader may fail. The list is empty if Confluent's registry accepts the change. */
   readonly errors: readonly Incompatibility[];
   /**
-   * The reasons why the reader may fail or see different values, although Confluent's registry does not refuse the
-   * change for them.
+   * Problems that may make the reader fail or see different values, but for which Confluent's registry does not reject
+   * the change.
    */
   readonly warnings: readonly Incompatibility[];
 }
 
 /**
- * Like `incompatibilities`, but reports only warnings for a change that Confluent's registry accepts. `isLenient`
- * selects Confluent's policy LENIENT.
+ * Like `incompatibilities`, but if Confluent's registry would accept the change, the incompatibilities are reported as
+ * warnings instead of errors. `isLenient` selects Confluent's policy LENIENT.
  *
  * @throws SchemaError if a Protobuf schema uses an undefined type.
  */

@@ -12,13 +12,13 @@ export interface JsonPattern {
 }
 
 /**
- * Matches constructs that are valid in both dialects, but were certainly meant as in Java: class intersections and
- * POSIX class names.
+ * Matches constructs that compile in both dialects, but that show the pattern was written for Java: class intersections
+ * and POSIX class names.
  */
 const JAVA_MEANING = /&&|\\[pP]\{(?:Alpha|Lower|Upper)\}/;
 /**
- * Matches the Java escapes and nested classes that JavaScript misreads when the flag `u` is not set. For other patterns
- * it is useful to omit the flag, because JavaScript then accepts `\-`, `[\w-.]` and a lone `{`.
+ * Matches the Java escapes and nested classes that JavaScript silently misreads without the `u` flag. Patterns without
+ * these can be compiled without the flag, which lets JavaScript accept `\-`, `[\w-.]` and a lone `{`.
  */
 const MISREAD = /\\[^dDwWsSbBnrtf\W_]|\[(?:\\.|[^\]\\])*\[/;
 

@@ -99,8 +99,8 @@ export class JsonReferences {
   }
 
   /**
-   * Resolves a reference. Returns undefined if the schema lacks `keyword`. For a dynamic reference, it returns the
-   * target at which the search starts.
+   * Resolves the reference in the schema's `keyword`. Returns undefined if the schema lacks that keyword. For a dynamic
+   * reference, it returns only the initial target, before any dynamic resolution.
    */
   targetOf(schema: JsonObject, keyword: (typeof REFERRING)[number] = '$ref'): JsonReferenceTarget | undefined {
     const place = this.#places.get(schema);

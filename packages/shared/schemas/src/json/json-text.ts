@@ -44,7 +44,7 @@ export function isJsonArray(node: JsonNode | undefined): node is readonly JsonNo
 
 const NO_MEMBERS: JsonObject = new Map();
 
-/** Returns the object that `keyword` names in `schema`, or an empty one. */
+/** Returns the value of `keyword` in `schema` if it is an object, and an empty object otherwise. */
 export function membersOf(schema: JsonObject, keyword: string): JsonObject {
   const members = schema.get(keyword);
   return isJsonObject(members) ? members : NO_MEMBERS;
@@ -68,8 +68,8 @@ function syntaxError(expected: string, position: number, text: string): SchemaEr
 
 /**
  * Writes JSON without white space. `isSorted` sorts the members of objects by name.
- * Numbers other than integers are written as Jackson writes doubles, or with `isExact` as it writes decimals, which
- * keep all their digits.
+ * Non-integer numbers are formatted as Jackson formats a double. With `isExact`, they are formatted as Jackson formats
+ * a BigDecimal, which keeps all digits.
  */
 export function formatJson(
   node: JsonNode,

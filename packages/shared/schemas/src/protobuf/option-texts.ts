@@ -79,7 +79,8 @@ export class OptionTexts {
     try {
       return parseOptionValue(`{${toText(schema, known, { registry: this.#style.registry })}}`) as OptionMessage;
     } catch (error) {
-      // The custom options of a serialized schema are decoded only now.
+      // Report a decoding error as an invalid schema. The custom options of a serialized schema are first decoded here,
+      // not when it is parsed.
       throw new SchemaError(`Invalid option: ${(error as Error).message}`, { cause: error });
     }
   }
@@ -127,7 +128,7 @@ const valueIn = (option: UninterpretedOption): OptionValue => parseOptionValue(o
 const nameOf = ({ name }: UninterpretedOption): string =>
   name.map(({ namePart, isExtension }) => (isExtension ? `(${namePart})` : namePart)).join('.');
 
-/** Sorts fields, and writes a list of one value as that value. */
+/** Normalizes an option value. It sorts the fields of messages, and replaces a one-element list with its element. */
 function normalized(value: OptionValue): OptionValue {
   if (typeof value === 'string') return value;
   if (Array.isArray(value)) return value.length === 1 ? normalized(value[0]!) : value.map(normalized);

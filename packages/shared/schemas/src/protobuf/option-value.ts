@@ -2,7 +2,10 @@
 import { SchemaError } from '../schema.ts';
 import { ProtoTokens, quote } from './proto-tokens.ts';
 
-/** A string holds a scalar as it is spelled: a number, an identifier, or a string literal with its quotes. */
+/**
+ * The value of an option. A scalar is stored as its source text: a number, an identifier, or a string literal with its
+ * quotes.
+ */
 export type OptionValue = string | OptionValue[] | OptionMessage;
 /** The fields of a message, by name. The names of extensions are in brackets. */
 export type OptionMessage = Map<string, OptionValue>;

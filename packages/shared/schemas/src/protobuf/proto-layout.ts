@@ -19,7 +19,7 @@ export interface Range {
 export class ProtoLayout {
   /** Whether there is a `syntax` statement, which proto2 does not need. */
   hasSyntax = false;
-  /** Values of options, and defaults of fields, as they are spelled: `0x10`, `1.50`. */
+  /** The original spelling of numeric option values and field defaults, such as `0x10` or `1.50`. */
   readonly numbers = new Map<UninterpretedOption | FieldDescriptorProto, string>();
   /** The `reserved` statements of a type. */
   readonly reserved = new Map<DescriptorProto | EnumDescriptorProto, (readonly (Range | string)[])[]>();

@@ -55,8 +55,8 @@ export function linkProto(parsed: FileDescriptorProto, imports: Imports): Linked
 }
 
 /**
- * Like `linkProto`. Yields between its phases. `available` returns the paths of the files to search for a type that no
- * import has.
+ * Like `linkProto`, but yields between its phases. `available` returns the paths of further files, which are searched
+ * for types that are not in any imported file.
  */
 export function* linkInSteps(
   parsed: FileDescriptorProto,
@@ -222,7 +222,8 @@ class ProtoLinker {
   #collectMessage(message: DescriptorProto, outer: string): void {
     const scope = within(outer, message.name);
     const { options, field, extension, oneofDecl, extensionRange, enumType, nestedType } = message;
-    // The text never shows the option `map_entry` of a map's message, so that option alone is not collected.
+    // Skip the options of a map entry message if they contain only `map_entry`, because that option never appears in
+    // the text.
     if (!options?.mapEntry || options.uninterpretedOption.length > 0) this.#collect(options, scope);
     for (const part of [...field, ...extension, ...oneofDecl, ...extensionRange]) this.#collect(part.options, scope);
     for (const type of enumType) this.#collectEnum(type, scope);
@@ -270,7 +271,8 @@ class ProtoLinker {
   #set(options: Options, name: string, value: OptionValue): boolean {
     const { createFileRegistry, mergeFromText } = this.#runtime;
     const text = `${name}: ${formatOptionValue(value)}`;
-    // Names of extensions are in brackets, in the path or in the value.
+    // Build the registry only if the option refers to an extension. Extension names are in brackets, either in the
+    // option's path or in its value.
     if (text.includes('['))
       this.#registry ??= asSchemaError(() => createFileRegistry(withJsonNames(this.usableFile()), this.#imports));
     try {
@@ -308,7 +310,7 @@ function addSymbols(symbols: Map<string, SymbolKind>, file: FileDescriptorProto)
   add(file.package, file, file.messageType);
 }
 
-/** Searches the scopes from the inside out. Returns the full name. */
+/** Looks up a name from the innermost scope outwards. Returns its full name, or undefined if it is not found. */
 function findName(known: ReadonlyMap<string, unknown>, name: string, scope: string): string | undefined {
   const relative = name.startsWith('.') ? name.slice(1) : name;
   for (let outer = name.startsWith('.') ? '' : scope; ; outer = outer.slice(0, Math.max(0, outer.lastIndexOf('.')))) {

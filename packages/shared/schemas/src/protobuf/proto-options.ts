@@ -49,7 +49,7 @@ function aggregate(tokens: ProtoTokens): string {
     if (tokens.next === '') tokens.fail('"}"');
     if (tokens.next === '{') depth++;
     if (tokens.next === '}' && --depth === 0) break;
-    // Names, lists and negative numbers contain no space.
+    // Put no space between the tokens of a dotted name, a list or a negative number.
     const isJoined = previous === '' || /[./[-]$/.test(previous) || /^[.,/:\]]$/.test(tokens.next);
     previous = tokens.take();
     parts.push(isJoined ? previous : ` ${previous}`);

@@ -24,8 +24,8 @@ import { protobufRuntime, type Runtime } from './runtime.ts';
 import { fieldTypeOf, MAP_KEYS } from './scalar-types.ts';
 
 /**
- * An `extensions` statement copies its options to each of its ranges. This limits the characters that a file copies in
- * total.
+ * The maximum total length of the options that are copied while parsing one file. An `extensions` statement copies its
+ * options to each of its ranges.
  */
 const MAX_COPIED_LENGTH = 100_000;
 /** One more than the largest field number. */
@@ -39,14 +39,17 @@ interface FieldScope {
   readonly fields: FieldDescriptorProto[];
   /** The list to which the parser adds the message type of each proto2 group. */
   readonly messages: DescriptorProto[];
-  /** Receives the messages of map fields. It is undefined where map fields are not allowed. */
+  /**
+   * The list to which the parser adds the entry message of each map field. It is undefined where map fields are not
+   * allowed.
+   */
   readonly mapEntries?: DescriptorProto[];
   readonly extendee?: string;
   readonly oneofIndex?: number;
 }
 
 /**
- * Fills `layout`.
+ * Parses a .proto text into a descriptor, and records the formatting details that the descriptor loses in `layout`.
  *
  * @throws SchemaError
  */
@@ -318,7 +321,10 @@ class ProtoParser {
     return type;
   }
 
-  /** Consumes `2, 4 to 6, 100 to max` without the semicolon. `beyond` is added to the last number of each range. */
+  /**
+   * Consumes ranges such as `2, 4 to 6, 100 to max`, without the semicolon. `beyond` is added to the end of each range,
+   * so pass 1 for exclusive ends and 0 for inclusive ends.
+   */
   #ranges(max: number, beyond: 0 | 1): Range[] {
     const tokens = this.#tokens;
     const ranges: Range[] = [];

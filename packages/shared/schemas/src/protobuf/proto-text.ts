@@ -43,7 +43,7 @@ interface Members {
   readonly byOneof: ReadonlyMap<number | undefined, readonly FieldDescriptorProto[]>;
   /** The prefix of the members' full names, which ends with a dot: `.com.acme.Order.` */
   readonly scope: string;
-  /** The messages of fields that are written as `map<…>`. */
+  /** Maps each field that is written as `map<…>` to its entry message. */
   readonly mapEntries: ReadonlyMap<FieldDescriptorProto, DescriptorProto>;
   readonly groups: ReadonlyMap<FieldDescriptorProto, DescriptorProto>;
 }
@@ -177,8 +177,8 @@ class ProtoWriter {
   }
 
   /**
-   * Only messages at the end of the list can be written as `map<…>`, because the parser puts the messages of maps
-   * there.
+   * Finds the fields that can be written as `map<…>`. Their entry messages must be last among the nested messages,
+   * because the parser will put them there.
    */
   #mapEntriesOf(
     fields: readonly FieldDescriptorProto[],
@@ -205,8 +205,8 @@ class ProtoWriter {
   }
 
   /**
-   * Returns the declaration of each message. The declaration of a group's message is the group, within its oneof or
-   * `extend` block.
+   * Returns the lines that declare each message. A proto2 group's message is written as the group field, inside its
+   * oneof or `extend` block.
    */
   #messages(members: Members): string[][] {
     const { messages, scope, mapEntries } = members;
@@ -307,7 +307,7 @@ class ProtoWriter {
       // The descriptor already stores the default of a bytes field escaped.
       const quoted = type === Type.STRING ? quote(defaultValue) : `"${defaultValue}"`;
       const isQuoted = type === Type.STRING || type === Type.BYTES;
-      // protoc writes 1e-07 for 1e-7. Infinite numbers are words.
+      // Reformat float defaults, because protoc writes 1e-7 as 1e-07. Words such as `inf` are left unchanged.
       const isFloat = (type === Type.FLOAT || type === Type.DOUBLE) && Number.isFinite(Number(defaultValue));
       const unquoted = this.#layout?.numbers.get(field) ?? (isFloat ? Number(defaultValue) : defaultValue);
       texts.push(`default = ${isQuoted ? quoted : unquoted}`);

@@ -13,7 +13,10 @@ import { parseProto } from './proto-parser.ts';
 import { formatNormalized, formatProto, type ProtoTextOptions } from './proto-text.ts';
 import { protobufRuntime } from './runtime.ts';
 
-/** Recognizes a serialized descriptor. Every declaration in a .proto text has punctuation that base64 lacks. */
+/**
+ * Matches a descriptor serialized in base64. A .proto text never matches, because every declaration contains
+ * punctuation that base64 lacks.
+ */
 const BASE64 = /^[A-Za-z\d+/=\s]+$/;
 
 /**
@@ -41,7 +44,10 @@ export class ProtobufSchema implements ParsedSchema {
     this.#references = references;
   }
 
-  /** Returns the schema text for a file of generated code: its descriptor in base64, as protoc writes it. */
+  /**
+   * Returns the schema text to register for a file descriptor from generated code. The text is the descriptor in
+   * base64, as protoc writes it.
+   */
   static textOf({ proto }: DescFile): string {
     return serialize(withoutJsonNames(proto));
   }
@@ -73,7 +79,10 @@ export class ProtobufSchema implements ParsedSchema {
     }
   }
 
-  /** @throws SchemaError if the schema was serialized and an import is missing, which may define its options. */
+  /**
+   * @throws SchemaError if the schema was given in serialized form and an import is missing. The import may be needed
+   * to decode its options.
+   */
   canonicalText(): string {
     return formatProto(this.file, this.#style());
   }
@@ -89,7 +98,11 @@ export class ProtobufSchema implements ParsedSchema {
     return yield* formatNormalized(this.#link());
   }
 
-  /** @throws SchemaError if a type is missing, if something is declared twice, or if a field of proto3 is required. */
+  /**
+   * @throws SchemaError if a type is missing.
+   * @throws SchemaError if something is declared twice.
+   * @throws SchemaError if a proto3 field is `required`.
+   */
   validate(): void {
     checkDeclarations(this.#link().file);
   }

@@ -20,7 +20,10 @@ export interface SchemaTags {
   readonly tags: readonly string[];
 }
 
-/** Each path repeats the names of all enclosing parts, so without limits the paths could take gigabytes. */
+/**
+ * The maximum length of a tag path. Each path repeats the names of all enclosing parts, so without limits the paths
+ * could take gigabytes.
+ */
 const MAX_PATH_LENGTH = 2000;
 const MAX_TOTAL_LENGTH = 2_000_000;
 
@@ -46,7 +49,7 @@ export function tagsOf(schema: ParsedSchema, { withReferences = false } = {}): S
   });
 }
 
-/** Tags to add to a record or field, or with `isRemoval` to remove from it. */
+/** Tags to add to a record or field. If `isRemoval` is true, they are removed instead. */
 export interface TagChange extends SchemaTags {
   readonly isRemoval: boolean;
 }

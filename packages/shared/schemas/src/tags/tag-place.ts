@@ -1,4 +1,4 @@
-/** The records and fields of a schema, as places for tags. */
+/** Models the places in a schema that can have tags: its records and fields. */
 import { formatJson, isJsonArray, type JsonNode, type JsonObject } from '../json/json-text.ts';
 
 export type EntityType = 'sr_record' | 'sr_field';
@@ -6,7 +6,10 @@ export type EntityType = 'sr_record' | 'sr_field';
 export interface TagPlace {
   readonly type: EntityType;
   readonly path: string;
-  /** A second path for this place. It is usable only if no other place has the same second path. */
+  /**
+   * An alternative path by which this place can be addressed, provided that no other place has the same alternative
+   * path.
+   */
   readonly otherPath?: string | undefined;
   /** True if another place shares this list of tags. `tagsOf` reports only that other place. */
   readonly isAlias?: boolean;
@@ -28,7 +31,10 @@ export interface TaggedDocument {
 
 const ATTRIBUTE = 'confluent:tags';
 
-/** Avro and JSON Schema have the tags in the same attribute. */
+/**
+ * Returns accessors for the tags of a node in an Avro schema or a JSON Schema. Both formats keep tags in the same
+ * attribute.
+ */
 export function tagsInJson(node: JsonObject): TagList {
   const members = node as Map<string, JsonNode>;
   return {

@@ -25,7 +25,7 @@ interface Token {
   readonly text: string;
 }
 
-/** The names of Kafka's and Java's login modules, without their packages. */
+/** Maps SASL mechanisms to the class names of their login modules, without the packages. */
 const MODULES: Readonly<Record<string, string>> = {
   PLAIN: 'PlainLoginModule',
   GSSAPI: 'Krb5LoginModule',
@@ -85,12 +85,15 @@ export function parseJaasFile(text: string): ReadonlyMap<string, readonly LoginM
   return contexts;
 }
 
-/** Returns the module of a SASL mechanism among those of a login context; undefined if there is none. */
+/** Returns the login module in `modules` that serves a SASL mechanism, or undefined if there is none. */
 export function moduleFor(modules: readonly LoginModule[], mechanism: string): LoginModule | undefined {
   return modules.find(({ name }) => name.endsWith(`.${MODULES[mechanism] ?? SCRAM_MODULE}`));
 }
 
-/** Whether the module is one of Kafka's or Java's. Others would need a JVM. */
+/**
+ * Returns whether this is one of Kafka's or Java's standard login modules. Custom modules are not supported, because
+ * they would need a JVM.
+ */
 export function isKnownModule({ name }: LoginModule): boolean {
   return [...Object.values(MODULES), SCRAM_MODULE].some((known) => name.endsWith(`.${known}`));
 }
@@ -110,8 +113,8 @@ function parseModule(tokens: Tokens): LoginModule {
     const key = tokens.next()!.text;
     const value = tokens.next()?.text === '=' ? tokens.next() : undefined;
     if (value?.kind !== 'text') {
-      // After an unescaped quote, the rest of a password is parsed as a key, so the error message must not quote the
-      // key.
+      // Hide the key if a password came before it. If the password contains an unescaped quote, the rest of the
+      // password is parsed as this key.
       const what = options.keys().some((name) => /password|secret|^user_/i.test(name)) ? HIDDEN_KEY : key;
       throw new StateError(`Value not specified for key '${what}' in JAAS config`);
     }
@@ -153,7 +156,7 @@ class Tokens {
   }
 }
 
-/** Returns nothing for white space and comments. */
+/** Converts a match of `TOKEN` to a list with one token, or to an empty list for white space and comments. */
 function tokenOf([, double, single, word, number, symbol]: RegExpMatchArray): Token[] {
   const quoted = double ?? single;
   if (quoted !== undefined) return [{ kind: 'text', text: unescaped(quoted) }];

@@ -7,7 +7,7 @@ import { Buffer } from 'node:buffer';
 import { USER_TYPE } from '../principal.ts';
 import type { SaslExchange, SaslResult } from '../sasl-mechanism.ts';
 
-/** Returns whether the password is the user's; must take the same time for every wrong password. */
+/** Returns whether `password` is the user's password. It must take the same time for every wrong password. */
 export type PasswordCheck = (user: string, password: string) => boolean;
 
 export function plainExchange(isValid: PasswordCheck): SaslExchange {

@@ -46,8 +46,8 @@ export interface AuthenticationResult {
   /** Why the connection must be closed after the response; undefined if it stays open. */
   readonly failure?: string;
   /**
-   * True for a request of another API in the middle of the authentication. The caller responds with ILLEGAL_SASL_STATE
-   * in the format of that API.
+   * True if the client sent a non-SASL request during the authentication. The caller must answer it with
+   * ILLEGAL_SASL_STATE, in the response format of that request's API.
    */
   readonly isOutOfOrder?: true;
 }
@@ -135,8 +135,8 @@ export class SaslAuthenticator {
     if (this.#session !== undefined) return this.#admitAuthenticated(this.#session, apiKey, nowMs);
     if (apiKey === ApiKey.SASL_HANDSHAKE) return 'authenticate';
     if (apiKey !== ApiKey.API_VERSIONS || this.#knowsVersions) return 'unauthenticated';
-    // A client repeats ApiVersions if the server does not support the version of its first request, so the repetition
-    // must be allowed.
+    // Allow another ApiVersions request if this one has an unsupported version, because the client will then retry with
+    // a lower version.
     this.#knowsVersions = isKnownVersion(apiKey, frame.readInt16BE(2));
     return 'serve';
   }

@@ -1,6 +1,6 @@
 /**
- * A SASL token from a client, and the responses to it. Tokens are in SaslAuthenticate requests (KIP-152), or are frames
- * of their own.
+ * A SASL token from a client, and the responses to it. A token arrives either in a SaslAuthenticate request (KIP-152),
+ * or as a raw frame without a request header.
  */
 import { Buffer } from 'node:buffer';
 import {
@@ -19,13 +19,16 @@ export interface ReceivedToken {
   /** Returns the response with the server's token; `lifetimeMs` is 0 unless the client must authenticate again. */
   accept(token: Uint8Array, lifetimeMs: number): readonly Uint8Array[];
   /**
-   * Returns the response that reports a failure; null if the token was a frame of its own, whose response cannot
-   * contain an error.
+   * Returns the response that reports a failure. Returns null if the token came as a raw frame, because that format
+   * cannot carry an error.
    */
   reject(message: string): readonly Uint8Array[] | null;
 }
 
-/** Reads a token that is a frame of its own, as after version 0 of SaslHandshake. */
+/**
+ * Reads a token that was sent as a raw frame without a request header. Clients do that after version 0 of
+ * SaslHandshake.
+ */
 export function bareToken(frame: Uint8Array): ReceivedToken {
   return {
     bytes: frame,
@@ -39,9 +42,9 @@ export function bareToken(frame: Uint8Array): ReceivedToken {
 }
 
 /**
- * Reads the token of a SaslAuthenticate request; undefined for any other request.
+ * Reads the token of a SaslAuthenticate request. Returns undefined for any other request.
  *
- * @throws ProtocolError, `ApiError` for a malformed one.
+ * @throws ProtocolError or ApiError if the request is malformed.
  */
 export function requestedToken(frame: Uint8Array): ReceivedToken | undefined {
   const { apiKey, apiVersion, header, body } = decodeRequestFrame(frame);

@@ -6,14 +6,15 @@ import { type LoginModule, parseJaasFile } from '../core/jaas.ts';
 export const JAAS_FILE_PROPERTY = 'java.security.auth.login.config';
 
 /**
- * Returns the modules of each login context; none if the property is not set.
+ * Returns the login modules in the JAAS file, by login context. The map is empty if the system property that names the
+ * file is not set.
  *
  * @throws ConfigError
  */
 export function readJaasFile(
   systemProperties: ReadonlyMap<string, string>,
 ): ReadonlyMap<string, readonly LoginModule[]> {
-  // `-Dname==path` makes Java ignore all other files.
+  // Strip a leading `=`. In Java, `-Dname==path` (with two equals signs) means that only this file is used.
   const location = systemProperties.get(JAAS_FILE_PROPERTY)?.replace(/^=/, '');
   if (location === undefined) return new Map();
   try {

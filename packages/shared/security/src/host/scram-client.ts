@@ -1,7 +1,7 @@
 /**
- * The client side of SCRAM. Also verifies that the server knows the user's credential.
+ * The client side of SCRAM. It also verifies that the server knows the user's credential.
  *
- * The keys of the last salt are kept, so that further connections cost no key derivation.
+ * The derived keys are cached for the last salt, so that further connections skip the slow key derivation.
  * Source: org.apache.kafka.common.security.scram.internals.ScramSaslClient.
  */
 import { Buffer } from 'node:buffer';

@@ -5,7 +5,10 @@ import type { Buffer } from 'node:buffer';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { crypto } from '@skarab/base';
 
-/** A private key with its certificate, which is followed by those of its issuers. */
+/**
+ * A private key with its certificate chain. The key's own certificate comes first, followed by the certificates of its
+ * issuers.
+ */
 export interface KeyEntry {
   readonly alias: string;
   /**

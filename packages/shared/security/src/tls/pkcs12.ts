@@ -1,6 +1,6 @@
 /**
- * Reads PKCS #12 stores as Java does: a key's chain is found by the issuers' names, and only certificates that Java has
- * marked are trusted.
+ * Reads PKCS #12 stores as Java does. A key's certificate chain is built by matching issuer names, and a certificate is
+ * trusted only if it has Java's trust attribute.
  *
  * Source: RFC 7292, sun.security.pkcs12.PKCS12KeyStore.
  */
@@ -19,7 +19,7 @@ export const CERTIFICATE_BAG = '1.2.840.113549.1.12.10.1.3';
 const NESTED_BAGS = '1.2.840.113549.1.12.10.1.6';
 export const LOCAL_KEY_ID = '1.2.840.113549.1.9.21';
 export const FRIENDLY_NAME = '1.2.840.113549.1.9.20';
-/** Java's attribute of trusted certificates; `openssl pkcs12` sets it only with `-jdktrust`. */
+/** The attribute with which Java marks a certificate as trusted. `openssl pkcs12` sets it only with `-jdktrust`. */
 export const TRUSTED_KEY_USAGE = '2.16.840.1.113894.746875.1.1';
 
 interface Bag {
@@ -58,7 +58,7 @@ export function readPkcs12(
       const keyId = attributes.get(LOCAL_KEY_ID)?.content;
       const own = certificates.find((one) => keyId !== undefined && one.keyId?.equals(keyId));
       return {
-        // Java numbers entries without a name.
+        // As in Java, an entry without a name gets a number as its alias.
         alias: nameOf(attributes.get(FRIENDLY_NAME)) || String(index + 1),
         privateKey: () => parsePrivateKey(type === KEY_BAG ? value.bytes : decryptKey(value, keyPassword)),
         chain: own === undefined ? [] : chainOf(own.certificate, known),

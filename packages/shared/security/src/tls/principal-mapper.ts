@@ -1,6 +1,6 @@
 /**
- * `ssl.principal.mapping.rules`: short names for the subjects of client certificates. The first rule that matches the
- * whole subject applies.
+ * Maps the subject of a client certificate to a short principal name, using `ssl.principal.mapping.rules`. The first
+ * rule that matches the whole subject applies.
  *
  * Source: org.apache.kafka.common.security.ssl.SslPrincipalMapper, KIP-371.
  */

@@ -48,7 +48,10 @@ function expandKey(key: Buffer): Uint16Array {
   return Uint16Array.from({ length: EXPANDED_BYTES / 2 }, (_, i) => bytes.readUInt16LE(2 * i));
 }
 
-/** 16 mixing rounds; a mashing round follows the 5th and the 11th, counted from the end of the encryption. */
+/**
+ * Decrypts one block by undoing RC2's 16 mixing rounds in reverse order. A mashing round is undone after the 5th and
+ * the 11th of them.
+ */
 function decryptBlock(key: Uint16Array, block: Buffer, out: Buffer): void {
   const r = Uint16Array.from({ length: 4 }, (_, i) => block.readUInt16LE(2 * i));
   const shifts = [1, 2, 3, 5];

@@ -7,8 +7,8 @@ import { isJks, readJks } from './jks.ts';
 import { readPkcs12 } from './pkcs12.ts';
 
 /**
- * Reads a JKS or PKCS #12 store. Java, too, recognizes the format by the content, not by the configured type.
- * `password` may be undefined for a JKS trust store; `keyPassword` is that of the private keys.
+ * Reads a JKS or PKCS #12 store. As in Java, the format is detected from the content, not from the configured type.
+ * `password` may be undefined for a JKS trust store. `keyPassword` decrypts the private keys.
  *
  * @throws StorePasswordError
  * @throws CorruptDataError

@@ -17,7 +17,7 @@ interface Pkcs12Cipher {
   readonly keyBytes: number;
 }
 
-/** The schemes of PKCS #12 itself, all with SHA-1. */
+/** The encryption schemes that the PKCS #12 standard itself defines, by object identifier. All of them use SHA-1. */
 const pkcs12Ciphers: Readonly<Record<string, Pkcs12Cipher>> = {
   '1.2.840.113549.1.12.1.3': { cipher: 'des-ede3-cbc', keyBytes: 24 },
   '1.2.840.113549.1.12.1.5': { cipher: 'rc2', keyBytes: 16 },
@@ -51,7 +51,7 @@ const digests: Readonly<Record<string, string>> = {
 const MAX_ITERATIONS = 5_000_000;
 
 /**
- * Decrypts by an AlgorithmIdentifier.
+ * Decrypts data with the password-based scheme that the ASN.1 AlgorithmIdentifier `algorithm` names.
  *
  * @throws StorePasswordError
  * @throws CorruptDataError
@@ -167,7 +167,7 @@ function repeatToBlocks(bytes: Buffer, blockBytes: number): Buffer {
   return Buffer.alloc(Math.ceil(bytes.length / blockBytes) * blockBytes, bytes);
 }
 
-/** Adds `addend + 1` to a big-endian number, without the carry of its first byte. */
+/** Adds `addend + 1` to a big-endian number in place, and discards any overflow. */
 function addWithOne(number: Buffer, addend: Buffer): void {
   let carry = 1;
   for (let i = number.length - 1; i >= 0; i--) {

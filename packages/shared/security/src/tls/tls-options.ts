@@ -1,9 +1,9 @@
 /**
- * Node's TLS options for Kafka's `ssl.*` configurations.
+ * Converts Kafka's `ssl.*` configurations to Node's TLS options.
  *
  * As in Java, any certificate in the trust store is a trust anchor, even if it is not a CA certificate. If a key store
- * has several certificates, clients that name a host (SNI) get the one for it, as with `ssl.keymanager.algorithm=PKIX`
- * in Java.
+ * has several certificates, a client that sends SNI gets the certificate for that host name. Java does the same with
+ * `ssl.keymanager.algorithm=PKIX`.
  */
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import type { SecureContext, SecureContextOptions, SecureVersion, TlsOptions } from 'node:tls';

@@ -1,4 +1,4 @@
-/** Issues X.509 certificates, which node:crypto can only read. Source: RFC 5280. */
+/** Issues X.509 certificates, because node:crypto can read certificates but cannot create them. Source: RFC 5280. */
 import { Buffer } from 'node:buffer';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
@@ -21,7 +21,10 @@ export interface CertificateRequest {
   readonly serial: Uint8Array;
 }
 
-/** The RSA or EC key that signs. Without the issuer's certificate, the new certificate is self-signed. */
+/**
+ * The issuer of a certificate, with its RSA or EC signing key. If the issuer has no certificate of its own, the new
+ * certificate is self-signed.
+ */
 export interface Issuer {
   readonly key: KeyObject;
   readonly certificate?: X509Certificate | undefined;
@@ -70,7 +73,7 @@ function extension(id: string, value: Uint8Array, ...critical: readonly Uint8Arr
   return sequence(objectId(id), ...critical, octets(value));
 }
 
-/** Returns the fields of the signed part, from the serial number on. */
+/** Returns the fields of a certificate's signed part (TBSCertificate), starting with the serial number. */
 function fieldsOf({ raw }: X509Certificate) {
   const fields = readElements(readElements(readDer(raw))[0]);
   return fields[0]?.tag === DerTag.INTEGER ? fields : fields.slice(1);

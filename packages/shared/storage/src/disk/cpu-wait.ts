@@ -10,7 +10,10 @@ const line = Buffer.alloc(64);
 let descriptor: number | undefined;
 let isAvailable = true;
 
-/** Returns the total since the thread has started; 0 if the operating system does not report it. */
+/**
+ * Returns how many milliseconds this thread has waited for a CPU since it started, or 0 if the operating system does
+ * not report it.
+ */
 export function cpuWaitMs(): number {
   if (!isAvailable) return 0;
   try {

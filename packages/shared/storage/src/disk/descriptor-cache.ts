@@ -29,7 +29,7 @@ export class DescriptorCache {
     return this.#owners.size;
   }
 
-  /** Must be called after a descriptor was opened. Closes others above the limit. */
+  /** Call this after opening a descriptor. If the limit is exceeded, the least recently used descriptors are closed. */
   add(owner: DescriptorOwner): void {
     this.#owners.add(owner);
     this.#latest = owner;

@@ -21,7 +21,8 @@ const heldHere = new Set<string>();
 let lockRange: LockRange | null | undefined;
 
 /**
- * Locks `directory` by its file `name`; returns the function that releases it, or null if another owner holds the lock.
+ * Locks `directory`, using the lock file `name` inside it. Returns a function that releases the lock, or null if
+ * another owner holds it.
  */
 export function lockDirectory(directory: string, name: string): (() => void) | null {
   const path = join(

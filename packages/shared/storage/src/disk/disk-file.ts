@@ -30,7 +30,7 @@ import { fileModeOf } from './file-modes.ts';
 import { isMissing, onDisk, toStorageError } from './storage-errors.ts';
 import type { WriteStalls } from './write-stalls.ts';
 
-/** The number of buffers that one gathered write accepts on every platform. */
+/** The maximum number of buffers that every platform accepts in one gathered write (`writev`). */
 const MAX_GATHERED = 1024;
 
 export class DiskFile implements StorageFile, DescriptorOwner {
@@ -38,7 +38,7 @@ export class DiskFile implements StorageFile, DescriptorOwner {
   readonly #stalls: WriteStalls;
   #path: string;
   #fd = -1;
-  /** The error from opening the file for writing, if the descriptor is read-only because of it. */
+  /** If opening the file for writing failed and it was opened read-only instead, this is the error of that failure. */
   #writeOpenError: unknown;
   #retainCount = 0;
   /** True if `close` was called while the file was retained: the last release closes the descriptor. */
@@ -238,7 +238,7 @@ export class DiskFile implements StorageFile, DescriptorOwner {
   }
 }
 
-/** Splits chunks into lists that one gathered write accepts. */
+/** Splits the chunks into lists of at most `MAX_GATHERED`, so that each list fits into one `writev` call. */
 function* gathered(chunks: readonly Uint8Array[]): Generator<readonly Uint8Array[]> {
   if (chunks.length <= MAX_GATHERED) yield chunks;
   else

@@ -34,8 +34,8 @@ const MAX_MEMORY_MS = 30_000;
  */
 const LARGE_WRITE_BYTES = 8 * 1024;
 /**
- * The CPU wait time is read at most once in this interval. As a result, a stall may appear shorter than it was by up to
- * this interval.
+ * The thread's CPU wait time is read at most once per this interval. As a result, a stall's duration may be
+ * underestimated by up to this interval.
  */
 const READING_INTERVAL_MS = 2;
 

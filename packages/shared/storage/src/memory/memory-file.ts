@@ -1,5 +1,6 @@
 /**
- * A file in memory. It looks its node up by path once and keeps it through renames and deletion, as a descriptor would.
+ * A file in memory. It looks up its content (a `MemoryNode`) by path once, and keeps using that node after a rename or
+ * deletion, as a file descriptor would.
  */
 import type { StorageFile } from '../ports.ts';
 import type { MemoryNode } from './memory-node.ts';

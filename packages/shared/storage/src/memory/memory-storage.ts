@@ -17,12 +17,13 @@ export interface StorageObserver {
   /** Called before an operation; throws to make it fail. */
   before(operation: StorageOperation, path: string): void;
   /**
-   * Called before bytes are written; returns how many of them are stored. If not all are, the write fails afterwards.
+   * Called before bytes are written. Returns how many of them to store. If that is fewer than all, the write stores
+   * them and then fails.
    */
   onWrite(path: string, node: MemoryNode, bytes: Uint8Array, position: number): number;
   onTruncate(node: MemoryNode, size: number): void;
   onSync(node: MemoryNode): void;
-  /** Called after a name was added, removed or changed; `undo` reverts that. */
+  /** Called after a file or directory was created, deleted or renamed. `undo` reverts that change. */
   onNames(undo: () => void): void;
   onSyncDirectory(): void;
 }
@@ -57,8 +58,8 @@ export class MemoryStorage implements Storage, MemoryFileSystem {
   }
 
   /**
-   * Kills the processes that use the storage: their writes stay, their further calls fail, and their locks are
-   * released.
+   * Simulates killing the processes that use the storage. Their writes are kept, their later calls fail, and their
+   * locks are released.
    */
   detach(): void {
     this.#generation++;

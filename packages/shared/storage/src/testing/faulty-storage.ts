@@ -25,7 +25,7 @@ type Change =
 
 export interface Fault {
   readonly operation: StorageOperation;
-  /** Text that the path must contain; any path by default. */
+  /** The fault applies only to paths that contain this text. By default, it applies to all paths. */
   readonly path?: string;
   readonly errno: string;
   /** Number of matching operations that succeed first; default 0. */
@@ -43,7 +43,7 @@ export class FaultyStorage extends MemoryStorage implements StorageObserver {
   readonly #random: Random;
   readonly #durable = new Map<MemoryNode, Uint8Array>();
   readonly #changes = new Map<MemoryNode, Change[]>();
-  /** One function for each directory change that is not durable yet, which reverts it. */
+  /** The undo functions of the directory changes that are not durable yet. */
   readonly #undo: (() => void)[] = [];
   #durableNames = 0;
   #faults: ArmedFault[] = [];
@@ -65,7 +65,7 @@ export class FaultyStorage extends MemoryStorage implements StorageObserver {
     this.#usableBytes = Number.MAX_SAFE_INTEGER;
   }
 
-  /** Limits the bytes that can still be written before ENOSPC. */
+  /** Simulates a nearly full disk: after `usableBytes` more bytes, writes fail with ENOSPC. */
   fill(usableBytes: number): void {
     this.#usableBytes = usableBytes;
   }

@@ -1,11 +1,11 @@
-/** The changes of a directory as values, so that they can wait in a queue and be applied by another thread. */
+/** Represents changes to a directory as plain data, so that they can be queued and then applied by another thread. */
 import { getOrInsert } from '@skarab/base';
 import { isWithin } from '../paths.ts';
 import type { Storage, StorageFile } from '../ports.ts';
 
 /**
- * A change of the content or the time of an existing file. Applying a list of patches twice gives the same result as
- * applying it once.
+ * A change to the content or the modification time of an existing file. Applying a list of patches twice gives the same
+ * result as applying it once.
  */
 export type Patch =
   | { readonly kind: 'write'; readonly path: string; readonly position: number; readonly bytes: Uint8Array }
@@ -32,10 +32,10 @@ export interface ChangeWriter {
   close(): Promise<void>;
 }
 
-/** A list of changes contains at most this many bytes, unless it is a single replacement. */
+/** The maximum number of bytes in one list of changes. Only a list with a single file replacement may exceed it. */
 export const MAX_LIST_BYTES = 4 * 1024 * 1024;
 
-/** Applies changes to a storage with synchronous calls, and keeps the files that it writes open. */
+/** Applies changes to a storage with synchronous calls. It keeps files open after writing to them. */
 export class ChangeApplier {
   readonly #storage: Storage;
   readonly #files = new Map<string, StorageFile>();

@@ -1,8 +1,8 @@
 /**
  * The queue of one directory's changes. It hands them to the directory's writer in lists, one list at a time.
  *
- * A list ends after a rename, so that a reader has to try at most two paths for a file. After a change has failed, no
- * further change is applied, and every call throws the error of the failed change.
+ * Each list has at most one rename, at its end. So while a list is being applied, a reader has to try at most two paths
+ * for a file. After a change has failed, no further change is applied, and every call throws that change's error.
  */
 import { type Clock, ConcurrencyLimit, StorageError } from '@skarab/base';
 import type { WriteBacklog } from '../ports.ts';
@@ -61,9 +61,9 @@ export class DirectoryQueue {
   }
 
   /**
-   * Queues a change, which owns its bytes from now on.
+   * Queues a change. The caller must not modify the change's bytes afterwards.
    *
-   * @throws StorageError of an earlier change.
+   * @throws StorageError if an earlier change has failed.
    */
   add<C extends Change>(change: C): Numbered<C> {
     if (this.#failure !== undefined) throw this.#failure;
@@ -79,7 +79,7 @@ export class DirectoryQueue {
     return queued;
   }
 
-  /** @throws StorageError of an earlier change. */
+  /** @throws StorageError if an earlier change has failed. */
   lookUp(path: string): LookUp {
     if (this.#failure !== undefined) throw this.#failure;
     return this.#pending.lookUp(path, this.#startedNumber);

@@ -2,7 +2,10 @@
 import type { FileStatus } from '../ports.ts';
 import type { Patch } from './change.ts';
 
-/** Returns the status of a file after the patches. `nowMs` is the time of those that change its content. */
+/**
+ * Returns the status that a file has after the patches. If they change its content, `nowMs` becomes its modification
+ * time.
+ */
 export function patchedStatus(status: FileStatus, patches: readonly Patch[], nowMs: number): FileStatus {
   const last = patches.at(-1);
   if (last === undefined) return status;
@@ -21,8 +24,9 @@ export function patchedSize(initialSize: number, patches: readonly Patch[]): num
 }
 
 /**
- * Applies the patches to `target`, which holds `count` bytes of the file from `position` on. Returns the number of
- * valid bytes in `target` afterwards. That is the size of `target`, or less at the end of the file.
+ * Applies the patches to `target`, which holds `count` bytes that were read from the file at `position`. Returns the
+ * number of valid bytes in `target` afterwards. That number is less than the size of `target` only if the patched file
+ * ends there.
  */
 export function patchBytes(target: Uint8Array, count: number, position: number, patches: readonly Patch[]): number {
   if (patches.length === 0) return count;

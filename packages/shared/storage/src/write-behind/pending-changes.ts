@@ -1,16 +1,17 @@
 /**
- * The changes of a directory that are not applied yet, and what they mean for a path.
+ * Tracks the changes to a directory that are not applied yet, and computes their effect on a path.
  *
- * `lookUp` follows a path back through the changes, from the newest to the oldest. It ends at the change that has
- * created or removed the path, or else at the path that the file still has on the disk. Changes are grouped by the
- * directory entry that they affect, such as one partition's directory, so that a lookup does not have to scan the
- * changes of other entries.
+ * `lookUp` traces a path through the changes, from the newest to the oldest. It stops at the change that created or
+ * removed the path. If there is no such change, it arrives at the path that the file still has on the disk.
+ *
+ * Changes are grouped by the top-level entry that they affect, such as one partition's directory, so a lookup scans
+ * only one group.
  */
 import { getOrInsert } from '@skarab/base';
 import { baseName, isWithin, parentOf } from '../paths.ts';
 import type { Change, Patch } from './change.ts';
 
-/** A change and its place in the order of all changes of the directory, from 1 on. */
+/** A change with its sequence number in the directory's queue. The numbers start at 1. */
 export interface Numbered<C extends Change = Change> {
   readonly number: number;
   readonly change: C;
@@ -100,7 +101,7 @@ export class PendingChanges {
     return other === entry ? [entry] : [entry, other];
   }
 
-  /** Returns the name of the root's entry that is or contains a path. */
+  /** Returns the first component of a path below the root directory. */
   #entryOf(path: string): string {
     const start = this.#root.length + 1;
     const end = path.indexOf('/', start);

@@ -1,4 +1,4 @@
-/** Applies the changes of one directory in a thread of its own, which may wait for its disk as long as that takes. */
+/** Applies the changes of one directory in a dedicated thread, so that a slow disk blocks only that thread. */
 import { startThread } from '@skarab/base';
 import { CallableThread } from '@skarab/threads/calls';
 import { type Change, type ChangeWriter, MAX_LIST_BYTES } from './change.ts';

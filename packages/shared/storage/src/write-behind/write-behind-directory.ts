@@ -1,6 +1,6 @@
 /**
- * One directory as its users see it: the content of the disk with the pending changes on top. Errors of all methods:
- * `StorageError`.
+ * One directory as its users see it: the content of the disk with the pending changes applied on top. All methods throw
+ * `StorageError` if they fail.
  */
 import { type Clock, StorageError } from '@skarab/base';
 import { isMissing } from '../disk/storage-errors.ts';
@@ -98,7 +98,10 @@ export class WriteBehindDirectory {
     this.queue.add({ kind: 'setModified', path, modifiedMs });
   }
 
-  /** Runs a call in the thread pool once the changes up to now are applied. */
+  /**
+   * Waits until all changes queued so far are applied, and then runs `call` within the directory's share of the thread
+   * pool.
+   */
   async afterChanges(call: () => Promise<void>): Promise<void> {
     await this.queue.whenWritten();
     await this.queue.pool.run(call);

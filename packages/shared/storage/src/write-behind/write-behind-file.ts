@@ -24,7 +24,10 @@ export class WriteBehindFile implements StorageFile {
   readonly #directory: WriteBehindDirectory;
   readonly #onDisk: StorageFile;
   #retention: Retention | undefined;
-  /** True from the first patch until the file is closed. The file then exists, and the writer may have it open. */
+  /**
+   * True from the first patch until the file is closed. During that time, the file is known to exist, and the writer
+   * thread may have it open.
+   */
   #isPatched = false;
 
   constructor(path: string, directory: WriteBehindDirectory) {

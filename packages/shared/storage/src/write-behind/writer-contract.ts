@@ -1,5 +1,6 @@
 /**
- * What a `ThreadWriter` calls in its thread. The bytes of writes pass through shared memory, which saves two copies.
+ * The interface of the writer thread, which `ThreadWriter` calls. The bytes to write are passed through shared memory,
+ * which saves two copies.
  */
 import type { Change } from './change.ts';
 

@@ -24,7 +24,7 @@ interface OtlpExporterOptions {
   readonly url: URL;
   /** Additional HTTP headers, such as those for authentication. They must be valid. */
   readonly headers?: Readonly<Record<string, string>>;
-  /** The kind of data that is sent, for use in warnings. */
+  /** What is being exported, such as metrics or spans. It is used in warnings. */
   readonly what: string;
   /** Called for each message that is lost. */
   readonly onDropped: () => void;
@@ -47,7 +47,8 @@ export class OtlpExporter {
   constructor(options: OtlpExporterOptions) {
     this.#options = options;
     const url = new URL(options.url);
-    // Unlike `decodeURIComponent`, this accepts a % that encodes nothing, which is likely in passwords.
+    // Unlike `decodeURIComponent`, `decodePercents` accepts a % that is not part of an escape sequence, which is common
+    // in passwords.
     const credentials = `${decodePercents(url.username)}:${decodePercents(url.password)}`;
     url.username = '';
     url.password = '';
@@ -86,7 +87,7 @@ export class OtlpExporter {
     this.#isSending = false;
   }
 
-  /** Removes the messages for one request from the queue: at least one. */
+  /** Removes and returns the queued messages that fit into one request. It always takes at least one message. */
   #take(): Uint8Array[] {
     let bytes = 0;
     let count = 0;

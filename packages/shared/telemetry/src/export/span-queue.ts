@@ -38,7 +38,7 @@ export class SpanQueue {
     this.#exporter = new OtlpExporter({ url, headers, clock, logger, what: 'spans', onDropped: () => {} });
   }
 
-  /** A span without an ID gets one. */
+  /** Queues a span for export, and generates a span ID if it has none. */
   add({ spanId = this.#newId(), ...span }: Omit<Span, 'spanId'> & Partial<Pick<Span, 'spanId'>>): void {
     this.#spans.push({ spanId, ...span });
     if (this.#spans.length >= MAX_SPANS) this.#flush();

@@ -1,8 +1,8 @@
 /**
- * Creates spans and carries their context through asynchronous calls: the part of `@opentelemetry/api` that our HTTP
- * server and client use, for programs that export traces without OpenTelemetry's SDK.
+ * Creates spans and carries their context through asynchronous calls. It implements the part of `@opentelemetry/api`
+ * that Skarab's HTTP server and client use, so that programs can export traces without OpenTelemetry's SDK.
  *
- * Only traces that a client has begun and sampled are continued.
+ * It never starts a trace. It only continues traces that a client has started and marked as sampled.
  * Source: https://www.w3.org/TR/trace-context/, SpanKind and SpanStatusCode of @opentelemetry/api.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
@@ -56,7 +56,10 @@ const SPAN = Symbol('span');
 const KINDS = ['internal', 'server', 'client', 'producer', 'consumer'] as const;
 const ERROR = 2;
 const SPAN_ID_BYTES = 8;
-/** Version, trace ID, span ID, and flags of which the last one is `sampled`. */
+/**
+ * Matches a `traceparent` header whose `sampled` flag, the lowest bit of the flags, is set. It captures the trace ID
+ * and the span ID.
+ */
 const SAMPLED = /^(?!ff)[0-9a-f]{2}-(?!0{32})([0-9a-f]{32})-(?!0{16})([0-9a-f]{16})-[0-9a-f][13579bdf](?:-|$)/;
 
 export class Tracer {
@@ -107,7 +110,7 @@ export class Tracer {
   }
 }
 
-/** Does nothing if `context` is undefined. */
+/** A span that has not ended yet. If `context` is undefined, the span records nothing. */
 class OpenSpan {
   readonly context: SpanContext | undefined;
   readonly #options: TracerOptions;

@@ -17,7 +17,10 @@ interface CallableThreadOptions extends CallOptions {
   readonly unrefsWhenIdle?: boolean;
 }
 
-/** Pending and later calls are rejected once the thread has ended, with its uncaught error if it had one. */
+/**
+ * The main thread's handle to a worker thread. Once the thread has ended, pending and later calls are rejected. If an
+ * uncaught error ended it, they are rejected with that error.
+ */
 export class CallableThread<Remote extends Methods<Remote>> extends ThreadCalls<Remote> {
   readonly #worker: Worker;
   readonly #unrefsWhenIdle: boolean;
@@ -51,7 +54,8 @@ export class CallableThread<Remote extends Methods<Remote>> extends ThreadCalls<
 }
 
 /**
- * Serves the main thread's calls in the entry point of a `CallableThread`. Returns the means to call the main thread.
+ * Serves the main thread's calls. Call it in the entry point of a `CallableThread`. Returns an object through which the
+ * worker can call the main thread.
  */
 export function serveCalls<Remote extends Methods<Remote>>(methods: object, errors?: ErrorCodec): ThreadCalls<Remote> {
   const { parentPort } = process.getBuiltinModule('node:worker_threads');

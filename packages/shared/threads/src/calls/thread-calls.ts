@@ -29,7 +29,10 @@ const ONE_WAY = 0;
 const transfers = new WeakMap<object, readonly Transferable[]>();
 const transfersOf = (value: unknown): readonly Transferable[] => transfers.get(value as object) ?? [];
 
-/** Marks an argument or a result, so that these buffers in it move to the other thread instead of being copied. */
+/**
+ * Marks an argument or a result so that the given `buffers`, which it contains, are transferred to the other thread
+ * instead of being copied.
+ */
 export function transferring<Value extends object>(value: Value, buffers: readonly Transferable[]): Value {
   transfers.set(value, buffers);
   return value;
@@ -83,7 +86,7 @@ export class ThreadCalls<Remote extends Methods<Remote>> {
     if (!this.isClosed) this.#port.postMessage({ id: ONE_WAY, method, args }, args.flatMap(transfersOf));
   }
 
-  /** Rejects all pending and later calls. The first reason stays. */
+  /** Rejects all pending and later calls with `reason`. If it is called again, the first reason is kept. */
   close(reason: Error): void {
     this.#closeReason ??= reason;
     for (const { reject } of this.#pending.values()) reject(this.#closeReason);

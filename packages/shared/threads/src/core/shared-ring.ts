@@ -11,7 +11,10 @@
  */
 import { Buffer } from 'node:buffer';
 
-/** The header holds the position up to which the receiver has released. It fills a cache line of its own. */
+/**
+ * The size of the ring's header, which stores the position up to which the receiver has released bytes. The header has
+ * a cache line to itself.
+ */
 const HEADER_BYTES = 64;
 
 export class SharedRing {
@@ -31,7 +34,10 @@ export class SharedRing {
     this.bytes = Buffer.from(memory, HEADER_BYTES);
   }
 
-  /** For the sender: returns the start of a range of `length` bytes, at least one; undefined if there is no room. */
+  /**
+   * Called by the sender to allocate `length` bytes, which must be at least 1. Returns the start of the range, or
+   * undefined if there is no room.
+   */
   allocate(length: number): number | undefined {
     let released = Atomics.load(this.#released, 0);
     if (released === this.#head) {

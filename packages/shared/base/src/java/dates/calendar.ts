@@ -6,7 +6,10 @@ import { StateError } from '../../errors.ts';
 
 export const [MINUTE_MS, HOUR_MS, DAY_MS] = [60_000, 3_600_000, 86_400_000];
 const FIRST_GREGORIAN_DAY = -141_427;
-/** The day of 1 March of the year 0 in the Julian calendar. A year that begins in March has its leap day at the end. */
+/**
+ * 1 March of the year 0 in the Julian calendar, in days since 1970-01-01. Years are counted from March so that the leap
+ * day comes last.
+ */
 const JULIAN_ORIGIN = -719_470;
 
 export const MONTHS = 'January February March April May June July August September October November December'.split(
@@ -17,7 +20,7 @@ export const WEEKDAYS = 'Sunday Monday Tuesday Wednesday Thursday Friday Saturda
 /** A date as year, month and day. The year 1 BC is 0, and January is month 0. */
 export type CalendarDate = readonly [year: number, month: number, day: number];
 
-/** The remainder that is never negative. */
+/** Like `%`, but the result is never negative. */
 const modulo = (value: number, divisor: number): number => ((value % divisor) + divisor) % divisor;
 
 /** Returns the days since 1970-01-01. A month or a day beyond its range rolls over into the next year or month. */
@@ -28,7 +31,7 @@ export function dayOf([year, month, day]: CalendarDate): number {
   return JULIAN_ORIGIN + Math.floor((1461 * years) / 4) + Math.floor((153 * modulo(month - 2, 12) + 2) / 5) + day - 1;
 }
 
-/** Returns the date of a day since 1970-01-01. */
+/** Converts a number of days since 1970-01-01 to a date. */
 export function dateOf(days: number): CalendarDate {
   if (days >= FIRST_GREGORIAN_DAY) {
     const date = new Date(days * DAY_MS);
@@ -40,7 +43,7 @@ export function dateOf(days: number): CalendarDate {
   return [months < 10 ? years : years + 1, (months + 2) % 12, dayOfYear - Math.floor((153 * months + 2) / 5) + 1];
 }
 
-/** Returns the weekday of a day since 1970-01-01, where Sunday is 0. */
+/** Converts a number of days since 1970-01-01 to a weekday, where Sunday is 0. */
 export const weekdayOf = (days: number): number => modulo(days + 4, 7);
 
 /**

@@ -1,6 +1,8 @@
 /**
- * Formats times by a Java pattern, such as `yyyy-MM-dd HH:mm:ss:SSS`, with the names and weeks of the USA. Source:
- * java.text.SimpleDateFormat.
+ * Formats times with a Java pattern, such as `yyyy-MM-dd HH:mm:ss:SSS`. Month names, day names and week numbers follow
+ * the US locale.
+ *
+ * Source: java.text.SimpleDateFormat.
  */
 import {
   DAY_MS,

@@ -9,7 +9,7 @@ export interface DateParserOptions extends DateFormatOptions {
   readonly nowMs: number;
 }
 
-/** The hours by which the zones with well-known short names are ahead of UTC. */
+/** Maps well-known time zone abbreviations to their UTC offsets in hours. */
 const ZONES: Readonly<Record<string, number>> = {
   UTC: 0,
   GMT: 0,
@@ -34,7 +34,7 @@ const ZONE = `GMT[+-]\\d\\d?:\\d\\d|[+-]\\d{4}|${Object.keys(ZONES).join('|')}`;
 const WORDS: Readonly<Record<string, string>> = { G: 'AD|BC', E: names(WEEKDAYS), a: 'AM|PM', z: ZONE, Z: ZONE };
 const ISO_ZONES = ['Z|[+-]\\d\\d', 'Z|[+-]\\d{4}', 'Z|[+-]\\d\\d:\\d\\d'];
 
-/** Returns the regular expression of a field that is not a number. */
+/** Returns the regular expression that matches a non-numeric field, or undefined for a numeric field. */
 function wordsOf({ letter, width }: DateField): string | undefined {
   if (letter === 'X') return ISO_ZONES[width - 1];
   return 'ML'.includes(letter) && width >= 3 ? names(MONTHS) : WORDS[letter];
@@ -49,7 +49,7 @@ function offsetOf(text: string): number {
   return (sign === '-' ? -1 : 1) * (Number(hours) * HOUR_MS + Number(minutes) * MINUTE_MS);
 }
 
-/** Returns the letter under which a field's value is kept, and the value. */
+/** Parses the text of a field. Returns the pattern letter to store the value under, and the numeric value. */
 function fieldValue({ letter, width }: DateField, text: string, firstYear: number): [letter: string, value: number] {
   const value = Number(text);
   if ('zZX'.includes(letter)) return ['Z', offsetOf(text)];
@@ -79,8 +79,9 @@ function daysOf(fields: ReadonlyMap<string, number>): number {
 }
 
 /**
- * Returns a function that parses a time into milliseconds since 1970, or returns undefined if the string does not begin
- * as the pattern says. As in Java, the rest of the string is ignored, and a number beyond its range rolls over.
+ * Returns a function that parses a time into milliseconds since 1970. That function returns undefined if the start of
+ * the string does not match the pattern. As in Java, the rest of the string is ignored, and a number beyond its range
+ * rolls over.
  *
  * @throws StateError for an invalid pattern or an unknown zone.
  * @example

@@ -1,11 +1,11 @@
-/** The patterns of java.text.SimpleDateFormat. */
+/** Parses the date patterns of java.text.SimpleDateFormat. */
 import { StateError } from '../../errors.ts';
 
 const LETTERS = 'GyYMLwWDdFEuaHkKhmsSzZX';
 /** Two quotes, text in quotes, a run of one letter, or a character that stands for itself. */
 const PART = /''|'((?:[^']|'')*)'|([A-Za-z])\2*|./gs;
 
-/** A run of one letter, which stands for a part of the time. */
+/** A field of a date pattern, written as one repeated letter, such as `yyyy`. */
 export interface DateField {
   readonly letter: string;
   readonly width: number;

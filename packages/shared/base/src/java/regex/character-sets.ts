@@ -1,7 +1,8 @@
 /**
- * The sets of characters in Java's patterns: literals, ranges, classes in brackets, and those with a name.
+ * The character sets in Java's patterns: literals, ranges, classes in brackets, and named classes such as `\p{Alpha}`.
  *
- * Unlike JavaScript's, the POSIX names and `\s` cover only ASCII, and so does case-insensitive matching without `(?u)`.
+ * In Java, the POSIX classes and `\s` cover only ASCII. Without `(?u)`, case-insensitive matching also applies only to
+ * ASCII. JavaScript differs in both respects.
  * Source: java.util.regex.Pattern, CharPredicates.
  */
 import type { PatternReader } from './pattern-reader.ts';
@@ -11,7 +12,7 @@ export type CharacterSet = (codePoint: number) => boolean;
 /** Which letters match regardless of their case. */
 export type CaseFolding = 'none' | 'ascii' | 'unicode';
 
-/** The members of each set, in JavaScript's syntax. */
+/** Maps the letter of each shorthand class, such as `\d`, to its characters in JavaScript's syntax. */
 const SHORTHANDS: Readonly<Record<string, string>> = {
   d: '0-9',
   w: 'a-zA-Z0-9_',
@@ -23,7 +24,10 @@ const SHORTHANDS: Readonly<Record<string, string>> = {
 const CASED_LETTER = '\\p{Lu}\\p{Ll}\\p{Lt}';
 const CASED = '\\p{Lowercase}\\p{Uppercase}\\p{Lt}';
 
-/** The named character classes. The second definition of each applies in case-insensitive mode. */
+/**
+ * Maps each named character class to its characters. An optional second entry replaces the first in case-insensitive
+ * mode.
+ */
 const PROPERTIES: ReadonlyMap<string, readonly [string, string?]> = new Map([
   ['Lower', ['a-z', 'a-zA-Z']],
   ['Upper', ['A-Z', 'a-zA-Z']],
@@ -52,7 +56,7 @@ const PROPERTIES: ReadonlyMap<string, readonly [string, string?]> = new Map([
   ['IsWhite_Space', ['\\p{White_Space}']],
 ]);
 
-/** Returns the set of one character. */
+/** Returns a character set that matches only this character, subject to case folding. */
 export function single(codePoint: number, folding: CaseFolding): CharacterSet {
   const folded = fold(codePoint, folding);
   return (other) => other === codePoint || fold(other, folding) === folded;

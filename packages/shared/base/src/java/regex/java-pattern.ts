@@ -1,5 +1,5 @@
 /**
- * Regular expressions with the meaning that they have in Java. Users bring them from Kafka's tools and configurations.
+ * Regular expressions with Java's semantics. Users copy such patterns from Kafka's tools and configurations.
  *
  * JavaScript reads many Java patterns differently, without an error: `\Qkeep.me\E` becomes `Qkeep.meE`, and `\p{Alpha}`
  * becomes `p{Alpha}`. So a user's pattern is never passed to `RegExp`. Source: java.util.regex.Pattern, Matcher.
@@ -89,7 +89,7 @@ export class JavaPattern {
   }
 
   /**
-   * Returns an expression in the syntax of RE2 that matches the same names of topics.
+   * Translates the pattern into an RE2 expression that matches the same topic names.
    *
    * @throws SyntaxError if RE2 cannot express the pattern.
    */

@@ -30,7 +30,7 @@ export class Matcher {
   bounds: number[] = [];
   readonly #parsed: ParsedPattern;
   readonly #first: Step;
-  /** For each loop, the positions from which a further iteration has failed. */
+  /** For each repetition in the pattern, the input positions at which another iteration has already failed to match. */
   readonly #deadEnds: Set<number>[] = [];
   #text = '';
   #isWhole = false;

@@ -35,13 +35,13 @@ export class PatternReader {
     return isThere;
   }
 
-  /** Returns the match of a sticky expression without consuming it. */
+  /** Matches a sticky regular expression (flag `y`) at the current position, without advancing. */
   peek(expression: RegExp): RegExpExecArray | null {
     expression.lastIndex = this.#position;
     return expression.exec(this.#text);
   }
 
-  /** Consumes the match of a sticky expression. */
+  /** Matches a sticky regular expression (flag `y`) at the current position, and advances past the match. */
   take(expression: RegExp): RegExpExecArray | null {
     const match = this.peek(expression);
     this.#position += match?.[0].length ?? 0;

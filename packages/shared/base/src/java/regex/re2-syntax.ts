@@ -1,8 +1,8 @@
 /**
  * Translates a topic name pattern into RE2 syntax, so that brokers can match it (KIP-848).
  *
- * Topic names can contain only 65 different characters, so each character class is written out. The result means the
- * same in JavaScript.
+ * Topic names can contain only 65 different characters, so each character class becomes an explicit list of characters.
+ * The result is also a JavaScript regular expression with the same meaning.
  */
 import type { PatternNode } from './parser.ts';
 import { PatternSyntaxError } from './pattern-reader.ts';

@@ -13,9 +13,9 @@ interface RuleEvaluator {
   readonly shapes: JsonShapes;
   readonly accepts: (reader: JsonShape, writer: JsonShape) => boolean;
   /**
-   * Counts the steps of a search.
+   * Charges `steps` to the comparison's work limit.
    *
-   * @throws TooComplexError
+   * @throws TooComplexError if the limit is exceeded.
    */
   readonly search: (steps: number) => void;
 }

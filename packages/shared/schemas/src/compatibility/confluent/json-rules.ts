@@ -18,8 +18,8 @@ import { type JsonShape, JsonShapes } from './json-shape.ts';
 const REFUSED: readonly Incompatibility[] = [{ type: 'REFUSED', message: '', path: '' }];
 
 /**
- * The limits of each kind of schema. An upper limit may only be raised or removed, and a lower limit only lowered or
- * removed.
+ * Maps each kind of schema to its upper-limit and lower-limit keywords. In a compatible change, an upper limit may only
+ * be raised or removed, and a lower limit only lowered or removed.
  */
 const LIMITS: Readonly<Record<string, readonly [upper: readonly string[], lower: readonly string[]]>> = {
   string: [['maxLength'], ['minLength']],
@@ -46,8 +46,8 @@ export class ConfluentJsonRules {
   readonly #open = new Set<JsonShape>();
 
   /**
-   * `knowsUnevaluated` says whether to honour `unevaluatedProperties` and `unevaluatedItems`. In Confluent's registry,
-   * that depends on a library's version.
+   * `knowsUnevaluated` says whether to honour `unevaluatedProperties` and `unevaluatedItems`. Whether Confluent's
+   * registry honours them depends on the version of its JSON Schema library.
    */
   constructor(isLenient: boolean, knowsUnevaluated: boolean) {
     this.#content = new JsonContentRules({

@@ -10,10 +10,13 @@ import type { JsonIdentity } from '../json-identity.ts';
 export type Combination = 'allOf' | 'anyOf' | 'oneOf';
 
 export interface JsonShape {
-  /** A type of JSON, a keyword such as `enum` or `oneOf`, `anything` or `nothing`. */
+  /**
+   * The kind of schema: a JSON type, a keyword such as `enum` or `oneOf`, or one of the special kinds `anything` and
+   * `nothing`.
+   */
   readonly kind: string;
   readonly keywords: JsonObject;
-  /** The members of a combination. */
+  /** The subschemas of an `allOf`, `anyOf` or `oneOf`. */
   readonly members?: readonly JsonShape[];
   /** True if the schema's draft is 2019-09 or later. */
   readonly isModern: boolean;
@@ -22,7 +25,7 @@ export interface JsonShape {
 const COMBINATIONS: readonly Combination[] = ['allOf', 'anyOf', 'oneOf'];
 const NO_KEYWORDS: JsonObject = new Map();
 
-/** For each kind, the keywords that give a schema that kind even without `type`. */
+/** Maps each kind to the keywords that imply it when a schema has no `type`. */
 const HINTS: Readonly<Record<string, readonly string[]>> = {
   array: ['items', 'additionalItems', 'minItems', 'maxItems', 'uniqueItems', 'contains'],
   object: [
@@ -55,7 +58,7 @@ export class JsonShapes {
     this.#identity = identity;
   }
 
-  /** Returns the same object for the same schema. */
+  /** Returns the shape of a schema. Results are cached, so the same schema always gives the same object. */
   of(schema: JsonNode, isModern: boolean): JsonShape {
     if (!isJsonObject(schema))
       return { kind: schema === false ? 'nothing' : 'anything', keywords: NO_KEYWORDS, isModern };

@@ -21,7 +21,7 @@ export class ConfluentProtobufRules {
     if (reader.file.package !== writer.file.package) return false;
     const messagesOf = (schema: ProtobufSchema): DescMessage[] =>
       schema.file.messageType.map((_, index) => schema.message(schema.messageName([index])));
-    // The loop also visits the pairs that comparing a message adds.
+    // `#pairs` grows during the iteration, because comparing two messages can add further pairs.
     return (
       this.#keepsMessages(messagesOf(reader), messagesOf(writer)) &&
       this.#pairs.values().every(([own, other]) => this.#acceptsMessage(own, other))

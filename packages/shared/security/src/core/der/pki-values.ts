@@ -1,4 +1,4 @@
-/** Writes the further DER values that certificates and keystores need. */
+/** Encodes the additional DER types that certificates and keystores need. */
 import { Buffer } from 'node:buffer';
 import { DerTag } from './reader.ts';
 import { encodeDer } from './writer.ts';

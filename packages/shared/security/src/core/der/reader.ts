@@ -89,7 +89,8 @@ export function readUntrustedDer(bytes: Uint8Array): DerValue[] {
 }
 
 /**
- * Returns the elements of a sequence or set, some of which may be missing.
+ * Returns the elements of a sequence or set. The element type includes undefined, because callers destructure the
+ * result and trailing elements may be missing.
  *
  * @throws CorruptDataError
  */
@@ -98,9 +99,9 @@ export function readElements(value: DerValue | undefined): (DerValue | undefined
 }
 
 /**
- * Returns the bytes of an octet string, which BER may split into several.
+ * Returns the bytes of an octet string. If BER has split it into several pieces, they are concatenated.
  *
- * @throws CorruptDataError if it is missing.
+ * @throws CorruptDataError if `value` is undefined.
  */
 export function readOctets(value: DerValue | undefined): Buffer {
   if (value === undefined) throw new CorruptDataError('missing ASN.1 octet string');

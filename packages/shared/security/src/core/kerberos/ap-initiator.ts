@@ -80,7 +80,8 @@ export function apRequest(
 /**
  * Verifies the service's AP-REP. `nowMs` is the time that was sent in the request.
  *
- * @throws StateError, CorruptDataError if the service does not know the ticket's session key.
+ * @throws StateError or CorruptDataError if the response does not prove that the service knows the ticket's session
+ * key.
  */
 export function readServiceResponse(bytes: Uint8Array, { key }: ServiceTicket, nowMs: number): InitiatedContext {
   const response = readFields(bytes, Application.AP_RESPONSE);

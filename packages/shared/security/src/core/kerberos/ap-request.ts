@@ -24,8 +24,8 @@ export interface KerberosPeer {
   /** The client principal, such as `alice@REALM`. */
   readonly principal: string;
   /**
-   * The encrypted authenticator. It identifies the request for replay detection, because an attacker can change the
-   * request's other bytes.
+   * The encrypted authenticator. Replay detection uses it instead of the whole request, because an attacker can change
+   * the request's other bytes.
    */
   readonly authenticator: Uint8Array;
   /** The key that protects the messages after the authentication. */

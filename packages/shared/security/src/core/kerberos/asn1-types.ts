@@ -6,9 +6,10 @@ import { DerTag, type DerValue, readUntrustedDer } from '../der/reader.ts';
 import { encodeDer } from '../der/writer.ts';
 
 /**
- * Reads a sequence inside of an application type, and returns its fields by number.
+ * Reads a sequence and returns its fields by tag number. If `application` is given, the sequence must be wrapped in
+ * that ASN.1 application tag.
  *
- * @throws CorruptDataError for another type.
+ * @throws CorruptDataError if the value has another type.
  */
 export function readFields(bytes: Uint8Array, application?: number): ReadonlyMap<number, DerValue> {
   let [value] = readUntrustedDer(bytes);

@@ -1,9 +1,9 @@
 /**
- * The encryption types of Kerberos that use AES: 17 and 18 with HMAC-SHA1 (RFC 3962), 19 and 20 with HMAC-SHA2 (RFC
+ * The Kerberos encryption types that use AES: 17 and 18 with HMAC-SHA1 (RFC 3962), and 19 and 20 with HMAC-SHA2 (RFC
  * 8009).
  *
- * Each purpose of a key has a number, its usage, from which the keys for encryption, integrity and checksums are
- * derived (RFC 3961).
+ * Each way of using a key has a key usage number. Separate keys for encryption, integrity and checksums are derived
+ * from the base key and that number (RFC 3961).
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError, crypto } from '@skarab/base';
@@ -61,7 +61,7 @@ export function encrypt(key: KerberosKey, usage: number, bytes: Uint8Array, conf
   return Buffer.concat([encrypted, signature(key, usage, Purpose.INTEGRITY, signed)]);
 }
 
-/** Returns the checksum of `bytes`, which only the owners of the key can create. */
+/** Returns the keyed checksum of `bytes`. It cannot be computed without the key. */
 export function checksum(key: KerberosKey, usage: number, bytes: Uint8Array): Uint8Array {
   return signature(key, usage, Purpose.CHECKSUM, bytes);
 }

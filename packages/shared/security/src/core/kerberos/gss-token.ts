@@ -43,7 +43,7 @@ export function readContextToken(id: number, token: Uint8Array): Uint8Array {
 export interface WrapSettings {
   readonly key: KerberosKey;
   readonly sentBy: 'acceptor' | 'initiator';
-  /** Whether the acceptor has chosen the key. */
+  /** Whether the key is a subkey that the acceptor (the server) has chosen. */
   readonly hasAcceptorKey?: boolean;
 }
 
@@ -74,7 +74,7 @@ export function unwrap({ key, sentBy }: WrapSettings, token: Uint8Array): Uint8A
   const sumBytes = header.readUInt16BE(4);
   if (sumBytes > body.length) throw new CorruptDataError('wrapped message is too short');
 
-  // The sender may have rotated the body to the right.
+  // Undo the rotation of the body. RFC 4121 lets the sender rotate it to the right by the count in the header.
   const rotation = body.length === 0 ? 0 : header.readUInt16BE(6) % body.length;
   const ordered = Buffer.concat([body.subarray(rotation), body.subarray(0, rotation)]);
   const message = ordered.subarray(0, ordered.length - sumBytes);

@@ -40,7 +40,10 @@ export class RequestReplays {
     this.#maxRequests = maxRequests;
   }
 
-  /** Adds the request with this authenticator, and returns whether it has been added before. */
+  /**
+   * Records the authenticator in the cache. Returns true if it was already there, which means that the request is a
+   * replay.
+   */
   has(authenticator: Uint8Array, nowMs: number): boolean {
     for (const [digest, expiresAtMs] of this.#seen) {
       if (expiresAtMs > nowMs && this.#seen.size < this.#maxRequests) break;

@@ -2,7 +2,7 @@
  * Reads keytab files, which hold the keys of services.
  *
  * Layout: the version 0x0502, followed by the entries. Each entry begins with its size, and a negative size marks a
- * hole. Source: MIT Kerberos, "The Kerberos Credential Cache and Keytab File Formats".
+ * deleted entry to skip. Source: MIT Kerberos, "The Kerberos Credential Cache and Keytab File Formats".
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError, StateError } from '@skarab/base';

@@ -9,8 +9,8 @@ import { StateError } from '@skarab/base';
 import { JavaPattern, PatternLimitError } from '@skarab/base/java-regex';
 
 /**
- * Returns the user name for the realm and the one or two components of a principal; undefined if the rule does not
- * apply.
+ * A mapping rule. It takes the realm and the one or two name components of a principal. It returns the user name, or
+ * undefined if the rule does not apply.
  */
 type Rule = (realm: string, ...components: readonly string[]) => string | undefined;
 

@@ -101,7 +101,8 @@ export function realmGrantedBy({ ticket }: ServiceTicket): string {
 /**
  * Returns the ticket in the KDC's response.
  *
- * @throws StateError if the request was rejected, CorruptDataError for a response that the KDC cannot have sent.
+ * @throws StateError if the KDC rejected the request.
+ * @throws CorruptDataError if the response is malformed or not authentic.
  */
 export function readTicketResponse(bytes: Uint8Array, { credential, nonce }: TicketRequestOptions): ServiceTicket {
   if (readUntrustedDer(bytes)[0]?.tag === DerTag.APPLICATION + Application.ERROR) {

@@ -37,7 +37,7 @@ export function newUnsecuredToken(options: Options, nowMs: number): string | und
   for (const [option, value] of options) {
     const [, type, name] = /^unsecuredLogin(String|Number|List)Claim_(.+)$/.exec(option) ?? [];
     if (name === undefined) continue;
-    // The first character of a list is its separator.
+    // The value of a list claim begins with its separator character, as in `|a|b`.
     if (type === 'List') claims[name] = value === '' ? [] : value.slice(1).split(value.charAt(0));
     else claims[name] = type === 'Number' ? Number(value) : value;
   }

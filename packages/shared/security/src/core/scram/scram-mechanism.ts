@@ -13,7 +13,7 @@ export interface ScramMechanism {
   readonly keyBytes: number;
 }
 
-/** What a server stores of a password. */
+/** The values that a server stores for a user instead of the password. */
 export interface ScramCredential {
   readonly salt: Uint8Array;
   readonly storedKey: Uint8Array;

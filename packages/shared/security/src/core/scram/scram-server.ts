@@ -38,7 +38,7 @@ export interface ScramServerOptions {
   readonly newNonce: () => string;
 }
 
-/** The state between the two messages of the client. */
+/** The server's state between the client's first and final messages. */
 interface Challenge {
   readonly user: string;
   readonly isToken: boolean;

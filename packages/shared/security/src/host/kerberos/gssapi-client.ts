@@ -101,7 +101,8 @@ async function requestTicket(host: string, options: GssapiClientOptions): Promis
     const request = {
       credential,
       realm,
-      // Only a request with a ticket-granting ticket can be referred to an intermediate realm.
+      // For another realm, a client with only a key first gets a ticket-granting ticket for its own realm. The KDC can
+      // refer only a request with such a ticket to an intermediate realm.
       service: realm === target ? `${serviceName}/${name}` : `krbtgt/${'ticket' in credential ? target : realm}`,
       nowMs: clock.nowMs(),
       confounder: random.bytes(CONFOUNDER_BYTES),

@@ -97,9 +97,10 @@ export class KerberosLogin {
 }
 
 /**
- * Returns the first part of the brokers' principal. `configured` is `sasl.kerberos.service.name`.
+ * Returns the Kerberos service name, such as `kafka` in the broker principal `kafka/host`. `configured` is the value of
+ * `sasl.kerberos.service.name`.
  *
- * @throws ConfigError if it is missing.
+ * @throws ConfigError if neither that setting nor the login module has a service name.
  */
 export function resolveServiceName(module: LoginModule | undefined, configured: string | null): string {
   const name = configured ?? module?.options.get('serviceName');

@@ -1,7 +1,7 @@
 /**
  * Logs in with the tickets that kinit has stored, as a login module with `useTicketCache=true` does.
  *
- * The cache is read for each new ticket, so that kinit can be repeated. Source:
+ * The cache is read again for each new service ticket, so running kinit again takes effect without a restart. Source:
  * com.sun.security.auth.module.Krb5LoginModule.
  */
 

@@ -16,7 +16,7 @@ export interface ClientAssertionOptions {
   /** The path of a JSON file with the objects `header` and `payload`; null for none. */
   readonly templateFile: string | null;
   readonly expirySeconds: number;
-  /** How long before its creation an assertion is valid. */
+  /** How many seconds before its creation an assertion's validity begins (`nbf`). */
   readonly notBeforeSeconds: number;
   /** Whether each assertion has a unique ID (`jti`). */
   readonly hasId: boolean;

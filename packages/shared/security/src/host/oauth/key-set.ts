@@ -24,8 +24,8 @@ export interface KeySetOptions {
   readonly fetch: ProviderFetch;
   readonly refreshMs: number;
   /**
-   * The backoff after failed loads, which doubles from `initialMs`. An unknown key causes a reload at most every
-   * `maxMs`.
+   * The backoff after a failed load, which starts at `initialMs` and doubles. `maxMs` is also the minimum interval
+   * between the reloads that unknown keys trigger.
    */
   readonly retry: { readonly initialMs: number; readonly maxMs: number };
   readonly clock: Clock;
@@ -33,7 +33,7 @@ export interface KeySetOptions {
 }
 
 const TIMEOUT_MS = 10_000;
-/** How long an authentication waits for a provider that has failed before. */
+/** How long an authentication waits for a key reload if the previous load failed. */
 const OUTAGE_WAIT_MS = 1000;
 
 export class KeySet {
@@ -44,7 +44,7 @@ export class KeySet {
   #failures = 0;
   #loading: Promise<void> | undefined;
   #refreshing: Promise<void> | undefined;
-  /** The identifying number of each published key; see `numberOf`. */
+  /** The fingerprints of the keys that the provider publishes. See `numberOf`. */
   #numbers: ReadonlySet<string> = new Set();
   readonly #numbersOfKeys = new WeakMap<object, string>();
 
@@ -55,7 +55,8 @@ export class KeySet {
   /**
    * Finds the key that signed a token.
    *
-   * @throws the errors of jose; the last failure to load the keys if there are none.
+   * @throws the errors of jose.
+   * @throws the error of the last load, if no keys have been loaded yet.
    */
   readonly find: JWTVerifyGetKey = async (header, token) => {
     const { errors } = await import('jose');
@@ -142,8 +143,8 @@ export class KeySet {
 }
 
 /**
- * Returns the public number of a JWK, such as its RSA modulus, which identifies the key regardless of its key ID and
- * padding.
+ * Returns a fingerprint of a JWK: its public value, such as the RSA modulus. It identifies the key regardless of its
+ * key ID and padding.
  */
 function numberOf({ n, x, pub }: { readonly n?: unknown; readonly x?: unknown; readonly pub?: unknown }): string {
   return Buffer.from(String(n ?? x ?? pub), 'base64url')

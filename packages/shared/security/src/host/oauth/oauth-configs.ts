@@ -37,7 +37,10 @@ interface OAuthContext {
    * set allows everything.
    */
   readonly needsAllowlists?: boolean;
-  /** Returns a property that Kafka 4.3 does not define. Default: there are none. */
+  /**
+   * Returns the raw value of a property that Kafka 4.3 does not define. If this function is omitted, all such
+   * properties count as unset.
+   */
   readonly original?: (name: string) => string | undefined;
 }
 
@@ -53,7 +56,10 @@ export class OAuthConfigs {
     this.#context = context;
   }
 
-  /** Returns whether the operator has waived the check of a claim, as Kafka 4.4 allows. */
+  /**
+   * Returns whether the operator has opted out of verifying a claim, with Kafka 4.4's
+   * `sasl.oauthbearer.allow.unverified.*` settings.
+   */
   allowsUnverified(claim: 'issuer' | 'audience'): boolean {
     return this.#context.original?.(`sasl.oauthbearer.allow.unverified.${claim}`)?.trim().toLowerCase() === 'true';
   }
@@ -85,7 +91,10 @@ export class OAuthConfigs {
     return path;
   }
 
-  /** Returns a configuration, or else the deprecated option of the login module. */
+  /**
+   * Returns the value of a configuration. If it is not set, returns the deprecated login module option that it
+   * replaces.
+   */
   getOrOption(
     name:
       | 'sasl.oauthbearer.client.credentials.client.id'

@@ -10,7 +10,7 @@ import type { BearerCheck, BearerRejection, BearerToken } from '../../core/oauth
 
 export interface SignedTokenOptions {
   readonly findKey: JWTVerifyGetKey;
-  /** Whether the provider still has a key that `findKey` has returned. */
+  /** Returns whether the identity provider still publishes a key that `findKey` returned earlier. */
   readonly isPublished: (key: object) => boolean;
   /** The accepted audiences, of which a token must name one. If the list is empty, any audience is accepted. */
   readonly audiences: readonly string[];
@@ -69,7 +69,7 @@ async function verify(token: string, options: SignedTokenOptions): Promise<Beare
   return { user: user.trim(), expiresAtMs: payload.exp! * 1000, isRevoked: () => !options.isPublished(key) };
 }
 
-/** Returns whether the issuer says that a user has only asserted a claim, as with `email_verified: false`. */
+/** Returns whether the issuer marks a claim as unverified, as `email_verified: false` does for `email`. */
 export function isUnverified(claims: Readonly<Record<string, unknown>>, name: string): boolean {
   return String(claims[`${name}_verified`] ?? true) !== 'true';
 }
