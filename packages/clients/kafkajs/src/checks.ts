@@ -9,13 +9,13 @@ export function ensure(condition: unknown, message: string | (() => string)): as
   if (!condition) throw new KafkaJSNonRetriableError(typeof message === 'string' ? message : message());
 }
 
-/** Returns whether a value can be a partition or the ID of a broker. */
+/** Returns whether a value is a valid partition number or broker ID. */
 export function isIndex(value: unknown): boolean {
   return Number.isInteger(value) && (value as number) >= 0;
 }
 
 /**
- * Returns an offset that was passed as digits or as a number.
+ * Converts an offset, given as a string or a number, to a number.
  *
  * @throws KafkaJSNonRetriableError
  */

@@ -1,6 +1,6 @@
 /**
- * The cluster as one producer, consumer or admin client sees it: the client that does the work, and metadata in the
- * form of kafkajs.
+ * The cluster connection of one kafkajs producer, consumer or admin client. It holds the underlying Skarab client, and
+ * caches metadata in the kafkajs format.
  */
 
 import { type Clock, keepingAlive } from '@skarab/base';
@@ -83,11 +83,11 @@ export class Cluster implements AssignerCluster {
   }
 
   /**
-   * Connects to a broker, once `disconnecting` has resolved.
+   * Waits for `disconnecting`, and then connects to a broker.
    *
    * @throws KafkaJSNumberOfRetriesExceeded
    * @throws KafkaJSSASLAuthenticationError
-   * @throws KafkaJSNonRetriableError after `cancelConnects`.
+   * @throws KafkaJSNonRetriableError if `cancelConnects` is called in the meantime.
    */
   async connect(disconnecting?: Promise<void>): Promise<void> {
     const cancellations = this.#cancellations;
@@ -127,9 +127,9 @@ export class Cluster implements AssignerCluster {
   }
 
   /**
-   * Sends a request to a broker, or to any.
+   * Sends a request to the given broker, or to any broker if no node ID is given.
    *
-   * @throws the errors of kafkajs.
+   * @throws KafkaJSError
    */
   async send<Request, Response>(
     api: Api<Request, Response>,
@@ -167,7 +167,7 @@ export class Cluster implements AssignerCluster {
   }
 
   /**
-   * Returns the partitions of a topic, from memory while they are recent.
+   * Returns the partitions of a topic. It uses the cached partitions unless they have expired.
    *
    * @throws KafkaJSNumberOfRetriesExceeded if there is no such topic.
    */

@@ -43,7 +43,7 @@ export class KafkaJSNonRetriableError extends KafkaJSError {
 /** An error code that a broker has returned. */
 export interface ProtocolFailure {
   readonly message: string;
-  /** The name of the error code in kafkajs, which is an older one for a few codes. */
+  /** The name of the error code in kafkajs. For a few codes, this is an old name that Kafka has since changed. */
   readonly type: string;
   readonly code: number;
   readonly retriable: boolean;
@@ -78,8 +78,8 @@ export interface KafkaJSOffsetOutOfRangeMetadata {
 }
 
 /**
- * The error of kafkajs for an offset that is not in the log. This package never throws it, and exports it for code that
- * names it.
+ * kafkajs throws this error when an offset is not in the log. This package never throws it, and exports it only for
+ * compatibility.
  */
 export class KafkaJSOffsetOutOfRange extends KafkaJSProtocolError {
   override name = 'KafkaJSOffsetOutOfRange';
@@ -97,8 +97,8 @@ export class KafkaJSOffsetOutOfRange extends KafkaJSProtocolError {
 }
 
 /**
- * The error of kafkajs for a member that must join again with an ID. This package never throws it, and exports it for
- * code that names it.
+ * kafkajs throws this error when a member must rejoin with a member ID. This package never throws it, and exports it
+ * only for compatibility.
  */
 export class KafkaJSMemberIdRequired extends KafkaJSProtocolError {
   override name = 'KafkaJSMemberIdRequired';
@@ -185,7 +185,10 @@ export class KafkaJSRequestTimeoutError extends KafkaJSError {
   }
 }
 
-/** The error of kafkajs for missing metadata. This package never throws it, and exports it for code that names it. */
+/**
+ * kafkajs throws this error when metadata is missing. This package never throws it, and exports it only for
+ * compatibility.
+ */
 export class KafkaJSMetadataNotLoaded extends KafkaJSError {
   override name = 'KafkaJSMetadataNotLoaded';
 }
@@ -196,8 +199,8 @@ export interface KafkaJSTopicMetadataNotLoadedMetadata {
 }
 
 /**
- * The error of kafkajs for missing metadata of a topic. This package never throws it, and exports it for code that
- * names it.
+ * kafkajs throws this error when the metadata of a topic is missing. This package never throws it, and exports it only
+ * for compatibility.
  */
 export class KafkaJSTopicMetadataNotLoaded extends KafkaJSMetadataNotLoaded {
   override name = 'KafkaJSTopicMetadataNotLoaded';
@@ -216,8 +219,8 @@ export interface KafkaJSStaleTopicMetadataAssignmentMetadata {
 }
 
 /**
- * The error of kafkajs for an assignment with unknown partitions. This package never throws it, and exports it for code
- * that names it.
+ * kafkajs throws this error when an assignment contains unknown partitions. This package never throws it, and exports
+ * it only for compatibility.
  */
 export class KafkaJSStaleTopicMetadataAssignment extends KafkaJSError {
   override name = 'KafkaJSStaleTopicMetadataAssignment';
@@ -268,7 +271,8 @@ export class KafkaJSBrokerNotFound extends KafkaJSError {
 }
 
 /**
- * The error of kafkajs for a truncated message. This package never throws it, and exports it for code that names it.
+ * kafkajs throws this error when a message is truncated. This package never throws it, and exports it only for
+ * compatibility.
  */
 export class KafkaJSPartialMessageError extends KafkaJSNonRetriableError {
   override name = 'KafkaJSPartialMessageError';
@@ -280,16 +284,16 @@ export class KafkaJSSASLAuthenticationError extends KafkaJSNonRetriableError {
 }
 
 /**
- * The error of kafkajs for a group without a coordinator. This package never throws it, and exports it for code that
- * names it.
+ * kafkajs throws this error when a group has no coordinator. This package never throws it, and exports it only for
+ * compatibility.
  */
 export class KafkaJSGroupCoordinatorNotFound extends KafkaJSNonRetriableError {
   override name = 'KafkaJSGroupCoordinatorNotFound';
 }
 
 /**
- * The error of kafkajs for a feature that it lacks. This package never throws it, and exports it for code that names
- * it.
+ * kafkajs throws this error when a feature is not implemented. This package never throws it, and exports it only for
+ * compatibility.
  */
 export class KafkaJSNotImplemented extends KafkaJSNonRetriableError {
   override name = 'KafkaJSNotImplemented';
@@ -301,16 +305,16 @@ export class KafkaJSTimeout extends KafkaJSNonRetriableError {
 }
 
 /**
- * The error of kafkajs for a lock that it could not acquire in time. This package never throws it, and exports it for
- * code that names it.
+ * kafkajs throws this error when it cannot acquire a lock in time. This package never throws it, and exports it only
+ * for compatibility.
  */
 export class KafkaJSLockTimeout extends KafkaJSTimeout {
   override name = 'KafkaJSLockTimeout';
 }
 
 /**
- * The error of kafkajs for an unexpected message format. This package never throws it, and exports it for code that
- * names it.
+ * kafkajs throws this error when a message has an unexpected format. This package never throws it, and exports it only
+ * for compatibility.
  */
 export class KafkaJSUnsupportedMagicByteInMessageSet extends KafkaJSNonRetriableError {
   override name = 'KafkaJSUnsupportedMagicByteInMessageSet';
@@ -340,20 +344,23 @@ export class KafkaJSDeleteTopicRecordsError extends KafkaJSError {
   }
 }
 
-/** The error of kafkajs for a bug of its own. This package never throws it, and exports it for code that names it. */
+/**
+ * kafkajs throws this error when it detects an internal bug. This package never throws it, and exports it only for
+ * compatibility.
+ */
 export class KafkaJSInvariantViolation extends KafkaJSNonRetriableError {
   override name = 'KafkaJSInvariantViolation';
 }
 
 /**
- * The error of kafkajs for a malformed varint. As in kafkajs, `name` is that of the base class. This package never
- * throws it.
+ * kafkajs throws this error for a malformed varint. This package never throws it. As in kafkajs, `name` is inherited
+ * from the base class.
  */
 export class KafkaJSInvalidVarIntError extends KafkaJSNonRetriableError {}
 
 /**
- * The error of kafkajs for a malformed long. As in kafkajs, `name` is that of the base class. This package never throws
- * it.
+ * kafkajs throws this error for a malformed long. This package never throws it. As in kafkajs, `name` is inherited from
+ * the base class.
  */
 export class KafkaJSInvalidLongError extends KafkaJSNonRetriableError {}
 
@@ -393,14 +400,14 @@ export class KafkaJSAggregateError extends Error {
 }
 
 /**
- * The error with which kafkajs restarts its fetchers. This package never throws it, and exports it for code that names
- * it.
+ * kafkajs throws this error when it must restart its fetchers. This package never throws it, and exports it only for
+ * compatibility.
  */
 export class KafkaJSFetcherRebalanceError extends Error {}
 
 /**
- * The error of kafkajs for a consumer without brokers. This package never throws it, and exports it for code that names
- * it.
+ * kafkajs throws this error when a consumer has no brokers. This package never throws it, and exports it only for
+ * compatibility.
  */
 export class KafkaJSNoBrokerAvailableError extends KafkaJSError {
   override name = 'KafkaJSNoBrokerAvailableError';

@@ -46,7 +46,7 @@ export type DisconnectEvent = InstrumentationEvent<null>;
 export type RequestEvent = InstrumentationEvent<SentRequest & { duration: number; size: number }>;
 /** A request has timed out. */
 export type RequestTimeoutEvent = InstrumentationEvent<SentRequest>;
-/** The number of requests that wait behind the first on a connection has changed. */
+/** The size of a connection's request queue has changed. The size counts all requests in flight except the oldest. */
 export type RequestQueueSizeEvent = InstrumentationEvent<{ broker: string; clientId: string; queueSize: number }>;
 
 /** A liveness signal, which a member emits every `heartbeatInterval` unless its heartbeats have stalled. */
@@ -82,7 +82,7 @@ export type ConsumerReceivedUnsubcribedTopicsEvent = InstrumentationEvent<
   Member & { generationId: number; assignedTopics: string[]; topicsSubscribed: string[]; topicsNotSubscribed: string[] }
 >;
 
-/** The events by their keys in `events` of a client. */
+/** Maps each key of a client's `events` object to the type of that event. */
 export interface EventsByKey {
   CONNECT: ConnectEvent;
   DISCONNECT: DisconnectEvent;

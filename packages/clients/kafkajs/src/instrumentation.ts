@@ -14,7 +14,7 @@ export type RemoveInstrumentationEventListener<_EventName = unknown> = () => voi
 // biome-ignore lint/suspicious/noExplicitAny: applications declare the payload that they expect
 export type InstrumentationListener = (event: InstrumentationEvent<any>) => void;
 
-/** The method `on` of a client with these events. */
+/** The type of a client's `on` method. `Events` is the type of the client's `events` object. */
 export interface On<Events> {
   <Name extends Events[keyof Events]>(
     eventName: Name,
@@ -34,7 +34,7 @@ export class Instrumentation<Events extends Readonly<Record<string, string>>> {
   readonly #logger: Logger;
   readonly #emitter = new EventEmitter();
 
-  /** `owner` is the name that the documentation uses for the object with `events`. */
+  /** `owner` is the kind of client, such as `consumer`. It appears in the error message for an unknown event. */
   constructor(owner: string, events: Events, logger: Logger) {
     this.#owner = owner;
     this.events = events;
@@ -47,15 +47,15 @@ export class Instrumentation<Events extends Readonly<Record<string, string>>> {
     this.#emitter.emit(type, { id: nextId++, type, timestamp: Date.now(), payload });
   }
 
-  /** Emits the events of connections that this kind of client has. */
+  /** Emits a network event, if this kind of client supports that event. */
   readonly observe: NetworkObserver = (event, payload) => {
     if (event in this.events) this.emit(event, payload);
   };
 
   /**
-   * Returns a function that removes the listener.
+   * Adds a listener, and returns a function that removes it.
    *
-   * @throws KafkaJSNonRetriableError for an unknown event.
+   * @throws KafkaJSNonRetriableError if the event is unknown.
    */
   readonly on = (eventName: string, listener: InstrumentationListener): RemoveInstrumentationEventListener => {
     if (!Object.values(this.events).includes(eventName)) {
@@ -76,7 +76,7 @@ export class Instrumentation<Events extends Readonly<Record<string, string>>> {
   };
 }
 
-/** The events of connections, which all clients have. */
+/** Returns the names of the network events, which all kinds of client emit. */
 export function networkEvents<const Owner extends string>(owner: Owner) {
   return {
     REQUEST: `${owner}.network.request`,

@@ -1,6 +1,6 @@
 /**
- * Types that kafkajs exports for its own connections. No call of its public API returns them, but declarations and test
- * doubles of applications name them.
+ * Types of kafkajs internals, such as its broker connections. The public API never returns them. They are exported
+ * because type declarations and test doubles in applications refer to them.
  */
 import type { PartitionMetadata } from './partition-metadata.ts';
 
@@ -21,7 +21,7 @@ export interface ApiVersions {
   [apiKey: number]: { minVersion: number; maxVersion: number };
 }
 
-/** A connection of kafkajs, without the methods that send single requests of its protocol layer. */
+/** The `Broker` connection type of kafkajs. Its low-level methods for individual protocol requests are omitted. */
 export interface Broker {
   /** Returns true while the connection is open. */
   isConnected(): boolean;

@@ -1,6 +1,4 @@
-/**
- * The configuration of `Kafka`, and the client that it describes.
- */
+/** The options of the kafkajs `Kafka` class, and their conversion to an underlying Skarab client. */
 import type { ConnectionOptions } from 'node:tls';
 import { Kafka, type KafkaOptions, type SaslOptions } from '@skarab/client';
 import { tcpDialer } from '@skarab/connections';
@@ -32,7 +30,7 @@ export type SASLMechanism = SASLOptions['mechanism'];
 
 /** The options of `new Kafka()`. */
 export interface KafkaConfig {
-  /** Some brokers as HOST:PORT, or a function that returns them. The client finds the others. */
+  /** The bootstrap brokers as HOST:PORT, or a function that returns them. The client discovers the other brokers. */
   brokers: string[] | BrokersFunction;
   /** Encrypts connections: `true`, or the options of `tls.connect`. By default, connections are not encrypted. */
   ssl?: ConnectionOptions | boolean | undefined;
@@ -59,7 +57,7 @@ export interface KafkaConfig {
   /** Replaces the default output of log entries, which is JSON on the console. */
   logCreator?: logCreator | undefined;
   /**
-   * The network, time and randomness of a simulation.
+   * Replaces the network, the clock and the random generator, for simulations.
    * @internal
    */
   environment?: Pick<KafkaOptions, 'dialer' | 'clock' | 'random'> | undefined;

@@ -1,7 +1,7 @@
 /** Normalizes options as leniently as kafkajs does, before they reach the strict validation of the client. */
 const MAX_INT = 0x7fffffff;
 
-/** The options that are whole numbers, with their lowest values. */
+/** Maps each integer option to its minimum value. */
 const INTEGERS: Readonly<Record<string, number>> = {
   acks: -1,
   autoCommitInterval: 0,
@@ -32,8 +32,8 @@ const INTEGERS: Readonly<Record<string, number>> = {
 const UNSET_IF_ZERO = new Set(['connectionTimeout', 'maxInFlightRequests', 'requestTimeout']);
 
 /**
- * Drops options that are null, and numeric options that are not numbers. Rounds the other numeric options, even if
- * given as strings, into their range.
+ * Normalizes the options. It drops null values, and values of numeric options that cannot be converted to a number. The
+ * remaining numeric values, which may be strings, are rounded and clamped to their valid range.
  */
 export function lenient<Options extends object>(options: Options | null | undefined): Options {
   const result: Record<string, unknown> = {};

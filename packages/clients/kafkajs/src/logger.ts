@@ -1,5 +1,6 @@
 /**
- * The logger of kafkajs: levels, namespaces, and a function of the application that writes the entries.
+ * The kafkajs logger. It has levels and namespaces, and the application can supply the function that writes the
+ * entries.
  */
 import type { Logger as ClientLogger, LogFields } from '@skarab/base';
 
@@ -40,7 +41,10 @@ export interface Logger {
   warn: Write;
   /** Writes an entry at the level DEBUG. The fields of the second argument are added to it. */
   debug: Write;
-  /** Returns a logger whose entries carry this name. With `level`, it no longer follows `setLogLevel`. */
+  /**
+   * Returns a logger whose entries carry this name. If `level` is given, the new logger keeps that level and ignores
+   * `setLogLevel`.
+   */
   namespace(namespace: string, level?: logLevel): Logger;
   /** Changes the level of all related loggers that have no level of their own. */
   setLogLevel(level: logLevel): void;

@@ -1,14 +1,14 @@
-/**
- * Observes the requests of connections, by reading the headers of the frames that pass.
- */
+/** Observes the requests on a connection by parsing the headers of the frames that are sent and received. */
 import { Buffer } from 'node:buffer';
 import type { Dialer, SocketChannel, SocketEvents } from '@skarab/connections';
 import { ApiKey } from '@skarab/protocol';
 import { type NetworkObserver, ObservedRequests } from './observed-requests.ts';
 
-/** The size of a frame and its correlation ID. */
+/** The bytes at the start of a response that hold the frame size and the correlation ID. */
 const RESPONSE_HEADER_BYTES = 8;
-/** The size, the key and version of the API, and the correlation ID. */
+/**
+ * The bytes at the start of a request that hold the frame size, the API key, the API version and the correlation ID.
+ */
 const REQUEST_HEADER_BYTES = 12;
 
 export function observedDialer(dialer: Dialer, clientId: string, observe: NetworkObserver): Dialer {
@@ -40,7 +40,7 @@ function observedEvents(events: SocketEvents, requests: ObservedRequests): Socke
   };
 }
 
-/** Wraps a socket to observe its requests. This relies on the client writing one request per call. */
+/** Wraps a socket to observe its requests. This assumes that each `write` call contains exactly one request. */
 function observedSocket(socket: SocketChannel, requests: ObservedRequests): SocketChannel {
   return {
     write(chunks, onWritten) {
@@ -102,7 +102,10 @@ class ResponseFrames {
     }
   }
 
-  /** Call this for bytes of the current frame that were received elsewhere. */
+  /**
+   * Skips `length` bytes of the current frame. Call this for bytes that were received without being passed to this
+   * class.
+   */
   skip(length: number): void {
     this.#remaining -= length;
   }

@@ -48,7 +48,7 @@ export class ObservedRequests {
     if (this.#inFlight.size > 0) this.#reportQueue();
   }
 
-  /** All requests in flight fail when one of them times out. */
+  /** Emits REQUEST_TIMEOUT for every request in flight, because they all fail when one of them times out. */
   onTimeout(): void {
     for (const request of this.#inFlight.values()) this.#observe('REQUEST_TIMEOUT', this.#described(request));
   }

@@ -13,12 +13,13 @@ export interface PartitionMetadata {
 }
 
 /**
- * What assigners can learn about the cluster. kafkajs calls this type `Cluster`, and also has its connections in it.
+ * The cluster metadata that assigners can read. It is a subset of the kafkajs type `Cluster`, which also manages
+ * connections.
  */
 export interface AssignerCluster {
   /** Returns the partitions of a topic from the cached metadata, without a request. */
   findTopicPartitionMetadata(topic: string): PartitionMetadata[];
-  /** Returns the partitions by the ID of their leader. */
+  /** Groups the partitions by the broker ID of their leader. */
   findLeaderForPartitions(topic: string, partitions: number[]): { [leader: string]: number[] };
   /** Returns the IDs of the brokers in the cached metadata. */
   getNodeIds(): number[];
@@ -26,7 +27,7 @@ export interface AssignerCluster {
   addTargetTopic(topic: string): Promise<void>;
   /** Loads the metadata of several topics; see `addTargetTopic`. */
   addMultipleTargetTopics(topics: string[]): Promise<void>;
-  /** Requests the metadata of all target topics again. */
+  /** Reloads the broker list and the metadata of all cached topics. */
   refreshMetadata(): Promise<void>;
   /** Requests the brokers of the cluster, unless they are known already. */
   refreshMetadataIfNecessary(): Promise<void>;

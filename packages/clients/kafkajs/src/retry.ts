@@ -2,15 +2,15 @@
 import { type Clock, sleep } from '@skarab/base';
 import { KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from './errors.ts';
 
-/** How often failed calls are retried, and how the pauses between attempts grow. */
+/** How many times failed calls are retried, and how the delay between attempts grows. */
 export interface RetryOptions {
-  /** The longest pause, in milliseconds. Default: 30000. */
+  /** The maximum delay between attempts, in milliseconds. Default: 30000. */
   maxRetryTime?: number;
-  /** The first pause, in milliseconds. Default: 300. */
+  /** The delay before the first retry, in milliseconds. Default: 300. */
   initialRetryTime?: number;
-  /** The fraction by which each pause is randomly lengthened or shortened. Default: 0.2. */
+  /** The fraction by which each delay is randomly lengthened or shortened. Default: 0.2. */
   factor?: number;
-  /** The factor by which each pause is longer than the last. Default: 2. */
+  /** The factor by which the delay grows with each retry. Default: 2. */
   multiplier?: number;
   /** How often a call is retried after its first attempt. Default: 5. */
   retries?: number;
@@ -29,8 +29,8 @@ export function resolvedRetry(options: RetryOptions | undefined): ResolvedRetry 
 }
 
 /**
- * The longest pause of the underlying client. It is short, because it also applies to the metadata requests that find
- * new leaders.
+ * The maximum retry backoff of the underlying client. It is short, because it also applies to the metadata requests
+ * that find new leaders.
  */
 const MAX_BACKOFF_MS = 1000;
 
@@ -44,7 +44,7 @@ export function backoffOptions(options: RetryOptions | undefined): {
   return { retryBackoffMs: Math.min(initialRetryTime, retryBackoffMaxMs), retryBackoffMaxMs };
 }
 
-/** Returns how long all pauses together take, in milliseconds. */
+/** Returns the sum of all retry delays, in milliseconds. */
 export function retryBudgetMs(options: RetryOptions | undefined): number {
   const { initialRetryTime, multiplier, maxRetryTime, retries } = resolvedRetry(options);
   let sum = 0;
@@ -56,7 +56,7 @@ export function retryBudgetMs(options: RetryOptions | undefined): number {
   return Math.ceil(sum);
 }
 
-/** Counts the failures of one activity. */
+/** Counts the consecutive failures of an operation, and waits before each retry. */
 export class Retries {
   readonly #options: ResolvedRetry;
   readonly #clock: Clock;
@@ -78,7 +78,8 @@ export class Retries {
   /**
    * Resolves when the next attempt is due.
    *
-   * @throws KafkaJSNonRetriableError or KafkaJSNumberOfRetriesExceeded if there will be no further attempt.
+   * @throws KafkaJSNonRetriableError if the error is not retriable.
+   * @throws KafkaJSNumberOfRetriesExceeded if no retries are left.
    */
   async next(error: Error, signal?: AbortSignal): Promise<void> {
     const { retriable } = error as { readonly retriable?: boolean };
@@ -101,7 +102,7 @@ export class Retries {
 /**
  * Retries `attempt` while its errors are retriable.
  *
- * @throws the last error, wrapped.
+ * @throws the errors of `Retries.next`, which wrap the last error.
  */
 export async function retrying<Result>(
   options: RetryOptions | undefined,

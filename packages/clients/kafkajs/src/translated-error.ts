@@ -39,8 +39,8 @@ const OLD_TEXTS: Readonly<Record<number, string>> = {
 };
 
 /**
- * As in kafkajs, the message depends only on the code. `details` is what the broker or the client has said, and becomes
- * the `cause`.
+ * Describes an error code in the kafkajs format. As in kafkajs, the message depends only on the code. `details` is the
+ * original error or message, and becomes the `cause`.
  */
 export function protocolFailure(errorCode: ErrorCode, details?: Error | string | null): ProtocolFailure {
   const type = OLD_NAMES[errorCode] ?? errorName(errorCode);

@@ -10,11 +10,11 @@ import { SchemaSerde, type SerdeOptions } from './schema-serde.ts';
 /** The options of `avro`. */
 export interface AvroOptions extends SerdeOptions {
   /**
-   * The schema with which records are written, and into which records of other versions are resolved. By default, each
-   * record is read with its own schema.
+   * The schema for writing records. It is also the reader schema, to which records with other schema versions are
+   * converted. By default, each record is read with the schema that it was written with.
    */
   readonly schema?: string | object | undefined;
-  /** Schemas in the registry whose types the schema uses. */
+  /** The registered schemas that define the types to which `schema` refers. */
   readonly references?: readonly SchemaReference[] | undefined;
   /** Conversions for logical types, by name. They add to the built-in conversions or replace them. */
   readonly logicalTypes?: LogicalTypes | undefined;

@@ -1,8 +1,8 @@
 /**
  * Converts keys and values of records to JSON and back, for programs that do not know the schemas, such as gateways.
  *
- * Avro has the form of its JSON encoding, Protobuf that of its JSON mapping. Long integers keep all digits; see
- * `parseExactJson`.
+ * Avro values use Avro's JSON encoding, and Protobuf values use Protobuf's JSON mapping. Long integers keep all digits;
+ * see `parseExactJson`.
  */
 import { Buffer } from 'node:buffer';
 import { withinCpuTime } from '@skarab/base';
@@ -96,12 +96,12 @@ export class JsonCodec {
 
   /**
    * Decodes a key or value to JSON. `header` is the record's schema header, if it has one. `subject`, such as
-   * `orders-value`, decides in which context the ID is looked up.
+   * `orders-value`, selects the registry context in which the schema ID is looked up.
    *
    * @throws RegistryError
    * @throws SerializationError
    * @throws SchemaError
-   * @throws CorruptDataError if the bytes name no schema.
+   * @throws CorruptDataError if the record has no schema ID.
    */
   async read(bytes: Uint8Array, header?: Uint8Array | null, subject?: string): Promise<unknown> {
     const { schema } = readSchemaTag(bytes, header, false);

@@ -13,8 +13,8 @@ export interface JsonSchemaOptions extends SerdeOptions {
   /** Schemas in the registry that a `$ref` refers to. */
   readonly references?: readonly SchemaReference[] | undefined;
   /**
-   * Which values are validated: those that are written, `all` (also those that are read, against their writer's
-   * schema), or none. Default: `written`.
+   * Which values are validated. `written` validates only when producing. `all` also validates consumed values, against
+   * the schema that they were written with. `none` disables validation. Default: `written`.
    */
   readonly validate?: 'written' | 'all' | 'none' | undefined;
 }
@@ -40,7 +40,8 @@ export function jsonSchema<T = unknown>(options: JsonSchemaOptions): Serde<T> {
         write(value, prefix) {
           const isPlain = isPlainJson(value);
           const text = isPlain ? JSON.stringify(value) : stringifyExactly(value);
-          // Validate what is actually written, which differs for a value with `toJSON` or with undefined properties.
+          // Validate the serialized JSON, because it differs from the value if the value has `toJSON` or undefined
+          // properties.
           check?.(isPlain ? value : JSON.parse(text));
           return Buffer.concat([prefix, Buffer.from(text)]);
         },

@@ -36,7 +36,9 @@ const KEYWORDS: readonly (FuncKeywordDefinition & { readonly keyword: string })[
 /** Names of properties that all objects inherit. */
 const INHERITED = new RegExp(`"(${Object.getOwnPropertyNames(Object.prototype).join('|')})"`);
 
-/** Takes what `JSON.parse` returns. Throws a TypeError that says where and why a value is invalid. */
+/**
+ * Validates a value that `JSON.parse` has returned. Throws a TypeError that says where and why the value is invalid.
+ */
 export type Validator = (value: unknown) => void;
 
 /**

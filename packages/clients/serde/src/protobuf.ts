@@ -10,7 +10,10 @@ import { SchemaSerde, type SerdeOptions } from './schema-serde.ts';
 
 /** The options of `protobuf` for a message whose code protoc-gen-es has generated. */
 export interface MessageOptions<Desc extends DescMessage> extends SerdeOptions {
-  /** The message, such as `OrderSchema`. Its file and those that it imports are registered. */
+  /**
+   * The message descriptor, such as `OrderSchema`. The serde registers the message's .proto file and all files that it
+   * imports.
+   */
   readonly message: Desc;
 }
 
@@ -21,8 +24,8 @@ export interface ProtoOptions extends SerdeOptions {
   /** Files in the registry that the schema imports, by their path. */
   readonly references?: readonly SchemaReference[] | undefined;
   /**
-   * The full name of the message. By default, the schema's first message is written, and each record is read as the
-   * message that it names.
+   * The full name of the message type. By default, records are written as the schema's first message, and read as the
+   * message type given by their message indexes.
    */
   readonly message?: string | undefined;
 }
@@ -74,7 +77,10 @@ function generated(options: SerdeOptions, message: DescMessage): MessageFormat {
   };
 }
 
-/** Returns the positions that lead to a message in its file. */
+/**
+ * Returns the message indexes that locate a message in its file, with one index for each nesting level, outermost
+ * first.
+ */
 function indexesOf(message: DescMessage): number[] {
   const { parent, file } = message;
   return parent === undefined
@@ -133,8 +139,8 @@ function writerOf(message: DescMessage, indexes: readonly number[]) {
 }
 
 /**
- * Returns a reader for `own`. If the type of a field has changed, it reads each record with both schemas, and fails if
- * a value differs.
+ * Returns a reader for the application's message type, `own`. If a field has a different type in `written`, the reader
+ * decodes each record with both schemas, and fails if a value differs.
  */
 function resolvingReader(written: DescMessage, own: DescMessage): PayloadReader<Message> {
   const read = readerOf(own);
@@ -152,8 +158,8 @@ function resolvingReader(written: DescMessage, own: DescMessage): PayloadReader<
 const LARGE_SIZE = 1 << 20;
 
 /**
- * Returns a reader that copies the payload if necessary. Bytes fields and unknown fields are views, which would keep
- * the whole response in memory.
+ * Returns a reader that copies the payload if necessary. Decoded bytes fields and unknown fields are views into the
+ * payload, so without a copy they would keep the whole fetch response in memory.
  */
 function readerOf(message: DescMessage): PayloadReader<Message> {
   const { fromBinary, ScalarType } = protobufRuntime();

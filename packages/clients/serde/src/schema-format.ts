@@ -17,8 +17,8 @@ export interface SchemaFormat<In, Out> {
   /** The full name of the message, if the application has chosen one. Otherwise, the schema's own name applies. */
   readonly name?: string | undefined;
   /**
-   * True if `reader` uses generated code, and so needs no application schema. Reading then skips the call of
-   * `definition`, which would register the schema's imports.
+   * True if `reader` uses generated code, and so needs no application schema. The serde then does not call `definition`
+   * when it reads, because that call would register the schema's imports.
    */
   readonly hasGeneratedCode?: boolean;
   /**
@@ -40,7 +40,7 @@ export interface SchemaFormat<In, Out> {
   ): PayloadReader<Out> | Promise<PayloadReader<Out>>;
 }
 
-/** Returns the definition of the schema in the options of a serde, if they have one. */
+/** Builds a `SchemaDefinition` from the options of a serde. Returns undefined if the options contain no schema. */
 export function definitionOf(
   schemaType: SchemaType,
   schema: string | object | undefined,

@@ -41,8 +41,8 @@ export interface SerdeOptions {
    */
   readonly normalize?: boolean | undefined;
   /**
-   * Where records name their schema. Readers understand both. `header` needs release 8 of the registry. Default:
-   * `payload`.
+   * Where the producer puts the schema identifier: before the payload, or in a record header. Consumers understand
+   * both. `header` needs Schema Registry 8 or later. Default: `payload`.
    */
   readonly schemaIn?: 'payload' | 'header' | undefined;
 }
@@ -86,11 +86,11 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
   /** Lets topics with the same schema share a reader. */
   readonly #compiled = new LoadingCache<string, PayloadReader<Out>>(MAX_PREPARED);
   /**
-   * The writers of topics that must serialize synchronously, keyed by `nameOf`. An expired writer stays in use until
-   * its successor is loaded.
+   * The writers of the topics that `prepareTopic` has prepared for synchronous serialization, keyed by `nameOf`. An
+   * expired writer stays in use until its replacement is loaded.
    */
   readonly #pinned = new Map<string, TopicWriter<In>>();
-  /** The topics that are read without `prepare`, by `nameOf`. */
+  /** The topics whose records are deserialized without a call of `prepare`, keyed by `nameOf`. */
   readonly #readBack = new Set<string>();
 
   constructor(options: SerdeOptions, format: SchemaFormat<In, Out>, { hasIndexes = false } = {}) {
@@ -231,8 +231,8 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
   }
 
   /**
-   * Returns the subject if it can be named before the schema is known, or undefined if the strategy needs the schema's
-   * name.
+   * Returns the subject name without loading the schema. Returns undefined if the subject name strategy needs the
+   * schema's name.
    */
   #subjectWithout(context: SerdeContext, name = this.#format.name): string | undefined {
     try {
@@ -277,8 +277,8 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
    *
    * - A failure that concerns only this schema is reported later, by `deserialize`. The consumer can then skip the
    *   record.
-   * - Any other failure, such as a missing permission, rejects the promise. It makes all records unreadable, so an
-   *   application that skips unreadable records would lose all of them.
+   * - Any other failure, such as a missing permission, rejects the promise. Such a failure affects every record. If it
+   *   were reported per record, an application that skips unreadable records would lose them all.
    */
   async #openReader(context: SerdeContext, tag: SchemaTag): Promise<void> {
     const { registry } = this.#options;

@@ -50,7 +50,10 @@ export interface AclFilter {
   readonly resourceType?: ResourceType | undefined;
   /** Matches the ACLs whose pattern has exactly this name, unless `patternType` is MATCH. */
   readonly resourceName?: string | undefined;
-  /** MATCH finds all patterns that apply to `resourceName`. */
+  /**
+   * The pattern type to match. With MATCH, the filter finds every ACL that applies to `resourceName`, including
+   * prefixed and wildcard ACLs.
+   */
   readonly patternType?: 'LITERAL' | 'PREFIXED' | 'MATCH' | undefined;
   /** Matches the ACLs that name exactly this principal, such as `User:alice`. */
   readonly principal?: string | undefined;
@@ -85,7 +88,7 @@ export async function describeAcls(access: AdminCluster, filter: AclFilter = {})
   return response.resources.flatMap((resource) => resource.acls.map((acl) => aclOf({ ...resource, ...acl })));
 }
 
-/** Creates ACLs. The key of each outcome is the ACL as `aclText` formats it. */
+/** Creates ACLs. Each outcome is keyed by the ACL's description from `aclText`. */
 export async function createAcls(access: AdminCluster, acls: readonly Acl[]): Promise<Outcomes<true>> {
   const creations = acls.map((acl) => ({
     resourceType: RESOURCE_TYPES.indexOf(acl.resourceType),
@@ -102,8 +105,8 @@ export async function createAcls(access: AdminCluster, acls: readonly Acl[]): Pr
 }
 
 /**
- * Deletes the ACLs that match each filter, and returns them. The key of each outcome is the filter as `aclText` formats
- * it.
+ * Deletes the ACLs that match each filter, and returns the deleted ACLs. Each outcome is keyed by the filter's
+ * description from `aclText`.
  */
 export async function deleteAcls(access: AdminCluster, filters: readonly AclFilter[]): Promise<Outcomes<AclBinding[]>> {
   const request = { filters: filters.map(filterFields) };
@@ -117,7 +120,7 @@ export async function deleteAcls(access: AdminCluster, filters: readonly AclFilt
   );
 }
 
-/** Returns one line, such as `ALLOW READ on TOPIC orders (LITERAL) for User:alice from *`. */
+/** Describes an ACL or a filter in one line, such as `ALLOW READ on TOPIC orders (LITERAL) for User:alice from *`. */
 function aclText(acl: AclFilter): string {
   const { permissionType = ANY, operation = ANY, resourceType = ANY, resourceName = '*', principal = ANY } = acl;
   const { patternType = ANY, host = '*' } = acl;

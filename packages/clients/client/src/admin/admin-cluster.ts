@@ -27,7 +27,7 @@ export interface AdminClusterOptions extends CallLimits {
   readonly timeoutMs: number;
   /** Whether the bootstrap servers are controllers. Requests then go to the active controller. */
   readonly usesControllers?: boolean;
-  /** Called with each error that is followed by another attempt. */
+  /** Called with the error of each failed attempt that will be retried. */
   readonly onRetry?: ((error: unknown) => void) | undefined;
 }
 
@@ -61,7 +61,8 @@ export class AdminCluster {
   }
 
   /**
-   * Returns an instance for one call. It uses the same connections, and its requests share one deadline and one signal.
+   * Returns a new `AdminCluster` for a single admin call. It reuses this instance's connections, and all its requests
+   * share one deadline and one abort signal.
    */
   limited({ timeoutMs = this.#options.timeoutMs, signal }: CallLimits): AdminCluster {
     const endMs = this.cluster.settings.clock.monotonicMs() + timeoutMs;
@@ -74,10 +75,11 @@ export class AdminCluster {
   }
 
   /**
-   * Sends a request to any broker, which forwards changes to the controller, or to the controller itself.
+   * Sends a request to any broker, or directly to the controller. A broker forwards requests for changes to the
+   * controller.
    *
    * @throws TransportError
-   * @throws ApiError if controllers don't serve this request.
+   * @throws ApiError if this client connects to controllers and they don't serve the request.
    */
   async send<Request extends object, Response extends object>(
     api: Api<Request, Response>,
@@ -146,7 +148,8 @@ export class AdminCluster {
   /**
    * Calls `attempt` until it resolves.
    *
-   * @throws the first error that is not retriable, or the last error when the call times out.
+   * @throws the error of an attempt if that error is not retriable.
+   * @throws the error of the last attempt if the call times out.
    */
   repeat<T>(attempt: () => Promise<T>): Promise<T> {
     const { settings } = this.cluster;

@@ -31,7 +31,7 @@ export class AdminError extends ClientError {
 }
 
 /**
- * Returns the results in order. `what` begins each error message, such as `cannot delete topic`.
+ * Returns the results in order. `what` is the prefix of each error message, such as `cannot delete topic`.
  *
  * @throws AdminError if any item has failed.
  */

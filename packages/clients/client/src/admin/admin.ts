@@ -59,8 +59,8 @@ type Requests = typeof import('./index.ts');
 const loadRequests = (): Promise<Requests> => import('./index.ts');
 
 /**
- * The names of the admin calls in `Requests`. The types below extract their arguments (without the cluster) and
- * results.
+ * The names of the functions in `Requests` that are admin calls. The types below derive the argument and result types
+ * from these functions.
  */
 type CallName = { [Name in keyof Requests]: Requests[Name] extends AnyCall ? Name : never }[keyof Requests];
 type AnyCall = (cluster: AdminCluster, ...args: never[]) => Promise<unknown>;
@@ -69,7 +69,7 @@ type ArgumentsOf<Name extends CallName> = Requests[Name] extends (cluster: Admin
   : never;
 type ResultOf<Name extends CallName> = Awaited<ReturnType<Requests[Name]>>;
 
-/** The item type of a call that takes a list of items and options, and has an outcome for each item. */
+/** The type of one item in a batch call. A batch call takes a list of items and returns an outcome for each item. */
 type ItemOf<Name extends CallName> = ArgumentsOf<Name>[0] extends readonly (infer Item)[] ? Item : never;
 type OptionsOf<Name extends CallName> = ArgumentsOf<Name> extends [unknown] ? unknown : ArgumentsOf<Name>[1];
 type OutcomeOf<Name extends CallName> = ResultOf<Name> extends Outcomes<infer Result> ? Result : never;
@@ -108,7 +108,8 @@ export class Admin implements AsyncDisposable {
     const { cluster, settings } = context;
     this.#context = context;
     this.#lifecycle = new ClientLifecycle('admin client', context.clock);
-    // Forget topics that are not used. Otherwise, metadata requests would include every topic that was ever named.
+    // Remove idle topics from the metadata cache. Otherwise, metadata requests would include every topic that was ever
+    // used.
     cluster.topicMaxIdleMs = settings.metadataMaxAgeMs;
     this.#cluster = new AdminCluster({ cluster, ...config });
     this.#timeoutMs = config.timeoutMs;
@@ -126,9 +127,9 @@ export class Admin implements AsyncDisposable {
   }
 
   /**
-   * Describes the topic, and creates it first if it is missing, as services do with the topics that hold their state.
-   * An existing topic is not changed. `replicationFactor` defaults to 3, or to the number of brokers if there are
-   * fewer.
+   * Describes the topic, and creates it first if it is missing. Services use this for the topics that store their
+   * state. An existing topic is not changed. `replicationFactor` defaults to 3, or to the number of brokers if there
+   * are fewer.
    */
   async ensureTopic(topic: NewTopic, options: CallLimits = {}): Promise<TopicDescription> {
     checkFields('ensureTopic', options, topic);
@@ -164,7 +165,8 @@ export class Admin implements AsyncDisposable {
   }
 
   /**
-   * Looks up an offset in each partition: the earliest, the latest, or the first at or after a time. See `OffsetSpec`.
+   * Looks up an offset in each partition: the earliest offset, the latest offset, or the first offset at or after a
+   * given time. See `OffsetSpec`.
    */
   listOffsets<Partitions extends OneOrMany<OffsetQuery>>(
     partitions: Partitions,
@@ -249,7 +251,7 @@ export class Admin implements AsyncDisposable {
     await this.#each('cannot delete group', groupIds, options, 'deleteGroups');
   }
 
-  /** Removes members of a consumer group. Dynamic members join again. */
+  /** Removes members from a consumer group. A dynamic member that is still running will rejoin the group. */
   async removeGroupMembers(groupId: string, options: MemberRemoval & CallLimits = {}): Promise<void> {
     checkFields('removeGroupMembers', options);
     const what = `cannot remove a member of group ${groupId}`;
@@ -276,7 +278,10 @@ export class Admin implements AsyncDisposable {
     resultsOf(what, await this.#one(what, options, 'alterGroupOffsets', groupId, listOf(offsets)));
   }
 
-  /** Deletes offsets of a consumer group or streams group that is not subscribed to the topics. */
+  /**
+   * Deletes committed offsets of a consumer group or streams group. The group must not be subscribed to the affected
+   * topics.
+   */
   async deleteGroupOffsets(
     groupId: string,
     partitions: OneOrMany<TopicPartition>,
@@ -427,8 +432,8 @@ export class Admin implements AsyncDisposable {
   }
 
   /**
-   * Returns the tokens that this client may describe. `owners`, such as `User:alice`, limits the result to their
-   * tokens.
+   * Returns the tokens that this client may describe. If `owners` is given, such as `User:alice`, returns only the
+   * tokens of these owners.
    */
   describeDelegationTokens(owners?: OneOrMany<string>, options: CallLimits = {}): Promise<DelegationToken[]> {
     return this.#one('cannot describe delegation tokens', options, 'describeDelegationTokens', listOrAll(owners));
@@ -547,10 +552,10 @@ export class Admin implements AsyncDisposable {
   }
 
   /**
-   * Returns the ID by which the brokers know the metrics of this client. It never changes.
+   * Returns the ID that identifies this client when it pushes metrics to brokers. The ID never changes.
    *
    * @throws ClientError
-   * @throws StateError without `metricsPush`.
+   * @throws StateError if `metricsPush` is disabled.
    */
   async clientInstanceId({ timeoutMs = this.#timeoutMs, signal }: CallLimits = {}): Promise<string> {
     this.#lifecycle.checkOpen();
@@ -586,7 +591,7 @@ export class Admin implements AsyncDisposable {
   /**
    * Runs a call that has an outcome for each item.
    *
-   * @throws AdminError if some have failed.
+   * @throws AdminError if any item has failed.
    */
   async #each<Name extends CallName, Asked extends OneOrMany<ItemOf<Name>>>(
     what: string,

@@ -19,8 +19,8 @@ export interface ClusterDescription {
   /** The ID with which the cluster's directories were formatted. */
   readonly clusterId: string;
   /**
-   * The active controller if the client connects to controllers. Otherwise, a KRaft cluster names an arbitrary broker,
-   * which forwards changes.
+   * The node ID of the active controller, if the client connects to controllers. Otherwise, a KRaft cluster returns the
+   * ID of an arbitrary broker, which forwards requests to the controller.
    */
   readonly controllerId: number;
   /** The brokers, or the controllers if the client uses `bootstrapControllers`. */

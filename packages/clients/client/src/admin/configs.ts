@@ -47,8 +47,8 @@ export const CONFIG_SOURCES = [
 export type ConfigSource = (typeof CONFIG_SOURCES)[number];
 
 /**
- * A value that one source sets for a configuration, possibly under another name, such as a broker's default for a
- * topic.
+ * The value of a configuration in one source. The name can differ between sources: a topic's `retention.ms` is
+ * `log.retention.ms` on the broker.
  */
 export interface ConfigSynonym {
   /** Kafka's name of the configuration, such as `retention.ms`. */
@@ -87,7 +87,7 @@ export interface ConfigQuery extends ConfigResource {
 
 /** Selects the optional fields of each `ConfigEntry`. Both default to false. */
 export interface DescribeConfigsOptions {
-  /** Also returns the values that other sources set and that the value in effect overrides. */
+  /** Also returns the overridden values, which come from sources with a lower precedence. */
   readonly includeSynonyms?: boolean | undefined;
   /** Also returns the broker's description of each configuration. */
   readonly includeDocumentation?: boolean | undefined;
@@ -207,8 +207,9 @@ export async function listConfigResources(
 }
 
 /**
- * Calls `request` once for each broker that is named as a resource, because only a broker itself knows all of its
- * configurations and loggers. All other resources share one more call of `request`.
+ * Splits the resources by the node that must handle them, and calls `request` once for each node. A broker resource
+ * goes to that broker, because only the broker itself knows all of its configurations and loggers. All other resources
+ * go to any node in a single call.
  *
  * The outcomes are keyed by `resourceName`.
  */

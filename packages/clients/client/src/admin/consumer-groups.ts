@@ -57,8 +57,8 @@ export interface ConsumerGroupMember extends DescribedMember {
   /** The partitions that the member owns now. */
   readonly assignment: readonly TopicPartition[];
   /**
-   * The partitions that the member is meant to get. Only groups of the consumer protocol report this field and the
-   * fields below it.
+   * The partitions that the member will own after the rebalance. This field and all following fields are reported only
+   * for groups that use the consumer protocol.
    */
   readonly targetAssignment: readonly TopicPartition[];
   /** The member's `client.rack`, or null if it has none. */

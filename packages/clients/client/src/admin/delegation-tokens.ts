@@ -21,7 +21,7 @@ export interface DelegationToken {
   readonly tokenId: string;
   /** The secret of the token, which serves as its password. */
   readonly hmac: Buffer;
-  /** The principal that a client gets when it authenticates with this token. */
+  /** The principal that a client acts as when it authenticates with this token. */
   readonly owner: string;
   /** The principal that created the token, possibly for another owner. */
   readonly requester: string;
@@ -94,7 +94,7 @@ export async function expireDelegationToken(access: AdminCluster, hmac: Uint8Arr
   return Number(expiryTimestampMs);
 }
 
-/** Returns the tokens that this client may describe. `owners` limits the result to their tokens. */
+/** Returns the tokens that this client may describe. If `owners` is given, returns only the tokens of these owners. */
 export async function describeDelegationTokens(
   access: AdminCluster,
   owners?: readonly string[],

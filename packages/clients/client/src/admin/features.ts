@@ -68,7 +68,7 @@ export async function describeFeatures(
   };
 }
 
-/** Updates all features or none. */
+/** Updates the features atomically: if one update fails, no feature changes. */
 export async function updateFeatures(
   access: AdminCluster,
   updates: readonly FeatureUpdate[],

@@ -98,7 +98,7 @@ export function listGroupOffsets(
 /**
  * Commits offsets for a group that has no members. Returns the outcome of each partition.
  *
- * @throws an error that concerns the whole group.
+ * @throws KafkaError if the request fails for the whole group.
  */
 export async function alterGroupOffsets(
   access: AdminCluster,
@@ -121,7 +121,7 @@ export async function alterGroupOffsets(
   return requestFromGroup<Outcomes<true>>(access, groupId, async (nodeId) => {
     const response = await access.sendOnce(nodeId, commitByName, request);
     for (const { errorCode } of response.topics.flatMap(({ partitions }) => partitions)) {
-      // The response repeats an error of the whole group in each partition.
+      // The response has no top-level error code, so an error that affects the whole group appears in every partition.
       if (isCoordinatorError(errorCode)) checkResponse(errorCode);
       if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS)
         throw new TransportError('REBALANCE_IN_PROGRESS', 'the group is rebalancing', { retriable: true });
@@ -133,7 +133,7 @@ export async function alterGroupOffsets(
 /**
  * Deletes committed offsets. Returns the outcome of each partition.
  *
- * @throws an error that concerns the whole group.
+ * @throws KafkaError if the request fails for the whole group.
  */
 export async function deleteGroupOffsets(
   access: AdminCluster,

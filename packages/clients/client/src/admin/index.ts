@@ -1,5 +1,6 @@
 /**
- * The request functions behind `Admin`, for tools that need the outcome of each item and the brokers' errors unwrapped.
+ * The request functions that `Admin` calls. Tools use them directly to get the outcome of each item and the original
+ * broker errors.
  */
 export { createAcls, deleteAcls, describeAcls } from './acls.ts';
 export { AdminCluster, type AdminClusterOptions } from './admin-cluster.ts';

@@ -1,7 +1,7 @@
 /**
- * The valid fields of the calls that change a cluster. Without a check, a misspelled optional field in plain JavaScript
- * would silently take its default. For example, a misspelled filter would delete all ACLs, and a call with a misspelled
- * `validateOnly` would change the cluster.
+ * Lists the valid option names of the admin calls that change a cluster. Without a check, a misspelled optional field
+ * in plain JavaScript would silently take its default. For example, a misspelled filter would delete all ACLs, and a
+ * call with a misspelled `validateOnly` would change the cluster.
  */
 import { checkNames } from '../settings/option-names.ts';
 
@@ -31,7 +31,7 @@ const FIELDS = {
   updateFeatures: { items: ['name', 'level', 'type'], options: TRIAL },
 } as const;
 
-/** @throws ConfigError for an unknown field, with the most similar known one. */
+/** @throws ConfigError if a field is unknown. The message suggests the most similar valid field. */
 export function checkFields(call: keyof typeof FIELDS, options: object, items: object = []): void {
   const known: Fields = FIELDS[call];
   checkNames([...(known.options ?? []), 'timeoutMs', 'signal'], options);

@@ -16,8 +16,8 @@ export interface ReplicaSize extends TopicPartition {
   /** The size of the replica's log, in bytes. */
   readonly size: number;
   /**
-   * How many offsets the replica is behind the high watermark. A future replica is compared with the current replica
-   * instead.
+   * How many offsets the replica is behind the high watermark. For a future replica (see `isFuture`), this is the lag
+   * behind the current replica.
    */
   readonly offsetLag: number;
   /** Whether the replica is being moved here from another directory. */

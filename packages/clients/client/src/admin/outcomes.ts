@@ -12,9 +12,12 @@ export type Outcomes<Result> = Map<string, Result | KafkaError>;
 
 export interface ItemRequests<Item, Result> {
   readonly nameOf: (item: Item) => string;
-  /** Finds the node that is responsible for each item, or returns the error. */
+  /** Returns, for each item, the ID of the responsible node or the error from the lookup. */
   readonly locate: (items: readonly Item[]) => Promise<readonly (number | KafkaError)[]>;
-  /** Called before an item is located again, because its node has failed or refused the request. */
+  /**
+   * Clears the cached node of an item. Called before `locate` runs again after that node has failed or rejected the
+   * request.
+   */
   readonly forget?: (item: Item) => void;
   /** Sends one request. If it rejects, the error becomes the outcome of all its items. */
   readonly send: (nodeId: number, items: readonly Item[]) => Promise<ReadonlyMap<string, Result | KafkaError>>;
@@ -23,7 +26,7 @@ export interface ItemRequests<Item, Result> {
 }
 
 /**
- * Caches the name of an item. With thousands of items, building and hashing the names in each step would dominate the
+ * An item with its cached name. With thousands of items, building and hashing the names in each step would dominate the
  * CPU time.
  */
 interface Entry<Item, Result> {
@@ -92,11 +95,7 @@ function distinct<Item, Result>(items: readonly Item[], nameOf: (item: Item) => 
   return [...found.values()];
 }
 
-/**
- * Returns the error if it is a `KafkaError`.
- *
- * @throws any other error.
- */
+/** Returns `error` if it is a `KafkaError`, and rethrows it otherwise. */
 export function toKafkaError(error: unknown): KafkaError {
   if (error instanceof KafkaError) return error;
   throw error;

@@ -40,7 +40,7 @@ export function partitionOutcomes<Fields extends PossibleFailure & { readonly pa
   );
 }
 
-/** Sorts partitions by topic and number. */
+/** Compares two partitions for sorting, first by topic and then by partition number. */
 export function inOrder(a: TopicPartition, b: TopicPartition): number {
   return a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1;
 }

@@ -44,7 +44,7 @@ export interface QuotaChange {
 
 /** Selects the entities whose quotas are described. An empty filter matches all entities. */
 export interface QuotaFilter {
-  /** The names that an entity must have. */
+  /** Matches the entities that have exactly these values for `user`, `clientId` or `ip`. */
   readonly entity?: QuotaEntity | undefined;
   /** The fields (`user`, `clientId` or `ip`) that an entity must have, whatever their values. */
   readonly anyOf?: readonly (keyof QuotaEntity)[] | undefined;

@@ -12,7 +12,9 @@ import type { AdminCluster } from './admin-cluster.ts';
 import { type Outcomes, onlyResult, outcomesOf, toKafkaError } from './outcomes.ts';
 import { errorIn, type PossibleFailure } from './response-errors.ts';
 
-/** Calls `send` for each leader with its partitions, and again for partitions whose leader has moved. */
+/**
+ * Groups the partitions by leader and calls `send` once for each leader. Retries a partition if its leader has moved.
+ */
 export async function requestFromLeaders<Partition extends TopicPartition, Result>(
   access: AdminCluster,
   partitions: readonly Partition[],
@@ -43,8 +45,8 @@ export async function requestFromLeaders<Partition extends TopicPartition, Resul
 }
 
 /**
- * Calls `send` for each coordinator with its groups or transactional IDs, and again for those whose coordinator has
- * moved.
+ * Groups the group IDs or transactional IDs by coordinator and calls `send` once for each coordinator. Retries an ID if
+ * its coordinator has moved.
  */
 export async function requestFromCoordinators<Result>(
   access: AdminCluster,
@@ -135,7 +137,7 @@ export interface QuotaOptions {
 }
 
 /**
- * Calls `send` with the items for the controller, and again with those that exceeded a quota.
+ * Calls `send` to send the items to the controller. Retries the items that exceeded a quota.
  *
  * @throws any error of `send` that is not a `KafkaError`.
  */
@@ -165,7 +167,10 @@ export function isCoordinatorError(errorCode: ErrorCode): boolean {
   return errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS || isCoordinatorGone(errorCode);
 }
 
-/** Sends each item to the node that it names. Only connection failures are retried; an error in a response is final. */
+/**
+ * Sends each item to the node whose ID is given in the item. Only connection failures are retried; an error in a
+ * response is final.
+ */
 export function requestFromNodes<Item, Result>(
   access: AdminCluster,
   items: readonly Item[],

@@ -11,7 +11,7 @@ import { errorIn } from './response-errors.ts';
 /** The SCRAM mechanisms that Kafka supports. */
 export type ScramMechanismName = 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
 
-/** What brokers reveal about a SCRAM credential. The salt and the keys stay secret. */
+/** The public part of a SCRAM credential. Brokers never return the salt or the keys. */
 export interface ScramCredential {
   /** The SASL mechanism with which the user can authenticate. */
   readonly mechanism: ScramMechanismName;

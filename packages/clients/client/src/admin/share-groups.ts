@@ -52,7 +52,10 @@ export interface SharePartitionOffset extends TopicPartition {
   readonly startOffset: number | null;
   /** The leader epoch that the group has stored with its start offset. */
   readonly leaderEpoch: number | null;
-  /** How many records the group has yet to finish. It is also null if the broker does not report it. */
+  /**
+   * The number of records that the group still has to process. Null if the group has no offset here or the broker does
+   * not report the lag.
+   */
   readonly lag: number | null;
 }
 
@@ -154,7 +157,7 @@ function shareOffset(
 /**
  * Sets the start offsets of a group that has no members. Returns the outcome of each partition.
  *
- * @throws an error that concerns the whole group.
+ * @throws KafkaError if the request fails for the whole group.
  */
 export async function alterShareGroupOffsets(
   access: AdminCluster,
@@ -173,7 +176,7 @@ export async function alterShareGroupOffsets(
 /**
  * Deletes a group's offsets in the given topics. Returns the outcome of each topic.
  *
- * @throws an error that concerns the whole group.
+ * @throws KafkaError if the request fails for the whole group.
  */
 export async function deleteShareGroupOffsets(
   access: AdminCluster,

@@ -92,7 +92,7 @@ export interface StreamsGroupMember extends DescribedMember {
   readonly processId: string;
   /** Where other members can query the state; null if that is not configured. */
   readonly userEndpoint: Address | null;
-  /** The member's `client.tag.*` settings, by which standby tasks are spread over racks. */
+  /** The member's `client.tag.*` settings. The assignor uses them to spread standby tasks over racks. */
   readonly clientTags: Readonly<Record<string, string>>;
   /** How far the member has restored or written the changelogs of each task. */
   readonly taskOffsets: readonly StreamsTaskOffset[];

@@ -76,7 +76,7 @@ export interface NewPartitions {
   readonly topic: string;
   /** The new number of partitions, including those that exist. */
   readonly total: number;
-  /** The brokers of each added partition. */
+  /** For each new partition, the IDs of the brokers that store its replicas. */
   readonly assignment?: readonly (readonly number[])[] | undefined;
 }
 

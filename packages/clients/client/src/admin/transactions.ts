@@ -198,7 +198,7 @@ function fencingReason(errorCode: ErrorCode): string {
   return 'due to unexpected error';
 }
 
-/** Returns the producers of each partition, as its leader or the given broker knows them. */
+/** Returns the active producers of each partition. It asks the partition's leader, unless a broker is given. */
 export function describeProducers(
   access: AdminCluster,
   partitions: readonly TopicPartition[],

@@ -39,16 +39,16 @@ export interface FetchedBatches extends TopicPartition {
  * seeks.
  */
 export interface Discontinuity extends TopicPartition {
-  /** `truncated` means that the log has lost the records from `truncatedTo` on, in an unclean election. */
+  /** `truncated` means that an unclean leader election has removed the records from offset `truncatedTo` onward. */
   readonly kind: 'outOfRange' | 'recreated' | 'truncated';
-  /** The position that was lost. */
+  /** The reader's position, which is no longer in the log. */
   readonly offset: number;
   readonly truncatedTo?: number;
 }
 
 /**
- * Reads batches without decompressing them. It fetches the next response of each partition while the caller works on
- * the last one.
+ * Reads batches without decompressing them. It prefetches the next batches of each partition while the caller processes
+ * the previous ones.
  *
  * @example
  * await using reader = new BatchReader(kafka, { isolationLevel: 'read_committed' });
@@ -105,7 +105,7 @@ export class BatchReader implements AsyncDisposable {
   }
 
   /**
-   * Looks up one end of each partition, and returns the offsets in the same order.
+   * Looks up the earliest or latest offset of each partition. Returns the offsets in the order of `partitions`.
    *
    * @throws ClientError
    * @throws the signal's abort reason.
@@ -129,7 +129,7 @@ export class BatchReader implements AsyncDisposable {
     return false;
   }
 
-  /** Removes and returns all that has arrived. The results of one partition are in order. */
+  /** Removes and returns all buffered results. The results of each partition are in order. */
   take(): (FetchedBatches | Discontinuity)[] {
     const results: (FetchedBatches | Discontinuity)[] = this.#discontinuities.splice(0);
     for (const assigned of this.#reader.assignment)
@@ -143,7 +143,7 @@ export class BatchReader implements AsyncDisposable {
     return results;
   }
 
-  /** Closes the connections, and ends a wait in `ready`. */
+  /** Closes the connections. A pending `ready` call resolves with false. */
   close(): Promise<void> {
     this.#closing ??= this.#reader.close();
     this.#changed.resolve();

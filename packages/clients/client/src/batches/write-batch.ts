@@ -1,4 +1,7 @@
-/** Sends a batch that was fetched from another partition: a new header around the same compressed bytes. */
+/**
+ * Produces a batch that was fetched from another partition. Only the header is rewritten; the compressed records are
+ * sent unchanged.
+ */
 import { Buffer } from 'node:buffer';
 import { type BatchOptions, type DecodedRecord, MAGIC_V2, RecordBatch, resetHeader } from '@skarab/records';
 import { ClientError } from '../client-error.ts';
@@ -28,13 +31,16 @@ export function isCopyable(batch: RecordBatch): boolean {
 }
 
 /**
- * Writes one encoded batch, in order with the producer's other records and as part of its open transaction. The
- * producer owns the bytes from now on, and changes their header. A batch keeps its codec; only an uncompressed one gets
- * the producer's. If the broker refuses its size, it is split.
+ * Writes one encoded batch. The batch is ordered with the producer's other records, and belongs to its open
+ * transaction.
+ *
+ * The producer takes ownership of the bytes and modifies the batch header. A compressed batch keeps its codec; an
+ * uncompressed batch is compressed with the producer's codec. If the broker rejects the batch as too large, the
+ * producer splits it.
  *
  * Returns false if the caller should await `producer.drained()`.
  *
- * @throws ClientError INVALID_RECORD unless the batch `isCopyable`.
+ * @throws ClientError with the code INVALID_RECORD if `isCopyable` is false for the batch.
  * @throws the errors of `Producer.write`.
  * @example
  * for (const batch of fetched.batches) writeBatch(producer, { topic: 'copy', partition: 0, bytes: batch.view }, delivery);
@@ -86,8 +92,8 @@ class CopiedBatch extends ProducerBatch {
   }
 
   /**
-   * Splits the batch. Each record first gets a delivery of its own, so that the caller is notified only when all parts
-   * have been written.
+   * Splits the batch. Before the split, it gives each record its own delivery callback, so that the caller is notified
+   * only after all parts have been written.
    */
   override split(): BatchHalves | undefined {
     const whole = this.deliveries.pop()!;

@@ -1,6 +1,6 @@
 /**
- * Enforces the timeout and the abort signal of a call, whatever its requests are waiting for. Opening a connection
- * alone can outlast the timeout.
+ * Enforces the timeout and the abort signal of a call, even while its requests are blocked. For example, opening a
+ * connection can take longer than the whole timeout.
  */
 import { type Clock, keepingAlive, systemClock, TransportError } from '@skarab/base';
 import { clientError } from '../client-error.ts';
@@ -9,7 +9,10 @@ import { clientError } from '../client-error.ts';
 export interface CallLimits {
   /** The time limit of the call, including retries. Default: `defaultApiTimeoutMs`, or `maxBlockMs` for producers. */
   readonly timeoutMs?: number | undefined;
-  /** Rejects the call with the reason of the signal. A change that has been sent may still take effect. */
+  /**
+   * When this signal aborts, the call rejects with the signal's reason. A request that has already been sent may still
+   * take effect.
+   */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -22,7 +25,7 @@ interface LimitedCall extends CallTime {
   /** Names the call in errors, such as `cannot list topics`. */
   readonly what: string;
   readonly clock: Clock;
-  /** Returns why the last attempt has failed; undefined if none has. */
+  /** Returns the error of the last failed attempt, or undefined if no attempt has failed. */
   readonly lastError: () => unknown;
 }
 
@@ -54,7 +57,7 @@ async function endingInTime<Result>(
   const abort = (): void => end.reject(signal?.reason);
   const expire = (): void =>
     end.reject(lastError() ?? new TransportError('TIMEOUT', `no response within ${timeoutMs} ms`, { retriable: true }));
-  // Expire one turn later, so that a response that has already arrived is processed first.
+  // Expire one event loop iteration later, so that a response that has already arrived is processed first.
   const timer = clock.after(timeoutMs + GRACE_MS, () => clock.soon(expire));
   signal?.addEventListener('abort', abort, { once: true });
   try {

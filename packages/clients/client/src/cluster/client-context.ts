@@ -60,9 +60,9 @@ export interface ClientContext {
   readonly metrics: ClientMetrics;
   readonly tracing: Tracing | undefined;
   /**
-   * Returns the ID that brokers gave this client.
+   * Returns the client instance ID, which brokers assign for metrics pushes.
    *
-   * @throws StateError without `metricsPush`.
+   * @throws StateError if `metricsPush` is disabled.
    * @throws the errors of `MetricsReporter.instanceId`.
    */
   clientInstanceId(limits: CallTime): Promise<Uuid>;

@@ -17,7 +17,7 @@ export class ClientLifecycle {
   readonly #ended = Promise.withResolvers<void>();
   #state: 'open' | 'closing' | 'closed' = 'open';
 
-  /** `name` is the kind of client, for errors. */
+  /** `name` is the kind of client, such as `producer`. It is used in error messages. */
   constructor(name: string, clock: Clock) {
     this.#name = name;
     this.#clock = clock;
@@ -46,8 +46,8 @@ export class ClientLifecycle {
   }
 
   /**
-   * Closes the client, or joins a close in progress. If there are several calls, the earliest deadline applies. A
-   * timeout of 0 closes at once.
+   * Closes the client. If the client is already closing, waits for that to finish, and the earliest deadline of all
+   * calls applies. A timeout of 0 closes at once.
    */
   async close(timeoutMs: number, steps: ClosingSteps): Promise<void> {
     const end = (): void => {

@@ -29,8 +29,9 @@ type Servers = string | readonly string[];
  */
 export interface KafkaOptions extends ConnectionOptions, ClientEnvironment {
   /**
-   * Some brokers as HOST:PORT, in a list or separated by commas. The client finds the others. A function is called
-   * before a client's first connection, and again whenever no broker can be reached.
+   * The brokers for the first connection, as HOST:PORT, in a list or separated by commas. The client discovers the
+   * other brokers. If you pass a function, it is called before a client's first connection, and again whenever no
+   * broker can be reached.
    */
   readonly bootstrapServers: Servers | (() => Servers | Promise<Servers>);
   /**
@@ -44,12 +45,13 @@ export interface KafkaOptions extends ConnectionOptions, ClientEnvironment {
 
 const ENVIRONMENT_OPTIONS = ['dialer', 'clock', 'random', 'logger', 'tracing'];
 const OWN_OPTIONS = ['bootstrapServers', 'tls', 'sasl', ...ENVIRONMENT_OPTIONS];
-/** The settings of all clients, whose names a property file may contain. */
+/** The settings tables of all clients. They define which names are valid in a properties file. */
 const TABLES = [connectionSettings, producerSettings, consumerSettings];
 
 /**
  * The address, security settings and client defaults of a cluster. It holds no connections. Most applications use the
- * subclass `Kafka`; pass a `Cluster` to `createProducer` and its siblings to keep the other clients out of a bundle.
+ * subclass `Kafka`. To keep unused clients out of a bundle, pass a `Cluster` to a function such as `createProducer`
+ * instead.
  */
 export class Cluster {
   #endpoint: Endpoint;
@@ -116,7 +118,7 @@ export class Cluster {
     return isKnownProperty(name, TABLES);
   }
 
-  /** Returns the name that Java's clients have for an option, if they have one. @internal */
+  /** Returns the Java property name of an option, or undefined if there is no such property. @internal */
   static propertyOf(option: string): string | undefined {
     return TABLES.flatMap((table) => Object.entries(table)).find(([name]) => name === option)?.[1].kafkaName;
   }

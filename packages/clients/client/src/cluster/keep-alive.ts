@@ -17,7 +17,7 @@ export class KeepAlive {
     this.#isBusy = isBusy;
   }
 
-  /** Call this when the client has begun some work. Repeated calls cost nothing while the client stays busy. */
+  /** Starts keeping the process alive. Call this whenever the client begins some work. Repeated calls are cheap. */
   start(): void {
     if (!this.#isNeeded || this.#interval !== undefined) return;
     this.#interval = realTimers.setInterval(() => {

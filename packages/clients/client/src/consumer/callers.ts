@@ -8,12 +8,12 @@
 import { StateError } from '@skarab/base';
 
 /**
- * How many stack frames (calls and awaits) are searched. The search looks for the loop that has called `close`, or for
- * a stream that reads from a loop.
+ * The maximum number of stack frames to search, including async frames. The search looks for the loop that has called
+ * `close`, or for a stream that reads from the consumer.
  */
 const MAX_DEPTH = 16;
 
-/** The stack depth that is enough to find a loop that reads through two generators. */
+/** The number of stack frames needed to find a loop that reads the consumer through two nested generators. */
 const GENERATOR_DEPTH = 5;
 
 /** Matches the modules of Node.js that convert an iterable into a stream. */
@@ -26,8 +26,8 @@ const STREAMS = /^node:internal\/(?:streams\/(?:from|pipeline|readable)|webstrea
 const FILLERS = /^(?:next|pumpTo|read$|pullAlgorithm)|CallPullIfNeeded$/;
 
 /**
- * Matches the Node.js internals that only forward a call. Event loop frames may lie between a function and the
- * functions that await it.
+ * Matches the stack frames of Node.js internals that only forward a call, such as the event loop. They can appear
+ * between a function and the functions that await it.
  */
 const PASSAGES = /^node:internal\/(?:process\/|timers|webstreams\/util)/;
 
@@ -53,8 +53,8 @@ export function callersOf(callee: AnyFunction): string[] {
  * Returns the function that has called `callee`, in the format of `callersOf`. If the caller is a generator, the result
  * also has the functions that read from the generator.
  *
- * The reader must not be a stream or `Array.fromAsync`, not even through generators. This is checked only if
- * `streamAdvice` is set.
+ * If `streamAdvice` is set, it also checks that the caller is not a stream or `Array.fromAsync`, either directly or
+ * through generators.
  *
  * @throws StateError with the message `streamAdvice`, if the check fails.
  */

@@ -48,7 +48,7 @@ export class Commits {
       this.#dueAtMs = this.#deps.context.clock.monotonicMs() + this.#settings.autoCommitIntervalMs;
   }
 
-  /** Makes the next step commit, if commits are automatic. */
+  /** Makes an automatic commit due at the next call of `step`. Does nothing without `autoCommit`. */
   commitSoon(): void {
     if (this.isAutomatic) this.#dueAtMs = Number.NEGATIVE_INFINITY;
   }
@@ -73,7 +73,7 @@ export class Commits {
   }
 
   /**
-   * Commits the finished records of these partitions, unless they have been committed.
+   * Commits the offsets of the done records in these partitions. Offsets that are already committed are skipped.
    *
    * Code path: client-consume, step 8 — collects the offsets of done records: periodically, before a revocation, on
    * close, or for `commit`.
@@ -89,8 +89,8 @@ export class Commits {
   }
 
   /**
-   * Commits the offsets. `reader` is given if the offsets come from a record or a batch. It identifies the period of
-   * partition ownership in which the record or batch was read.
+   * Commits the offsets. If they come from a record or a batch, `reader` identifies the partition assignment under
+   * which that record or batch was read.
    *
    * @throws ClientError
    */

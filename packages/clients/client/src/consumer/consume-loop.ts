@@ -1,8 +1,8 @@
 /**
- * Drives the state machines of a consumer: calls `step` after every change and when its timer is due, and sends their
- * requests.
+ * Drives the state machines of a consumer and sends their requests. It calls `step` after every change, and when the
+ * time that `step` returned is reached.
  *
- * All changes in one turn of the event loop lead to one step at its end.
+ * All changes in one event loop iteration lead to a single step at the end of that iteration.
  */
 
 import { KafkaError, type Timer } from '@skarab/base';
@@ -40,7 +40,7 @@ export class ConsumeLoop {
 
   /**
    * @throws ClientError if no coordinator or leader has ever responded and the contact timeout has passed. The timeout
-   * then restarts for the next loop.
+   * then restarts, so the application can try to read again.
    */
   checkContact(): void {
     const nowMs = this.#context.clock.monotonicMs();

@@ -34,8 +34,8 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
    * Marks the records up to and including this offset as done, before the whole batch is done. They can then be
    * committed. If the loop ends with `break` or an error, only the remaining records are returned again.
    *
-   * @throws StateError if the loop has already left the batch and given these records back. ConfigError unless `offset`
-   * is an integer.
+   * @throws StateError if the loop has already left the batch, and these records are due to be delivered again.
+   * @throws ConfigError if `offset` is not an integer.
    */
   markDone(offset: number): void {
     checkInteger('offset', offset);
@@ -120,9 +120,9 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
   }
 
   /**
-   * The group membership under which the batch was read, for a transaction that commits `next`.
+   * The consumer's group metadata at the time when the batch was read. Pass it to the transaction that commits `next`.
    *
-   * @throws StateError without a `groupId`.
+   * @throws StateError if the consumer has no `groupId`.
    */
   get group(): GroupMetadata {
     if (this.#group === undefined) throw new StateError('the consumer has no groupId');

@@ -146,7 +146,7 @@ export function topicsOf(topics: string | Topics): Topics {
 }
 
 /**
- * Returns a list that the caller cannot change any more.
+ * Validates the topic names and returns a copy of the list, so that later changes by the caller have no effect.
  *
  * @throws ConfigError
  */
@@ -166,7 +166,7 @@ export function checkTopic(name: string): void {
   if (typeof name !== 'string') throw new ConfigError('topic', String(name), 'must be a string');
 }
 
-/** Returns the timestamp for ListOffsets that `autoOffsetReset` means; undefined for `none`. */
+/** Converts `autoOffsetReset` to the timestamp of a ListOffsets request. Returns undefined for `none`. */
 export function resetTimestamp({ autoOffsetReset }: ConsumerSettings, nowMs: number): number | undefined {
   if (autoOffsetReset === 'none') return undefined;
   if (autoOffsetReset === 'latest') return LATEST;

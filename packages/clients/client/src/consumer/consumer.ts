@@ -20,7 +20,7 @@ import { type AnyHandler, checkHandler, type HandlerOptions, HandlerPool } from 
 import { BatchIterator, RecordIterator } from './record-iterator.ts';
 import { RecordSupply } from './record-supply.ts';
 
-/** An offset, the first record from a time on, or one end of the log. */
+/** Where `seek` moves to: an offset, the first record at or after a time, or the start or end of the log. */
 export type SeekTarget = number | Date | 'earliest' | 'latest';
 
 /** How far a consumer has come in one partition. */
@@ -106,7 +106,8 @@ export class Consumer<Key = Buffer, Value = Buffer>
   /**
    * Replaces the subscription with these topics or this pattern.
    *
-   * @throws StateError without a `groupId`, or while partitions of `assign` are being read.
+   * @throws StateError if the consumer has no `groupId`.
+   * @throws StateError if the consumer is reading partitions that were set with `assign`.
    */
   subscribe(topics: string | Topics): void {
     this.#supply.subscribe(topicsOf(topics));
@@ -133,10 +134,12 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Moves the position in the given partitions, or in all. After the call, no record from the old position is returned.
+   * Moves the position in the given partitions, or in all assigned partitions. After the call, no record from the old
+   * position is returned.
    *
-   * @throws ClientError if the offset is not found in time, although the consumer keeps looking for it. StateError if
-   * the consumer does not have the partitions, as with a group member before its first loop.
+   * @throws ClientError if the offset is not found in time. The consumer keeps looking for it in the background.
+   * @throws StateError if the partitions are not assigned to this consumer. A group member has no partitions before its
+   * first loop.
    */
   async seek(place: SeekTarget, partitions?: readonly TopicPartition[], limits?: CallLimits): Promise<void> {
     if (typeof place === 'number') checkInteger('offset', place);
@@ -171,7 +174,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
     this.#supply.onChanged();
   }
 
-  /** The positions of the assigned partitions, without those that are still unknown. */
+  /** Returns the position in each assigned partition. Partitions whose position is not known yet are left out. */
   positions(): PartitionPosition[] {
     return [...this.#supply.assignment].flatMap(({ topic, partition, done, endOffset }) => {
       if (done === undefined) return [];
@@ -197,7 +200,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Returns the committed offsets of the group, without partitions that have none.
+   * Returns the committed offsets of the group. Partitions without a committed offset are left out.
    *
    * @throws ClientError
    */
@@ -240,7 +243,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Who leads the group and which assignor it uses; undefined with the protocol `consumer`.
+   * The leader and the assignor of the current generation. Undefined if the group uses the `consumer` protocol.
    * @internal
    */
   get classicGeneration(): ClassicGeneration | undefined {
@@ -258,10 +261,10 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Returns the ID by which the brokers know the metrics of this client. It never changes.
+   * Returns the ID that identifies this client when it pushes metrics to brokers. The ID never changes.
    *
    * @throws ClientError
-   * @throws StateError without `metricsPush`.
+   * @throws StateError if `metricsPush` is disabled.
    */
   clientInstanceId(limits?: CallLimits): Promise<string> {
     return this.#context.clientInstanceId(this.#timeOf(limits));

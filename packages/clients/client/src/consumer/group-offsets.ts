@@ -79,7 +79,7 @@ export class GroupOffsets {
   readonly #owns: (offset: OwnedOffset) => boolean;
   #pending: PendingCommit[] = [];
   #isCommitting = false;
-  /** The attempts of the commit request in flight, or of the last one. */
+  /** The retry state of the current or most recent commit request. */
   #commits: Attempts | undefined;
 
   /** `owns` returns whether this consumer may still commit an offset. */
@@ -96,12 +96,14 @@ export class GroupOffsets {
   }
 
   /**
-   * Commits the offsets. An automatic commit does not retry partitions that the broker does not know: they were
-   * deleted, and a rebalance may be waiting.
+   * Commits the offsets. An automatic commit does not retry partitions that the broker does not know, because they were
+   * deleted and retrying could delay a rebalance.
    *
-   * @throws ClientError
-   * @throws the signal's abort reason. PARTITION_LOST if other members now own some of the partitions. After TIMEOUT,
-   * the offsets may still be committed, but never after later commits.
+   * @throws ClientError with the code PARTITION_LOST if other members now own some of the partitions.
+   * @throws ClientError with the code TIMEOUT if the time runs out. The offsets may still be committed, but they never
+   * overwrite a later commit.
+   * @throws ClientError for other failures.
+   * @throws the signal's abort reason.
    */
   async commit(offsets: readonly OwnedOffset[], limits: CallTime, isAutomatic = false): Promise<void> {
     if (offsets.length === 0) return;

@@ -47,8 +47,8 @@ export class InProgressWork {
   }
 
   /**
-   * Resolves when no worker is busy. It resolves earlier if the consumer must start leaving, so that it is closed
-   * within `timeoutMs`. Call it only once.
+   * Resolves when no worker is busy. It stops waiting early enough to leave part of `timeoutMs` for leaving the group.
+   * Call it only once.
    */
   async finished(clock: Clock, timeoutMs: number): Promise<void> {
     if (this.#busy.size === 0) return;

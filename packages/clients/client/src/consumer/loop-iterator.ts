@@ -19,15 +19,18 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
   #state: 'new' | 'waiting' | 'holding' | 'ended' = 'new';
 
   /**
-   * `streamAdvice` says what to do instead of reading with a stream; undefined if streams are safe. `callers` are the
-   * functions that have created the iterator.
+   * `streamAdvice` is the error message to throw if a stream reads from the iterator, or undefined if streams are
+   * allowed. `callers` are the functions that have created the iterator.
    */
   constructor(streamAdvice: string | undefined, callers: readonly string[]) {
     this.worker = { isOver: false, callers };
     this.#streamAdvice = streamAdvice;
   }
 
-  /** @throws StateError if the iterator has ended, and for code that reads ahead. */
+  /**
+   * @throws StateError if the iterator has ended.
+   * @throws StateError if the caller reads ahead, as a stream does.
+   */
   [Symbol.asyncIterator](): this {
     if (this.#state === 'ended') throw new StateError('this iterator has ended: get a new one for each loop');
     // Record the callers again, because the loop may run in a different function than the one that created the
@@ -41,7 +44,8 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
    * asks for the next one.
    *
    * @throws ClientError
-   * @throws StateError while the last call has not settled, and if the consumer was closed before the first call.
+   * @throws StateError if the previous call is still pending.
+   * @throws StateError if the consumer was closed before the first call.
    */
   next(): Promise<IteratorResult<Item, undefined>> {
     if (this.#state === 'holding') {
@@ -55,7 +59,7 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
     return this.#wait();
   }
 
-  /** Ends the loop, also while it waits. */
+  /** Ends the iteration, even if a `next` call is still waiting for an item. */
   return(): Promise<IteratorReturnResult<undefined>> {
     this.#end();
     return Promise.resolve(END);
@@ -80,7 +84,7 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
   /** Marks the current item as done. Returns the next item if it can be handed out at once. */
   protected abstract advance(): Item | undefined;
 
-  /** Resolves with the next item; undefined if there will be none, or `worker.isOver`. */
+  /** Resolves with the next item. Resolves with undefined if there are no more items or `worker.isOver` is set. */
   protected abstract take(): Promise<Item | undefined>;
 
   /** Gives back the items that are not done, and wakes a waiting `take`. It may be called more than once. */

@@ -58,7 +58,10 @@ export class Membership {
     this.#startedMs = deps.context.clock.monotonicMs();
   }
 
-  /** When the coordinator last responded; before that, when the consumer started to join. */
+  /**
+   * The time of the coordinator's last response. Before the first response, this is the time when the consumer started
+   * to join.
+   */
   get lastHeartbeatMs(): number {
     return this.member.lastHeartbeatMs ?? this.#startedMs;
   }

@@ -38,7 +38,7 @@ export class OffsetLookup {
    * `onFound` is called as soon as a partition's offset is known, because other partitions may lack a leader for a long
    * time.
    *
-   * @throws ClientError, after `timeoutMs` if it is retriable.
+   * @throws ClientError if the lookup fails. Retriable errors are retried until `timeoutMs` has passed.
    * @throws the signal's abort reason.
    */
   async find<Partition extends TopicPartition>(
@@ -117,8 +117,8 @@ export class OffsetLookup {
   }
 
   /**
-   * Returns the broker's offsets, which are -1 where no record is recent enough, and the error of a partition that
-   * failed.
+   * Sends one ListOffsets request. Returns the offsets, and the error if a partition has failed. An offset is -1 if the
+   * partition has no record at or after the timestamp.
    */
   async #list<Partition extends TopicPartition>(
     nodeId: number,

@@ -47,8 +47,8 @@ export class PartitionListeners {
   }
 
   /**
-   * Stops waiting for the listener that has called the current code. `close` uses this. Otherwise, a listener that
-   * closes its consumer would wait for itself.
+   * If the current code runs inside a listener, stops waiting for that listener. `close` calls this, because a listener
+   * that closes its consumer would otherwise deadlock.
    */
   exemptCaller(): void {
     if (this.isCaller) current.getStore()!.resolve();

@@ -67,13 +67,13 @@ export class PartitionReader {
     return assigned;
   }
 
-  /** Call this after taking records, and after a change of pauses. */
+  /** Schedules the fetcher's next step. Call this after taking records, and after pausing or resuming a partition. */
   schedule(): void {
     this.#loop.schedule();
   }
 
   /**
-   * Looks up one end of each partition, and returns the offsets in the same order.
+   * Looks up the earliest or latest offset of each partition. Returns the offsets in the order of `partitions`.
    *
    * @throws ClientError
    * @throws the signal's abort reason.

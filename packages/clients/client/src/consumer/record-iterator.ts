@@ -7,7 +7,7 @@ import { ConsumerBatch } from './consumer-batch.ts';
 import { LoopIterator } from './loop-iterator.ts';
 import type { RecordSupply } from './record-supply.ts';
 
-/** How many records are handed out before the clock is read. */
+/** The number of records that the iterator returns between two checks of the clock. */
 const RECORDS_PER_CHECK = 16;
 
 abstract class DeliveryIterator<Item> extends LoopIterator<Item> {

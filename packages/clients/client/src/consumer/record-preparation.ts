@@ -2,7 +2,8 @@ import type { AnyRecord } from '../core/consumer/assigned-partition.ts';
 import type { RecordSource } from '../core/consumer/consumer-record.ts';
 
 /**
- * Lets the deserializers load what they need for the records of a partition; undefined if there is nothing to wait for.
+ * Lets the deserializers load what they need for these records, such as schemas. Returns a promise to wait for, or
+ * undefined if nothing has to be loaded.
  */
 export function prepare(
   records: readonly AnyRecord[],

@@ -31,7 +31,8 @@ import { StartingPositions } from './starting-positions.ts';
 import { Subscription } from './subscription.ts';
 
 /**
- * How long the application may work on fetched records before heartbeats and responses get a turn of the event loop.
+ * How long the application may process fetched records before the consumer yields to the event loop, so that heartbeats
+ * and responses are handled.
  */
 const SLICE_MS = 20;
 
@@ -118,8 +119,8 @@ export class RecordSupply {
   }
 
   /**
-   * The advice for an application that reads this consumer with a stream. A stream reads ahead, so records would be
-   * committed before they are processed. Undefined if the consumer never commits automatically.
+   * The error message for an application that reads this consumer with a stream. A stream reads ahead, so records would
+   * be committed before they are processed. Undefined if the consumer never commits automatically.
    */
   get streamAdvice(): string | undefined {
     if (!this.commits.isAutomatic) return undefined;
@@ -127,10 +128,10 @@ export class RecordSupply {
   }
 
   /**
-   * Call this when a loop begins.
+   * Checks that a new loop may start. If the consumer's signal has aborted, the check always passes, and the loop
+   * simply ends without records.
    *
-   * @throws StateError once `close` has been called. After the consumer's signal has aborted, it does not throw, and
-   * loops simply end without records.
+   * @throws StateError if `close` has been called.
    */
   checkReadable(): void {
     if (this.#config.signal?.aborted !== true) this.lifecycle.checkOpen();
@@ -139,7 +140,8 @@ export class RecordSupply {
   /**
    * Replaces the subscription.
    *
-   * @throws StateError without a `groupId`, and while the consumer has partitions from `assign`.
+   * @throws StateError if the consumer has no `groupId`.
+   * @throws StateError if the consumer has partitions from `assign`.
    */
   subscribe(topics: Topics): void {
     const { subscription } = this;
@@ -155,7 +157,7 @@ export class RecordSupply {
   /**
    * Reads exactly these partitions, without the group's assignment.
    *
-   * @throws StateError if the consumer has topics.
+   * @throws StateError if the consumer is subscribed to topics.
    */
   assign(partitions: readonly TopicPartition[]): AssignedPartition[] {
     this.lifecycle.checkOpen();
@@ -173,7 +175,7 @@ export class RecordSupply {
   }
 
   /**
-   * Resolves with the next records; undefined once the consumer stops or the worker is over.
+   * Resolves with the next records. Resolves with undefined if the consumer stops or `worker.isOver` is set.
    *
    * Code path: client-consume, step 5 — waits for a partition with records, and lets the deserializers load their
    * schemas.
@@ -233,7 +235,7 @@ export class RecordSupply {
     if (delivery.partition.hasRecords) this.wake();
   }
 
-  /** Call this after a change of positions or pauses. */
+  /** Call this after a seek, and after pausing or resuming a partition. */
   onChanged(): void {
     this.#loop.schedule();
     this.wake();
@@ -251,8 +253,8 @@ export class RecordSupply {
   }
 
   /**
-   * Waits for the records in progress, commits, leaves the group and closes the connections. `callers` are the
-   * functions awaiting this.
+   * Closes the consumer. It waits for the records in progress and commits them. Then it leaves the group and closes the
+   * connections. `callers` are the functions that await this call.
    */
   close(timeoutMs: number, callers: readonly string[]): Promise<void> {
     this.stop();
@@ -341,7 +343,7 @@ export class RecordSupply {
     else this.#fail(error, partition);
   }
 
-  /** Passes an error to the next loop. `partition` is not read until the loop has received the error. */
+  /** Stores an error, which the application's next read will throw. `partition` is not fetched until then. */
   #fail(error: ClientError, partition?: AssignedPartition): void {
     if (partition !== undefined) partition.hasFailed = true;
     this.#errors.push(error);

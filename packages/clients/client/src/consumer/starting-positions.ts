@@ -24,7 +24,10 @@ export interface PositionSources {
   /** Called when a lookup fails. Unless the callback marks the partition as failed, its position is looked up again. */
   readonly onError: (partition: AssignedPartition, error: ClientError) => void;
   readonly onFound: () => void;
-  /** Called when a partition has got its position from the log, because it has no committed offset or was moved. */
+  /**
+   * Called when a position was looked up with ListOffsets, because the partition has no committed offset or the
+   * application has called `seek`.
+   */
   readonly onReset: () => void;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Manages the topics of a consumer and its membership in the group. It joins the group, falls back to the classic
- * protocol if necessary, leaves, and joins again.
+ * Manages the subscribed topics of a consumer, and joins and leaves its group. If the group cannot use the `consumer`
+ * protocol, it falls back to the classic protocol.
  */
 
 import { ExponentialBackoff } from '@skarab/base';
@@ -125,7 +125,10 @@ export class Subscription {
     return wakeAtMs;
   }
 
-  /** Leaves the group without a commit, so that other members can process the partitions. `join` may follow. */
+  /**
+   * Leaves the group without a commit, so that other members can process the partitions. The consumer can rejoin later
+   * with `join`.
+   */
   leaveForNow(): void {
     const membership = this.#membership;
     this.#membership = undefined;
@@ -138,7 +141,10 @@ export class Subscription {
     await Promise.all([this.#left, this.#membership?.leave(false)]);
   }
 
-  /** Requests the topics' metadata, which creates them if brokers may do so, and reports topics that cannot be read. */
+  /**
+   * Requests the metadata of the topics, and reports topics that cannot be read. The request also creates missing
+   * topics if auto-creation is enabled.
+   */
   async #checkTopics(topics: readonly string[]): Promise<void> {
     const { cluster, logger } = this.#deps.context;
     for (const topic of topics) cluster.useTopic(topic);

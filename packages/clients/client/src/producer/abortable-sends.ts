@@ -14,7 +14,7 @@ export class AbortableSends {
   readonly #onAborted: () => void;
   readonly #sends = new Map<AbortSignal, Sends>();
 
-  /** `onAborted` is called after records were abandoned. */
+  /** `onAborted` is called after an abort signal has rejected pending sends. */
   constructor(onAborted: () => void) {
     this.#onAborted = onAborted;
   }

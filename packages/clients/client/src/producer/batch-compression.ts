@@ -1,11 +1,12 @@
 /**
- * Compresses the batches of a produce request before it is built, if that would block the event loop.
+ * Compresses large batches in the background before their Produce request is built, so that compression does not block
+ * the event loop.
  */
 import { type Clock, nextTurn } from '@skarab/base';
 import { compressInBackground } from '@skarab/records';
 import type { ProducerBatch } from '../core/producer/producer-batch.ts';
 
-/** How much is compressed in one turn of the event loop. With gzip, this takes a few milliseconds. */
+/** The maximum number of bytes to compress in one event loop iteration. With gzip, this takes a few milliseconds. */
 const MAX_BYTES_PER_TURN = 128 * 1024;
 
 /**

@@ -1,5 +1,6 @@
 /**
- * The requests of a transactional producer to its coordinators, repeated until they succeed or fail for good.
+ * Sends the requests of a transactional producer to its coordinators, and retries them until they succeed or fail
+ * permanently.
  */
 import { keepingAlive, systemClock } from '@skarab/base';
 import { Attempts, type ClusterClient, CoordinatorChannel, CoordinatorType } from '@skarab/connections';
@@ -90,7 +91,10 @@ export class CoordinatorRequests {
     );
   }
 
-  /** Returns the identity for the next transaction, or undefined if it stays the same. */
+  /**
+   * Commits or aborts the transaction. Returns the producer ID and epoch for the next transaction, or undefined if they
+   * stay the same.
+   */
   async end(identity: ProducerIdentity, committed: boolean, usesV2: boolean): Promise<ProducerIdentity | undefined> {
     const request = newEndTxnRequest({ transactionalId: this.#coordinator.key, committed, ...fieldsOf(identity) });
     const response = await this.#repeat(this.#coordinator, usesV2 ? endTxnApi : endV1, request, ({ errorCode }) => [

@@ -11,9 +11,9 @@ export interface GroupedDeliveries {
   /** The records, grouped by partition. */
   readonly parts: readonly PendingRecord[];
   /**
-   * Waits until all partitions have their outcome.
+   * Waits until the records of every partition have been written or have failed.
    *
-   * @throws the first failure among them.
+   * @throws the first error if any partition has failed.
    */
   readonly written: () => Promise<WrittenRecords[]>;
 }

@@ -1,8 +1,9 @@
 /**
- * Runs the `Sender` core: sends its requests, wakes it up in time and notifies the callers of finished batches.
+ * Drives the `Sender`. It calls `Sender.step` at the right times, sends the resulting requests, and notifies the
+ * callers when their batches are finished.
  *
- * All changes of one turn of the event loop lead to one step at its end, so that records that are written together are
- * sent together.
+ * All changes in one event loop iteration lead to a single step at the end of that iteration. Records that are written
+ * together are therefore sent together.
  */
 import type { KafkaError, Timer } from '@skarab/base';
 import type { ProduceResponse } from '@skarab/protocol';
@@ -21,15 +22,15 @@ export interface ProduceLoopEvents {
    * that still wait.
    */
   beforeStep(nowMs: number): number;
-  /** Returns whether callers wait for anything. */
+  /** Returns whether the producer has pending work that a caller is waiting for. */
   isBusy(): boolean;
   /** Called when batches wait for a producer ID. */
   needsIdentity(): void;
   /** Called after a metadata request. `error` is undefined if it succeeded. */
   onMetadata(error: KafkaError | undefined): void;
   /**
-   * Called after the batches of a response were settled. Records that callers write in reaction are included in the
-   * next step.
+   * Called after the callers have been notified of a response. If they write new records in their callbacks, the next
+   * step includes those records.
    */
   onResponded(): void;
   onStepped(): void;
@@ -42,8 +43,8 @@ export class ProduceLoop {
   readonly #telemetry: ProducerTelemetry;
   readonly #keepAlive: KeepAlive;
   /**
-   * Keeps the requests to each broker in order while batches are being compressed. A broker's promise resolves when the
-   * latest request to that broker may be sent.
+   * Maps a broker ID to a promise that resolves when the latest request for that broker is ready to send. This keeps
+   * the requests in order while batches are being compressed.
    */
   readonly #leaving = new Map<number, Promise<void>>();
   #isScheduled = false;
@@ -84,7 +85,7 @@ export class ProduceLoop {
     });
   }
 
-  /** Notifies the callers of finished batches for the last time. */
+  /** Stops the loop, after notifying the callers of any finished batches. */
   close(): void {
     this.#settle();
     this.#isClosed = true;
@@ -162,7 +163,8 @@ export class ProduceLoop {
   }
 
   #settle(): void {
-    // Loop, because a batch that fails its transaction also fails the unsent batches.
+    // Repeat until the list is empty. A failed batch can fail its transaction, which adds the unsent batches to the
+    // list.
     while (this.#sender.settled.length > 0) {
       for (const settled of this.#sender.settled.splice(0)) {
         this.#telemetry.onSettled(settled);

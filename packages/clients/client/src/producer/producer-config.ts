@@ -26,13 +26,13 @@ export interface ProducerOptions<Key = string | Uint8Array, Value = string | Uin
   /** The serializer for values. By default, strings and bytes are written as they are. */
   readonly value?: Serializer<Value> | undefined;
   /**
-   * Called for records of `write` that were not written. Without this callback, `flush` and `close` reject with a
-   * `WriteError`.
+   * Called when records that were passed to `write` have failed. Without this callback, `flush` and `close` reject with
+   * a `WriteError`.
    */
   readonly onError?: ((failed: FailedWrites) => void) | undefined;
   /**
-   * Aborting this signal closes the producer at once and fails its pending records. Failures of `write` go to
-   * `onError`, or else `close` throws them.
+   * Aborting this signal closes the producer at once and fails its pending records. Records that were passed to `write`
+   * are reported to `onError`. If there is no `onError`, `close` throws the error.
    */
   readonly signal?: AbortSignal | undefined;
 }
@@ -118,8 +118,9 @@ function levelsOf({ gzipLevel, lz4Level, zstdLevel }: ProducerSettings): Record<
 }
 
 /**
- * Returns whether the producer is idempotent. Conflicting settings switch idempotence off, or are an error if it was
- * requested explicitly.
+ * Returns whether the producer is idempotent. If other settings conflict with idempotence, it is switched off.
+ *
+ * @throws ConfigError if there is a conflict and idempotence was requested explicitly.
  */
 function checkIdempotence(settings: ProducerSettings, options: Readonly<Record<string, unknown>>): boolean {
   const { acks, retries, maxInFlightRequests, idempotence, transactionalId } = settings;

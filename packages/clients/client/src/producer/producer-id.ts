@@ -10,7 +10,8 @@ const MAX_INT = 0x7fffffff;
 /**
  * Requests a producer ID, with retries.
  *
- * @throws the first ApiError or TransportError that is not retriable, or the last error after `requestTimeoutMs`.
+ * @throws ApiError or TransportError if the error is not retriable, or if the request still fails after
+ * `requestTimeoutMs`.
  */
 export function requestProducerId(cluster: ClusterClient): Promise<ProducerIdentity> {
   const request = newInitProducerIdRequest({ transactionalId: null, transactionTimeoutMs: MAX_INT });

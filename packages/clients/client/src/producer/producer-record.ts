@@ -55,8 +55,8 @@ export type AnyRecord = ProducerRecord<unknown, unknown> | TopicRecord<unknown, 
 /** The options of `Producer.send`. */
 export interface SendOptions {
   /**
-   * Rejects the call with the reason of the signal. A record that is still waiting for metadata, its serializer or free
-   * memory is then not written. A record that has already joined a batch may still be written.
+   * When this signal aborts, the call rejects with the signal's reason. A record that is still waiting for metadata,
+   * its serializer or free memory is then not written. A record that has already joined a batch may still be written.
    */
   readonly signal?: AbortSignal | undefined;
 }
@@ -76,7 +76,7 @@ export interface RecordMetadata {
 }
 
 /**
- * Where the records of one call were written in one partition. Offsets and times are -1 if the broker has not returned
+ * The result of `Producer.sendTogether` for one partition. Offsets and times are -1 if the broker has not returned
  * them.
  * @internal
  */

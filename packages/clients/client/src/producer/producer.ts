@@ -32,8 +32,8 @@ import { WriteFailures } from './write-failures.ts';
 
 interface Flush {
   /**
-   * Marks the last waiting record that the flush covers. `order` marks the last batch that it covers. The flush ends
-   * once all covered records and batches have an outcome.
+   * `ticket` identifies the last waiting record that this flush must wait for, and `order` identifies the last batch.
+   * The flush ends once all records and batches up to these have succeeded or failed.
    */
   readonly ticket: number;
   order: number | undefined;
@@ -114,7 +114,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   /**
    * Writes one record.
    *
-   * @throws ClientError if it was not written, or if that is unknown (TIMEOUT).
+   * @throws ClientError if the record was not written. With the code TIMEOUT, it is unknown whether it was written.
    * @throws the signal's abort reason.
    */
   send(record: ProducerRecord<Key, Value>, options?: SendOptions): Promise<RecordMetadata>;
@@ -145,11 +145,11 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   }
 
   /**
-   * Writes records whose partitions are set, and whose serializers are synchronous. Each partition stores all of its
-   * records or none. `timeoutMs` is how long brokers may wait for replicas.
+   * Writes records atomically per partition: each partition stores either all of its records or none. Every record must
+   * have a `partition`, and the serializers must be synchronous. `timeoutMs` is how long brokers may wait for replicas.
    *
    * @internal
-   * @throws the first ClientError, once all records have their outcome.
+   * @throws ClientError of the first failed partition, after all partitions have finished.
    */
   async sendTogether(records: readonly ProducerRecord<Key, Value>[], timeoutMs?: number): Promise<WrittenRecords[]> {
     const { parts, written } = tiedDeliveries(records, timeoutMs);
@@ -164,8 +164,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   /**
    * Writes one record without a promise. Returns false if the caller should await `drained()` before it writes more.
    *
-   * @throws ClientError if the record is invalid, or if `bufferMemory` is full because the caller kept writing after
-   * `write` returned false.
+   * @throws ClientError if the record is invalid.
+   * @throws ClientError if `bufferMemory` is full because the caller kept writing after `write` returned false.
    */
   write(record: ProducerRecord<Key, Value>): boolean;
   /**
@@ -219,7 +219,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
    * Sends all incomplete batches, and resolves when all records so far have been written or have failed. In a
    * transaction, the commit reports failures.
    *
-   * @throws WriteError if records of `write` have failed since the last call, unless there is an `onError`.
+   * @throws WriteError if records passed to `write` have failed since the last flush, and there is no `onError`.
    * @throws StateError if the producer closes first.
    */
   async flush(): Promise<void> {
@@ -252,9 +252,10 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   }
 
   /**
-   * Begins a transaction that the caller must end. The producer's own `send` and `write` join it too.
+   * Begins a transaction that the caller must commit or abort. Records from the producer's own `send` and `write` also
+   * become part of the transaction.
    *
-   * @throws StateError if the last one is still open.
+   * @throws StateError if the previous transaction is still open.
    */
   async beginTransaction(): Promise<OpenTransaction<Key, Value>> {
     return (await this.#begin()).transaction;
@@ -264,7 +265,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
    * Writes all records, aborts an open transaction, and closes the connections. After `timeoutMs`, the remaining
    * records fail. Further calls wait for the first call.
    *
-   * @throws WriteError if records of `write` have failed and no call has reported them, unless there is an `onError`.
+   * @throws WriteError if records passed to `write` have failed, and neither `flush` nor `onError` has reported them.
    */
   close({ timeoutMs = this.#config.sender.deliveryTimeoutMs }: { readonly timeoutMs?: number } = {}): Promise<void> {
     const closed = this.#close(timeoutMs);
@@ -281,10 +282,10 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   }
 
   /**
-   * Returns the ID by which the brokers know the metrics of this client. It never changes.
+   * Returns the ID that identifies this client when it pushes metrics to brokers. The ID never changes.
    *
    * @throws ClientError
-   * @throws StateError without `metricsPush`.
+   * @throws StateError if `metricsPush` is disabled.
    */
   clientInstanceId({ timeoutMs = this.#config.intake.maxBlockMs, signal }: CallLimits = {}): Promise<string> {
     return this.#context.clientInstanceId({ timeoutMs, signal });
@@ -355,10 +356,10 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   }
 
   /**
-   * Returns the time for new records.
+   * Checks that the producer accepts records, and returns the current time for the new record.
    *
    * @throws StateError if the producer accepts no records now.
-   * @throws the error that has failed the transaction.
+   * @throws the transaction's error if the transaction has failed.
    */
   #beginRecord(): Turn {
     this.#lifecycle.checkOpen();
@@ -383,9 +384,9 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   }
 
   /**
-   * Resolves when all records so far have their outcome.
+   * Resolves when all records so far have been written or have failed.
    *
-   * @throws StateError if the producer is closed before.
+   * @throws StateError if the producer is closed first.
    */
   #settled(): Promise<void> {
     return new Promise((resolve, reject) => {

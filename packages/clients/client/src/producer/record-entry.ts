@@ -36,7 +36,10 @@ export interface Entry {
   readonly timestamp: number;
   /** Receives the record's outcome, or is undefined if no caller waits for the outcome. */
   readonly delivery: RecordDelivery | undefined;
-  /** Set if the entry stands for a whole batch, which this function creates. Its key and value are then null. */
+  /**
+   * Set if the entry is a whole batch instead of a single record. The function creates that batch. The entry's key and
+   * value are then null.
+   */
   readonly toBatch?: (options: BatchOptions, nowMs: number, order: number) => ProducerBatch;
 }
 

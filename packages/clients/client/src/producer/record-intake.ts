@@ -8,8 +8,8 @@
  * - A serializer returns a promise.
  * - The memory is full.
  *
- * Later records of the topic wait behind it, so that their order is kept. They may pass it only if it is for a
- * partition that the topic does not have.
+ * Later records of the topic wait behind it, so that their order is kept. The exception is a record for a partition
+ * that does not exist: it does not block later records.
  */
 import { type KafkaError, type Random, StateError, TransportError } from '@skarab/base';
 import type { ClusterClient } from '@skarab/connections';
@@ -64,7 +64,7 @@ interface WaitingRecord {
   /** The waiting record. Its key and value are null until the serializers have finished. */
   entry: Entry;
   isSerialized: boolean;
-  /** Why the record was rejected, or will be once it reaches the front of the line. */
+  /** The error with which the record fails. It is reported when the record reaches the front of the queue. */
   error: KafkaError | undefined;
   readonly deadlineMs: number;
   /** The record's place among the waiting records of all topics, in ascending order. */
@@ -86,9 +86,9 @@ const UNSERIALIZED_BYTES = 1024;
 const MAX_TOPIC_LENGTH = 249;
 
 export class RecordIntake {
-  /** The bytes taken by batches that have no outcome yet. */
+  /** The total size of the batches that have not yet succeeded or failed. */
   bufferedBytes = 0;
-  /** The bytes taken by records that wait in line. */
+  /** The total size of the records that are waiting to be appended to a batch. */
   waitingBytes = 0;
   /** The `order` of the last batch. */
   lastOrder = 0;
@@ -134,7 +134,7 @@ export class RecordIntake {
     return false;
   }
 
-  /** Returns whether records up to this `ticket` wait in line. */
+  /** Returns whether any record with this `ticket` or a lower one is still waiting. */
   isWaitingUpTo(ticket: number): boolean {
     for (const { waiting } of this.#waiting) if (waiting[0]!.ticket <= ticket) return true;
     return false;
@@ -157,7 +157,10 @@ export class RecordIntake {
     if (entry !== undefined) this.#place(topic, entry, turn.nowMs);
   }
 
-  /** Like `add` for several records, but takes none of them if one is invalid. The serializers must be synchronous. */
+  /**
+   * Like `add`, but for several records. If one record is invalid, no record is added. The serializers must be
+   * synchronous.
+   */
   addAll(records: readonly PendingRecord[], serializers: Serializers, turn: Turn): void {
     const entries = records.map(({ record, delivery }) => {
       const topic = this.#topics.get(record.topic) ?? this.#open(record.topic);
@@ -265,7 +268,7 @@ export class RecordIntake {
     return deadlineMs;
   }
 
-  /** Call this when the callers of a batch have been notified. */
+  /** Frees the memory of a batch. Call this after the batch's callers have been notified. */
   release(batch: ProducerBatch, isWritten: boolean): void {
     this.bufferedBytes -= batch.countedBytes;
     // Reuse the batch's buffer only if the first attempt succeeded. After a retry, the socket of an earlier attempt may
@@ -358,9 +361,10 @@ export class RecordIntake {
   }
 
   /**
-   * Returns `size`.
+   * Validates and returns `size`.
    *
-   * @throws ClientError if it is NaN because a field has the wrong type, or if the record is too large.
+   * @throws ClientError if `size` is NaN, which means that a field has the wrong type.
+   * @throws ClientError if the record is too large.
    */
   #checkedSize(topic: string, size: number): number {
     const { maxRequestSize } = this.#settings;
@@ -425,7 +429,10 @@ export class RecordIntake {
     return timeout('such partition', new ApiError(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
   }
 
-  /** Settles a record that was never appended, as a batch of its own. */
+  /**
+   * Fails a record that was never appended. The record is wrapped in a batch of its own, so that it is reported like
+   * any failed batch.
+   */
   #reject({ name }: TopicQueues, { entry, isSerialized }: WaitingRecord, cause: KafkaError, nowMs: number): void {
     const { partition, key, value, headers, timestamp, delivery } = entry;
     const batch = new ProducerBatch({}, SINGLE, this.#memory.acquire(0), nowMs, 0);

@@ -4,8 +4,8 @@
 import type { ProducerRecord, RecordMetadata, SendOptions, TopicRecord, WrittenRecords } from './producer-record.ts';
 
 /**
- * The member of a consumer group that has read the input of a transaction. Brokers refuse the offsets of members that
- * were replaced.
+ * Identifies the consumer group member that has read the input of a transaction. Brokers use it to reject offsets from
+ * a member that has since been replaced.
  */
 export interface GroupMetadata {
   /** The group for which the offsets are committed. */
@@ -44,10 +44,10 @@ export interface ConsumedBatch {
  */
 export interface OpenTransaction<Key, Value> extends Transaction<Key, Value> {
   /**
-   * Waits for the transaction's records and commits it.
+   * Waits for the transaction's records, and commits the transaction.
    *
-   * @throws ClientError, which is `abortable` or `fatal`. After TIMEOUT the outcome is unknown, and the call may be
-   * repeated.
+   * @throws ClientError with `abortable` or `fatal` set if the commit has failed.
+   * @throws ClientError with the code TIMEOUT if the outcome is unknown. The call may then be repeated.
    */
   commit(): Promise<void>;
   /**
@@ -76,10 +76,10 @@ export interface Transaction<Key, Value> {
   /** Resolves when there is room for more records; see `Producer.drained`. */
   drained(): Promise<void>;
   /**
-   * Commits the position after a batch of a consumer with the transaction, so that its records are processed exactly
+   * Adds the offset that follows a consumed batch to the transaction, so that the batch's records are processed exactly
    * once.
    */
   consumed(batch: ConsumedBatch): Promise<void>;
-  /** Commits the offsets of a consumer group with the transaction. */
+  /** Adds offsets of a consumer group to the transaction. They take effect when the transaction commits. */
   sendOffsets(offsets: readonly OffsetToCommit[], group: GroupMetadata): Promise<void>;
 }

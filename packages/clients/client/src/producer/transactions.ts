@@ -22,9 +22,9 @@ export interface TransactionSettings {
 
 export interface RecordFlow {
   /**
-   * Resolves when all records so far have their outcome.
+   * Resolves when all records so far have been written or have failed.
    *
-   * @throws StateError if the producer is closed before.
+   * @throws StateError if the producer is closed first.
    */
   settled(): Promise<void>;
   /** Fails the records that were never sent. */
@@ -42,7 +42,7 @@ export class Transactions {
   readonly #requests: CoordinatorRequests;
   readonly #state = new TransactionState();
   #initializing: Promise<void> | undefined;
-  /** The call that is ending the transaction. */
+  /** The promise of the commit or abort in progress. */
   #ending: Promise<void> | undefined;
   /** Requests that belong to the open transaction. */
   readonly #running = new Set<Promise<void>>();
@@ -80,8 +80,8 @@ export class Transactions {
   }
 
   /**
-   * @throws ClientError, which is `abortable` or `fatal`; with TIMEOUT, the outcome is unknown, and the call may be
-   * repeated.
+   * @throws ClientError with `abortable` or `fatal` set if the commit has failed.
+   * @throws ClientError with the code TIMEOUT if the outcome is unknown. The call may then be repeated.
    */
   commit(): Promise<void> {
     return this.#finish(true);
@@ -115,7 +115,7 @@ export class Transactions {
     return this.#finish(false);
   }
 
-  /** Waits for a transaction that is ending, and aborts an open one. */
+  /** Waits for a commit or abort in progress. If a transaction is still open, aborts it. */
   async close(): Promise<void> {
     while (this.#ending !== undefined) await this.#ending.catch(() => {});
     if (this.#state.phase === 'open' || this.#state.phase === 'failed') await this.abort().catch(() => {});
@@ -153,11 +153,7 @@ export class Transactions {
     this.#flow.dropUnsent(this.#state.fail(error, false));
   }
 
-  /**
-   * Returns the result of `call`.
-   *
-   * @throws the errors of `call`, which fail the transaction too.
-   */
+  /** Runs `call` and returns its result. If `call` throws, fails the transaction and rethrows the error. */
   failingOnError<Result>(call: () => Result): Result {
     try {
       return call();
@@ -167,7 +163,10 @@ export class Transactions {
     }
   }
 
-  /** Adds the partitions that records are waiting for to the transaction. Only transactions of version 1 need this. */
+  /**
+   * Sends AddPartitionsToTxn if records are waiting for their partitions to be added to the transaction. Only
+   * transactions of version 1 need this.
+   */
   onStepped(): void {
     if (!this.#isAdding) void this.#addPartitions();
   }
@@ -189,7 +188,10 @@ export class Transactions {
     this.#selectVersion();
   }
 
-  /** Returns true if transactions of version 2 have just become available. */
+  /**
+   * Selects the transaction version from the cluster's features. Returns true if this switches the producer to
+   * version 2.
+   */
   #selectVersion(): boolean {
     const usesV2 = this.#context.cluster.features.levelOf('transaction.version') >= 2;
     const isNew = usesV2 && !this.#state.usesV2;
@@ -228,7 +230,7 @@ export class Transactions {
   }
 
   async #settleAndEnd(isCommit: boolean): Promise<void> {
-    // From now on, new records are refused, because they might not be written before the transaction ends.
+    // Reject new records from here on, because they might not be written before the transaction ends.
     this.#state.beginEnd(isCommit);
     if (!isCommit) this.#flow.dropUnsent(new StateError('the transaction was aborted'));
     await this.#flow.settled();

@@ -13,7 +13,9 @@ export class FailedWrites {
   readonly partition: number;
   /** Why the batch has failed. */
   readonly error: ClientError;
-  /** How many records of `write` the batch contained. Records of `send` do not count. */
+  /**
+   * The number of records in the batch that were passed to `write`. Records that were passed to `send` are not counted.
+   */
   readonly count: number;
   readonly #settled: SettledBatch;
 
@@ -47,8 +49,8 @@ export class WriteError extends ClientError {
   readonly #failures: readonly FailedWrites[];
 
   /**
-   * Takes the code from the first of `failures`, which must not be empty. `unlisted` counts the failed records of
-   * further batches.
+   * Takes the code from the first of `failures`, which must not be empty. `unlisted` is the number of failed records
+   * that are not included in `failures`.
    */
   constructor(failures: readonly FailedWrites[], unlisted: number) {
     const [{ error }] = failures as [FailedWrites];

@@ -36,7 +36,7 @@ export class WriteFailures {
     if (failures.length > 0) throw new WriteError(failures, unlisted);
   }
 
-  /** Returns whether `onError` has taken care of the records. */
+  /** Passes the failed records to `onError`. Returns whether `onError` has handled them. */
   #notify(failed: FailedWrites): boolean {
     try {
       this.#onError?.(failed);

@@ -45,8 +45,8 @@ export interface HeaderSource {
 /** Converts the bytes of keys or values for a consumer. It is never called with null. */
 export interface Deserializer<T> {
   /**
-   * Loads what `deserialize` needs for these bytes, such as a schema. Called before a record is handed out, which waits
-   * for a returned promise. Return undefined if everything is there already.
+   * Loads what `deserialize` needs for these bytes, such as a schema. The consumer calls this before it delivers the
+   * record, and waits if the result is a promise. Return undefined if nothing has to be loaded.
    */
   prepare?(bytes: Uint8Array, context: SerdeContext, record: HeaderSource): Promise<void> | undefined;
   /**

@@ -3,7 +3,7 @@
  */
 import { choice, flag, integer, type OptionsOf, type SettingsOf, text } from '@skarab/config/settings';
 
-/** All clients. */
+/** The settings that apply to all clients. */
 export const connectionSettings = {
   /** Names this client in the logs, metrics and quotas of the brokers. */
   clientId: text('client.id', 'skarab'),

@@ -44,22 +44,22 @@ const assignors: Setting<readonly (Assignor | CustomAssignor)[]> = {
   parse: (value) => value.split(',').map((name) => JAVA_ASSIGNORS[name.trim()] ?? name.trim()),
 };
 
-/** Consumers. */
+/** The settings that apply to consumers. */
 export const consumerSettings = {
   /** The group that shares the partitions and commits offsets. Without it, partitions must be assigned. */
   groupId: text('group.id', undefined),
   /** Makes the consumer a static member: it keeps its partitions if it returns within the session timeout. */
   groupInstanceId: text('group.instance.id', undefined),
   /**
-   * How partitions are distributed: by the broker (`consumer`, KIP-848), by a member (`classic`), or as the broker
-   * allows (`auto`).
+   * Who assigns the partitions: the broker (`consumer`, KIP-848) or a group member (`classic`). `auto` uses `consumer`
+   * if the broker supports it, and `classic` otherwise.
    */
   groupProtocol: choice('group.protocol', 'auto', ['auto', 'consumer', 'classic']),
   /** The broker's assignor for the protocol `consumer`: `uniform` or `range`. Default: the broker's choice. */
   groupRemoteAssignor: text('group.remote.assignor', undefined),
   /**
-   * The assignors for the protocol `classic`, by preference. Partitions move without a pause only if
-   * `cooperative-sticky` is the only one.
+   * The assignors for the `classic` protocol, in order of preference. The consumer keeps reading during a rebalance
+   * only if `cooperative-sticky` is the only assignor.
    */
   partitionAssignmentStrategy: assignors,
   /**

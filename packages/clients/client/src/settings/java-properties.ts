@@ -33,7 +33,7 @@ const PROVIDERS = /^config\.providers(\.|$)/;
  */
 const SERIALIZERS =
   /^(schema\.registry|basic\.auth|bearer\.auth)\.|^(auto\.register\.schemas|use\.latest\.version|specific\.avro\.reader|(key|value)\.subject\.name\.strategy)$/;
-/** Properties of which these clients support only one value, which is Java's default. */
+/** Properties for which Skarab's clients support only Java's default value. Maps each name to that value. */
 const FIXED: Readonly<Record<string, string>> = {
   'client.dns.lookup': 'use_all_dns_ips',
   'exclude.internal.topics': 'true',

@@ -1,7 +1,10 @@
 /** Refuses options that a client does not know, and suggests the one that was meant. */
 import { ConfigError, nearest } from '@skarab/base';
 
-/** Our names for kafkajs options, where the spelling is too different for `nearest` to suggest them. */
+/**
+ * Maps kafkajs option names to the corresponding Skarab option names. It lists only names that differ too much for
+ * `nearest` to suggest them.
+ */
 const NAMES_OF_KAFKAJS: Readonly<Record<string, string>> = {
   brokers: 'bootstrapServers',
   ssl: 'tls',

@@ -3,7 +3,7 @@
  */
 import { choice, flag, integer, type OptionsOf, type SettingsOf, text } from '@skarab/config/settings';
 
-/** Producers. */
+/** The settings that apply to producers. */
 export const producerSettings = {
   /**
    * When a record counts as written: once all in-sync replicas have it (`all`), once the leader has it (1), or
@@ -45,11 +45,11 @@ export const producerSettings = {
   metadataMaxIdleMs: integer('metadata.max.idle.ms', 300_000, 5000),
   /** How long a record may take from `send` to the response, including all retries. */
   deliveryTimeoutMs: integer('delivery.timeout.ms', 120_000),
-  /** How often a batch is retried. Prefer `deliveryTimeoutMs` to limit retries. */
+  /** The maximum number of retries of a batch. Prefer `deliveryTimeoutMs` to limit retries. */
   retries: integer('retries', 0x7fffffff),
   /** The maximum size of a request, and of a record before compression. */
   maxRequestSize: integer('max.request.size', 1_048_576),
-  /** How many requests to one broker may have no response yet. At most 5 with idempotence. */
+  /** The maximum number of requests in flight to one broker. At most 5 with idempotence. */
   maxInFlightRequests: integer('max.in.flight.requests.per.connection', 5, 1),
   /** Whether records without a key go more often to the partitions of brokers that respond faster. */
   adaptivePartitioning: flag('partitioner.adaptive.partitioning.enable', true),

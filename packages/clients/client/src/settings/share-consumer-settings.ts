@@ -1,4 +1,7 @@
-/** The settings of share consumers. They are the consumer settings that do not concern positions in partitions. */
+/**
+ * The settings of share consumers. They are a subset of the consumer settings, without the settings for offsets and
+ * positions.
+ */
 
 import type { OptionsOf, SettingsOf } from '@skarab/config/settings';
 import { consumerSettings } from './consumer-settings.ts';

@@ -1,5 +1,5 @@
 /**
- * The records that are locked for a share consumer, and the outcomes that brokers have not confirmed yet.
+ * Tracks the records that a share consumer has acquired, and the acknowledgements that brokers have not confirmed yet.
  */
 import type { Logger } from '@skarab/base';
 import { ErrorCode, errorName } from '@skarab/protocol';
@@ -7,7 +7,7 @@ import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import { AcknowledgeType } from '../core/share/share-record.ts';
 import type { AnyShareRecord, ShareSession } from '../core/share/share-session.ts';
 
-/** Records of a partition whose outcome a broker has received. */
+/** The records of one partition whose acknowledgements a broker has received. */
 export interface AcknowledgedRecords extends TopicPartition {
   /** The offset of each acknowledged record. */
   readonly offsets: readonly number[];
@@ -57,7 +57,9 @@ export class HeldRecords {
     return this.#held.has(record);
   }
 
-  /** Queues the outcome for the next request. Does nothing for a record that the broker has taken back. */
+  /**
+   * Queues the acknowledgement for the next request. Does nothing if this consumer no longer holds the record's lock.
+   */
   acknowledge(record: AnyShareRecord, type: AcknowledgeType): void {
     this.#held.get(record)?.session.acknowledge(record, type);
     this.#held.delete(record);
@@ -85,7 +87,10 @@ export class HeldRecords {
     return due;
   }
 
-  /** Forgets and returns the records of a session that has ended, whose broker releases them. */
+  /**
+   * Removes and returns the records that a session had acquired. Call this when the session has ended, because the
+   * broker then releases them.
+   */
   lose(session: ShareSession): AnyShareRecord[] {
     const lost = [...this.#held].flatMap(([record, held]) => (held.session === session ? [record] : []));
     for (const record of lost) {

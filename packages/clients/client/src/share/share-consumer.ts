@@ -29,7 +29,7 @@ export interface ShareConsumerOptions<Key = Buffer, Value = Buffer> extends Sett
   readonly value?: Deserializer<Value> | undefined;
   /** When this signal aborts, every loop ends after its current record, so that the consumer can be closed. */
   readonly signal?: AbortSignal | undefined;
-  /** Called when a broker has received the outcome of records. */
+  /** Called when a broker has responded to the acknowledgements of records. */
   readonly onAcknowledged?: ((acknowledged: AcknowledgedRecords) => void) | undefined;
   /** Called once per stall, when the application, the heartbeats or the fetches have stopped making progress. */
   readonly onStalled?: ((stall: Stall) => void) | undefined;
@@ -59,8 +59,8 @@ const ACQUIRE_TIMEOUT_MS = 30_000;
 const CLOSE_TIMEOUT_MS = 30_000;
 
 /**
- * Reads records as a member of a share group (KIP-932). Like workers at a queue, any number of members get records from
- * the same partition.
+ * Reads records as a member of a share group (KIP-932). Any number of members can get records from the same partition,
+ * like workers that share a queue.
  *
  * Asking for the next record accepts the previous one. `break` and errors release the current record, so that it is
  * delivered again, to any member. The consumer extends the lock of a record while the application works on it.
@@ -157,10 +157,10 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Returns the ID by which the brokers know the metrics of this client. It never changes.
+   * Returns the ID that identifies this client when it pushes metrics to brokers. The ID never changes.
    *
    * @throws ClientError
-   * @throws StateError without `metricsPush`.
+   * @throws StateError if `metricsPush` is disabled.
    */
   clientInstanceId({ timeoutMs = DEFAULT_API_TIMEOUT_MS, signal }: CallLimits = {}): Promise<string> {
     return this.#context.clientInstanceId({ timeoutMs, signal });

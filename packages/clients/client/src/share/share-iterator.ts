@@ -1,6 +1,6 @@
 /**
- * Iterates over the records of a share consumer: asking for the next one accepts the last one, and ending the loop
- * releases it.
+ * Iterates over the records of a share consumer. Asking for the next record accepts the previous record. Ending the
+ * loop releases the current record.
  */
 
 import { runAs } from '../consumer/in-progress-work.ts';

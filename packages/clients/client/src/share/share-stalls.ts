@@ -17,7 +17,7 @@ export interface ShareStallConfig {
 export interface ShareProgress {
   /** Whether records wait for the application. */
   readonly hasUnread: boolean;
-  /** Whether records are requested, or would be if their leaders were known. */
+  /** Whether the consumer wants to fetch records, even if it cannot yet because the partition leaders are unknown. */
   readonly wantsRecords: boolean;
   /** When the last fetch succeeded, or -Infinity before the first. */
   readonly lastFetchMs: number;
@@ -30,7 +30,10 @@ export class ShareStalls {
   readonly #config: ShareStallConfig;
   readonly #watch: StallWatch;
   readonly #telemetry: StallTelemetry;
-  /** The records that the application is working on, oldest first, with the time at which it received each. */
+  /**
+   * Maps each record that the application is working on to the time when the application received it. The oldest record
+   * comes first.
+   */
   readonly #inHand = new Map<AnyShareRecord, number>();
   #startedMs: number | undefined;
   #unreadSinceMs: number | undefined;

@@ -1,5 +1,6 @@
 /**
- * Provides a share consumer with records: joins the group, acquires records, extends their locks and acknowledges them.
+ * Provides a share consumer with records. It joins the group and acquires records. It extends their locks while the
+ * application works on them, and then acknowledges them.
  */
 import { ExponentialBackoff, getOrInsert, TimeSlice } from '@skarab/base';
 import { CoordinatorChannel, CoordinatorType, type MemberCall } from '@skarab/connections';
@@ -26,7 +27,8 @@ import { type AcknowledgedRecords, HeldRecords } from './held-records.ts';
 import { type ShareStallConfig, ShareStalls } from './share-stalls.ts';
 
 /**
- * How long the application may work on fetched records before heartbeats and responses get a turn of the event loop.
+ * How long the application may process fetched records before the consumer yields to the event loop, so that heartbeats
+ * and responses are handled.
  */
 const SLICE_MS = 20;
 
@@ -39,7 +41,10 @@ export interface ShareConfig extends ShareConsumerSettings, ShareStallConfig {
 }
 
 const LEAVE_TIMEOUT_MS = 5000;
-/** The default of the setting `defaultApiTimeoutMs`, which share consumers lack. */
+/**
+ * The default timeout of calls. It equals the default of `defaultApiTimeoutMs`, a setting that share consumers don't
+ * have.
+ */
 export const DEFAULT_API_TIMEOUT_MS = 60_000;
 
 export class ShareSupply {
@@ -62,7 +67,7 @@ export class ShareSupply {
   #unread: AnyShareRecord[] = [];
   /** How many records the calls of `acquire` are waiting for. Loops don't count here, because they fetch ahead. */
   #demand = 0;
-  /** How many loops take records. */
+  /** The number of application loops that are currently reading from this consumer. */
   #readers = 0;
   /** The number of requests in flight that may acquire records. */
   #fetching = 0;
@@ -95,8 +100,8 @@ export class ShareSupply {
   }
 
   /**
-   * Call this when a loop starts. Between `endLoop` and the next `beginLoop`, this consumer acquires no records, so
-   * other members get them.
+   * Call this when the application starts a loop over the consumer. While no loop is running, the consumer prefetches
+   * no records, so other members can get them.
    */
   beginLoop(): void {
     this.#checkReadable();
@@ -109,7 +114,7 @@ export class ShareSupply {
   }
 
   /**
-   * Resolves with the next record; undefined once the consumer stops, or the worker is over.
+   * Resolves with the next record. Resolves with undefined if the consumer stops or `worker.isOver` is set.
    *
    * @throws ClientError
    */
@@ -157,7 +162,7 @@ export class ShareSupply {
         if (this.#isStopped) return [];
         this.#throwError();
         if (this.#unread.length > 0) break;
-        // Return no records only if no request is in flight, because such a request may still bring records.
+        // Don't return an empty result while a request is in flight, because that request may still bring records.
         if (wanted === 0 && !this.#isFetching) return [];
         await new Promise<void>((resolve) => this.#waiting.push(resolve));
       }
@@ -228,8 +233,8 @@ export class ShareSupply {
   }
 
   /**
-   * Waits for the records in progress, releases all others, leaves the group and closes the connections. `callers` are
-   * the functions awaiting this.
+   * Closes the consumer. It waits for the records in progress and releases all other records. Then it leaves the group
+   * and closes the connections. `callers` are the functions that await this call.
    */
   close(timeoutMs: number, callers: readonly string[]): Promise<void> {
     this.stop();
@@ -245,7 +250,10 @@ export class ShareSupply {
   }
 
   /**
-   * @throws StateError once `close` has been called, unless the signal has aborted: reads then just return no records.
+   * Checks that the consumer may be read. If its signal has aborted, the check always passes, and reads return no
+   * records.
+   *
+   * @throws StateError if `close` has been called.
    */
   #checkReadable(): void {
     if (this.#signal?.aborted !== true) this.lifecycle.checkOpen();
@@ -279,7 +287,7 @@ export class ShareSupply {
     const shared = this.#partitionsByLeader();
     for (const nodeId of shared.keys()) this.#openSession(nodeId);
 
-    // Records may still be in progress in sessions whose partitions were all reassigned.
+    // Include the sessions that have no assigned partitions any more, because their records may still be in progress.
     for (const [nodeId, session] of [...this.#sessions]) {
       const limit = this.#limitOf(shared.size);
       const partitions = limit === undefined ? undefined : shared.get(nodeId);
@@ -369,7 +377,8 @@ export class ShareSupply {
       },
       onReset: () => {
         const lost = this.#held.lose(session);
-        // A loop always finishes its current record. But a caller of `acquire` may never finish a record that was lost.
+        // Stop watching the lost records for stalls, because a caller of `acquire` may never settle them. A loop needs
+        // no such cleanup, because it always finishes its current record.
         if (this.#readers === 0) for (const record of lost) this.stalls.onFinished(record);
         this.#unread = this.#unread.filter((record) => this.#held.has(record));
       },

@@ -1,5 +1,6 @@
 /**
- * What clients publish with `node:diagnostics_channel`. Without subscribers, an event is not even created.
+ * The events that clients publish with `node:diagnostics_channel`. An event object is created only if its channel has
+ * subscribers.
  */
 import { channel } from 'node:diagnostics_channel';
 import type { TopicPartition } from '../core/consumer/assignment.ts';
@@ -10,7 +11,7 @@ interface ClientEvent {
 }
 
 /**
- * An event of a consumer. Of these events, share consumers publish only `skarab:consumer:records` and
+ * The common fields of consumer events. Share consumers publish only `skarab:consumer:records` and
  * `skarab:consumer:stalled`.
  */
 interface ConsumerEvent extends ClientEvent {
@@ -19,7 +20,7 @@ interface ConsumerEvent extends ClientEvent {
 
 /** The events that clients publish with `node:diagnostics_channel`, by the name of their channel. */
 export interface ClientEvents {
-  /** A connection to a broker can be used. */
+  /** A connection to a broker has been established and is ready for requests. */
   readonly 'skarab:connected': ClientEvent & { readonly node: string };
   /** A broker has responded to a request. */
   readonly 'skarab:response': ClientEvent & {

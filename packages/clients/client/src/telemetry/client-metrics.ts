@@ -1,7 +1,8 @@
 /**
- * The metrics of one client, by the names under which Java's clients push them to brokers (KIP-714).
+ * The metrics of one client. They have the names that Java's clients use when they push metrics to brokers (KIP-714).
  *
- * Measuring is an addition per request or batch. Rates and averages are computed when metrics are read.
+ * Recording a value costs only one addition per request or batch. Rates and averages are computed when metrics are
+ * read.
  */
 import type { Clock } from '@skarab/base';
 import { type Attributes, Counter, recentRate, Summary } from '@skarab/telemetry';
@@ -10,7 +11,7 @@ import { type Attributes, Counter, recentRate, Summary } from '@skarab/telemetry
 export interface ClientMetric {
   /** The name that Java's clients use (KIP-714), such as `org.apache.kafka.producer.record.send.total`. */
   readonly name: string;
-  /** Counters only grow. */
+  /** The kind of metric. A counter only increases, and a gauge can go up and down. */
   readonly type: 'counter' | 'gauge';
   /** The value at the time of the call, in the unit of Java's metric with this name. */
   readonly value: number;
@@ -18,7 +19,7 @@ export interface ClientMetric {
   readonly attributes: Readonly<Record<string, string>>;
 }
 
-/** A metric of the application, which brokers can request like those of the client. */
+/** A metric that the application defines. Brokers can subscribe to it as they do to the client's own metrics. */
 export interface ApplicationMetric extends Pick<ClientMetric, 'name' | 'type'> {
   /** Labels that distinguish metrics with the same name. Default: none. */
   readonly attributes?: ClientMetric['attributes'] | undefined;
@@ -29,7 +30,10 @@ export interface ApplicationMetric extends Pick<ClientMetric, 'name' | 'type'> {
 /** The part of a metric's name that identifies the kind of client. */
 export type ClientKind = 'producer' | 'consumer' | 'admin.client' | 'stream';
 
-/** The options that become attributes of a client's metrics, with their names. Source: ClientTelemetryProvider. */
+/**
+ * For each kind of client, maps an option name to the metric attribute that reports the option's value. Source:
+ * ClientTelemetryProvider.
+ */
 const RESOURCE: Readonly<Record<ClientKind, Readonly<Record<string, string>>>> = {
   producer: { transactionalId: 'transactional_id' },
   consumer: { groupId: 'group_id', groupInstanceId: 'group_instance_id', clientRack: 'client_rack' },
@@ -79,7 +83,7 @@ export class ClientMetrics {
     return counter;
   }
 
-  /** Adds `NAME.avg` and `NAME.max` of the values of the last minute or two. */
+  /** Adds the metrics `NAME.avg` and `NAME.max`, which cover the values recorded in the last one to two minutes. */
   distribution(name: string, attributes: ClientMetric['attributes'] = NO_ATTRIBUTES): Summary {
     const summary = new Summary();
     this.#add('gauge', `${name}.avg`, () => summary.recent(this.#clock.monotonicMs()).mean, attributes);
@@ -95,7 +99,7 @@ export class ClientMetrics {
     this.#registered.delete(metric);
   }
 
-  /** Returns the current values, without metrics that have none yet. */
+  /** Returns the current value of each metric. Metrics that have no value yet are left out. */
   read(): ClientMetric[] {
     return [...this.#series, ...this.#registered].flatMap((metric) => {
       const { name, type, attributes = NO_ATTRIBUTES } = metric;

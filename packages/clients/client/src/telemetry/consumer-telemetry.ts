@@ -1,5 +1,5 @@
 /**
- * Measures how a consumer reads, commits and gets its partitions.
+ * Records the fetch, commit and rebalance metrics of a consumer.
  *
  * Source: org.apache.kafka.clients.consumer.internals (FetchMetricsManager, ConsumerCoordinatorMetrics,
  * KafkaConsumerMetrics), for the names.

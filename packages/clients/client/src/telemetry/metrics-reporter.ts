@@ -79,8 +79,8 @@ export class MetricsReporter {
   }
 
   /**
-   * Pushes for the last time. Resolves once a broker has the metrics, or after a second; returns undefined if there is
-   * nothing to wait for.
+   * Sends the final metrics push. The returned promise resolves once a broker has responded, or after one second.
+   * Returns undefined if there is nothing to wait for.
    */
   end(): Promise<void> | undefined {
     this.#isEnded = true;

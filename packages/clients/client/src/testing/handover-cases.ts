@@ -1,6 +1,6 @@
 /**
- * What consumers do on any broker while their handlers are busy or their partitions move. The tests run these cases on
- * JVM Kafka too.
+ * Test cases for consumers whose handlers are busy or whose partitions are reassigned. They must pass on any broker,
+ * including JVM Kafka.
  */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';

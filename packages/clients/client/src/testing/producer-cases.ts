@@ -1,4 +1,4 @@
-/** What producers do on any broker. The tests run these cases on brokers in their process, and on JVM Kafka. */
+/** Producer test cases that must pass on any broker. They run against in-process brokers and against JVM Kafka. */
 import assert from 'node:assert/strict';
 import { inspect } from 'node:util';
 import { int32, text, type WriteError } from '../index.ts';

@@ -8,9 +8,7 @@ import {
   text,
 } from '../index.ts';
 
-/**
- * Configures brokers so that the members of a group learn of changes in time for a test, and record locks may be short.
- */
+/** Broker settings for tests. They make group members learn of changes quickly, and they allow short record locks. */
 export const FAST_GROUPS = {
   'group.consumer.assignment.interval.ms': '0',
   'group.consumer.min.heartbeat.interval.ms': '50',

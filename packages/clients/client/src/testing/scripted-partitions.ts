@@ -1,6 +1,6 @@
 /**
- * Partitions that accept batches by the rules of a broker's producer state, for tests of the `Sender` core without a
- * network.
+ * Fake partitions that check producer epochs and sequence numbers as a broker does. They let tests run the `Sender`
+ * without a network.
  *
  * Source: org.apache.kafka.storage.internals.log.ProducerAppendInfo.
  */
@@ -20,7 +20,7 @@ class ScriptedPartition {
   leader = 1;
   /** Batches with more records than this are refused. */
   maxRecords = Number.POSITIVE_INFINITY;
-  /** Brokers before Kafka 2.5 refuse producers that they have forgotten. */
+  /** Whether to reject batches from a producer whose state was lost, as brokers before Kafka 2.5 do. */
   refusesForgotten = false;
   #epoch = -1;
   #nextSequence = 0;

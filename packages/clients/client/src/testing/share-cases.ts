@@ -1,4 +1,6 @@
-/** What share consumers do on any broker. The tests run these cases on brokers in their process, and on JVM Kafka. */
+/**
+ * Share consumer test cases that must pass on any broker. They run against in-process brokers and against JVM Kafka.
+ */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Deserializer, type ShareRecord, text } from '../index.ts';

@@ -1,6 +1,6 @@
 /**
- * What transactional producers do on any broker. The tests run these cases with both versions of transactions, and on
- * JVM Kafka.
+ * Test cases for transactional producers that must pass on any broker. They run with both transaction versions, and
+ * also against JVM Kafka.
  */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';

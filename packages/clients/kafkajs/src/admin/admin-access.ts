@@ -19,7 +19,10 @@ export class AdminAccess {
     this.#retry = retry;
   }
 
-  /** Returns the client for one call. The default timeout allows for all pauses between retries, plus one request. */
+  /**
+   * Returns an `AdminCluster` for one admin call. The default timeout is the sum of all retry delays plus the timeout
+   * of one request.
+   */
   async open(timeoutMs?: number): Promise<AdminCluster> {
     const cluster = this.cluster.client;
     const limitMs = timeoutMs ?? retryBudgetMs(this.#retry) + cluster.settings.requestTimeoutMs;
@@ -53,7 +56,7 @@ export class AdminAccess {
 /**
  * Returns the items that a broker has rejected, with their names.
  *
- * @throws any failure that is not a broker's response, such as a lost connection.
+ * @throws the error of an item if it is not a broker's error response, such as a lost connection.
  */
 export function failuresIn(outcomes: Outcomes<unknown>): [string, ProtocolFailure][] {
   return [...outcomes].flatMap(([name, outcome]) => {

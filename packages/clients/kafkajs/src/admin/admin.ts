@@ -49,8 +49,8 @@ const CALLS = {
    */
   fetchTopicOffsetsByTimestamp,
   /**
-   * Returns the offsets that a group has committed, or '-1' where it has none. Without `topics`, it lists all topics
-   * with offsets.
+   * Returns the offsets that a group has committed. A partition without a committed offset has the offset '-1'. Without
+   * `topics`, it lists all topics with offsets.
    */
   fetchOffsets,
   /**
@@ -176,7 +176,8 @@ export function createAdmin({ cluster, retry, logger: rootLogger }: AdminDepende
 }
 
 /**
- * Normalizes only `timeout`. Other fields stay as they are, because error messages quote them, even if they are null.
+ * Normalizes the `timeout` field of a call's argument. Other fields are left unchanged, even if they are null, because
+ * error messages quote them.
  */
 function loosely(argument: unknown): unknown {
   if (typeof argument !== 'object' || argument === null || !('timeout' in argument)) return argument;

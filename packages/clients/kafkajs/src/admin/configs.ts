@@ -66,7 +66,7 @@ export interface DescribeConfigResponse {
 
 type ResourceType = Exclude<keyof typeof ConfigResourceTypes, 'UNKNOWN'>;
 
-/** Returns the resources with the names of their types. */
+/** Validates the resources, and returns them with each numeric type replaced by its name. */
 function checked<Some extends Resource>(resources: readonly Some[]): (Omit<Some, 'type'> & { type: ResourceType })[] {
   ensure(Array.isArray(resources), `Invalid resources array ${resources}`);
   ensure(resources.length > 0, 'Resources array cannot be empty');

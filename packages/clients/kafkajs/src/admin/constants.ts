@@ -1,6 +1,4 @@
-/**
- * Numbers of the protocol under the names of kafkajs.
- */
+/** The numeric constants of the Kafka protocol, with the names that kafkajs gives them. */
 type ValueOf<Table> = Table[keyof Table];
 
 /** The types of resources that have configurations. */

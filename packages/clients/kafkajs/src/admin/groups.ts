@@ -75,8 +75,8 @@ export async function describeGroups(access: AdminAccess, groupIds: readonly str
 }
 
 /**
- * Describes a group of the protocol `consumer` in the terms of kafkajs. A member's topics are derived from its assigned
- * partitions.
+ * Converts the description of a `consumer` protocol group to the classic format that kafkajs expects. A member's topics
+ * are derived from its assigned partitions.
  */
 function asClassic(group: ConsumerGroupDescription): ClassicGroupDescription {
   const members = group.members.map((member) => {
@@ -123,8 +123,8 @@ export interface DeleteGroupsResult {
  */
 export async function deleteGroups(access: AdminAccess, groupIds: string[]): Promise<DeleteGroupsResult[]> {
   ensure(Array.isArray(groupIds), `Invalid groupIds array ${groupIds}`);
-  // For compatibility, this message copies a quirk of kafkajs: it prints whether there is an invalid name, instead of
-  // the name.
+  // The error message copies a quirk of kafkajs for compatibility: it contains a boolean where you would expect the
+  // invalid name.
   ensure(
     groupIds.every((groupId) => typeof groupId === 'string'),
     'Invalid groupId name: true',

@@ -50,7 +50,10 @@ async function partitionIds(access: AdminAccess, topic: string): Promise<number[
   return topics[0]!.partitions.map(({ partitionIndex }) => partitionIndex).sort((a, b) => a - b);
 }
 
-/** Returns the first offset at or after a timestamp, by partition; -1 if there is none. */
+/**
+ * Returns a map from each partition to its first offset at or after the timestamp. The offset is -1 if there is no such
+ * message.
+ */
 async function lookUp(access: AdminAccess, topic: string, timestamp: number): Promise<Map<number, string>> {
   const at: OffsetSpec = timestamp === LATEST ? 'latest' : timestamp === EARLIEST ? 'earliest' : new Date(timestamp);
   const partitions = (await partitionIds(access, topic)).map((partition) => ({ topic, partition, at }));
@@ -95,8 +98,8 @@ export interface FetchOffsetsOptions {
   /** The topics whose offsets are returned. Default: all topics with committed offsets. */
   topics?: string[];
   /**
-   * Whether to replace the offsets -1 and -2, which `resetOffsets` commits, with the actual end and start of the log,
-   * and to commit those.
+   * Whether to resolve the placeholder offsets that `resetOffsets` commits. If true, -1 becomes the actual end offset
+   * and -2 the actual start offset, and the resolved offsets are committed.
    */
   resolveOffsets?: boolean;
 }

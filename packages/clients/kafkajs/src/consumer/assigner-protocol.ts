@@ -1,7 +1,8 @@
 /**
- * The data that members of a group exchange through the coordinator, for assigners of the application.
+ * Encodes and decodes the subscriptions and assignments that group members exchange. Custom assigners use it.
  *
- * kafkajs writes the fields of version 0 whatever `version` says, and so do assigners that were written for it.
+ * kafkajs always writes the fields of version 0, regardless of the `version` field. Assigners that were written for
+ * kafkajs do the same.
  */
 import { Buffer } from 'node:buffer';
 import {

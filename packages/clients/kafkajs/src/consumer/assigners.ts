@@ -90,7 +90,7 @@ export const PartitionAssigners = {
   cooperativeSticky: 'cooperative-sticky',
 } as const;
 
-/** Adapts an assigner to the client. */
+/** Wraps a kafkajs assigner as a `CustomAssignor` for @skarab/client. */
 export function createCustomAssignor(
   assigner: Assigner,
   cluster: AssignerCluster & { metadata(topics: readonly string[]): Promise<unknown> },

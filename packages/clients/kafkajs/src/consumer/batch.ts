@@ -58,7 +58,10 @@ export class FetchedBatch implements Batch {
   readonly #last: number;
   readonly #end: number;
 
-  /** `endOffset` is the end of the partition, as far as this consumer may read it. */
+  /**
+   * `endOffset` is the partition's high watermark, or its last stable offset if the consumer reads only committed
+   * messages.
+   */
   constructor(batch: OffsetRange, records: readonly ConsumerRecord[], endOffset: number) {
     this.topic = batch.topic;
     this.partition = batch.partition;
@@ -96,7 +99,8 @@ function messageOf(record: ConsumerRecord): KafkaMessage & { magicByte: 2; isCon
     const bytes = value as Buffer;
     const before = Object.hasOwn(headers, key) ? headers[key] : undefined;
     const all = before === undefined ? bytes : [before, bytes].flat();
-    // Skip a header named `__proto__`, because assigning it would replace the prototype of `headers`.
+    // Use `defineProperty` for a header named `__proto__`, because assigning it would replace the prototype of
+    // `headers`.
     if (key !== '__proto__') headers[key] = all;
     else Object.defineProperty(headers, key, { value: all, enumerable: true, writable: true, configurable: true });
   }

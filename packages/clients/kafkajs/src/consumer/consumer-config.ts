@@ -89,7 +89,7 @@ export interface EachBatchPayload {
   /** Pauses the batch's partition, and returns a function that resumes it. */
   pause(): () => void;
   /**
-   * Commits the given offsets. Without them, commits the resolved offsets if `autoCommitInterval` or
+   * Commits the given offsets. Without an argument, commits the resolved offsets if `autoCommitInterval` or
    * `autoCommitThreshold` is reached.
    */
   commitOffsetsIfNecessary(offsets?: Offsets): Promise<void>;
@@ -116,8 +116,8 @@ export interface ConsumerRunConfig {
   /** Whether processed messages are committed after each batch. Default: true. */
   autoCommit?: boolean;
   /**
-   * Applies when a group starts at the end of a partition. If true, the consumer commits this position at once, so that
-   * a restart skips nothing. It does so even with `autoCommit: false`.
+   * Whether the consumer immediately commits its starting position when the group starts at the end of a partition.
+   * This makes sure that a restart skips no messages. It applies even with `autoCommit: false`.
    *
    * Set this to false if the application never commits, and wants each new process to start at the end. kafkajs has no
    * such option. Default: true.

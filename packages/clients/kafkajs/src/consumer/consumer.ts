@@ -46,7 +46,10 @@ export interface Consumer {
   seek(position: TopicPartitionOffset): void;
   /** Returns the state and the members of this consumer's group. It supports only the protocol `classic`. */
   describeGroup(): Promise<GroupDescription>;
-  /** Stops passing messages of these topics or partitions to the handler, until `resume` or the end of the run. */
+  /**
+   * Stops passing messages of these topics or partitions to the handler, until `resume` is called or the consumer
+   * stops.
+   */
   pause(topics: TopicSelection[]): void;
   /** Returns the assigned partitions that are paused. */
   paused(): TopicPartitions[];
@@ -151,7 +154,9 @@ export function createConsumer(deps: ConsumerDependencies): Consumer {
   };
 }
 
-/** Options that the protocol `consumer` leaves to the broker. */
+/**
+ * The options that apply only to the classic protocol. With the `consumer` protocol, the broker decides these values.
+ */
 const CLASSIC_OPTIONS = ['partitionAssigners', 'sessionTimeout', 'heartbeatInterval'] as const;
 
 function checkConfig(config: ConsumerConfig): void {

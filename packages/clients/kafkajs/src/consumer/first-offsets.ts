@@ -26,7 +26,8 @@ export class FirstOffsets {
   }
 
   /**
-   * Moves new partitions to their first offsets. Returns the positions of those that start at the end, for committing.
+   * Moves newly assigned partitions to their starting offsets. Returns the offsets of the partitions that start at the
+   * end of the log, so that the caller can commit them.
    *
    * @throws ClientError
    */

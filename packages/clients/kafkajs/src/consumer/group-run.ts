@@ -1,6 +1,6 @@
 /**
- * One run of a consumer, from joining the group until it stops or crashes: the client, its handlers, commits and
- * pauses.
+ * One run of a consumer, which lasts from joining the group until the consumer stops or crashes. A run owns the
+ * underlying client, and tracks handlers, commits and paused partitions.
  */
 import { sleep } from '@skarab/base';
 import type { Consumer, ConsumerOptions, GroupMetadata, OffsetToCommit, TopicPartition } from '@skarab/client';
@@ -144,7 +144,10 @@ export class GroupRun implements LocalMember {
     }
   }
 
-  /** Moves at once, or when the group assigns the partition, and commits the new position. */
+  /**
+   * Seeks to the position and commits it. If the partition is not assigned yet, the seek is applied when the group
+   * assigns it.
+   */
   async seek(position: TopicPartitionOffset): Promise<void> {
     const name = nameOf(position);
     if (this.#positioning.has(name) || !this.client.assignment.some((assigned) => nameOf(assigned) === name)) {

@@ -62,7 +62,7 @@ export class OffsetCommits {
     return { topics };
   }
 
-  /** Commits after `autoCommitInterval` or `autoCommitThreshold`. */
+  /** Commits if `autoCommitInterval` has passed or `autoCommitThreshold` is reached. */
   async commitIfDue(): Promise<void> {
     const { autoCommitInterval, autoCommitThreshold } = this.#config;
     const isLate = autoCommitInterval != null && this.#clock.monotonicMs() - this.#lastMs >= autoCommitInterval;
@@ -94,7 +94,7 @@ export class OffsetCommits {
     this.#onCommitted({ topics });
   }
 
-  /** Call this when the group has these offsets, such as after a transaction. */
+  /** Call this when these offsets have been committed for the group, for example by a transaction. */
   onStored(offsets: readonly OffsetToCommit[]): void {
     for (const offset of offsets)
       if (this.#committed.has(nameOf(offset))) this.#committed.set(nameOf(offset), offset.offset);

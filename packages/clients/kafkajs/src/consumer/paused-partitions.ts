@@ -27,7 +27,10 @@ export interface TopicSelection {
 
 interface PausedTopic {
   readonly isWhole: boolean;
-  /** The partitions whose state is the opposite of `isWhole`. */
+  /**
+   * The partitions that differ from the rest of the topic. They are resumed if `isWhole` is true, and paused if it is
+   * false.
+   */
   readonly exceptions: Set<number>;
 }
 

@@ -9,7 +9,7 @@ import { translatedError } from '../translated-error.ts';
 import type { ConsumerRunConfig } from './consumer-config.ts';
 import { GroupRun, type GroupRunDependencies } from './group-run.ts';
 
-/** One call of `run`, with its restarts. */
+/** Represents one call of `run`. The same object is used for all automatic restarts after that call. */
 interface Order {
   readonly config: ConsumerRunConfig;
 }
@@ -17,7 +17,7 @@ interface Order {
 export class RunSupervisor {
   readonly #deps: Omit<GroupRunDependencies, 'config' | 'onCrash'>;
   readonly #members: LocalMembers;
-  /** Set from `run` until `stop`, or until a crash without a restart. */
+  /** The active call of `run`. It is cleared by `stop`, and by a crash that is not followed by a restart. */
   #order: Order | undefined;
   /** The current run. It stays set while it is ending, so that its handlers can commit. */
   #run: GroupRun | undefined;
@@ -36,8 +36,8 @@ export class RunSupervisor {
   }
 
   /**
-   * The current run, or undefined between runs. A run may still be ending when the next run has already been requested.
-   * Only the ending run's own handlers then get the ending run.
+   * The current run, or undefined between runs. If a new run is queued while the old run is still ending, this returns
+   * the old run to its own handlers, and undefined to all other callers.
    */
   get current(): GroupRun | undefined {
     return this.#isQueued && this.#run?.isCaller !== true ? undefined : this.#run;

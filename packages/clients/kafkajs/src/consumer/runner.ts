@@ -1,6 +1,6 @@
 /**
- * Passes batches to the application's handler: takes them from the client, marks messages as done, commits, and retries
- * after errors.
+ * Takes batches from the underlying client and passes them to the application's handler. It also commits the processed
+ * messages, and retries after errors.
  */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
@@ -46,7 +46,7 @@ interface BatchState {
   /** Whether the application has moved the batch's partition to another offset. */
   isStale: boolean;
   hasEnded: boolean;
-  /** The last call of the handler, until the batch has ended. */
+  /** The most recent handler call for this batch. It is cleared when the batch ends. */
   call?: HandlerCall | undefined;
 }
 
@@ -94,7 +94,10 @@ export class Runner {
     if (current !== undefined) current.isStale = true;
   }
 
-  /** Emits the events of a batch without messages, by which applications see that they have reached the end. */
+  /**
+   * Emits the batch start and end events for a range of offsets that contains no messages. Applications rely on these
+   * events to see that they have reached the end of the partition.
+   */
   onSkipped(range: OffsetRange): void {
     const { commits, onBatch } = this.#deps;
     const payload = progressOf(new FetchedBatch(range, [], this.#endOf(range)));
@@ -256,7 +259,9 @@ export class Runner {
     };
   }
 
-  /** Returns the end of a partition, as far as this consumer may read it. */
+  /**
+   * Returns the partition's high watermark, or its last stable offset if the consumer reads only committed messages.
+   */
   #endOf({ topic, partition, lastOffset }: OffsetRange): number {
     const position = this.#deps.client.positions().find((one) => one.topic === topic && one.partition === partition);
     return position?.lag === undefined ? lastOffset + 1 : position.offset + position.lag;

@@ -77,7 +77,9 @@ export class Subscriptions {
     return all.size > 1 ? undefined : all.has(true);
   }
 
-  /** Whether to read a topic from its beginning; undefined without a subscription to it. */
+  /**
+   * Returns whether to read a topic from its beginning, or undefined if the consumer is not subscribed to the topic.
+   */
   startOf(topic: string): boolean | undefined {
     return this.#names.get(topic) ?? this.#patterns.findLast(({ pattern }) => pattern.test(topic))?.fromBeginning;
   }

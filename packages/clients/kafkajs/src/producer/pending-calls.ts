@@ -5,7 +5,10 @@
 export class PendingCalls {
   readonly #calls = new Set<Promise<unknown>>();
 
-  /** Settles as `call` does. An error that the application does not handle stays unhandled. */
+  /**
+   * Tracks `call` until it settles, and passes on its result or error. If the application ignores a rejection, Node.js
+   * still reports it as unhandled.
+   */
   async add<Result>(call: Promise<Result>): Promise<Result> {
     this.#calls.add(call);
     try {

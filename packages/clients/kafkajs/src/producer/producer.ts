@@ -38,7 +38,8 @@ export interface ProducerConfig {
   /** Whether brokers may create a missing topic when the producer sends to it. Default: true. */
   allowAutoTopicCreation?: boolean | undefined;
   /**
-   * If true, sends must have `acks: -1`. Such sends are idempotent anyway, so retries never duplicate their messages.
+   * If true, every send must use `acks: -1`. The option has no other effect on sends, because sends with `acks: -1` are
+   * always idempotent.
    */
   idempotent?: boolean | undefined;
   /** Enables `transaction()`. A producer with this ID fences all earlier ones with the same ID. */
@@ -62,7 +63,7 @@ export type ProducerEvents = typeof EVENTS;
 export interface Producer extends Sender {
   /** Checks that a broker can be reached, with retries. Sends fail until this has been called. */
   connect(): Promise<void>;
-  /** Waits for the calls of `send` so far, and aborts an open transaction. */
+  /** Disconnects the producer, after waiting for pending `send` calls and aborting any open transaction. */
   disconnect(): Promise<void>;
   /** Returns the option `idempotent`. */
   isIdempotent(): boolean;
@@ -73,7 +74,8 @@ export interface Producer extends Sender {
   /**
    * Begins a transaction.
    *
-   * @throws KafkaJSNonRetriableError without a `transactionalId`, or while another transaction is open.
+   * @throws KafkaJSNonRetriableError if the producer has no `transactionalId`.
+   * @throws KafkaJSNonRetriableError if another transaction is open.
    */
   transaction(): Promise<Transaction>;
   /** Returns the logger of this producer. */

@@ -46,7 +46,7 @@ export interface Transaction extends Sender {
 
 export interface TransactionDependencies {
   readonly open: OpenTransaction<string | Uint8Array, string | Uint8Array>;
-  /** Writes messages to the transaction `open`. */
+  /** Writes messages as part of the underlying transaction, `open`. */
   readonly sendBatch: Sender['sendBatch'];
   readonly members: LocalMembers;
   /** False once the producer has disconnected, which aborts the transaction. */

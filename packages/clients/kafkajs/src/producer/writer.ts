@@ -1,6 +1,6 @@
 /**
- * Writes the messages of one call, each to the partition that was selected for it once. A partition stores all of them
- * or none.
+ * Writes the messages of one `send` or `sendBatch` call. Each message is assigned a partition once, and keeps it across
+ * retries. A partition stores either all of its messages from the call or none.
  */
 import { KafkaError } from '@skarab/base';
 import type { Producer } from '@skarab/client';
@@ -60,7 +60,7 @@ export interface RecordMetadata {
 /** If a send takes longer than this, the partitions of its topics are requested again. */
 const LATE_MS = 1000;
 
-/** A producer of the client, or its transaction. */
+/** Where messages are written: an underlying producer, or an open transaction of that producer. */
 export type Target = Pick<Producer, 'sendTogether'>;
 
 export class MessageWriter {
@@ -75,7 +75,7 @@ export class MessageWriter {
   /**
    * Writes the messages, and returns one result per partition.
    *
-   * @throws the first failure, once all messages have their outcome.
+   * @throws the first error, after all messages have been written or have failed.
    */
   async write(target: Target, { topicMessages: given = [], acks, timeout }: ProducerBatch): Promise<RecordMetadata[]> {
     // Copy the messages, because the application may reuse its arrays and messages as soon as `send` has returned.

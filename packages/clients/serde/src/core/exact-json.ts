@@ -1,6 +1,4 @@
-/**
- * JSON whose long numbers keep all digits, which `JSON.parse` alone would round.
- */
+/** Parses and writes JSON without rounding long numbers, which `JSON.parse` alone would do. */
 
 import { boundedJson } from '@skarab/base';
 import {
@@ -60,9 +58,9 @@ export function digitsOf(value: unknown): unknown {
 }
 
 /**
- * Like `JSON.stringify`, but writes bigints.
+ * Like `JSON.stringify`, but also writes bigints.
  *
- * @throws TypeError for what JSON would write as null or as an empty object.
+ * @throws TypeError for a value that `JSON.stringify` would silently turn into null or an empty object.
  */
 export function stringifyExactly(value: unknown): string {
   const text = JSON.stringify(value, (name, part: unknown) => {
@@ -76,7 +74,7 @@ export function stringifyExactly(value: unknown): string {
   return text;
 }
 
-/** Returns whether a value consists only of what `JSON.parse` returns. */
+/** Returns whether a value contains only the types that `JSON.parse` can produce. */
 export function isPlainJson(value: unknown): boolean {
   if (typeof value !== 'object')
     return typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value);

@@ -4,8 +4,8 @@
  */
 
 /**
- * Returns whether `value` is a multiple of `factor`. It compares the decimal digits that JSON has, so 19.99 is a
- * multiple of 0.01.
+ * Returns whether `value` is a multiple of `factor`. It calculates with decimal digits instead of binary floating
+ * point, so 19.99 is a multiple of 0.01.
  */
 export function isMultiple(value: number, factor: number): boolean {
   if (factor <= 0 || !Number.isFinite(factor)) return true;

@@ -1,6 +1,5 @@
 /**
- * Rewrites a JSON Schema of any draft as one document of draft 2020-12 that has only the keywords that decide on
- * validity.
+ * Rewrites a JSON Schema of any draft as a single draft 2020-12 document that contains only validation keywords.
  *
  * The validator thus never sees IDs, references to other documents, or keywords that it would mistake for its own
  * extensions, such as `$async` and `nullable`. References are resolved by the same code as in the schema registry.
@@ -75,7 +74,7 @@ class Rewriter {
   readonly #root: JsonNode;
   readonly #draft: number;
   readonly #references = new JsonReferences();
-  /** The targets of references, with their names in `$defs`. */
+  /** Maps each referenced schema to its name in `$defs`. */
   readonly #targets = new Map<JsonNode, string>();
 
   constructor(schema: JsonSchema) {

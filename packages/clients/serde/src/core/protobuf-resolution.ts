@@ -23,8 +23,8 @@ export function hasChangedFields(written: DescMessage, own: DescMessage, seen = 
 }
 
 /**
- * Compares one record as read with each of the two schemas. Returns the path of a field whose value differs, or
- * undefined if there is none.
+ * Compares two decodings of the same record, one with the writer's schema and one with the reader's. Returns the path
+ * of a field whose value differs, or undefined if there is none.
  */
 export function changedPart(
   written: DescMessage,
@@ -34,7 +34,7 @@ export function changedPart(
 ): string | undefined {
   for (const [old, field] of pairsOf(written, own)) {
     const [before, after] = [itemsOf(old, asWritten), itemsOf(field, asRead)];
-    // The reader may take the bytes of a message as they are, or parse them.
+    // Allow one schema to declare the field as bytes and the other as a message, because both have the same encoding.
     const isOpaque = (old.message === undefined) !== (field.message === undefined);
     if (isOpaque && after.some((item) => isMessage(item) || !isZero(item))) continue;
     for (const [index, item] of before.entries()) {

@@ -1,4 +1,7 @@
-/** Bounds the decoded size of a Protobuf message before the library, which has no such limit, decodes it. */
+/**
+ * Checks that a Protobuf message will not take too much memory when it is decoded. The Protobuf library has no such
+ * limit.
+ */
 import type { DescEnum, DescField, DescMessage, Registry } from '@bufbuild/protobuf';
 import {
   addDecodedItems,
@@ -18,7 +21,10 @@ type FieldType =
   | typeof PACKED
   | undefined;
 
-/** A packed list of numbers. Its length is only estimated, because most numbers have two bytes or more. */
+/**
+ * A packed list of numbers. Its item count is estimated from its size, assuming that most numbers take at least two
+ * bytes.
+ */
 const PACKED = { kind: 'packed' } as const;
 /** The scalar types string and bytes, whose lists are never packed. */
 const TEXT_TYPES: readonly number[] = [9, 12];
@@ -27,9 +33,10 @@ const fieldsByNumber = new WeakMap<DescMessage, Map<number, DescField>>();
 const sizes = new WeakMap<DescMessage | DescEnum, number>();
 
 /**
- * `types` has the messages that a `google.protobuf.Any` may contain. Malformed bytes are left to the library.
+ * Checks the decoded size of a message. `types` has the messages that a `google.protobuf.Any` may contain. Malformed
+ * bytes are ignored here, because the library reports them when it decodes the message.
  *
- * @throws CorruptDataError if the message would be far larger than its bytes.
+ * @throws CorruptDataError if the decoded message would be far larger than its encoding.
  */
 export function checkDecodedSize(message: DescMessage, bytes: Uint8Array, types?: Registry): void {
   withDecodingBudget(bytes.length, () => new Scan(bytes, types).message(message, bytes.length));

@@ -26,7 +26,10 @@ export function contextPrefixOf(subject = ''): string {
   return /^:\.[^:]*:/.exec(subject)?.[0] ?? '';
 }
 
-/** Returns the subject in the context of `other`, unless it names a context itself. */
+/**
+ * Prefixes `subject` with the schema context of the subject `other`. A subject that already has a context prefix is
+ * returned unchanged.
+ */
 export function inContextOf(other: string | undefined, subject: string): string {
   return contextPrefixOf(subject) === '' ? contextPrefixOf(other) + subject : subject;
 }

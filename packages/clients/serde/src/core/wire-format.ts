@@ -1,5 +1,5 @@
 /**
- * Where a record names its schema: before the payload, or in a header.
+ * How a record identifies its schema: with bytes before the payload, or with a header.
  *
  * | Place | Bytes |
  * | --- | --- |

@@ -1,8 +1,8 @@
 /**
- * Values that are loaded when they are first needed, once for all callers that wait for them.
+ * A cache that loads each value when it is first needed. Concurrent callers share one load.
  *
- * Failures are not kept, nor are values that were deleted while they were loading. When the cache is full, the oldest
- * value is evicted.
+ * Failed loads are not cached, nor are values that were deleted while they were loading. When the cache is full, the
+ * oldest value is evicted.
  */
 export class LoadingCache<Key, Value> {
   readonly #values = new Map<Key, Value>();
@@ -18,7 +18,7 @@ export class LoadingCache<Key, Value> {
     return this.#values.get(key);
   }
 
-  /** Returns the value, or loads it. */
+  /** Returns the cached value, or calls `load` to get it. */
   load(key: Key, load: () => Promise<Value>): Promise<Value> {
     const value = this.#values.get(key);
     if (value !== undefined) return Promise.resolve(value);

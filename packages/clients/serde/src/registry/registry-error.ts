@@ -1,6 +1,9 @@
 import { KafkaError } from '@skarab/base';
 
-/** The `code` of an error, by the registry's error code or else by the HTTP status. */
+/**
+ * Maps a registry error code or an HTTP status to the `code` of a `RegistryError`. The registry error code takes
+ * precedence.
+ */
 const CODES: Readonly<Record<number, string>> = {
   401: 'UNAUTHORIZED',
   403: 'FORBIDDEN',
@@ -35,8 +38,8 @@ export class RegistryError extends KafkaError {
   readonly errorCode: number | undefined;
 
   /**
-   * Derives `code` from the registry's `errorCode` or the HTTP status, unless `details` name one. `call` and `reason`
-   * form the message.
+   * Derives `code` from the registry's `errorCode` or the HTTP status, unless `details` has a `code`. `call` and
+   * `reason` form the message.
    */
   constructor(
     call: string,

@@ -1,5 +1,6 @@
 /**
- * Sends requests to one of several schema registry nodes, and retries those that may succeed on another node or later.
+ * Sends requests to one of several schema registry nodes. After a temporary failure, it retries the request on the next
+ * node.
  */
 
 import { backoffMs, foregroundClock, sleep } from '@skarab/base';
@@ -10,7 +11,10 @@ import { RegistryError } from './registry-error.ts';
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
 export interface RegistryHttpOptions {
-  /** Addresses of one registry, such as `http://localhost:8081`; a list, or separated by commas. */
+  /**
+   * The URL of the registry, such as `http://localhost:8081`. For a registry with several nodes, pass a list or a
+   * comma-separated string.
+   */
   readonly url: string | readonly string[];
   /** How to authenticate. Default: the user and password in `url`, if it has them. */
   readonly auth?: PasswordAuth | TokenAuth | undefined;

@@ -13,7 +13,10 @@ import { RegistryHttp, type RegistryHttpOptions } from './registry-http.ts';
 
 /** The options of `new SchemaRegistry()`. */
 export interface SchemaRegistryOptions extends RegistryHttpOptions {
-  /** How many schemas, and results of each kind of lookup, are kept. Default: 1000. */
+  /**
+   * The maximum number of entries in each cache. There is one cache for each kind of lookup, such as by ID or by
+   * version. Default: 1000.
+   */
   readonly cacheSize?: number | undefined;
   /** Milliseconds after which the latest version of a subject is looked up again. Default: never, as in Java. */
   readonly latestTtlMs?: number | undefined;
@@ -28,7 +31,8 @@ export interface SchemaDefinition {
   /** The registered schemas that this one imports, each with its name in this schema, its subject and its version. */
   readonly references?: readonly SchemaReference[] | undefined;
   /**
-   * The subject whose context applies to references that name no context. By default, they are in the default context.
+   * The subject of the schema. References without a context prefix are resolved in this subject's context. By default,
+   * they are resolved in the default context.
    */
   readonly subject?: string | undefined;
 }
@@ -37,7 +41,10 @@ export interface SchemaDefinition {
 export interface RegisteredSchema extends SchemaDefinition {
   /** The number by which records name this schema. It is unique within a context of the registry. */
   readonly id: number;
-  /** The ID that is the same in all contexts and registries. Registries report it since release 8. */
+  /**
+   * The globally unique ID of the schema, which is the same in all contexts and registries. Confluent Schema Registry
+   * reports it since version 8.
+   */
   readonly guid?: string | undefined;
   /** The version within the subject, which starts at 1. It is undefined if the registry has not reported it. */
   readonly version?: number | undefined;
@@ -119,8 +126,8 @@ export class SchemaRegistry {
   /**
    * Returns the schema with this ID. Pass the record's subject, because each context of a registry has its own IDs.
    *
-   * If the subject names a context, the ID is looked up there. Otherwise, the registry prefers a context that has a
-   * subject of this name with this ID.
+   * If the subject has a context prefix, the ID is looked up in that context. Otherwise, the registry prefers a context
+   * in which this subject has a schema with this ID.
    *
    * @throws RegistryError SCHEMA_NOT_FOUND.
    */
@@ -136,11 +143,11 @@ export class SchemaRegistry {
   /**
    * Returns the schema with this GUID. The result may lack the numeric ID, because IDs depend on the registry context.
    *
-   * Pass the record's subject, which determines the context. A GUID covers only the names of a schema's references, and
-   * the same name may mean a different schema in each context.
+   * Pass the record's subject, which selects the context in which the schema's references are resolved. The GUID alone
+   * is not enough, because the same reference may point to a different schema in each context.
    *
    * @throws RegistryError SCHEMA_NOT_FOUND.
-   * @throws SchemaError if it is unclear which context is meant.
+   * @throws SchemaError if the context is ambiguous.
    */
   async schemaByGuid(guid: string, subject = ''): Promise<RegisteredSchema> {
     const found = await this.#byGuid.load(guid, () => this.#get<RegisteredSchema>(`/schemas/guids/${guid}`));
@@ -233,13 +240,16 @@ export class SchemaRegistry {
     return { isCompatible, messages };
   }
 
-  /** Returns the level of a subject, or else the global one. */
+  /**
+   * Returns the compatibility level of a subject. Returns the global level if no subject is given or the subject has no
+   * level of its own.
+   */
   async compatibilityLevel(subject?: string): Promise<CompatibilityLevel> {
     const path = subject === undefined ? '/config' : `/config/${encodeURIComponent(subject)}?defaultToGlobal=true`;
     return (await this.#get<{ compatibilityLevel: CompatibilityLevel }>(path)).compatibilityLevel;
   }
 
-  /** Sets the level of a subject, or the global one. */
+  /** Sets the compatibility level of a subject, or the global level if no subject is given. */
   async setCompatibilityLevel(compatibility: CompatibilityLevel, subject?: string): Promise<void> {
     const path = subject === undefined ? '/config' : `/config/${encodeURIComponent(subject)}`;
     await this.call('PUT', path, { body: { compatibility } });

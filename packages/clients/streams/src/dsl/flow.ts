@@ -15,7 +15,7 @@ export type AnySerde = Serde<unknown>;
 export type AnySerdes = Serdes<unknown, unknown>;
 
 /**
- * The records that leave one node of the topology, with what the DSL knows about their serdes and partitioning.
+ * The output of one node of the topology, together with its serdes and partitioning as far as the DSL knows them.
  * `Stream` is a typed wrapper around it.
  */
 export interface Flow {
@@ -158,8 +158,8 @@ export function copartition(...flows: readonly Flow[]): GraphNode[] {
 }
 
 /**
- * Returns a per-task factory for a codec that belongs to no store. Its bytes go to an internal topic, or are only
- * hashed or compared.
+ * Returns a function that creates a task's codec for data that is not kept in a store. Such data is written to an
+ * internal topic, or is only hashed or compared.
  */
 export function codecFor(serde: AnySerde, name: string, isKey: boolean): (task: TaskContext) => Codec {
   return (task) => {

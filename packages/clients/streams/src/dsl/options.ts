@@ -38,8 +38,8 @@ export type SerdeOf<T> = Serde<T | null> & (unknown extends T ? unknown : Output
 /** The option that every operation has. */
 export interface Named {
   /**
-   * Names the processor, and its state store or internal topic. Operations that have either require a name. Changing
-   * the name later abandons the existing state.
+   * Names the processor, and its state store or internal topic. The name is required if the operation has a state store
+   * or an internal topic. Changing the name later abandons the existing state.
    */
   readonly name?: string | undefined;
 }
@@ -65,8 +65,8 @@ export interface SinkOptions<Key, Value> extends Named {
 }
 
 /**
- * Serdes for an operation that stores or repartitions records. Each is needed only if an upstream operation has changed
- * that type.
+ * Serdes for an operation that stores or repartitions records. A serde is needed only if an upstream operation has
+ * changed the type of the keys or values.
  */
 export interface Serdes<Key, Value> extends Named {
   /** The serde of the keys. */
@@ -78,7 +78,8 @@ export interface Serdes<Key, Value> extends Named {
 /** The options of `repartition`. */
 export interface RepartitionOptions<Key, Value> extends Serdes<Key, Value> {
   /**
-   * The partition count of the repartition topic. Default: that of the upstream topics, or of the other side of a join.
+   * The partition count of the repartition topic. By default, it equals the partition count of the upstream topics, or
+   * of the other side of a join.
    */
   readonly partitions?: number | undefined;
 }
@@ -157,8 +158,8 @@ export interface WindowedOptions extends Named, StoreOptions {
    */
   readonly emit?: 'updates' | 'final' | undefined;
   /**
-   * How long windows remain queryable, measured from a window's start or a session's end. It must be at least as long
-   * as the window accepts records, which is also the default.
+   * How long windows remain queryable, measured from a window's start or a session's end. The minimum, which is also
+   * the default, is the time for which a window accepts records, including the grace period.
    */
   readonly retention?: Duration | undefined;
 }
@@ -190,8 +191,8 @@ export interface AsyncOptions extends Named {
   /** The maximum number of concurrent calls per task. Default: 16. */
   readonly concurrency?: number | undefined;
   /**
-   * A call that takes longer is aborted and goes to the error handler. The timeout is capped at half of the transaction
-   * timeout. Default: 30 s.
+   * The time limit of each call. A call that takes longer is aborted, and its record goes to the error handler. The
+   * timeout is capped at half of the transaction timeout. Default: 30 s.
    */
   readonly timeout?: Duration | undefined;
 }
@@ -205,7 +206,10 @@ export interface StreamJoinOptions<Key, Left, Right> extends Serdes<Key, Left>, 
    * this stream's record, or up to `after` later.
    */
   readonly within: Duration | { readonly before: Duration; readonly after: Duration };
-  /** The value serde of the other stream. It is needed only if an upstream operation has changed that type. */
+  /**
+   * The value serde of the other stream. It is needed only if an upstream operation has changed the type of that
+   * stream's values.
+   */
   readonly otherValue?: SerdeOf<Right> | undefined;
 }
 

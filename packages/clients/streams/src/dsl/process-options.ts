@@ -40,7 +40,10 @@ export interface OutputRecord<Key, Value> extends KeyValue<Key, Value> {
   readonly headers?: readonly Header[] | undefined;
 }
 
-/** What a function produces: it may be a generator, or return an array or nothing. */
+/**
+ * The return type of a processor function or timer callback. The function may be a generator, return an array, or
+ * return nothing.
+ */
 // biome-ignore lint/suspicious/noConfusingVoidType: a function without a return statement returns void
 export type Results<T> = (Iterable<T> & object) | void;
 

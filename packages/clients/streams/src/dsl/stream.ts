@@ -1,6 +1,6 @@
 /**
- * The typed classes of the DSL. They share one file because their methods return each other. The files beside this one
- * build the nodes.
+ * The typed classes of the DSL. They share one file because their methods return instances of each other. The other
+ * files in this directory build the topology nodes.
  */
 import type { CallContext } from '../core/operators/async-calls.ts';
 import type { Mapper } from '../core/operators/stateless.ts';
@@ -261,8 +261,9 @@ export class Stream<K, V> {
   }
 
   /**
-   * Like `process`, but the function emits only values, and each keeps the input record's key. It does not cause
-   * repartitioning, so its timers must emit only keys that belong to their own task, such as keys from its stores.
+   * Like `process`, but the function emits only values, which get the key of the input record. The output is not
+   * repartitioned. Timers must therefore emit only keys that belong to their own task, such as keys from the task's
+   * stores.
    *
    * @example
    * const seen = app.store('seen', { key: text, value: long, ttl: '1h' });
@@ -773,7 +774,7 @@ export class GroupedTable<K, V> {
 
   /**
    * Counts the table entries in each group. The count decreases when an entry is deleted or moves to another group. It
-   * repartitions.
+   * always causes repartitioning.
    *
    * @example
    * customers
@@ -786,7 +787,7 @@ export class GroupedTable<K, V> {
 
   /**
    * Combines the values of each group into one value of the same type. For each update, `subtract` removes the old
-   * value and `add` adds the new one. It repartitions.
+   * value and `add` adds the new one. It always causes repartitioning.
    *
    * @example
    * openOrders
@@ -800,7 +801,7 @@ export class GroupedTable<K, V> {
 
   /**
    * Aggregates the values of each group into a result of any type. The serde in `value` determines that type. For each
-   * update, `subtract` removes the old value and `add` adds the new one. It repartitions.
+   * update, `subtract` removes the old value and `add` adds the new one. It always causes repartitioning.
    *
    * @example
    * customers

@@ -31,8 +31,8 @@ export interface TableFlow extends Flow {
   /** Returns the table's queryable store, or undefined if it has none. */
   store(): StoreSpec | undefined;
   /**
-   * Asks the table to send the old value with each update, and returns whether it will. Only with `force` is a table
-   * materialized for this purpose.
+   * Asks the table to send the old value with each update, and returns whether it will. If that requires a store, the
+   * table is materialized only when `force` is true.
    */
   enableSendingOldValues(force: boolean): boolean;
   valueGetter(): ValueGetterSupplier;
@@ -238,7 +238,8 @@ export function suppressTable(
 }
 
 /**
- * Returns the serdes of a table, for operations that have no serde options of their own. It throws if one is unknown.
+ * Returns the serdes of a table, for operations that have no serde options of their own. It throws if the key serde or
+ * the value serde is unknown.
  */
 export function requireTableSerdes({ key, value, node }: Flow, operation: string): Pick<StoreSpec, 'key' | 'value'> {
   const lack = (option: string) =>

@@ -20,8 +20,8 @@ import { sourceTable, TABLE_OPTIONS, tableStore, wantsStore } from './table-flow
 /** The options of a topology. */
 export interface TopologyOptions {
   /**
-   * With `java`, stores and topics that you do not name get the numbered names of Java's library. Use it to take over
-   * the state of such an application.
+   * With `java`, stores and topics that you do not name get generated names, as in Kafka Streams for Java. Use it to
+   * take over the state of a Java application.
    */
   readonly names?: 'java' | undefined;
 }
@@ -29,8 +29,8 @@ export interface TopologyOptions {
 /** The options of `Topology.table`. */
 export interface TableSourceOptions<Key, Value> extends O.SourceOptions<Key, Value>, Omit<O.TableOptions, 'changelog'> {
   /**
-   * The changelog's topic configuration, or `false`, as for other stores. `source` restores the table from its input
-   * topic, which must be compacted, like Java's `reuse.ktable.source.topics`.
+   * The changelog's topic configuration, or `false` to disable the changelog. With `source`, the table is restored from
+   * its input topic instead, which must be compacted. This corresponds to Java's `reuse.ktable.source.topics`.
    */
   readonly changelog?: O.StoreOptions['changelog'] | 'source';
 }
@@ -45,8 +45,9 @@ type Some<T> = NonNullable<T>;
  * The processing graph of an application, from its input topics to its outputs. It combines Java's `StreamsBuilder` and
  * `Topology`. It is only a description: run it with `startStreams` or a `TestDriver`.
  *
- * @throws a method throws a `StreamsError` with the code TOPOLOGY if an operation lacks a name or a serde, or has an
- * invalid option.
+ * Its methods throw a `StreamsError` with the code TOPOLOGY if an operation lacks a name or a serde, or has an invalid
+ * option.
+ *
  * @example
  * const app = new Topology();
  * app
@@ -167,8 +168,8 @@ export class Topology {
   }
 
   /**
-   * Declares a window store for `process`. A window expires when the store gets a window that starts `retention` later.
-   * In Java, this is `addStateStore` with `Stores.windowStoreBuilder`.
+   * Declares a window store for `process`. A window expires once the store contains another window that starts at least
+   * `retention` after it. In Java, this is `addStateStore` with `Stores.windowStoreBuilder`.
    *
    * @example
    * const hourly = app.windowStore('hourly', { key: text, value: long, size: '1h', retention: '1d' });
@@ -193,8 +194,8 @@ export class Topology {
   }
 
   /**
-   * Declares a session store for `process`. A session expires when the store gets a session that ends `retention`
-   * later. In Java, this is `addStateStore` with `Stores.sessionStoreBuilder`.
+   * Declares a session store for `process`. A session expires once the store contains another session that ends at
+   * least `retention` after it. In Java, this is `addStateStore` with `Stores.sessionStoreBuilder`.
    *
    * @example
    * const visits = app.sessionStore('visits', { key: text, value: long, retention: '1d' });
@@ -284,8 +285,8 @@ export class Topology {
   }
 
   /**
-   * Adds a source node. A topic can have only one, so streams that read it with the same serdes and timestamp extractor
-   * share the node.
+   * Adds a source node. A topic can have only one source node, so streams that read the topic with the same serdes and
+   * timestamp extractor share the node.
    */
   #source(name: string, topics: readonly AnyTopic[], role: Source['role'], timestamp: unknown): Flow {
     const graph = this.#graph;

@@ -21,10 +21,10 @@ export interface TableWrite {
 /**
  * The local database of one task, with a table for each store.
  *
- * @throws CorruptedStateError if the database should be deleted and restored; any other error is fatal.
+ * Its methods throw `CorruptedStateError` if the database must be deleted and restored. Any other error is fatal.
  */
 export interface Database {
-  /** The checkpoints by table, as they were when the database was opened. */
+  /** Maps each table name to the checkpoint that the table had when the database was opened. */
   readonly checkpoints: ReadonlyMap<string, string>;
   table(name: string): Table;
   /** Writes all changes and checkpoints atomically. Until it resolves, readers may see the old or the new values. */

@@ -1,6 +1,6 @@
 /**
  * A storage engine that keeps all state in memory, without a size limit. The simulator reuses one engine across
- * restarts of a process, as that process's disk.
+ * restarts of a process, so that it acts as the process's disk.
  */
 import { getOrInsert, type Random, randomUuid } from '@skarab/base';
 import type { Changes, Table, TableRow } from '../core/runtime/cached-store.ts';

@@ -1,6 +1,6 @@
 /**
- * The thread that does all slow SQLite work: recovery, changes, checkpoints and syncs. It opens the database for
- * each job, so it holds no memory between jobs.
+ * The thread that does all slow SQLite work: recovery, changes, checkpoints and syncs. It opens the database for each
+ * job, so it holds no memory between jobs.
  *
  * Layout of each change in a chunk:
  *
@@ -46,8 +46,8 @@ const threadCode = {
 
       try {
         database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(job.path);
-        // Twice the default page size makes restoration about 20% cheaper and the file smaller. Random updates cost
-        // about 20% more.
+        // Use twice the default page size. This makes restoration about 20% cheaper and the file smaller, but random
+        // updates cost about 20% more.
         database.exec('PRAGMA page_size = 8192');
         database.exec('PRAGMA busy_timeout = 10000; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL');
         database.exec('PRAGMA wal_autocheckpoint = 0; PRAGMA journal_size_limit = 16777216; PRAGMA cache_size = -8192');

@@ -77,8 +77,9 @@ function tryLock(path: string, random: Random, mayRepair: boolean): StateDirecto
 }
 
 /**
- * Reads or creates the directory's identity. `place` consists of the host name and the lock file's inode. A copy of the
- * directory therefore gets a new identity, which is necessary because the original may still be in use.
+ * Reads or creates the directory's identity. The identity is tied to `place`, which consists of the host name and the
+ * lock file's inode. A copy of the directory therefore gets a new identity, which is necessary because the original may
+ * still be in use.
  */
 function identityIn(lock: DatabaseSync, place: string, random: Random): ProcessIdentity {
   lock.exec('CREATE TABLE IF NOT EXISTS identity (place TEXT, processId TEXT, memberId TEXT)');

@@ -138,7 +138,8 @@ export class ChangelogReader {
     const endOffset = Math.max(firstOffset!, latest!);
     if (checkpoint.topicId === undefined) Object.assign(checkpoint, { topicId, offset: firstOffset });
     if (checkpoint.topicId !== topicId) throw new CorruptedStateError(`${nameOf(place)} was created again`);
-    // With `stable`, the end may be before a checkpoint that a standby or an earlier process has reached.
+    // Accept a checkpoint beyond the end if `end` is `stable`. A standby or an earlier process may have read past the
+    // current last stable offset.
     if (checkpoint.offset < firstOffset! || (checkpoint.offset > endOffset && end !== 'stable'))
       throw new CorruptedStateError(
         `the local state is at offset ${checkpoint.offset} of ${nameOf(place)}, which is not between ${firstOffset} and ${endOffset}`,
@@ -239,8 +240,8 @@ export class ChangelogReader {
   }
 
   /**
-   * Applies records and advances the checkpoint to `position`. The fetch position also moves past transaction markers
-   * and aborted records, so restoration finishes even if the log ends with those.
+   * Applies records and advances the checkpoint to `position`. `position` also covers transaction markers and aborted
+   * records, so restoration finishes even if the log ends with a marker or an aborted record.
    */
   #apply(assigned: AssignedPartition, restore: Restore, records: readonly InputRecord[], position: number): void {
     const { state, checkpoint, endOffset, apply } = restore;
@@ -270,8 +271,8 @@ export class ChangelogReader {
 }
 
 /**
- * Starts loading the schemas for records of a source topic, where other producers may introduce a new schema at any
- * time. They must be loaded before the records reach the store, because lookups are synchronous.
+ * Starts loading the schemas for the records of a source topic, where other producers may introduce a new schema at any
+ * time. The schemas must be loaded before the records reach the store, because store lookups are synchronous.
  */
 function loadSchemas(
   { key, value, serdeTopic: topic, changelogConfigs }: StorePlan,

@@ -88,7 +88,7 @@ export class GroupSession {
     return this.#offsets.commit(owned, { timeoutMs: this.#dependencies.timeoutMs, signal });
   }
 
-  /** Leaves the group, so that the others get this member's tasks at once. Never rejects. */
+  /** Leaves the group, so that the other members get this member's tasks at once. Never rejects. */
   async leave(): Promise<void> {
     this.#phase = 'left';
     if (this.#coordinator.nodeId !== undefined) {

@@ -91,8 +91,8 @@ export class HostedTask {
   }
 
   /**
-   * Discards the work since the last commit. The state stays open, so that `restore` only reads what the last commit
-   * may have added.
+   * Discards the work since the last commit. The state stays open, so the next `restore` only needs to read the
+   * changelog records of a commit whose outcome was unknown.
    */
   suspend(): void {
     this.#restoring?.abort();
@@ -119,7 +119,7 @@ export class HostedTask {
     const { partition } = this.id;
     const all = [...sourceTopics, ...repartitionSources.map(({ name }) => name)];
 
-    // Merged input topics may have different partition counts.
+    // Skip input topics that lack this task's partition. Merged input topics may have different partition counts.
     const counts = await Promise.all(all.map((topic) => this.#partitionCountOf(topic)));
     const topics = all.filter((_, index) => partition < counts[index]!);
     const committed = await this.#committed(topics, signal);

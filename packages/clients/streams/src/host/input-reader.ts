@@ -29,8 +29,8 @@ const MAX_SILENCE_MS = 1000;
 export class InputReader {
   readonly reader: PartitionReader;
   /**
-   * The offsets at which to restart partitions whose topic was recreated or whose log was truncated. They override a
-   * higher committed offset.
+   * The offsets at which to restart partitions whose topic was recreated or whose log was truncated. Such an offset is
+   * used even if the committed offset is higher.
    */
   readonly #restarts = new Map<string, number>();
 
@@ -102,10 +102,10 @@ export class InputReader {
   }
 
   /**
-   * Returns the number of offsets that the task has not received yet.
+   * Returns the input's lag: the number of offsets that the task has not received yet.
    *
-   * If the number is 0 but the broker has not responded recently, this returns undefined. The broker may have new
-   * records in that case.
+   * It returns undefined instead of 0 if the broker has not responded recently, because the broker may have new
+   * records.
    */
   lagOf(assigned: AssignedPartition, monotonicMs: number): number | undefined {
     const lag = Math.max(assigned.endOffset, assigned.fetchPosition.offset) - assigned.position!.offset;

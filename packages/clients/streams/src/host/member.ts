@@ -28,11 +28,14 @@ import { StreamsTelemetry } from './streams-telemetry.ts';
 import { TaskLoop } from './task-loop.ts';
 
 /**
- * About a third of the consumer's default. The restore consumer buffers the same amount again, and this is enough to
- * keep the tasks busy.
+ * The maximum fetch size, about a third of the consumer's default. It is enough to keep the tasks busy, and is kept
+ * small because the restore consumer buffers the same amount again.
  */
 const FETCH_MAX_BYTES = 16 * 1024 * 1024;
-/** Kept short, because a newly started task gets no records until the fetch request already in flight returns. */
+/**
+ * How long a broker may delay a fetch response. It is short, because a newly started task gets no records until the
+ * fetch request already in flight returns.
+ */
 const FETCH_MAX_WAIT_MS = 200;
 export const CLOSE_TIMEOUT_MS = 30_000;
 
@@ -43,11 +46,7 @@ export class Member {
   readonly querySerdes: QuerySerdes;
   /** Resolves once the member has joined the group and its producer is ready. */
   readonly joined: Promise<void>;
-  /**
-   * Resolves when the member has shut down.
-   *
-   * @throws Error with the fatal error, if there was one.
-   */
+  /** Resolves when the member has shut down. Rejects with the fatal error if there was one. */
   readonly ended: Promise<void>;
   isClosing = false;
   readonly #cluster: Cluster;

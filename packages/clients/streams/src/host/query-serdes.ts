@@ -21,7 +21,7 @@ export class QuerySerdes {
   /**
    * Resolves when the store's serdes are ready.
    *
-   * @throws the errors of the serdes, until the first load has succeeded.
+   * @throws the error of a serde, if the schemas have never been loaded successfully.
    */
   prepare(plan: StorePlan): Promise<void> {
     const nowMs = this.#clock.monotonicMs();

@@ -7,7 +7,10 @@ import type { MemberAddress } from './streams-settings.ts';
 export interface QueryOptions {
   /** Whether a standby, or a task that is still restoring, may respond with older state. Default: false. */
   readonly allowStale?: boolean | undefined;
-  /** How long to wait for a restore, or for the group to name the owner of a key. Default: 10 seconds. */
+  /**
+   * How long to wait for a restoration to finish, or for the group to report which member owns the key. Default: 10
+   * seconds.
+   */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -16,7 +19,7 @@ export interface QueryOptions {
  * be one heartbeat out of date.
  */
 export interface KeyOwner {
-  /** The partition of the key, which is also that of its task. It is -1 for a global table. */
+  /** The partition of the key, which is also the partition number of its task. It is -1 for a global table. */
   readonly partition: number;
   /** Whether this member hosts the active task for the key. */
   readonly isLocal: boolean;
@@ -46,8 +49,11 @@ export class NotOwnerError extends KafkaError {
 }
 
 /**
- * Reads the committed state of a store. Errors of all methods: `NotOwnerError`; `KafkaError` with the code
- * STORE_NOT_READY after the timeout, which is retriable; `StateError` once the application is closed.
+ * Reads the committed state of a store. All methods can fail with these errors:
+ *
+ * - `NotOwnerError` if another member owns the key.
+ * - A retriable `KafkaError` with the code STORE_NOT_READY if the store is not ready within the timeout.
+ * - `StateError` if the application is closed.
  */
 export interface StoreQuery<Key> {
   /** Returns the members that host a key. It assumes the default partitioner. */
@@ -61,23 +67,23 @@ export interface KeyValueQuery<Key, Value> extends StoreQuery<Key> {
   /** Returns the value of a key, or undefined if it has none. */
   get(key: Key): Promise<Value | undefined>;
   /**
-   * Yields the entries that this member has, one partition after the other. Each partition is in the order of the keys'
-   * bytes.
+   * Yields the entries that this member has, one partition after the other. Within a partition, the entries are sorted
+   * by their serialized keys.
    */
   entries(range?: KeyRange<Key>): AsyncIterable<[Key, Value]>;
 }
 
 /** Queries a store that keeps the history of each key. */
 export interface VersionedQuery<Key, Value> extends StoreQuery<Key> {
-  /** Returns the version that was valid at a time, by default the latest. */
+  /** Returns the version that was valid at the time `asOf`, or the latest version if `asOf` is omitted. */
   get(key: Key, asOf?: number): Promise<Timestamped<Value> | undefined>;
 }
 
 /** Queries windows or sessions. */
 export interface WindowQuery<Key, Value> extends StoreQuery<Key> {
   /**
-   * Returns the windows that start from `from` to `to`, or the sessions that overlap that time, oldest first. Both
-   * bounds are included. Default: all.
+   * Returns the key's windows whose start is between `from` and `to`, oldest first. For a session store, it returns the
+   * sessions that overlap this range. Both bounds are inclusive. Without bounds, it returns all windows.
    */
   windows(key: Key, from?: number, to?: number): Promise<WindowEntry<Value>[]>;
 }

@@ -19,8 +19,8 @@ const TOO_LARGE = ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE'];
 const INVALID = ['INVALID_RECORD', 'INVALID_TIMESTAMP'];
 const MAX_KNOWN = 10_000;
 /**
- * The limit on retries that recognize no rejected record. A record that differs in each attempt, for example by a
- * random ID, is never recognized.
+ * The maximum number of retries in which no rejected record is recognized. The limit is needed because a record that
+ * differs in each attempt, for example by a random ID, is never recognized.
  */
 const MAX_ATTEMPTS_WITHOUT_PROGRESS = 4;
 
@@ -29,7 +29,8 @@ export function isRejection(error: unknown): error is KafkaError {
 }
 
 /**
- * Whether this record caused the error, or merely failed along with its batch. There are two ways to tell:
+ * Returns true if this record caused the error, and false if it only failed along with its batch. There are two ways to
+ * tell:
  *
  * - If the broker names invalid records, the producer gives a wrapped error only to those records.
  * - After a size error, the first record to fail is the cause.

@@ -1,6 +1,6 @@
 /**
- * Retries a restoration until it succeeds. After a retriable error it continues with the same local state, and after
- * corruption it starts from an empty one.
+ * Retries a restoration until it succeeds. After a retriable error, it continues with the same local state. If the
+ * state is corrupted, it starts again with an empty state.
  */
 import { setMaxListeners } from 'node:events';
 import { backoffMs, KafkaError, sleep } from '@skarab/base';

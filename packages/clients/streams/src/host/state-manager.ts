@@ -26,7 +26,10 @@ export class StateManager {
   readonly #dependencies: StateManagerDependencies;
   readonly #opened = new Map<string, Promise<TaskState>>();
   readonly #states = new Set<TaskState>();
-  /** The databases that are being closed or removed. These promises never reject. */
+  /**
+   * Maps the name of each database that is being closed or removed to the promise of that operation. These promises
+   * never reject.
+   */
   readonly #closing = new Map<string, Promise<void>>();
   /** The databases that were unused at the last cleanup, and have not been opened since. */
   #unused = new Set<string>();
@@ -53,7 +56,7 @@ export class StateManager {
     return opened;
   }
 
-  /** Writes and closes a state in the background. If it is corrupted, it is deleted instead. */
+  /** Writes a task's state to disk and closes it, in the background. A corrupted state is deleted instead. */
   release(name: string): void {
     const opened = this.#opened.get(name);
     if (opened === undefined) return;
@@ -70,8 +73,8 @@ export class StateManager {
   }
 
   /**
-   * Marks a state's uncommitted changes as committed, and schedules a disk write. Update its checkpoints first, with no
-   * `await` in between.
+   * Marks a state's uncommitted changes as committed, and schedules a disk write. The caller must update the state's
+   * checkpoints just before this call, with no `await` in between.
    */
   commit(state: TaskState): void {
     state.commit(this.#dependencies.clock.monotonicMs());

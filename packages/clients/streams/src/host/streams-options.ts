@@ -34,8 +34,8 @@ export interface StreamsOptions extends StreamsSettingOptions {
   /** The application's group ID, and the prefix of its internal topics. All processes with this ID share the work. */
   readonly applicationId: string;
   /**
-   * Decides about a record that could not be decoded, processed or written. Default: `skip` if there is `deadLetters`,
-   * and otherwise `fail`.
+   * The error handler, which decides whether to skip a record that could not be decoded, processed or written. By
+   * default, the record is skipped if `deadLetters` is set, and otherwise the application fails.
    */
   readonly onError?: ErrorHandler | undefined;
   /**

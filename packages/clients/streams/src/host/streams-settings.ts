@@ -7,8 +7,8 @@ const MAX_BYTES = Number.MAX_SAFE_INTEGER;
 export const streamsSettings = {
   /**
    * The processing guarantee. With `exactly-once`, outputs, changelogs and offsets are committed in one transaction, so
-   * a crash changes no result. With `at-least-once`, outputs are visible before the commit. After a crash, the records
-   * since the last commit then count twice.
+   * a crash changes no result. With `at-least-once`, outputs are visible before the commit, and the records since the
+   * last commit are processed twice after a crash.
    */
   guarantee: choice('processing.guarantee', 'exactly-once', ['exactly-once', 'at-least-once']),
   /**

@@ -29,8 +29,8 @@ export interface TaskStatus {
 /** One member of a running application; see `startStreams`. It keeps the process alive until it is closed. */
 export class Streams implements AsyncDisposable {
   /**
-   * Resolves when the application has been closed, and rejects with the error that has ended it. If nothing awaits it,
-   * such an error ends the process as an unhandled rejection.
+   * Resolves when the application has been closed. Rejects if an error has stopped the application. If nothing awaits
+   * this promise, such an error ends the process as an unhandled rejection.
    */
   readonly closed: Promise<void>;
   readonly #member: Member;
@@ -84,7 +84,10 @@ export class Streams implements AsyncDisposable {
     });
   }
 
-  /** The changelogs that this member is reading now: for restores, for standbys and for global tables. */
+  /**
+   * Returns the progress of each changelog that this member is reading now, whether for a restoring task, a standby or
+   * a global table.
+   */
   restores(): RestoreProgress[] {
     return this.#member.dependencies.changelogReader.progress;
   }
@@ -116,11 +119,12 @@ export class Streams implements AsyncDisposable {
  * Runs a topology as one member of an application. Start more processes with the same `applicationId` to share the
  * work.
  *
- * Resolves once the group has accepted the member and has all its topics; the tasks may still be restoring.
+ * Resolves once the member has joined its group and all required topics exist. The tasks may still be restoring.
  *
  * @throws ConfigError
- * @throws KafkaError if a topic is missing, joined inputs have unequal partition counts, or the brokers cannot be
- * reached or have no streams groups.
+ * @throws KafkaError if a topic is missing.
+ * @throws KafkaError if the input topics of a join have different partition counts.
+ * @throws KafkaError if the brokers cannot be reached, or do not support streams groups.
  * @throws the signal's abort reason.
  * @example
  * const streams = await startStreams(kafka, app, { applicationId: 'word-count' });

@@ -57,7 +57,10 @@ const FENCING_ERRORS: ReadonlySet<string> = new Set([
 ]);
 
 const SLICE_MS = 5;
-/** Bounds the work between yields to the event loop even if the clock does not advance, as in the simulator. */
+/**
+ * The maximum number of steps before the loop yields to the event loop. This limit applies even if the clock does not
+ * advance, as in the simulator.
+ */
 const MAX_STEPS_PER_TURN = 256;
 const ABORT_TIMEOUT_MS = 2000;
 
@@ -165,7 +168,7 @@ export class TaskLoop {
     for (const task of this.tasks.values()) task.restore();
   }
 
-  /** Throws the reason why the work since the last commit must not be committed, if there is one. */
+  /** Checks that the work since the last commit may be committed. If not, throws the error that prevents it. */
   #check(): void {
     const { group, globals } = this.#dependencies;
     if (this.#fatal !== undefined) throw this.#fatal.error;
@@ -284,7 +287,8 @@ export class TaskLoop {
     telemetry.commits.add();
     telemetry.commitMs.observe(endMs - startMs);
 
-    // After a slow commit, leave time for processing: as long as the commit took, up to one commit interval.
+    // After a slow commit, delay the next commit so that there is time for processing. The delay is as long as the
+    // commit took, but at most one commit interval.
     this.#commitAtMs = Math.max(
       startMs + config.commitIntervalMs,
       endMs + Math.min(endMs - startMs, config.commitIntervalMs),
@@ -294,8 +298,8 @@ export class TaskLoop {
   }
 
   /**
-   * Awaits a producer operation, and reports an event if it is slow. The producer retries for minutes, for example
-   * after an output topic is deleted, and that must not look like an idle application.
+   * Awaits a producer operation, and reports an event if it is slow. The producer can retry for minutes, for example
+   * after an output topic is deleted. Without the event, the application would just look idle.
    */
   async #awaitBrokers(pending: Promise<void>): Promise<void> {
     const { context, config, telemetry } = this.#dependencies;

@@ -151,8 +151,8 @@ export class TaskRun {
   }
 
   /**
-   * Runs task code, and makes its errors fatal. This includes user errors that have `retriable` set. Two kinds of error
-   * are not fatal: corrupted state, which a restoration fixes, and retriable schema registry errors.
+   * Runs task code, and treats its errors as fatal, even user errors that have `retriable` set. There are two
+   * exceptions: corrupted state, which a restoration fixes, and retriable schema registry errors.
    */
   #guarded<Result>(work: () => Result): Result {
     try {

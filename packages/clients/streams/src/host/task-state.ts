@@ -50,16 +50,12 @@ export class TaskState {
    * error.
    */
   failure: Error | undefined;
-  /** The time of the oldest commit whose changes have not been handed to a disk write. */
+  /** The time of the oldest commit whose changes are still waiting for a disk write to start. */
   changedAtMs: number | undefined;
   readonly #database: Database;
   #written: Promise<void> = Promise.resolve();
 
-  /**
-   * Opens the stores.
-   *
-   * @throws the errors of the database, which is then closed.
-   */
+  /** Opens the stores. If the database throws an error, this closes the database and rethrows the error. */
   constructor(name: string, database: Database, tables: ReadonlyMap<string, StorePlan>, cache: StateCache) {
     this.name = name;
     this.#database = database;
@@ -81,7 +77,10 @@ export class TaskState {
     return size;
   }
 
-  /** Marks the changes of all stores as committed. Update the checkpoints first, with no `await` in between. */
+  /**
+   * Marks the changes of all stores as committed. The caller must update the checkpoints just before this call, with no
+   * `await` in between.
+   */
   commit(nowMs: number): void {
     for (const { bytes } of this.stores.values()) bytes.commit();
     this.changedAtMs ??= nowMs;
@@ -92,7 +91,8 @@ export class TaskState {
   }
 
   /**
-   * Writes the committed changes with their checkpoints, after the earlier writes. Never rejects, but sets `failure`.
+   * Writes the committed changes and their checkpoints to disk, once earlier writes have finished. It never rejects; on
+   * an error, it sets `failure`.
    *
    * Code path: streams-record, step 8 — hands the committed changes and their offsets to the engine, every ten seconds
    * or when memory is short.

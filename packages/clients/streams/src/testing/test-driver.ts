@@ -27,8 +27,8 @@ export interface TestDriverOptions {
    */
   readonly cacheBytes?: number | undefined;
   /**
-   * Decides about records that fail. Default: `skip` with `deadLetters`, and otherwise `fail`, with which `send`
-   * rejects.
+   * The error handler for records that fail. By default, a record is skipped if `deadLetters` is set. Otherwise, `send`
+   * rejects with the error.
    */
   readonly onError?: ErrorHandler | undefined;
   /** The dead letter queue (DLQ) topic for skipped records. */
@@ -116,7 +116,7 @@ export class TestDriver {
   /**
    * Writes records to an input topic, and resolves when they are fully processed.
    *
-   * @throws StreamsError of a record that fails.
+   * @throws StreamsError if a record fails.
    */
   async send<Key, Value>(
     topic: Topic<Key, Value>,
@@ -182,8 +182,8 @@ export class TestDriver {
   }
 
   /**
-   * Returns a reader of a store or a table. With several partitions, it looks for a key in the partition of that key,
-   * and `entries` goes through one partition after the other.
+   * Returns a reader for a store or a table. With several partitions, a key lookup reads the partition that the key
+   * hashes to, and `entries` goes through one partition after the other.
    */
   query<Reader>({ name }: Store<Reader, unknown>): Reader {
     const { subtopologies, globalStores } = this.#tasks.plan;

@@ -30,8 +30,8 @@ export interface Delivery {
   /** Which records are finished, by index. Used only if the application works on several records at a time. */
   readonly finished: boolean[];
   /**
-   * The value of `done` when `ConsumerWatch` last checked this delivery. It is set to -1 when the application makes
-   * progress that `done` does not show. `sinceMs` is when `ConsumerWatch` last saw progress.
+   * The value of `done` when `ConsumerWatch` last checked this delivery. Setting it to -1 signals progress even though
+   * `done` has not changed. `sinceMs` is when `ConsumerWatch` last saw progress.
    */
   checkedDone: number;
   sinceMs: number;
@@ -56,7 +56,7 @@ export class AssignedPartition {
   isSuspended = false;
   /** Whether the partition has an error that the application has yet to receive. It is not fetched until then. */
   hasFailed = false;
-  /** The records that the application is working on; undefined if there are none, and after a seek. */
+  /** The records that the application is working on, or undefined if there are none. A seek resets it to undefined. */
   delivery: Delivery | undefined;
   /** The high watermark, or the last stable offset with read_committed. -1 until the first fetch. */
   endOffset = -1;
@@ -158,7 +158,7 @@ export class AssignedPartition {
     this.start = undefined;
   }
 
-  /** Discards the position and the records, so that the host looks up a new position. */
+  /** Discards the position and the fetched records, so that the consumer looks up a new position. */
   restart(from: Start['from']): void {
     this.#drop();
     this.start = { from };
@@ -236,7 +236,10 @@ export class AssignedPartition {
     return delivery.records;
   }
 
-  /** Removes the oldest response undecoded, and moves the position past it. Use it instead of `take`. */
+  /**
+   * Removes and returns the oldest response without decoding it, and moves the position past it. This is an alternative
+   * to `take` for callers that read whole batches.
+   */
   takeResponse(): FetchedRecords | undefined {
     const fetched = this.#fetched.shift();
     if (fetched !== undefined) this.#position = fetched.end;

@@ -59,8 +59,8 @@ export class Assignment {
   }
 
   /**
-   * Whether this very object is still assigned. After `remove` it is not, even if the same partition has been assigned
-   * again.
+   * Whether this `AssignedPartition` instance is still assigned. It is false after `remove`, because a partition that
+   * is assigned again gets a new instance.
    */
   has(partition: AssignedPartition): boolean {
     return this.get(partition) === partition;

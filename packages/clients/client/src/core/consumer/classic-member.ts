@@ -50,11 +50,11 @@ const ASSIGNORS: Readonly<Record<Assignor, PartitionAssignor>> = {
   roundrobin: assignRoundRobin,
   'cooperative-sticky': assignCooperatively,
 };
-/** How often the leader looks for topics that do not exist yet. */
+/** How often the group leader checks whether a missing subscribed topic has been created. */
 const MISSING_TOPIC_MS = 1000;
 
 export interface ClassicPorts extends MemberPorts {
-  /** Asks the host to call `step` soon, because a custom assignor has finished. */
+  /** Asks the consumer to call `step` soon. It is called when a custom assignor has finished. */
   readonly wake: () => void;
 }
 
@@ -69,7 +69,9 @@ export class ClassicMember implements GroupMember, GroupProtocol {
   #pattern: RegExp | TopicFilter | undefined;
   #topics: readonly string[] = [];
   #owned: readonly TopicPartition[] = [];
-  /** The request for the partition counts that the leader needs before it assigns. */
+  /**
+   * The Metadata request to send next. The leader needs it to get the partition counts before it assigns partitions.
+   */
   #next: MemberCall | undefined;
   /**
    * The partition count of each topic of the group, at the last assignment. Undefined unless this member leads the
@@ -78,7 +80,7 @@ export class ClassicMember implements GroupMember, GroupProtocol {
   #counts: ReadonlyMap<string, number> | undefined;
   #refreshAtMs = 0;
   #isRefreshing = false;
-  /** False until the topics of the pattern are known. */
+  /** False until the member knows which topics match the subscribed pattern. */
   #knowsTopics = false;
   /** Whether the subscription has changed since the last JoinGroup request. */
   #hasNewTopics = false;

@@ -61,8 +61,9 @@ export class ConsumerGroupMember implements GroupMember {
   readonly #memberId: string;
   #topics: readonly string[] | RegExp | FilteredTopics = [];
   /**
-   * The topic pattern that heartbeats send if the subscription has no pattern. Two values are needed: only '' clears an
-   * earlier pattern, but brokers without support for patterns accept only null.
+   * The regex field that heartbeats send when the subscription has no pattern. It starts as null, because brokers
+   * without pattern support accept only null. Once the member has used a pattern, it is '', which clears that pattern
+   * at the coordinator.
    */
   #noPattern: '' | null = null;
   /** The member epoch, which is 0 while the member is joining. */
@@ -145,7 +146,7 @@ export class ConsumerGroupMember implements GroupMember {
     if (rebalance !== this.rebalance) return;
     this.rebalance = undefined;
     this.#isAssigned = !rebalance.isLost;
-    // The coordinator expects no acknowledgement when an empty assignment stays empty.
+    // Send no acknowledgement if the assignment was empty and still is, because the coordinator does not expect one.
     if (hasNothing && !rebalance.isLost) {
       this.#reconcile();
       return;
@@ -251,7 +252,7 @@ export class ConsumerGroupMember implements GroupMember {
     this.rebalance = { partitions: [], isLost: true };
   }
 
-  /** Starts a rebalance if the assignment has changed and no other one is in progress. */
+  /** Starts a rebalance if the assignment has changed and no rebalance is in progress. */
   #reconcile(): void {
     if (this.rebalance !== undefined || this.#target === undefined) return;
     const partitions: OwnedPartition[] = [];

@@ -7,7 +7,7 @@ import type { Assignment } from './assignment.ts';
 import { type Stall, type StallLimits, StallWatch } from './stall-watch.ts';
 
 export interface ConsumerProgress {
-  /** Whether the consumer is a member of its group although no loop is waiting for records. */
+  /** True if the consumer is a group member, but the application is not currently waiting for records. */
   readonly isUnattended: boolean;
   /** When the last heartbeat got a response. Undefined while the consumer is not a member. */
   readonly lastHeartbeatMs: number | undefined;
@@ -18,7 +18,7 @@ export interface ConsumerProgress {
 export class ConsumerWatch {
   readonly stalls: StallWatch;
   readonly #assignment: Assignment;
-  /** When the application stopped both working on records and waiting for them. */
+  /** When the application became idle, meaning that it is neither processing records nor waiting for them. */
   #idleSinceMs: number | undefined;
 
   constructor(assignment: Assignment, limits: StallLimits) {
@@ -26,7 +26,7 @@ export class ConsumerWatch {
     this.stalls = new StallWatch(limits);
   }
 
-  /** Returns what has stalled since the last call. */
+  /** Returns the stalls that are new since the last call. */
   step({ isUnattended, lastHeartbeatMs, fetchingSinceMs }: ConsumerProgress, nowMs: number): Stall[] {
     const workingSinceMs = this.#workingSince(nowMs);
     this.#idleSinceMs = workingSinceMs === undefined && isUnattended ? (this.#idleSinceMs ?? nowMs) : undefined;

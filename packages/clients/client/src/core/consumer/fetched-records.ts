@@ -26,7 +26,7 @@ export interface AbortedProducer {
   readonly firstOffset: bigint;
 }
 
-/** Where a call of `take` began. */
+/** The read state at the start of a `take` call, which `rewind` restores. */
 interface Checkpoint {
   readonly at: number;
   readonly abortedCount: number;
@@ -50,7 +50,10 @@ export class FetchedRecords {
   /** How many of the transactions in `#aborted` begin at or before the current batch. */
   #abortedCount = 0;
   #checkpoint: Checkpoint = { at: 0, abortedCount: 0, abortedProducers: [] };
-  /** The byte position up to which the application may have seen the batches. */
+  /**
+   * The byte position up to which records have been handed out. The application may have modified the bytes before this
+   * position.
+   */
   #seenAt = 0;
   /**
    * Whether the application has modified fetched bytes that must be decoded again. If so, no further records can be
@@ -112,12 +115,12 @@ export class FetchedRecords {
   }
 
   /**
-   * Adds up to `max` records to `target`, which is empty.
+   * Adds up to `max` records to `target`, which must be empty.
    *
    * Code path: client-consume, step 6 — verifies checksums, skips markers and aborted records, and creates the record
    * objects.
    *
-   * @throws CorruptDataError at damaged records, once those before them have been taken.
+   * @throws CorruptDataError if the next record is corrupt. Earlier calls return the intact records before it.
    */
   take(max: number, target: ConsumerRecord<unknown, unknown>[]): void {
     this.#checkpoint = {
@@ -128,7 +131,7 @@ export class FetchedRecords {
     try {
       this.#read(max, target);
     } catch (error) {
-      // The next call opens the damaged batch again, and fails in the same way.
+      // Reset the reader, so that the next call reopens the corrupt batch and throws the error.
       this.#seenAt = Math.min(this.#seenAt, this.#at);
       this.#reader = undefined;
       const last = target.at(-1);
@@ -138,8 +141,8 @@ export class FetchedRecords {
   }
 
   /**
-   * Goes back to a record of the last `take`. The records from there on are decoded again, because the application may
-   * have changed their objects.
+   * Moves the read position back to a record that the last `take` returned. That record and the following ones are
+   * decoded again, because the application may have modified the record objects.
    */
   rewind(position: Position): void {
     const { at, abortedCount, abortedProducers } = this.#checkpoint;
@@ -151,7 +154,8 @@ export class FetchedRecords {
   }
 
   /**
-   * Yields the batches with visible records, without decoding them. Use it instead of `take`.
+   * Yields the batches that contain records for the application, without decoding them. This is an alternative to
+   * `take`.
    *
    * @throws CorruptDataError
    */
@@ -194,7 +198,7 @@ export class FetchedRecords {
     }
   }
 
-  /** Opens the next batch with visible records. */
+  /** Opens the next batch that contains records for the application. Skips control batches and aborted batches. */
   #open(): RecordReader | undefined {
     while (this.#at < this.#endAt) {
       const batch = batchAt(this.#bytes, this.#at);

@@ -76,7 +76,7 @@ export interface FetchEvents {
   onTruncated(partition: AssignedPartition, to: Position): void;
 }
 
-/** A partition in a request, with the position at that time. */
+/** A partition in a Fetch request, with its position at the time when the request was built. */
 interface Requested {
   readonly partition: AssignedPartition;
   readonly position: Position;
@@ -91,7 +91,7 @@ interface Broker {
   failures: number;
   /** The partitions that could be fetched from the broker now. Only used during a step. */
   ready: Requested[];
-  /** How long the broker's fullest partition has been full. */
+  /** The longest time for which any partition of this broker has been full of unread records. */
   fullForMs: number;
 }
 
@@ -270,8 +270,8 @@ export class Fetcher {
 
     broker.failures = 0;
     this.waitingSinceMs = nowMs;
-    // The response counts for all requested partitions, because an incremental fetch response omits those that have not
-    // changed.
+    // Update the response time of all requested partitions, because an incremental fetch response omits unchanged
+    // partitions.
     for (const { partition } of requested.values()) partition.respondedAtMs = nowMs;
     for (const { topic, topicId, partitions } of response.responses) {
       for (const data of partitions) {
@@ -281,7 +281,10 @@ export class Fetcher {
     }
   }
 
-  /** False if the partition was revoked, or its position changed, since the request. */
+  /**
+   * Whether the response for this partition is still valid. It is not if the partition was revoked or its position has
+   * changed since the request was sent.
+   */
   #isCurrent({ partition, position }: Requested): boolean {
     return (
       this.#assignment.has(partition) && partition.isPositioned && partition.fetchPosition.offset === position.offset

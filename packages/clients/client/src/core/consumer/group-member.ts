@@ -35,9 +35,9 @@ export interface Rebalance {
 
 export interface GroupMember {
   readonly identity: MemberIdentity;
-  /** The rebalance that the host must carry out. It stays set until `onRebalanced` is called. */
+  /** The rebalance that the consumer must carry out. It stays set until `onRebalanced` is called. */
   readonly rebalance: Rebalance | undefined;
-  /** Why the consumer cannot be a member. */
+  /** The error that prevents the consumer from being a group member, if there is one. */
   readonly error: ClientError | undefined;
   /** When the last heartbeat got a response. Undefined while the consumer is not a member. */
   readonly lastHeartbeatMs: number | undefined;
@@ -58,7 +58,7 @@ export interface GroupMember {
   leave(hasCoordinator: boolean): MemberCall | undefined;
 }
 
-/** How members of the classic protocol have distributed the partitions. */
+/** The leader and the assignor of one generation of a classic group. */
 export interface ClassicGeneration {
   /** The member ID of the leader, which has assigned the partitions. */
   readonly leaderId: string;

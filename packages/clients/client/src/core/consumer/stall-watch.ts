@@ -48,12 +48,12 @@ export class StallWatch {
     watched.isReported = false;
   }
 
-  /** Returns what has stalled by now, whether or not it was reported. */
+  /** Returns all current stalls, including those that `report` has already returned. */
   current(nowMs: number): Stall[] {
     return this.#list(nowMs, () => true);
   }
 
-  /** Returns what has stalled since the last call. */
+  /** Returns the stalls that are new since the last call. */
   report(nowMs: number): Stall[] {
     const stalls = this.#list(nowMs, ({ isReported }) => !isReported);
     for (const { what } of stalls) this.#watched[what].isReported = true;

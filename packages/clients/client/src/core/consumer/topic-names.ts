@@ -23,7 +23,7 @@ export class TopicNames {
   #isBusy = false;
   #retryAtMs = 0;
 
-  /** `onFound` is called when `of` may return more names. */
+  /** `onFound` is called when a lookup has resolved more topic names. */
   constructor(backoff: ExponentialBackoff, onFound: () => void) {
     this.#backoff = backoff;
     this.#onFound = onFound;

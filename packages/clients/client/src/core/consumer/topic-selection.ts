@@ -22,7 +22,7 @@ export function areNames(topics: Topics): topics is readonly string[] {
   return Array.isArray(topics);
 }
 
-/** Returns the names that a pattern or a filter selects, in order, or the error of the filter. */
+/** Returns the sorted topic names that match a pattern or a filter. If the filter throws, returns the error instead. */
 export function selectTopics(names: Iterable<string>, selection: RegExp | TopicFilter): string[] | ClientError {
   try {
     return [...names].filter((name) => (selection instanceof RegExp ? selection.test(name) : selection(name))).sort();

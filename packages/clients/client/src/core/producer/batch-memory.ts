@@ -12,7 +12,10 @@ const MARGIN_BYTES = 512;
 export class BatchMemory {
   readonly #batchSize: number;
   readonly #maxFreeBytes: number;
-  /** The free buffers by length. Each length is the batch size times a power of two, plus the margin. */
+  /**
+   * Maps a buffer length to the free buffers of that length. Each length is the batch size times a power of two, plus
+   * `MARGIN_BYTES`.
+   */
   readonly #free = new Map<number, Buffer[]>();
   #freeBytes = 0;
 

@@ -1,16 +1,16 @@
 /**
- * The batches of one partition that have no outcome yet, in order. The queue also gives them the sequence numbers by
- * which the broker recognizes them.
+ * The ordered queue of one partition's batches that have not yet succeeded or failed. The queue also assigns the
+ * sequence numbers that the broker uses to detect duplicates.
  *
  * These rules make sure that every record is written exactly once and in order:
  * 1. A batch gets its sequence numbers when it is first sent, and keeps them when it is retried.
- * 2. Only the oldest batch without an outcome is retried. New batches wait until it has been sent again.
- * 3. A broker may refuse the oldest batch as out of order. This means that the broker lacks an earlier batch, which the
- *    producer has given up. The producer waits until no request is in flight, and then numbers all batches again under
- *    the next epoch. If the abandoned batch still arrives, the broker refuses its old epoch.
- * 4. Only one batch is in flight while the broker may not know the producer. This is so until the topic has
- *    acknowledged a batch of this producer ID, and again after the producer was idle. Brokers accept any first sequence
- *    number from an unknown producer, so they could otherwise refuse the first batch and write a later one.
+ * 2. Only the oldest batch in the queue is retried. New batches wait until it has been sent again.
+ * 3. A broker may reject the oldest batch as out of order. This means that the broker lacks an earlier batch, which the
+ *    producer has abandoned. The producer waits until no request is in flight, and then renumbers all batches under the
+ *    next epoch. If the abandoned batch still arrives, the broker rejects its old epoch.
+ * 4. Only one batch is in flight while the broker may not know the producer. This applies until the first batch of this
+ *    producer ID is acknowledged for the topic, and again after the producer was idle. Brokers accept any first
+ *    sequence number from an unknown producer, so they could otherwise reject the first batch and write a later one.
  *
  * Source: org.apache.kafka.clients.producer.internals.TransactionManager, TxnPartitionMap. In contrast to Java's
  * producer, each partition has its own epoch, because brokers compare epochs by partition.
@@ -31,7 +31,7 @@ const MAX_IDLE_MS = 60_000;
 export class PartitionQueue {
   readonly topic: string;
   readonly partition: number;
-  /** Batches that were sent and have no outcome, by sequence number. */
+  /** The batches that were sent but have not yet succeeded or failed, ordered by sequence number. */
   readonly #sent: ProducerBatch[] = [];
   /** Batches that were never sent. The last one may accept more records. */
   readonly #unsent: ProducerBatch[] = [];
@@ -106,7 +106,7 @@ export class PartitionQueue {
     return !isKnown && producerId !== NO_IDENTITY.producerId && this.#sent.some(({ isInFlight }) => isInFlight);
   }
 
-  /** Call this when the topic has acknowledged a batch. */
+  /** Call this when a broker has acknowledged a batch for the topic with this ID. */
   onAcknowledged(topicId: Uuid, nowMs: number): void {
     this.#acknowledgedAtMs = nowMs;
     this.#knownTopicId = topicId;
@@ -114,7 +114,7 @@ export class PartitionQueue {
   }
 
   /**
-   * Numbers the batch that `next` has returned, unless it has numbers already, and marks it as in flight.
+   * Marks the batch that `next` has returned as in flight. Assigns its sequence numbers if it has none yet.
    *
    * Code path: client-produce, step 7 — assigns the producer ID, epoch and sequence numbers when the batch is first
    * sent.

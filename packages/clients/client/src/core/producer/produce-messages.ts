@@ -16,7 +16,10 @@ import type { ProducerBatch } from './producer-batch.ts';
 
 /** The versions of Produce that identify topics by name instead of by ID. */
 const withNames = withVersions(produceApi, { max: 12 });
-/** The versions of Produce with which brokers do not add partitions to the transaction themselves. */
+/**
+ * The versions of Produce for transactions of version 1, in which the client must add partitions to the transaction
+ * explicitly.
+ */
 const beforeTransactionV2 = withVersions(produceApi, { max: 11 });
 
 export interface ProduceOptions {
@@ -59,8 +62,8 @@ export function buildProduceRequest(
 type ResultOf = (topic: string, topicId: Uuid, partition: number) => PartitionProduceResponse | undefined;
 
 /**
- * Returns a function that finds the result of a partition. Topics have either a name or an ID, depending on the
- * version.
+ * Returns a function that looks up a partition's result in the response. The response identifies topics by name or by
+ * ID, depending on its version.
  */
 export function responsesByPartition({ responses }: ProduceResponse): ResultOf {
   const topics = new Map<string, Map<number, PartitionProduceResponse>>();

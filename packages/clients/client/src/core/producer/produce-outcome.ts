@@ -1,5 +1,5 @@
 /**
- * What the response for a batch means for the batch.
+ * Decides what to do with a batch, based on its error code in the Produce response.
  *
  * Source: org.apache.kafka.clients.producer.internals.Sender.completeBatch, TransactionManager.canRetry.
  */

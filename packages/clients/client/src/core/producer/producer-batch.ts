@@ -1,5 +1,6 @@
 /**
- * Records for one partition that are sent together, from the first record to the outcome.
+ * A batch of records for one partition. It exists from the first appended record until the batch has succeeded or
+ * failed.
  *
  * Records are encoded when they are appended, so that a batch holds bytes and no objects. A retry sends the same bytes
  * again.
@@ -30,7 +31,7 @@ export interface Delivery {
 export interface BatchLimits {
   /** A batch of this size does not wait for more records. */
   readonly fullBytes: number;
-  /** Records join the batch up to this size, as long as it has not been sent. */
+  /** The size up to which an unsent batch accepts more records. */
   readonly maxBytes: number;
 }
 
@@ -68,8 +69,8 @@ export class ProducerBatch {
    */
   isSerialized = true;
   /**
-   * Whether the callers have been notified of the outcome. A request with this batch may still be in flight. Its
-   * response then only tells the producer which sequence numbers the broker has.
+   * Whether the callers have been notified of the outcome. A request with this batch may still be in flight. The
+   * producer then uses the response only to keep its sequence numbers in sync with the broker.
    */
   isSettled = false;
   retryAtMs = 0;
@@ -99,7 +100,7 @@ export class ProducerBatch {
     return this.sizeInBytes > this.#limits.fullBytes - MIN_ROOM;
   }
 
-  /** Returns whether another record may join. The first one always may. */
+  /** Returns whether the batch has room for another record. An empty batch accepts a record of any size. */
   hasRoomFor(recordBytes: number): boolean {
     if (this.#builder === undefined) return false;
     return this.#recordCount === 0 || this.sizeInBytes + recordBytes <= this.#limits.maxBytes;
@@ -119,8 +120,8 @@ export class ProducerBatch {
   }
 
   /**
-   * Takes records that are already encoded, instead of `append`. Only the producer ID, epoch and sequence in the batch
-   * header change afterwards.
+   * Fills the batch with records that are already encoded. This is an alternative to `append`. Only the producer ID,
+   * epoch and sequence in the batch header change afterwards.
    */
   protected adopt(bytes: Uint8Array, recordCount: number): void {
     this.#builder = undefined;

@@ -98,7 +98,7 @@ export class Sender {
    */
   usesTransactionV2 = true;
   gate: WriteGate = () => true;
-  /** The batches that have an outcome. The host notifies their callers and removes them from this list. */
+  /** The batches that have succeeded or failed. The producer notifies their callers and removes them from this list. */
   readonly settled: SettledBatch[] = [];
   readonly #settings: SenderSettings;
   readonly #metadata: ClusterMetadata;
@@ -202,7 +202,7 @@ export class Sender {
     for (const sent of call.batches) this.#settle(sent);
   }
 
-  /** Notifies the callers of records that never reached a partition. */
+  /** Fails records that were rejected before they were added to a partition's queue, and notifies their callers. */
   reject(rejected: PartitionBatch, error: KafkaError): void {
     this.#notify(rejected, error);
   }
@@ -220,7 +220,7 @@ export class Sender {
       for (const batch of queue.all()) if (batch.attempts === 0) this.#giveUp({ queue, batch }, error);
   }
 
-  /** Decides whether the next batch of a partition could be sent now, and if so, whether it should be. */
+  /** Checks whether the next batch of a partition is ready to be sent, and whether it is due. */
   #consider(queue: PartitionQueue, nowMs: number): void {
     const { oldest } = queue;
     if (oldest !== undefined) this.#wakeAt(oldest.createdAtMs + this.#settings.deliveryTimeoutMs);
@@ -265,7 +265,7 @@ export class Sender {
     return broker;
   }
 
-  /** Sends as many batches as a request may contain. */
+  /** Creates a Produce call for the broker, with as many ready batches as fit into one request. */
   #begin(broker: Broker): ProduceCall {
     const { maxRequestSize } = this.#settings;
     const batches: SentBatch[] = [];
@@ -286,7 +286,9 @@ export class Sender {
     return { nodeId: broker.nodeId, batches, build };
   }
 
-  /** Moves the partitions of a full request behind the other partitions, so that no partition starves. */
+  /**
+   * Moves the partitions in a full request to the end of the send order, so that the other partitions are not starved.
+   */
   #onRequestFull(batches: readonly SentBatch[]): void {
     this.#hasMore = true;
     for (const { queue } of batches) {
@@ -341,8 +343,8 @@ export class Sender {
    */
   #onRefused(sent: SentBatch, error: KafkaError, recordErrors: PartitionProduceResponse['recordErrors']): void {
     const { queue, batch } = sent;
-    // Two kinds of batch are not divided. A retried batch may have been written by an earlier attempt. A batch of a
-    // transaction fails as a whole.
+    // Don't split a retried batch, because an earlier attempt may have written it. Don't split a transactional batch
+    // either, because it must fail as a whole.
     const isDivisible = batch.attempts === 1 && !batch.isSettled && this.#settings.transactionalId === undefined;
     const texts = new Map(recordErrors.map((one) => [one.batchIndex, one.batchIndexErrorMessage ?? error.message]));
     const reasons = new Map(batch.deliveries.map((delivery) => [delivery, texts.get(delivery.index)]));
@@ -377,7 +379,10 @@ export class Sender {
     }
   }
 
-  /** Notifies the callers. A batch in flight stays in its queue until the response shows whether the broker has it. */
+  /**
+   * Fails the batch and notifies its callers. A batch in flight stays in its queue until the response shows whether the
+   * broker has written it.
+   */
   #giveUp(sent: PartitionBatch, error: KafkaError): void {
     if (sent.batch.isInFlight) this.#notify(sent, error);
     else this.#fail(sent, error);

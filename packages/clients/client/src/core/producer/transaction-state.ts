@@ -73,7 +73,8 @@ export class TransactionState {
   /**
    * Opens a transaction.
    *
-   * @throws StateError if the last one has not ended; the producer's fatal error.
+   * @throws StateError if the previous transaction has not ended.
+   * @throws ClientError if the producer has had a fatal error.
    */
   begin(): void {
     this.check('none');
@@ -83,7 +84,8 @@ export class TransactionState {
   /**
    * Checks that the producer is in this phase.
    *
-   * @throws the error that has failed the transaction or the producer, or else StateError.
+   * @throws ClientError if the transaction or the producer has failed.
+   * @throws StateError if the producer is in another phase.
    */
   check(phase: TransactionPhase): void {
     if (this.#phase === phase) return;
@@ -92,7 +94,7 @@ export class TransactionState {
   }
 
   /**
-   * Returns whether records may be sent to a partition now. If not, the host has to add the partition to the
+   * Returns whether records may be sent to a partition now. If not, the producer has to add the partition to the
    * transaction first.
    */
   admits(topic: string, partition: number): boolean {
@@ -107,7 +109,7 @@ export class TransactionState {
     return false;
   }
 
-  /** Returns the partitions to add to the transaction, and forgets them. */
+  /** Returns and clears the partitions that still have to be added to the transaction. */
   takeMissing(): ReadonlyMap<string, ReadonlySet<number>> {
     const missing = this.#missing;
     this.#missing = new Map();

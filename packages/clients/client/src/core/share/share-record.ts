@@ -71,7 +71,8 @@ export class ShareRecord<Key = Buffer, Value = Buffer> extends ConsumerRecord<Ke
   }
 
   /**
-   * Call this when `acquire` returns the record, and when its outcome is sent.
+   * Sets the state of the record: `acquired` when `acquire` returns it, and `finished` when its acknowledgement is
+   * sent.
    * @internal
    */
   enter(state: 'acquired' | 'finished'): void {

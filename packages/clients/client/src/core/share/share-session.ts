@@ -40,7 +40,7 @@ export interface ShareFetchSettings {
   readonly checkCrcs: boolean;
 }
 
-/** What a request may acquire. */
+/** Limits how many records a ShareFetch request may acquire. */
 export interface AcquireLimit {
   readonly maxRecords: number;
   readonly maxWaitMs: number;
@@ -59,7 +59,7 @@ export interface SharedPartition {
 
 export interface ShareSessionEvents {
   onRecords(records: readonly AnyShareRecord[]): void;
-  /** Called when records cannot be read until the permissions or the credentials change. */
+  /** Called after an authentication or authorization error, which retrying cannot fix. */
   onRefused(error: KafkaError): void;
   /** Called when the session is lost. The records that it had acquired may now go to other members. */
   onReset(): void;
@@ -72,7 +72,10 @@ export interface ShareSessionEvents {
 
 type Types = Map<number, AcknowledgeType>;
 const FINAL_EPOCH = -1;
-/** The errors that the application must see. A new session or a new leader resolves all others. */
+/**
+ * The errors that are passed to the application. The consumer recovers from all other errors with a new session or a
+ * new leader.
+ */
 const APPLICATION_ERRORS: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
   ErrorCode.GROUP_AUTHORIZATION_FAILED,
@@ -93,7 +96,7 @@ export class ShareSession {
   #retryAtMs = 0;
   /** Partitions that the broker fetches for this session, by `nameOf`. */
   #fetched: ReadonlyMap<string, SharedPartition> = new Map();
-  /** Partitions whose records can be acknowledged: all that were fetched since the session started. */
+  /** All partitions that were fetched since the session started. Only their records can be acknowledged. */
   readonly #known = new Map<string, SharedPartition>();
   readonly #topics = new Map<Uuid, string>();
   /** Acknowledgements that were not sent yet, by `nameOf`. */
@@ -191,8 +194,8 @@ export class ShareSession {
 
   /**
    * Returns a call that sends the pending acknowledgements without acquiring records, or undefined if there is nothing
-   * to send. The locks of the `renewed` records are extended. `isLast` closes the session, which releases all other
-   * records.
+   * to send. The call also extends the locks of the `renewed` records. If `isLast` is true, it closes the session, and
+   * the broker releases all unacknowledged records.
    */
   flush(
     renewed: readonly AnyShareRecord[],

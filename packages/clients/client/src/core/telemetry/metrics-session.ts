@@ -31,7 +31,7 @@ export interface MetricsSubscription {
   readonly requestedMetrics: readonly string[];
   /** Whether counters contain only what was added since the last push. */
   readonly deltaTemporality: boolean;
-  /** The IDs of the codecs that the brokers accept, in order of preference. */
+  /** The IDs of the compression codecs that the brokers accept, in order of preference. */
   readonly acceptedCompressionTypes: readonly number[];
 }
 
@@ -58,7 +58,9 @@ const AFTER_INTERVAL: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 export class MetricsSession {
-  /** When to call `step` again; Infinity while a request is in flight, and once the brokers accept no metrics. */
+  /**
+   * When to call `step` again. It is Infinity while a request is in flight, or if the brokers do not accept metrics.
+   */
   nextMs = 0;
   readonly #random: Random;
   readonly #encode: MetricsEncoder;

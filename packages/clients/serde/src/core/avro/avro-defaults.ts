@@ -12,9 +12,9 @@ import { isObject, isWrapped, setField } from './avro-value.ts';
 import { type LogicalTypes, logicalTypeOf } from './logical-types.ts';
 
 /**
- * Returns a new value for a default in a schema.
+ * Converts a default from a schema to a JavaScript value. Each call returns a new object.
  *
- * @throws SchemaError if the default does not have the type.
+ * @throws SchemaError if the default does not match the type.
  */
 export function defaultValue(type: AvroType, node: JsonNode, logicalTypes: LogicalTypes): unknown {
   const value = plainValue(type, node, logicalTypes);

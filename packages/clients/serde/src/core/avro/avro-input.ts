@@ -9,7 +9,10 @@ import { addDecodedItems, CorruptDataError } from '@skarab/base';
 /** Seven varint bytes (49 bits) always fit into a JavaScript number exactly. */
 const MAX_FACTOR = 2 ** 49;
 
-/** The limit on items that take no bytes, such as nulls. Without it, a few bytes could demand all memory. */
+/**
+ * The maximum number of items that are encoded in zero bytes, such as nulls. Without a limit, a tiny record could
+ * declare enough items to exhaust the memory.
+ */
 const MAX_EMPTY_ITEMS = 100_000;
 
 const NOTHING = Buffer.alloc(0);
@@ -40,7 +43,7 @@ export class AvroInput {
     return this.#buffer.length - this.#at;
   }
 
-  /** Reads how many items follow in an array or map. Returns 0 at its end. */
+  /** Reads the number of items in the next block of an array or map. Returns 0 at the end of the array or map. */
   blockLength(): number {
     const written = this.int();
     // A negative length is followed by the size in bytes.

@@ -7,9 +7,12 @@
  * | union | null, or an object with the name of the branch: `{ "string": "tea" }` |
  * | bytes, fixed | a string with one character from U+0000 to U+00FF per byte |
  *
- * The optional readable form differs from this standard encoding: a decimal is a string such as "12.50". In readable
- * input, a field with a default may be missing, a union's value needs no branch name if its branch is clear, and a
- * field that the schema lacks is an error.
+ * The optional readable form (`isReadable`) differs from this standard encoding:
+ *
+ * - A decimal is a string such as "12.50".
+ * - In input, a field with a default may be omitted.
+ * - In input, a union's value needs no branch name if the branch is unambiguous.
+ * - In input, a field that is not in the schema is an error.
  *
  * Source: "JSON Encoding" in the Avro specification; org.apache.avro.io.JsonEncoder for numbers that JSON lacks.
  */

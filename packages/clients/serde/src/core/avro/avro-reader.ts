@@ -46,7 +46,7 @@ export function avroReader(writer: AvroType, reader: AvroType, logicalTypes: Log
   };
 }
 
-/** For each type of a writer, the other types that a reader may promote it to. */
+/** Maps each writer type to the reader types that it can be promoted to. */
 const PROMOTIONS: Readonly<Partial<Record<AvroType['type'], readonly AvroType['type'][]>>> = {
   int: ['long', 'float', 'double'],
   long: ['float', 'double'],
@@ -155,8 +155,8 @@ class ReaderCompiler {
 }
 
 /**
- * Returns the reader's field for each field of the writer. The aliases of a reader's field count only if the writer has
- * no field with that field's own name.
+ * Maps each field of the writer to the matching field of the reader. The aliases of a reader field are used only if its
+ * name matches no writer field.
  */
 function targetsOf(writer: AvroRecord, reader: AvroRecord): Map<AvroField, AvroField> {
   const sources = new Map(writer.fields.map((field) => [field.name, field]));

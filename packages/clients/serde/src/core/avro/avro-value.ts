@@ -31,7 +31,10 @@ export function isBytes({ root }: AvroSchema): boolean {
   return root.type === 'bytes' && !root.properties.has('logicalType');
 }
 
-/** Returns whether values of records and maps are wrapped in this union. */
+/**
+ * Returns whether record and map values in this union must be wrapped in an object that names their branch. This is the
+ * case if the union has several record or map branches.
+ */
 export function isWrapped({ branches }: AvroUnion): boolean {
   return branches.filter(isObject).length > 1;
 }
@@ -69,7 +72,10 @@ export function fieldOf(record: Fields, name: string): unknown {
   return name in Object.prototype && !Object.hasOwn(record, name) ? undefined : record[name];
 }
 
-/** Returns the index of the branch that a value names, as `{ float: 1.5 }` does; -1 if it names none. */
+/**
+ * Returns the index of the union branch that a wrapped value such as `{ float: 1.5 }` names. Returns -1 if the value
+ * does not name a branch.
+ */
 export function namedBranchOf(union: AvroUnion, value: unknown): number {
   const [name, other] = isFields(value) ? Object.keys(value) : [];
   if (name === undefined || other !== undefined) return -1;
@@ -107,7 +113,9 @@ function isKeptBy(type: AvroType, value: unknown, logicalTypes: LogicalTypes): b
   return typeof read === 'object' ? raw !== value && JSON.stringify(read) === JSON.stringify(value) : read === value;
 }
 
-/** Returns where and why a value does not have the type; undefined if it does. */
+/**
+ * Checks a value against a type. Returns the path and the reason of the mismatch, or undefined if the value is valid.
+ */
 export function mismatch(
   type: AvroType,
   value: unknown,

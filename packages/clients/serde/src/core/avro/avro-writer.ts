@@ -151,7 +151,7 @@ class WriterCompiler {
   #union(union: AvroUnion): Write {
     const writes = union.branches.map((branch) => this.compile(branch));
     const nullAt = union.branches.findIndex(({ type }) => type === 'null');
-    // The usual union of null and one type needs no search.
+    // Fast path: in a union of null and one other type, the branch is known without a search.
     const only = writes.length === 2 && nullAt >= 0 ? 1 - nullAt : undefined;
     return (output, value) => {
       if (value == null && nullAt >= 0) {

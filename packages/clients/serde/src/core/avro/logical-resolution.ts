@@ -14,7 +14,10 @@ import { type LogicalTypes, logicalTypeOf } from './logical-types.ts';
  */
 export type Conversion = (raw: unknown) => unknown;
 
-/** The origin of each logical type for times, and the length of its unit in nanoseconds. */
+/**
+ * Maps each time-related logical type to the point from which it counts, such as the epoch, and to the length of its
+ * unit in nanoseconds.
+ */
 const TIME_UNITS: ReadonlyMap<string, readonly [origin: string, nanos: bigint]> = new Map([
   ['date', ['epoch', 86_400_000_000_000n]],
   ['timestamp-millis', ['epoch', 1_000_000n]],

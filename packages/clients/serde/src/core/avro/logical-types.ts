@@ -20,8 +20,8 @@ export interface LogicalType<T = unknown> {
   /** The Avro types that the logical type may annotate. On other types it is ignored, as the specification demands. */
   readonly of: readonly AvroType['type'][];
   /**
-   * Converts a value to the underlying Avro type. Return a value that you cannot convert unchanged; it is then invalid
-   * unless the Avro type accepts it.
+   * Converts a value to the underlying Avro type. If you cannot convert the value, return it unchanged. It is then
+   * rejected unless the Avro type accepts it.
    */
   toAvro(value: T, type: AvroType): unknown;
   /** Converts a value of the underlying Avro type to the value that the application receives. */
@@ -36,7 +36,7 @@ const MAX_DECIMAL_SIZE = 16_384;
 
 const date: LogicalType = {
   of: ['int'],
-  // A Date with a time of day gives a fraction, which the check for an int then rejects.
+  // A Date that is not at midnight UTC gives a fractional day count, which the int validation then rejects.
   toAvro: (value) => (value instanceof Date ? value.getTime() / DAY_MS : value),
   fromAvro: (days) => dateOr(days, (days as number) * DAY_MS),
 };
@@ -92,7 +92,8 @@ export const decimal: LogicalType = {
 };
 
 /**
- * Encodes the number in `size` bytes, or in as few as possible without `size`. Returns undefined if it does not fit.
+ * Encodes the number in `size` bytes. If `size` is omitted, it uses as few bytes as possible. Returns undefined if the
+ * number does not fit.
  */
 function toTwosComplement(value: bigint, size?: number): Buffer | undefined {
   const fits = (): boolean => BigInt.asIntN(8 * length, value) === value;

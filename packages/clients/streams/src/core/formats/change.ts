@@ -1,5 +1,6 @@
 /**
- * The serde for the repartition topic behind `Table.groupBy`. The last byte of a value says what precedes it:
+ * The serde for the repartition topic of `Table.groupBy`. The last byte of a serialized value is a flag that says what
+ * the other bytes contain:
  *
  * - 0: the old value
  * - 1: the new value

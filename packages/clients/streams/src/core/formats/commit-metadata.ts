@@ -1,6 +1,7 @@
 /**
- * The metadata that Kafka Streams commits with an offset. It is Base64 of: the version 2 (1 byte), the partition time
- * (8 bytes) and an optional list of named timestamps. Java preserves names that it does not know.
+ * The metadata that Kafka Streams commits with an offset. It is a Base64 string that encodes the version (1 byte,
+ * always 2), the partition time (8 bytes) and an optional list of named timestamps. Java preserves the entries whose
+ * names it does not know.
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';

@@ -25,8 +25,8 @@ export interface SerdeTraits {
 }
 
 /**
- * Java's `Long` as a number: eight bytes, big-endian. It rejects fractions and integers beyond 2^53, for which the
- * client has `int64`.
+ * A serde that reads and writes Java's `Long` (eight bytes, big-endian) as a JavaScript number. It rejects fractions
+ * and integers beyond 2^53. For larger integers, use the client's `int64`.
  */
 export const long: Serde<number> = {
   serialize(value) {
@@ -43,8 +43,8 @@ export const long: Serde<number> = {
 };
 
 /**
- * Declares that the keys or values of a topic may be null, and adds null to their type. In a stream, an undeclared null
- * goes to the error handler.
+ * Declares that the keys or values of a topic may be null, and adds null to their type. Without this declaration, a
+ * stream passes records with a null to the error handler.
  */
 export function nullable<T>(serde: Serde<T>): Serde<T | null> {
   const traits: SerdeTraits = { acceptsNull: true, windowSize: (serde as SerdeTraits).windowSize ?? 0 };
@@ -107,7 +107,7 @@ export function wrapSerde<T>(
     try {
       parts = extractInner(bytes);
     } catch {
-      // The bytes are malformed. `deserialize` will report that.
+      // Ignore malformed bytes here, because `deserialize` will report them.
       return undefined;
     }
     let all: ReturnType<NonNullable<Serde<T>['prepare']>>;

@@ -13,8 +13,8 @@ export const isLeftKey = (id: ByteKey): boolean => id[8] === '\x01';
 export const recordKeyOf = (id: ByteKey): ByteKey => id.slice(9);
 
 /**
- * Appends a value to a serialized list of unmatched values. The list is the byte 1 and a 4-byte count, and then, for
- * each value, its size (4 bytes), its join side (1 byte) and its bytes.
+ * Appends a value to a serialized list of unmatched values. The list starts with the byte 1 and a 4-byte count. Each
+ * value follows as its size (4 bytes), its join side (1 byte) and its bytes.
  */
 export function withUnmatched(list: Uint8Array | undefined, isLeft: boolean, value: Field): Uint8Array {
   const values = list === undefined ? [] : readUnmatched(list);

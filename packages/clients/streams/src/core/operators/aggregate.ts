@@ -17,8 +17,8 @@ export interface AggregateSpec {
 }
 
 /**
- * Rejects `undefined`, so that an aggregator that mutates its aggregate and forgets to return it does not delete the
- * key.
+ * Throws if an aggregator has returned `undefined`. Otherwise, an aggregator that mutates its aggregate and forgets to
+ * return it would delete the key.
  */
 export function requireAggregate(result: unknown): unknown {
   if (result === undefined)
@@ -49,8 +49,8 @@ function writeResult(
 /**
  * Creates the operator that aggregates a grouped stream by key.
  *
- * Code path: streams-record, step 3 — is one of the operators: it deserializes the current aggregate, and calls the
- * user's aggregator.
+ * Code path: streams-record, step 3 — runs an operator, here an aggregation, which deserializes the current aggregate
+ * and calls the user's aggregator.
  */
 export function aggregate({ store, forwarding, initial, add }: AggregateSpec): Operator {
   return (node) => {

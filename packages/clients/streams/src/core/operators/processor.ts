@@ -67,8 +67,8 @@ export function processor(spec: ProcessorSpec): Operator {
       return context;
     };
 
-    // Any two `process` nodes may share a store, so they all use one backlog: none runs while a timer has results left
-    // to forward.
+    // All `process` nodes use the same backlog, because any two of them may share a store. As a result, no `process`
+    // node runs while a timer still has results to forward.
     const backlog = Backlog.of(node, 'of processors');
     const timers = spec.timers.map(({ everyMs, by, run }): Timer => {
       const receive = (record: StreamRecord): void =>

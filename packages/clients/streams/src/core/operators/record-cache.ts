@@ -6,7 +6,7 @@ import type { Header } from '../task/task-ports.ts';
 /** The latest update of a key, which has not yet been written to the changelog or forwarded downstream. */
 export interface Update {
   readonly id: ByteKey;
-  /** The last value of the key that was logged and forwarded, with its timestamp prefix. */
+  /** The key's last value that was written to the changelog and forwarded, including its timestamp prefix. */
   readonly before: Uint8Array | undefined;
   timestamped: Uint8Array | null;
   timestamp: number;

@@ -12,7 +12,10 @@ export interface SinkSpec {
   readonly topic: TopicRef;
   readonly key: Serde<unknown>;
   readonly value: Serde<unknown>;
-  /** Whether a windowed key is partitioned by its inner key. In Java, repartition topics use the whole key. */
+  /**
+   * Whether a windowed key is partitioned by its inner key only, ignoring the window. Repartition topics use the whole
+   * key, as in Java.
+   */
   readonly usesInnerKey: boolean;
   readonly route?: Mapper<string> | undefined;
   readonly partition?: Mapper<number | undefined> | undefined;
@@ -21,8 +24,8 @@ export interface SinkSpec {
 /**
  * Creates the operator of a sink node.
  *
- * Code path: streams-record, step 5 — serializes a result and hands it to the host, for an output or a repartition
- * topic.
+ * Code path: streams-record, step 5 — serializes a result and passes it on to be produced to an output topic or a
+ * repartition topic.
  */
 export function sink(spec: SinkSpec): Operator {
   return ({ task, name }) => {

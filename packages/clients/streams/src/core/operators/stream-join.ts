@@ -31,8 +31,8 @@ export interface StreamJoinSpec {
 }
 
 /**
- * Forwards a record to its side of the join, and then puts it into that side's window store. The value is serialized
- * first, because the joiner may mutate it.
+ * Forwards a record to the join processor of its side, and then puts it into that side's window store. The value is
+ * serialized first, because the joiner may mutate it.
  */
 export function joinWindow(spec: StreamJoinSpec, isLeft: boolean): Operator {
   return (node) => {
@@ -114,8 +114,8 @@ class UnmatchedRecords {
   readonly #store: StateStore;
   readonly #time: CommittedTime;
   /**
-   * The timestamp at which the last scan of the store stopped. Adding a record with an earlier timestamp lowers it. As
-   * in Java, the next scan starts when the join window of this timestamp closes.
+   * The timestamp from which the next scan of the store continues. It moves back when a record with an earlier
+   * timestamp is added. As in Java, the next scan runs once the join window of this timestamp has closed.
    */
   #searchFromMs: number;
   #search:

@@ -148,10 +148,10 @@ class SuppressBuffer implements Cache {
   }
 
   /**
-   * Emits a buffered update. Its old value is the last value that was emitted for the key.
+   * Emits a buffered update. As the old value, it sends the last value that was emitted for the key.
    *
-   * Java uses the old value of the latest update instead. A downstream aggregation then subtracts a value that it never
-   * added.
+   * Java sends the old value of the latest buffered update instead, which makes a downstream aggregation subtract a
+   * value that it never added.
    */
   #forward(key: ByteKey, { value, prior, timestamp, headers }: BufferedRecord): void {
     const store = this.#store;

@@ -15,11 +15,11 @@ export interface ForwardingOptions {
 }
 
 /**
- * Writes updates to a table's store immediately. It also sends them to the changelog and downstream. If the record
- * cache is enabled, they go through the cache.
+ * Writes updates to a table's store immediately, and sends them to the changelog and downstream processors. If the
+ * record cache is enabled, the sending is deferred until the cache is flushed.
  *
- * An update is sent even if it does not change the value. After a crash, the store may already have the value while the
- * output topic does not.
+ * An update is sent even if it does not change the value, because after a crash, the store may already have the value
+ * while the output topic does not.
  */
 export class TableWriter<S extends TableStore = TableStore> {
   readonly store: S;
@@ -30,8 +30,8 @@ export class TableWriter<S extends TableStore = TableStore> {
   readonly #expiring: KeyValueStore | undefined;
 
   /**
-   * Returns the task's writer for a store. The processors of a cogroup share one store and one child, and so one
-   * writer. If `forwards` is false, updates go only to the changelog.
+   * Returns the task's writer for a store. The processors of a cogroup share one writer, because they have the same
+   * store and the same child node. If `forwards` is false, updates go only to the changelog.
    */
   static of<S extends TableStore>(
     node: ProcessorNode,

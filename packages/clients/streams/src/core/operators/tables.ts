@@ -14,8 +14,8 @@ import { type Mapper, type Pair, requireKeyValue } from './stateless.ts';
 import { type ForwardingOptions, TableWriter } from './table-writer.ts';
 
 /**
- * A table's store, if it is materialized, and whether it sends old values. Operations added later may still change
- * both.
+ * The store of a table, if the table is materialized, and the flag that says whether the table sends old values. Both
+ * fields can still change when downstream operations are added to the topology.
  */
 export interface TableState extends ForwardingOptions {
   store: StoreSpec | undefined;

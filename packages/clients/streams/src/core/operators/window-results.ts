@@ -34,8 +34,8 @@ export class WindowResults {
   #headers = NO_HEADERS;
 
   /**
-   * The store indexes a time window by its start and a session by its end. The window is closed once
-   * `stream time - grace` is at least `lagMs` past that timestamp.
+   * `lagMs` says when a window closes: once `stream time - grace` is at least `lagMs` past the window's timestamp in
+   * the store. That timestamp is the start for a time window, and the end for a session.
    */
   constructor(node: ProcessorNode, spec: WindowSpec, lagMs: number) {
     const { task } = node;

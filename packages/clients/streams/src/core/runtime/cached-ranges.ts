@@ -1,6 +1,6 @@
 /**
- * Tracks the key ranges for which the cache holds every entry of its store. Within such a range, scans and lookups of
- * absent keys need no disk read.
+ * Tracks the key ranges of a store that are completely cached. Within such a range, scans and lookups of absent keys
+ * need no disk read.
  */
 import type { ByteKey } from '../state/byte-store.ts';
 import { lowerBound } from './sorted-keys.ts';

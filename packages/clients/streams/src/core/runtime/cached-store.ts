@@ -79,7 +79,7 @@ function hasValue({ committed, changed }: Entry): boolean {
 }
 
 export class CachedStore implements ByteStore, Evictable {
-  /** The size of the committed changes that `takeUnwritten` has not returned yet. */
+  /** The size of the committed changes that are waiting for the next disk write (see `takeUnwritten`). */
   unwrittenBytes = 0;
   readonly #table: Table;
   readonly #cache: StateCache;
@@ -189,8 +189,8 @@ export class CachedStore implements ByteStore, Evictable {
   }
 
   /**
-   * Returns a single-use iterator over the committed changes that are not on disk yet. Call `onWritten` when they are
-   * written, and before calling this again.
+   * Returns a single-use iterator over the committed changes that are not on disk yet. Call `onWritten` once they are
+   * written. Do not call this method again before that.
    */
   takeUnwritten(): Changes {
     for (const entry of this.#unwritten) {

@@ -1,5 +1,5 @@
 /**
- * What the statuses and errors of a heartbeat mean for the application. Source:
+ * Decides which statuses and errors in a heartbeat response are fatal for the application. Source:
  * org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status.
  */
 import { KafkaError } from '@skarab/base';
@@ -8,8 +8,8 @@ import type { StreamsGroupHeartbeatResponseStatus } from '@skarab/protocol';
 interface FatalStatus {
   readonly code: string;
   /**
-   * How long the status may last before the application fails. A topic that was just created or given more partitions
-   * takes a moment to become known to the coordinator.
+   * How long the status may last before the application fails. Some statuses are temporary at first, because the
+   * coordinator takes a moment to learn of new topics and partitions.
    */
   readonly limitMs: number;
   readonly advice: string;
@@ -28,7 +28,10 @@ const FATAL_STATUSES: readonly FatalStatus[] = [
   { code: 'SHUTDOWN_APPLICATION', limitMs: 0, advice: 'see the log of that member' },
 ];
 
-/** Returns a fatal error if a status that has lasted for `forMs` is past its limit. Otherwise returns undefined. */
+/**
+ * Returns a fatal error if the status has lasted longer than its limit, and undefined otherwise. `forMs` is how long
+ * the status has lasted.
+ */
 export function statusError(
   applicationId: string,
   { statusCode, statusDetail }: StreamsGroupHeartbeatResponseStatus,

@@ -41,13 +41,13 @@ export interface MemberPorts {
 const FIRST_PAUSE_MS = 100;
 const MAX_WAITING_PAUSE_MS = 500;
 /**
- * How long to wait for other members that block the join. A crashed member stays in its group until the session times
- * out, which takes at most a minute by default.
+ * How long to retry joining while incompatible members are using the group ID. A crashed member stays in its group
+ * until the session times out, which takes at most a minute by default.
  */
 const MAX_GROUP_CONFLICT_MS = 70_000;
 /**
- * The delay before the assignment is checked a second time after a failed heartbeat. The failed request may still reach
- * the coordinator after later ones.
+ * After a failed heartbeat, the member fetches its assignment, and fetches it again after this delay. The second check
+ * is needed because the failed heartbeat may still reach the coordinator late.
  */
 const SECOND_CHECK_MS = 30_000;
 /** The lowest session timeout that brokers accept by default. */
@@ -56,7 +56,8 @@ const NO_TASKS: readonly AssignedTask[] = [];
 
 export class StreamsMember {
   /**
-   * The tasks that the host should run. The array is replaced on each change, so the host can compare it by identity.
+   * The tasks that the caller should run. The array is replaced on each change, so the caller can compare it by
+   * identity.
    */
   target: readonly AssignedTask[] = NO_TASKS;
   /** Whether the group has removed this member. Its tasks must end without a commit. */
@@ -107,7 +108,10 @@ export class StreamsMember {
     return this.#priorityCalls.shift() ?? this.#heartbeat();
   }
 
-  /** Call this when the host has exactly these tasks, and has committed the work of all others. */
+  /**
+   * Reports that exactly these tasks are now running. Call this only after the work of all revoked tasks has been
+   * committed.
+   */
   onRunning(tasks: readonly AssignedTask[]): void {
     const kept = new Set(tasks.map(keyOf));
     if (this.isLost || this.#running.some((task) => !kept.has(keyOf(task)))) this.#heartbeatAtMs = 0;
@@ -126,8 +130,8 @@ export class StreamsMember {
     const { groupId, memberId } = this.#description;
     const request = newStreamsGroupHeartbeatRequest({
       ...(this.#epoch === 0 ? { ...this.#description, clientTags: [] } : { groupId, memberId }),
-      // A task counts as owned before the host has started it. Otherwise the coordinator could give it to another
-      // member meanwhile.
+      // Report target tasks as owned even before they have started. Otherwise, the coordinator could give them to
+      // another member in the meantime.
       ...toTaskLists([...this.#running, ...this.target]),
       memberEpoch: this.#epoch,
       endpointInformationEpoch: this.#endpointEpoch,

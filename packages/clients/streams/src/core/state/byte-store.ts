@@ -21,9 +21,11 @@ export interface ByteStore {
    */
   put(key: ByteKey, value: Uint8Array | null): void;
   /**
-   * Returns the first `limit` entries with `from <= key < to`, in ascending order; with `reverse`, the last ones in
-   * descending order. Without `to`, the range has no end. The result is a snapshot, so the caller may write while it
-   * reads. Long scans ask for one page after the other.
+   * Returns the first `limit` entries with `from <= key < to`, in ascending order. With `reverse`, it returns the last
+   * entries in descending order. Without `to`, the range has no upper bound.
+   *
+   * The result is a snapshot, so the caller may write to the store while it iterates. For a long scan, call this
+   * repeatedly, one page at a time.
    */
   range(from: ByteKey, to: ByteKey | undefined, reverse: boolean, limit: number): ByteEntry[];
 }

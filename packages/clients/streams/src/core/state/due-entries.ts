@@ -5,8 +5,8 @@ import { PAGE_LENGTH } from './state-store.ts';
 const NONE: readonly ByteEntry[] = [];
 
 /**
- * Iterates over store entries whose keys start with a prefix and a timestamp, returning each entry once when its time
- * is due. It remembers the next due time, so most calls do not read the store.
+ * Iterates over store entries whose keys start with a prefix and a timestamp. It returns each entry once, when the
+ * entry's timestamp is reached. It remembers the next timestamp, so most calls do not read the store.
  */
 export class DueEntries {
   readonly #bytes: ByteStore;
@@ -23,8 +23,8 @@ export class DueEntries {
   }
 
   /**
-   * Call this for each new entry. If the iteration has already passed `timeMs`, it goes back to `timeMs`. Entries from
-   * that time on are then returned again if they are still in the store.
+   * Call this for each new entry, with its timestamp. If the iteration has already passed `timeMs`, it rewinds to
+   * `timeMs`, and returns the later entries again if they are still in the store.
    */
   notice(timeMs: number): void {
     if (timeMs > this.#nextMs) return;

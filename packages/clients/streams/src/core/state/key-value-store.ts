@@ -11,7 +11,10 @@ export class KeyValueStore extends StateStore implements TableStore {
   readonly ttlMs = this.plan.layout.kind === 'key-value' ? this.plan.layout.ttlMs : undefined;
   #cursor: ByteKey = '';
   #addedSinceSweep = 0;
-  /** A lower bound on the timestamps of all entries. The sweep is skipped until this time has expired. */
+  /**
+   * A lower bound on the timestamps of all entries. No sweep is needed until an entry with this timestamp would have
+   * expired.
+   */
   #oldestMs = -1;
   #oldestOfRoundMs = Number.POSITIVE_INFINITY;
 

@@ -56,8 +56,8 @@ export type WriteOutcome = 'latest' | 'older' | 'expired';
 export interface TableStore extends StateStore {
   read(id: ByteKey): Uint8Array | undefined;
   /**
-   * Writes to the store, but not to its changelog. Pass `isNew: false` only if the key is known to exist; that skips
-   * index maintenance.
+   * Writes to the store, but not to its changelog. Pass `isNew: false` only if the key is known to exist, because the
+   * store then does not update its index.
    */
   write(id: ByteKey, timestamped: Uint8Array | null, timestamp: number, isNew: boolean): WriteOutcome;
   log(id: ByteKey, timestamped: Uint8Array | null, timestamp: number): void;
@@ -76,7 +76,7 @@ export function* scan(bytes: ByteStore, from: ByteKey, to: ByteKey | undefined, 
   }
 }
 
-/** Returns the same as `scan` in ascending order, but faster for the few entries that most lookups find. */
+/** Like an ascending `scan`, but faster if the range has only a few entries, as it does in most lookups. */
 export function scanShortRange(bytes: ByteStore, from: ByteKey, to: ByteKey | undefined): Iterable<ByteEntry> {
   const page = bytes.range(from, to, false, PAGE_LENGTH);
   return page.length < PAGE_LENGTH ? page : scan(bytes, from, to);

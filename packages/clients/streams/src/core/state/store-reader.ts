@@ -16,9 +16,9 @@ export type AnyReader =
   | WindowReader<unknown, unknown>;
 
 /**
- * Returns a reader for a single query. It reads the store's latest timestamp only once, so do not keep it.
+ * Returns a reader for a single query. Do not reuse the reader, because it caches the store's latest timestamp.
  *
- * @throws TypeError for the internal buffers of joins and of `suppress`.
+ * @throws TypeError if the store is an internal buffer of a join or of `suppress`.
  */
 export function storeReader(plan: StorePlan, bytes: ByteStore): AnyReader {
   return createReader(openStore(plan, bytes), () => -1);

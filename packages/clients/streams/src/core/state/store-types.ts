@@ -41,7 +41,7 @@ export interface KeyValueReader<Key, Value> {
 
 /** Reads and writes a key-value store inside `process`. */
 export interface KeyValueWriter<Key, Value> extends KeyValueReader<Key, Value> {
-  /** Stores a value with the timestamp of the current record, from which its time to live counts. */
+  /** Stores a value with the timestamp of the current record. The value's time to live starts at that timestamp. */
   set(key: Key, value: Value): void;
   /** Removes a key. */
   delete(key: Key): void;
@@ -50,8 +50,8 @@ export interface KeyValueWriter<Key, Value> extends KeyValueReader<Key, Value> {
 /** Reads a store that keeps the history of each key. */
 export interface VersionedReader<Key, Value> {
   /**
-   * Returns the version that was valid at a time, by default the latest; undefined if there was none, or if it is no
-   * longer known.
+   * Returns the version that was valid at the time `asOf`, or the latest version if `asOf` is omitted. Returns
+   * undefined if there was no version then, or if the store no longer retains it.
    */
   get(key: Key, asOf?: number): Timestamped<Value> | undefined;
 }
@@ -78,8 +78,8 @@ export interface WindowEntry<Value> {
 /** Reads a window store or session store. Windows older than the retention period are not returned. */
 export interface WindowReader<Key, Value> {
   /**
-   * Returns the windows that start from `from` to `to`, or the sessions that overlap that time, oldest first. Both
-   * bounds are included. Default: all.
+   * Returns the key's windows whose start is between `from` and `to`, oldest first. For a session store, it returns the
+   * sessions that overlap this range. Both bounds are inclusive. Without bounds, it returns all windows.
    */
   windows(key: Key, from?: number, to?: number): Iterable<WindowEntry<Value>>;
 }

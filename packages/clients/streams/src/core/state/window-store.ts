@@ -31,13 +31,16 @@ export class WindowStore extends StateStore implements TableStore {
   readonly #retentionMs = 'retentionMs' in this.plan.layout ? Math.max(this.plan.layout.retentionMs, 1) : 1;
   readonly #isByTime = this.#window?.order === 'time';
   readonly #suffixSize = this.#window === undefined ? 8 : this.#window.hasDuplicates ? 4 : 0;
-  /** The highest window time in the store. As in Java, retention is measured back from it. */
+  /** The highest window time in the store. As in Java, the retention period is counted back from this time. */
   observedMs = this.#latestTime();
   readonly #observedAtOpenMs = this.observedMs;
   #expired = new DueEntries(this.bytes, 't', 0);
   #additions = 0;
   #counter = 0;
-  /** The iterator that emits final results, if there is one. It is notified of each new entry's time. */
+  /**
+   * The iterator that finds the windows whose final results are due, if there is one. The store notifies it of each new
+   * entry's time.
+   */
   watcher: DueEntries | undefined;
 
   /** The earliest window time that is still within the retention period. */
@@ -142,7 +145,10 @@ export class WindowStore extends StateStore implements TableStore {
     this.#additions = 0;
   }
 
-  /** Returns the store key and value for an entry from `DueEntries`, which may be only an index entry. */
+  /**
+   * Returns the store key and value for an entry from `DueEntries`. If the entry belongs to the time index, this looks
+   * up the actual entry.
+   */
   resolve(due: ByteEntry): readonly [ByteKey, Uint8Array | undefined] {
     if (this.#isByTime) return due;
     const id = this.#idOfIndex(due[0]);

@@ -1,6 +1,6 @@
 /**
- * As in Java, a table derived from a windowed table is materialized in a key-value store with windowed keys. This file
- * answers window queries on such a store.
+ * Answers window queries on a key-value store with windowed keys. As in Java, a table that is derived from a windowed
+ * table is materialized in such a store.
  */
 import { bytesOf, keyAfterPrefix } from '../formats/fields.ts';
 import type { SerdeTraits, Windowed } from '../formats/serdes.ts';
@@ -32,8 +32,8 @@ export function findWindows(store: KeyValueStore, key: unknown, from: number, to
 }
 
 /**
- * Returns the serialized key that determines the partition of a query. `isInner` means that `key` has no window, as in
- * a `windows` query.
+ * Returns the serialized key that determines which partition to query. `isInner` means that `key` is a plain record key
+ * without a window, as in a `windows` query.
  *
  * @throws TypeError if the windows of one key are spread over several partitions.
  */

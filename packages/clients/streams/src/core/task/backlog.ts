@@ -11,7 +11,7 @@ interface Work {
 }
 
 /**
- * Splits the many results of one record into pages, so that a hot key does not block the event loop.
+ * Splits the results of one record into pages, so that a record with many results does not block the event loop.
  *
  * While pages are pending, the task reads no input, but upstream processors may still forward records. Those records
  * queue here, so the processors that share a backlog see the same order as they would without paging.
@@ -48,7 +48,7 @@ export class Backlog {
    * Calls `action` for each item. The items of an array are handled immediately. For an iterator, only the first page
    * is handled immediately, and the other pages later. An error ends the iteration.
    *
-   * In a handler that is wrapped by `inOrder`, this call must come last.
+   * In a handler that is wrapped by `inOrder`, this call must be the last statement.
    */
   forEach<T>(node: ProcessorNode, cause: StreamRecord, items: Iterable<T>, action: (item: T) => void): void {
     if (Array.isArray(items)) for (const item of items) action(item);

@@ -1,6 +1,6 @@
 /**
- * Handles records that fail to be deserialized, processed or produced: builds the error, or the record for the dead
- * letter queue (DLQ).
+ * Builds the error or the dead letter queue (DLQ) record for a record that could not be deserialized, processed or
+ * produced.
  */
 import { Buffer } from 'node:buffer';
 import { stackOf } from '@skarab/base';
@@ -27,7 +27,7 @@ export function handlerOf({ onError, deadLetters }: Pick<TaskSettings, 'onError'
 /**
  * Checks the error handler's return value.
  *
- * @throws StreamsError unless it is `skip`.
+ * @throws StreamsError unless the handler has returned `skip`.
  */
 export function checkDecision(decision: unknown, failure: RecordFailure): void {
   if (decision === 'skip') return;

@@ -6,8 +6,8 @@ import { createRecord, NO_HEADERS, type RecordContext, type StreamRecord } from 
 import type { Header, InputRecord } from './task-ports.ts';
 
 /**
- * A record is reported as being from the future if its timestamp is this far ahead of both the wall clock and the
- * partition time. It matches the broker's default limit.
+ * A `future-timestamp` event is reported if a record's timestamp is this far ahead of both the wall clock and the
+ * partition time. The value matches the broker's default limit for future timestamps.
  */
 const MAX_AHEAD_MS = 3_600_000;
 

@@ -12,10 +12,11 @@ interface Handling extends Pick<TaskSettings, 'onError' | 'deadLetters'> {
 }
 
 /**
- * Returns a predicate that says whether a record may be restored into the store. Bad records do not go to the DLQ,
- * because every member may read them, and more than once.
+ * Returns a predicate that says whether a record may be restored into the store. The predicate throws a `StreamsError`
+ * if the error handler returns `fail`.
  *
- * @throws the predicate throws a `StreamsError` if the error handler returns `fail`.
+ * Bad records do not go to the DLQ, because several members may read the same record, and each may read it more than
+ * once.
  */
 export function sourceFilter(plan: StorePlan, partition: number, handling: Handling): (record: InputRecord) => boolean {
   if (plan.changelogConfigs !== undefined) return () => true;

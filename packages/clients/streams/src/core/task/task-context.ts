@@ -48,8 +48,8 @@ export interface IdleTime {
 export type Job = () => boolean;
 
 /**
- * The state that all processors of a task share: stores, stream times, the output and error paths, and their registered
- * caches, timers and jobs.
+ * The state that all processors of a task share. It holds the stores and stream times, and the caches, timers and jobs
+ * that processors register. Processors also use it to send records and report errors.
  */
 export class TaskContext {
   readonly applicationId: string;
@@ -130,7 +130,7 @@ export class TaskContext {
 
   /**
    * Pauses the task until a schema has loaded. A failure is fatal to the task, because it affects every record and
-   * skipping would lose them all. If the error is retriable, the host recreates the task.
+   * skipping would lose them all. If the error is retriable, the runtime recreates the task.
    */
   waitFor(loading: PromiseLike<unknown>, topic: string): void {
     this.loads++;
@@ -150,7 +150,10 @@ export class TaskContext {
     if (!this.isClosed) this.#ports.wake();
   }
 
-  /** Does the first page of a job at once, and leaves the rest to the task, so that the event loop is not blocked. */
+  /**
+   * Runs the first page of a job at once. The task runs the remaining pages later, so that the event loop is not
+   * blocked.
+   */
   start(job: Job): void {
     if (job()) this.jobs.add(job);
   }
@@ -167,7 +170,7 @@ export class TaskContext {
     );
   }
 
-  /** Produces a record, and returns an error instead of throwing if the record is rejected. */
+  /** Produces a record. If the record is rejected, it returns the error instead of throwing it. */
   offer(record: OutgoingRecord): Error | undefined {
     this.isDirty = true;
     try {

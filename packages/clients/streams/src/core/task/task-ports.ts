@@ -65,7 +65,8 @@ export type DropReason = 'null-key' | 'null-value' | 'late' | 'expired' | 'super
 /** Reports a record that was dropped, or whose timestamp is far in the future. */
 export interface TaskEvent extends RecordMetadata {
   /**
-   * `future-timestamp`: the record was processed, but is so far ahead of the clock that it may make all others late.
+   * The kind of event. `future-timestamp` means that the record was processed, but its timestamp is so far ahead of the
+   * clock that the following records may count as late.
    */
   readonly type: 'dropped' | 'future-timestamp';
   /** Why the record was dropped; undefined for other events. */
@@ -74,7 +75,9 @@ export interface TaskEvent extends RecordMetadata {
   readonly processorNodeId: string;
   /** The record's timestamp, in milliseconds since the epoch. */
   readonly timestamp: number;
-  /** A log message. It never contains the record's key or value, unless it quotes an error that does. */
+  /**
+   * A log message. It does not include the record's key or value, although an error that it quotes may include them.
+   */
   readonly message: string;
 }
 
@@ -120,7 +123,7 @@ export interface TaskPorts {
   readonly trace?: ((record: InputRecord, work: () => void) => void) | undefined;
   report(event: TaskEvent): void;
   /**
-   * Asks the host to call `process` or `prepareCommit` again, because an asynchronous operation has finished. It is
+   * Asks the runtime to call `process` or `prepareCommit` again, because an asynchronous operation has finished. It is
    * never called from inside those methods.
    */
   wake(): void;
@@ -132,7 +135,9 @@ export interface TaskSettings {
    * With 0, every update is forwarded.
    */
   readonly cacheBytes: number;
-  /** The host stops adding records to an input's queue when it has this many. */
+  /**
+   * The maximum number of queued records per input. The runtime stops adding records to a queue that has reached it.
+   */
   readonly maxQueuedRecords: number;
   /**
    * Java's `max.task.idle.ms`: how long to wait for new records on an empty input that has no lag. With -1, the task

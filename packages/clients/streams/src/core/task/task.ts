@@ -19,9 +19,8 @@ const NEVER = Number.POSITIVE_INFINITY;
  * Runs one subtopology on one partition of its input topics. Create it after its stores are restored. After an abort or
  * an error, close it and create a new one.
  *
- * It does no I/O and reads no clock.
- *
- * @throws `process` and `prepareCommit` throw a `StreamsError` if the error handler returns `fail`.
+ * It does no I/O and reads no clock. `process` and `prepareCommit` throw a `StreamsError` if the error handler returns
+ * `fail`.
  */
 export class Task {
   /** The task's input topics, including repartition topics. */
@@ -73,8 +72,8 @@ export class Task {
   /**
    * Queues fetched records. The task keeps the array.
    *
-   * Code path: streams-record, step 1 — queues what the host has fetched, by input; only the first record of each is
-   * decoded.
+   * Code path: streams-record, step 1 — adds the fetched records to the queue of their input; only the first record in
+   * each queue is deserialized.
    */
   add(topic: string, records: readonly InputRecord[]): void {
     this.#queueOf(topic).add(records);
@@ -101,10 +100,11 @@ export class Task {
   }
 
   /**
-   * Fires due timers and processes up to `maxRecords` records. Returns the amount of work done. After 0, wait for new
-   * input, `wake` or `deadlineMs`.
+   * Fires due timers and processes up to `maxRecords` records. Returns the amount of work done. If it returns 0, call
+   * it again only after new input, after `wake`, or at `deadlineMs`.
    *
-   * Code path: streams-record, step 2 — takes the oldest record of all inputs, unless an input with lag has none yet.
+   * Code path: streams-record, step 2 — takes the oldest record of all inputs, but first waits for any input that has
+   * lag and an empty queue.
    */
   process(nowMs: number, maxRecords: number): number {
     return this.#working(() => this.#process(nowMs, maxRecords));
@@ -126,7 +126,7 @@ export class Task {
     return done;
   }
 
-  /** The time at which `process` has work to do even without new input, or Infinity. */
+  /** The next time at which `process` must be called even without new input, or Infinity if there is no such time. */
   get deadlineMs(): number {
     const { loads, calls, jobs } = this.#context;
     if (loads > 0) return NEVER;
@@ -196,7 +196,10 @@ export class Task {
     }
   }
 
-  /** Rethrows a fatal error, updates the task's wall-clock time, and returns false if schemas are still loading. */
+  /**
+   * Updates the task's wall-clock time, and returns false if schemas are still loading. If the task has failed, it
+   * rethrows the fatal error.
+   */
   #begin(nowMs: number): boolean {
     const context = this.#context;
     if (context.fatal !== undefined) throw context.fatal.error;

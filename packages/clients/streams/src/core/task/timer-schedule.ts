@@ -1,7 +1,10 @@
 import { TIMER_CONTEXT } from './stream-record.ts';
 import type { TaskContext } from './task-context.ts';
 
-/** The interval at which stream time advances while the inputs are idle. A shorter `closeIdleAfter` shortens it. */
+/**
+ * The interval at which stream time advances while the inputs are idle. If `closeIdleAfter` is shorter, that interval
+ * is used instead.
+ */
 const IDLE_TICK_MS = 1000;
 
 /**
@@ -73,8 +76,8 @@ export class TimerSchedule {
     this.#idle.dueMs = nowMs + Math.min(shortestMs, IDLE_TICK_MS);
     task.recordContext = TIMER_CONTEXT;
     for (const [index, { afterMs, time, onAdvanced }] of idleTimes.entries()) {
-      // A processor with no stream time yet may get its first record from upstream during the idle period. Its time
-      // then advances from that record's timestamp.
+      // A processor may get its first record from upstream during the idle period, and so have had no stream time when
+      // the period began. In that case, advance its time from that record's timestamp.
       const startMs = startsMs[index]! < 0 ? time.ms : startsMs[index]!;
       startsMs[index] = startMs;
       const timeMs = startMs + Math.floor(nowMs - sinceMs) - afterMs;
@@ -84,7 +87,7 @@ export class TimerSchedule {
     }
   }
 
-  /** Whether `idle` would advance stream time now. The record caches must be flushed before it does. */
+  /** Whether a call of `idle` would advance stream time now. If so, flush the record caches before calling it. */
   get isIdleDue(): boolean {
     return this.#idle !== undefined && this.#task.nowMs >= this.#idle.dueMs;
   }

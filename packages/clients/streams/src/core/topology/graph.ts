@@ -12,8 +12,8 @@ export class Graph {
   /** The stores that the user has declared for `process`, by name. */
   readonly declared = new Map<string, StoreSpec>();
   /**
-   * The table stores for which the user has obtained a handle, by name, with the source nodes that determine their
-   * partitioning.
+   * Maps a store name to the store of a table and the source nodes that determine its partitioning. It contains only
+   * the stores for which the user has obtained a handle.
    */
   readonly tables = new Map<string, { readonly spec: StoreSpec; readonly sources: readonly GraphNode[] }>();
   /**
@@ -28,8 +28,8 @@ export class Graph {
   }
 
   /**
-   * Returns `given + suffix`, or a generated name such as `KSTREAM-MAP-0000000003`. As in Java, the counter advances in
-   * both cases.
+   * Returns `given + suffix` if a name is given, and otherwise a generated name such as `KSTREAM-MAP-0000000003`. As in
+   * Java, the counter advances in both cases.
    */
   name(prefix: string, given?: string, suffix = ''): string {
     const generated = `${prefix}-${String(this.#counter++).padStart(10, '0')}`;

@@ -11,7 +11,9 @@ export function groupConnectedNodes(nodes: readonly GraphNode[]): GraphNode[][] 
   return groups.map((group) => nodes.filter((node) => group.has(node)));
 }
 
-/** Merges sets that have an element in common. The results are ordered by their first input set. */
+/**
+ * Merges sets that have an element in common. The merged sets are in the order in which they first appear in `sets`.
+ */
 export function mergeOverlapping<T>(sets: readonly (readonly T[])[]): Set<T>[] {
   let merged: Set<T>[] = [];
   for (const set of sets) {

@@ -8,15 +8,15 @@ export interface MemberSubscription {
   readonly memberId: string;
   readonly instanceId: string | null;
   readonly topics: readonly string[];
-  /** The partitions that the member had in `generation`. */
+  /** The partitions that the member owned in the generation given by `generation`. */
   readonly owned: readonly TopicPartition[];
   readonly generation: number;
 }
 
-/** The number of partitions of each topic that exists. */
+/** Maps the name of each existing topic to its partition count. */
 export type PartitionCounts = ReadonlyMap<string, number>;
 
-/** Returns the partitions of each member, by its ID. */
+/** Returns a map from each member ID to that member's partitions. */
 export type PartitionAssignor = (
   counts: PartitionCounts,
   members: readonly MemberSubscription[],
@@ -55,8 +55,8 @@ export interface CustomAssignor {
   /** Returns the encoded subscription of this member. */
   subscribe(topics: readonly string[]): Uint8Array;
   /**
-   * Assigns the partitions of `topics`, to which some member has subscribed. Called on the leader of the group. Must
-   * call `onDone` or `onFailed`.
+   * Assigns the partitions of `topics` to the members. `topics` are all topics to which at least one member has
+   * subscribed. This is called on the group leader, and must call `onDone` or `onFailed`.
    */
   assign(
     members: readonly EncodedSubscription[],
