@@ -3,7 +3,7 @@ import { tlsSettings } from '@skarab/connect-plugins/http';
 import { type ConnectorContext, type Problem, type SettingsOf, setting } from '@skarab/connector';
 
 const HEADER = /^[\w!#$%&'*+.^`|~-]+:[\t -~]+$/;
-/** Headers that `http.headers.additional` must not set, because another setting or the sink itself does. */
+/** Headers that `http.headers.additional` must not set, because another setting or the sink itself sets them. */
 const RESERVED = /^(?:authorization|content-type|content-length|transfer-encoding|host|connection):/i;
 
 const urlProblem = (url: string): string | undefined =>

@@ -10,7 +10,7 @@ export interface TaskDistribution {
   /** The task property that lists the assigned names, such as `task.assigned.partitions`. */
   readonly property: string;
   readonly maxTasks: number;
-  /** The refresh interval, or Infinity to look only once. */
+  /** How often `find` is called, or Infinity to call it only once. */
   readonly intervalMs: number;
   /**
    * Returns the current partition or group names. If it fails or reports an incomplete result, it is retried after

@@ -1,13 +1,13 @@
 /**
- * Uploads the closed files of one partition in the background: first their plan, then the files, and only then the next
- * plan.
+ * Uploads the closed files of one partition in the background. Each plan is stored before its files are uploaded. The
+ * next plan is stored only after those uploads have finished.
  */
 import { backoffMs, type ConcurrencyLimit, KafkaError, sleep } from '@skarab/base';
 import type { Clock, Logger } from '@skarab/connector';
 import type { ClosedFiles, PartitionFiles } from './core/partition-files.ts';
 import type { Bucket, PlanStore } from './plan-store.ts';
 
-/** What all uploaders of a task share. */
+/** The state and callbacks that all uploaders of a task share. */
 export interface UploadContext extends Bucket {
   readonly clock: Clock;
   readonly logger: Logger;

@@ -1,6 +1,6 @@
 /**
- * The S3 sink task. It keeps the buffered files of all its partitions within `s3.buffer.max.bytes`, and rotates them on
- * time.
+ * The S3 sink task. It keeps the buffered files of all its partitions within `s3.buffer.max.bytes`, and rotates files
+ * when they are due.
  */
 import { ConcurrencyLimit, KafkaError, type Timer, withDeadline } from '@skarab/base';
 import {
@@ -20,8 +20,8 @@ import type { s3Settings } from './s3-settings.ts';
 
 const CONCURRENT_UPLOADS = 8;
 /**
- * The longest that `put` waits for free memory, and `flush` for uploads. It is short, because the worker must return to
- * its consumer.
+ * The maximum time that `put` waits for free memory, and that `flush` waits for uploads. It is short, because the
+ * worker must keep polling its consumer.
  */
 const UPLOAD_WAIT_MS = 3000;
 
@@ -41,7 +41,7 @@ export class S3SinkTask implements SinkTask {
    */
   #isSuperseded = false;
 
-  /** `release` closes what the formats have opened. */
+  /** `release` frees the resources of the formats, such as the Parquet thread. */
   constructor(
     context: SinkTaskContext<typeof s3Settings>,
     store: ObjectStore,

@@ -135,8 +135,8 @@ const schemeOf = ({ certificates }: HttpSecurity = {}): string => (certificates 
  * operator, and so are trusted.
  */
 function allowlistsFor({ connectors = [], ...options }: ConnectServerOptions): WorkerOptions {
-  // Check ownership, or another local user could redirect the allowed directory with a symbolic link in a shared
-  // location.
+  // Check the ownership of each allowed directory. In a shared location, another local user could otherwise replace the
+  // directory with a symbolic link.
   for (const path of options.fileDirectories ?? []) checkOwnership(path, { claim: true });
   const usesFileConnector = ({ config }: InitialConnector): boolean => isFileConnector(config['connector.class'] ?? '');
   const named = connectors.flatMap((connector) => resourcesIn(connector.config, usesFileConnector(connector)));
@@ -159,7 +159,7 @@ class ConnectLogic implements ServiceLogic {
   readonly api: ServiceLogic['api'];
   readonly #options: ConnectServerOptions;
   readonly #context: ServiceContext;
-  /** The TLS certificates for requests to other workers, taken from the first listener that has any. */
+  /** The TLS certificates for requests to other workers, taken from the first listener that has certificates. */
   readonly #outgoing: Pick<HttpSecurity, 'certificates'>;
   readonly #servers: HttpServer[] = [];
   #worker: ConnectWorker | undefined;

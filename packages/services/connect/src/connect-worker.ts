@@ -56,11 +56,14 @@ export interface WorkerOptions extends OptionsOf<typeof taskSettings>, OptionsOf
   /** Additional plugins, which run on the worker's thread. Each replaces a built-in plugin with the same class name. */
   readonly plugins?: readonly Plugin[] | undefined;
   /**
-   * Files that connectors may name in addition to `allowedPaths`, such as those that `KAFKA_OPTS` allows. Config
-   * providers cannot read them.
+   * Files that connector configurations may refer to in addition to `allowedPaths`, such as the files that `KAFKA_OPTS`
+   * allows. Config providers cannot read these files.
    */
   readonly ownPaths?: readonly string[] | undefined;
-  /** Makes the worker standalone: it has no group and no topics, and stores the offsets of sources in this file. */
+  /**
+   * The file in which a standalone worker stores source offsets. Setting it selects standalone mode, in which the
+   * worker has no group and no internal topics.
+   */
   readonly offsetFile?: string | undefined;
   /**
    * Options for the Kafka clients that are built from properties, such as the simulator's dialer. Default: the worker's
@@ -177,15 +180,15 @@ export class ConnectWorker implements AsyncDisposable {
   }
 
   /**
-   * Whether the worker has had no contact with its group coordinator for `session.timeout.ms`. It then stops all its
-   * work, and rejoins when it can.
+   * Whether the worker has had no contact with its group coordinator for `session.timeout.ms`. It then stops its
+   * connectors and tasks, and rejoins when the coordinator is reachable again.
    */
   get hasLostCoordinator(): boolean {
     return this.#membership.hasLostCoordinator;
   }
 
   /**
-   * Sends the next heartbeat early. Call it when another worker did not respond, so that this one learns about a new
+   * Sends the next heartbeat early. Call it when another worker did not respond, so that this worker learns about a new
    * leader sooner. @internal
    */
   heartbeatNow(): void {

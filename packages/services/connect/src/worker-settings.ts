@@ -74,8 +74,8 @@ export const taskSettings = {
    */
   fileDirectories: restricting(list('file.connectors.directory', [])),
   /**
-   * The directories and files that other settings of connectors may name, such as keystores, certificates and keytabs.
-   * File providers without `allowed.paths` read only these for connectors.
+   * The directories and files that connector settings may refer to, such as keystores, certificates and keytabs. In
+   * connector configurations, a file config provider without `allowed.paths` can read only these paths.
    */
   allowedPaths: restricting(list('connector.allowed.paths', [])),
   /**
@@ -85,7 +85,8 @@ export const taskSettings = {
    */
   allowedUrls: restricting(urls),
   /**
-   * The exact URLs that connectors may name in `sasl.oauthbearer.*`, or `*`. Those that `KAFKA_OPTS` allows are added.
+   * The exact URLs that connectors may name in `sasl.oauthbearer.*`, or `*` for any URL. The URLs that `KAFKA_OPTS`
+   * allows are allowed too.
    */
   allowedOauthUrls: restricting(list('connector.allowed.oauthbearer.urls', [])),
   /** The interval between offset commits of a task. */
@@ -198,7 +199,8 @@ export const clusterSettings = {
 
 /**
  * Addresses, and the standalone worker. `listeners` may have several addresses, separated by commas. The properties
- * `listeners.https.ssl.*` replace `ssl.*` for them, and so do `admin.listeners.https.ssl.*` for `admin.listeners`.
+ * `listeners.https.ssl.*` replace `ssl.*` for `listeners`, and `admin.listeners.https.ssl.*` replace `ssl.*` for
+ * `admin.listeners`.
  */
 export const addressSettings = {
   /** The bootstrap servers of the Kafka cluster, as HOST:PORT, separated by commas. */
@@ -215,8 +217,8 @@ export const addressSettings = {
   /** The addresses that serve `/admin/loggers` instead of `listeners`. An empty value switches these routes off. */
   adminListeners: restricting(text('admin.listeners', undefined)),
   /**
-   * Headers for all responses, such as `add X-Frame-Options: DENY, "set Cache-Control: no-cache, no-store"`. `setDate`
-   * and `addDate` take milliseconds from now.
+   * Headers for all responses, such as `add X-Frame-Options: DENY, "set Cache-Control: no-cache, no-store"`. The value
+   * of `setDate` and `addDate` is an offset from the current time, in milliseconds.
    */
   responseHeaders: restricting(text('response.http.headers.config', '')),
   /**

@@ -30,7 +30,7 @@ export interface OperatorOptions {
   /** The address on which to serve /metrics, /healthz and /readyz. By default, no port is opened. */
   readonly address?: { readonly host: string; readonly port: number } | undefined;
   readonly logger?: Logger;
-  /** The remaining options are for tests and the simulator. */
+  /** This option and the following ones are for tests and the simulator. */
   readonly clock?: Clock;
   readonly random?: Random;
   readonly keyType?: 'rsa' | 'ec';

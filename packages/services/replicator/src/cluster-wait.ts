@@ -19,7 +19,7 @@ export interface WaitContext {
 /**
  * Resolves when the cluster responds.
  *
- * @throws non-retriable ones, such as an authentication failure.
+ * @throws any non-retriable error, such as an authentication failure.
  * @throws the signal's abort reason.
  */
 export async function untilReachable(kafka: Kafka, { clock, signal, onUnavailable }: WaitContext): Promise<void> {

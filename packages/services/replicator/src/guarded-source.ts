@@ -1,6 +1,6 @@
 /**
- * After a restart, tasks run with their stored configuration until the leader replaces it. Restrictions such as
- * `topics.confined` must apply immediately, so this file takes them from the local properties file.
+ * Applies restrictions such as `topics.confined` from the local properties file. After a restart, tasks run with their
+ * stored configuration until the leader replaces it, but these restrictions must apply immediately.
  */
 import { plugins } from '@skarab/connect-mirror';
 import type { sourceSettings } from '@skarab/connect-mirror/flow';

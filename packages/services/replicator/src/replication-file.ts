@@ -28,7 +28,8 @@ export function withResolvedFile<Result>(options: FileOptions, use: (file: Prope
 }
 
 /**
- * Calls `use` for each flow, with the file both resolved by that flow's config providers and unresolved.
+ * Calls `use` for each flow. It passes the file twice: with its placeholders resolved by that flow's config providers,
+ * and unresolved.
  *
  * @throws the errors of `withResolvedFile`.
  */

@@ -74,7 +74,10 @@ interface FlowPlan {
   readonly worker: ReturnType<typeof parseWorkerOptions>;
 }
 
-/** How much longer startup waits for any target cluster, after the first connection attempts have failed. */
+/**
+ * How long startup keeps waiting for at least one target cluster to respond, after the first connection attempts have
+ * failed.
+ */
 const STARTUP_TIMEOUT_MS = 55_000;
 
 const withoutPeers: LeaderPort = async () => {

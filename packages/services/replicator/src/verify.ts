@@ -153,8 +153,8 @@ async function fetchOffsetRanges(side: Sides['source'], topics: readonly string[
 async function verifyPair(pair: Pair, clock: Clock, onRead: OnRead): Promise<VerifiedPartition> {
   const { flow, source, target, hasCopy } = pair;
   let report = await compare(pair, clock, onRead);
-  // A missing record may only have been compacted, because the two sides compact at different times. Compare again with
-  // just the records that must survive.
+  // A record may be missing only because it was compacted, since the two sides compact at different times. Compare
+  // again with just the records that compaction must keep.
   const survivors = hasCopy && report.firstMissingOffset !== null ? await findSurvivors(pair, clock) : undefined;
   if (survivors !== undefined) report = await compare(pair, clock, () => {}, survivors);
   const verdict = hasCopy ? report.verdict : 'missing';
@@ -186,7 +186,7 @@ async function compare(
   survivors?: CompactionSurvivors,
 ): Promise<PartitionReport> {
   const comparison = new Comparison(source.start > 0, survivors !== undefined);
-  // The source's timestamps always count, even with LogAppendTime, because replication preserves them.
+  // Always compare the source's timestamps, even with LogAppendTime, because replication preserves them.
   await using originals = new Fingerprints(read(source, clock, onRead, survivors), true);
   await using copies = new Fingerprints(read(target, clock, onRead), false);
   for (;;) {

@@ -39,7 +39,7 @@ export interface GroupWorkerOptions extends Omit<MembershipSettings, 'groupInsta
 }
 
 const LEAVE_TIMEOUT_MS = 2000;
-/** Hints to append to the errors that retrying cannot fix, by error code. */
+/** Maps the codes of errors that retrying cannot fix to a hint, which is appended to the error message. */
 const ADVICE: Readonly<Record<string, string>> = {
   INCONSISTENT_GROUP_PROTOCOL: ' (consumers or another kind of service use this group: choose another ID)',
   INVALID_SESSION_TIMEOUT:

@@ -17,8 +17,8 @@ const RESTRICTING = [
 const CLASSES = 'Java classes cannot be loaded';
 const MISSING = 'this service lacks that feature';
 /**
- * Unsupported access restrictions of Confluent's services, their plugins and Cruise Control. Each entry has the name
- * pattern, the values that restrict nothing, and the reason to show.
+ * The access restrictions of Confluent's services, their plugins and Cruise Control that Skarab does not support. Each
+ * entry has a pattern for the name, a pattern for the values that restrict nothing, and the reason to show.
  */
 const UNSUPPORTED: readonly (readonly [name: RegExp, harmless: RegExp, reason: string])[] = [
   [/resource\.extension\.class(es)?$|servlet\.initiali[sz][eo]r\.class(es)?$/, /^$/, CLASSES],
@@ -53,8 +53,8 @@ const UNSUPPORTED_NAMES = [
 ];
 
 /**
- * Patterns for unknown property names that look like a restriction, such as `topics.denylist`, each with the values
- * that restrict nothing.
+ * Patterns for unknown property names that look like a restriction, such as `topics.denylist`. Each is paired with a
+ * pattern for the values that restrict nothing.
  */
 const GUESSED: readonly (readonly [name: RegExp, harmless: RegExp])[] = [
   [/(^|\.)(allow(ed)?|(allow|white)list|permit(ted)?)(\.|$)/, /^(true|\*|\.\*)?$/],

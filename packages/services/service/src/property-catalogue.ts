@@ -1,6 +1,6 @@
 /**
- * The catalogue of one service's properties: which environment variables set them, which have no effect, and which of
- * those must prevent the start.
+ * The catalogue of one service's properties. It maps environment variables to properties, and finds the properties that
+ * have no effect. An ignored property that is meant to restrict access prevents the start.
  */
 import { readSettings, type Setting, type SettingTable } from '@skarab/config/settings';
 import {

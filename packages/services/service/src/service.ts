@@ -1,6 +1,6 @@
 /**
- * The lifecycle of a service: it starts listening, opens its `ServiceLogic`, reports readiness and metrics, and shuts
- * down cleanly.
+ * The lifecycle that all services share. A service starts listening, and then opens its `ServiceLogic`. It serves
+ * health checks and metrics until it is closed.
  */
 import { hostname } from 'node:os';
 import {
@@ -244,7 +244,7 @@ export class Service implements AsyncDisposable {
   async #reasonNotReady(): Promise<string | undefined> {
     const reason =
       this.#failure?.message ?? (this.#closing === undefined ? await this.#logic.reasonNotReady() : undefined);
-    // The service may have begun to stop while its logic was checking.
+    // The service may have begun to stop while `reasonNotReady` of its logic was running.
     return this.#closing === undefined ? reason : `the ${this.#title} is stopping`;
   }
 }

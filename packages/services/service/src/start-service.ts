@@ -46,8 +46,8 @@ export interface ServiceDefinition extends ServiceKind {
   /** The property in which `skarab dev` passes the service's URL to the services that start after it. */
   readonly urlProperty?: string;
   /**
-   * Whether `skarab dev` includes the service by default, unless it runs a command. The service's code is then loaded
-   * on its first request. Default: false.
+   * Whether `skarab dev` includes the service by default. This does not apply when `skarab dev` runs a command. A
+   * service that is included by default loads its code on its first request. Default: false.
    */
   readonly isAlwaysInDev?: boolean;
   /** The properties that differ from their defaults in `skarab dev`. */

@@ -1,6 +1,6 @@
 /**
- * Consumes a service's internal topic for as long as the service runs, and passes each record to it, including the
- * records that other nodes have written.
+ * Consumes a service's internal topic for as long as the service runs. It passes each record to the service, including
+ * the records that other nodes have written.
  */
 import { type Clock, type Logger, StateError, withDeadline } from '@skarab/base';
 import { ClientError, type Consumer, type ConsumerRecord, type Kafka, type Producer, text } from '@skarab/client';
@@ -42,8 +42,8 @@ export class LostRecordsError extends StateError {
  */
 const STALL_MS = 10_000;
 /**
- * How often a wait polls the consumer's position, which can also advance without records, as it does over a transaction
- * marker.
+ * How often `reaches` polls the consumer's position. The position can advance without any record arriving, for example
+ * past a transaction marker.
  */
 const CHECK_MS = 3;
 const APPEND_TIMEOUT_MS = 5000;
@@ -51,7 +51,7 @@ const CLOSE_TIMEOUT_MS = 1000;
 
 export class TopicLog {
   readonly topic: string;
-  /** Rejects when the log has stopped reading, also because it was closed. */
+  /** Rejects when the log stops reading, whether because of an error or because it was closed. */
   readonly failed: Promise<never>;
   readonly #options: TopicLogOptions;
   readonly #consumer: Consumer<string, string>;

@@ -5,7 +5,7 @@
 
 /**
  * The outcome of a request. `rejected` means that the endpoint does not accept these particular records.
- * `misconfigured` would affect every record, so the task fails instead of dropping them one by one.
+ * `misconfigured` means that it would accept no record, so the task fails instead of dropping records one by one.
  */
 export type ResponseOutcome = 'delivered' | 'retry' | 'rejected' | 'misconfigured';
 

@@ -172,8 +172,8 @@ export class CheckpointTask implements SourceTask {
         metadata,
       }));
       await this.#admins.target.alterGroupOffsets(groupId, commits, { signal }).catch((error: unknown) => {
-        // UNKNOWN_MEMBER_ID means that the group has active members in the target, which is expected. Checking for
-        // members first would race with one that joins.
+        // UNKNOWN_MEMBER_ID means that the group has active members in the target cluster, which is expected. Checking
+        // for members before the commit would not help, because a member could join in between.
         if (!hasCode(error, 'UNKNOWN_MEMBER_ID')) warn(this.#context, `cannot commit the offsets of ${groupId}`, error);
       });
     }

@@ -36,14 +36,14 @@ const NEAR_MS = 10;
  */
 const BYTES_PER_MS = 5000;
 /**
- * The share of the size limit that merged compressed batches may fill. It leaves a margin, because records may compress
- * slightly worse when regrouped.
+ * The fraction of the maximum batch size that merged compressed batches may fill. It leaves a margin, because records
+ * may compress slightly worse when regrouped.
  */
 const COMPRESSED_SHARE = 0.95;
 
 /**
- * Returns the sizes below which batches are merged. With more `busyPartitions`, each needs a smaller share of the
- * throughput. `givenBytes` is the setting `batch.merge.bytes`, which overrides the calculation.
+ * Returns the sizes below which batches are merged. The sizes shrink as `busyPartitions` grows, because each partition
+ * then needs less throughput. `givenBytes` is the setting `batch.merge.bytes`, which overrides the calculation.
  */
 export function mergeSizes(
   link: { readonly roundTripMs: number; readonly busyPartitions: number; readonly maxBytes: number },

@@ -12,7 +12,7 @@ export interface KeyAndValue {
   readonly value: Uint8Array;
 }
 
-/** Says that the source record at `upstreamOffset` was written to `downstreamOffset` of the remote partition. */
+/** An offset sync: the source record at `upstreamOffset` was written to `downstreamOffset` of the remote partition. */
 export interface OffsetSync extends TopicPartition {
   readonly upstreamOffset: number;
   readonly downstreamOffset: number;

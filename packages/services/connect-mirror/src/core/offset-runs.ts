@@ -126,7 +126,8 @@ export class OffsetRuns {
   }
 
   #append(run: Run): void {
-    // Runs that reach past the new one describe records that are gone: the remote partition was recreated or truncated.
+    // Remove the runs that end after the new run's downstream offset. Their records are gone, because the remote
+    // partition was recreated or truncated.
     while (this.length > 0 && downstreamEnd(this.last!) > run.downstreamOffset) this.#removeLast();
 
     const { last } = this;
@@ -175,8 +176,8 @@ export class OffsetRuns {
 const MAX_SYNCS = 64;
 
 /**
- * Translates by runs, and falls back to offset syncs where there are none, as for records that JVM MirrorMaker
- * replicated.
+ * Translates offsets using runs. It falls back to offset syncs for offsets without a run, such as those that JVM
+ * MirrorMaker replicated.
  */
 export class OffsetTranslator {
   readonly runs: OffsetRuns;

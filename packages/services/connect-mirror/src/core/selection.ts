@@ -26,8 +26,8 @@ export function createReplicationPolicy(settings: SettingsOf<CommonTable>): Repl
 }
 
 /**
- * Returns a filter that matches topics that `topics.confined` restricts to a region other than the target's. It also
- * matches remote topics of such topics.
+ * Returns a filter for the topics that must not be replicated to the target, because `topics.confined` restricts them
+ * to another region. It also matches their remote topics.
  */
 export function createConfinementFilter(settings: SelectingSettings): Filter {
   const policy = createReplicationPolicy(settings);

@@ -4,8 +4,8 @@ import { DataError, type SourceOffsetChange, stringifyJson } from '@skarab/conne
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
 
 /**
- * Checks that each source partition has the keys `fields` and a valid offset. `isZero` is for the checkpoint and
- * heartbeat connectors, whose offset is always 0.
+ * Checks that each source partition has the keys `fields` and a valid offset. If `isZero` is set, the offset must be 0,
+ * as it always is for the checkpoint and heartbeat connectors.
  *
  * @throws DataError
  */

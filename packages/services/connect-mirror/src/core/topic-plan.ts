@@ -8,8 +8,8 @@ import type { Filter } from './selection.ts';
 export interface ConfigRules {
   readonly isExcluded: Filter;
   /**
-   * Applies to configurations that the source topic does not set. If true, the remote topic gets the source cluster's
-   * default. If false, it gets the target cluster's default.
+   * Which default the remote topic gets for a configuration that the source topic does not set: the source cluster's if
+   * true, and the target cluster's if false.
    */
   readonly usesSourceDefaults: boolean;
 }

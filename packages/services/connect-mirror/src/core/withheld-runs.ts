@@ -18,8 +18,8 @@
 import { OffsetRuns, type Run } from './offset-runs.ts';
 
 /**
- * A closed set of runs. They are released when the task reaches `upstreamEndOffset`. Later runs go into the next set.
- * Otherwise, a producer that keeps writing to the remote topic could delay a run forever.
+ * A set of runs that accepts no more runs, and is released when the task reaches `upstreamEndOffset`. Without sealing,
+ * a producer that keeps writing to the remote topic could delay a run forever.
  */
 interface SealedRuns {
   readonly runs: readonly Run[];
@@ -29,10 +29,10 @@ interface SealedRuns {
 
 export class WithheldRuns {
   /**
-   * Limits how far the remote partition can be ahead of this task. The limit, in records, is the remote partition's end
-   * offset minus `baseOffset`.
+   * The remote partition's end offset minus this value is the maximum number of records by which the remote partition
+   * can be ahead of this task.
    *
-   * The limit stays valid as the task advances. So `baseOffset` is stored with the source offset, as `copyOffset`.
+   * That remains true as the task advances, so the value is stored with the source offset, as `copyOffset`.
    */
   baseOffset = 0;
   readonly #limit: number;

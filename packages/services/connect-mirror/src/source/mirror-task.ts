@@ -209,8 +209,8 @@ export class MirrorTask implements SourceTask {
           partition,
           partition.withheldRuns.add(createRun(isAtStart ? FROM_START : offset, downstreamOffset, 0)),
         );
-      // The first record resets the runs only if the empty run above did not. Otherwise a delayed first record could
-      // erase the runs of a task that has taken over.
+      // Let the first record reset the runs only if the empty run above was not published. A second reset could be
+      // delayed, and then erase the runs of a task that has taken over.
       partition.isAtStart = isAtStart && downstreamOffset === undefined;
       this.#seek(partition, offset);
       if (isAtStart) return [];

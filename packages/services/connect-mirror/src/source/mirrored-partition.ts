@@ -14,7 +14,7 @@ export interface WriteContext {
   readonly ranges: Ranges;
   readonly sizeInBytes: number;
   readonly timestamp: number;
-  /** Whether this is the first item of a replication from the start of the partition. */
+  /** Whether the partition is being replicated from its start, and this is its first record or batch. */
   readonly isFirst: boolean;
 }
 
@@ -31,7 +31,9 @@ export class MirroredPartition implements TopicPartition {
   readonly withheldRuns: WithheldRuns;
   /** The ID of the topic that the offsets belong to. Undefined while it is unknown. */
   topicId: Uuid | undefined;
-  /** Whether the next item begins a replication from the start of the partition. */
+  /**
+   * Whether the partition is being replicated from its start, and no record or batch has been passed to the worker yet.
+   */
   isAtStart = false;
   /** The end offset of the source partition, as last seen. */
   endOffset = 0;
@@ -42,8 +44,8 @@ export class MirroredPartition implements TopicPartition {
   /** The age of the most recent record at the moment the target acknowledged it. */
   latencyMs = 0;
   /**
-   * The upstream offset after the last item passed to the worker. `#writtenOffset` is the one after the last
-   * acknowledged item.
+   * The upstream offset after the last item passed to the worker. `#writtenOffset` is the upstream offset after the
+   * last acknowledged item.
    */
   #passedOffset = 0;
   #writtenOffset = 0;
@@ -88,8 +90,8 @@ export class MirroredPartition implements TopicPartition {
   }
 
   /**
-   * Registers a pending record or batch, advances the position past it, and returns its topic, partition, source offset
-   * and receipt.
+   * Registers a record or batch as pending, and advances the position past it. Returns the fields that the worker needs
+   * to write it, such as the remote topic and the source offset.
    */
   createItem(ranges: Ranges, sizeInBytes: number, timestamp: number) {
     if (this.#pending++ === 0) this.#writtenOffset = ranges[0]!.offset;

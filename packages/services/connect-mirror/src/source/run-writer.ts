@@ -33,8 +33,8 @@ interface Progress {
   runs: OffsetRuns;
   hasNewRuns: boolean;
   /**
-   * The pending offset sync for the first record that this task replicated. `latest` is the pending one for the most
-   * recent record.
+   * The offset syncs that are not written yet: `first` for the first record that this task replicated, and `latest` for
+   * the most recent record.
    */
   first: OffsetSync | undefined;
   latest: OffsetSync | undefined;

@@ -1,6 +1,6 @@
 /**
- * The background work of MirrorSourceConnector: it discovers topics, creates their remote topics, and syncs their
- * configurations and ACLs.
+ * The background work of MirrorSourceConnector. It discovers source topics and creates their remote topics. It also
+ * syncs topic configurations and ACLs.
  */
 import type { Admin, ConfigEntry, TopicDescription } from '@skarab/client';
 import type { ConnectorContext, Properties } from '@skarab/connector';
@@ -194,8 +194,8 @@ class TopicSync {
   }
 
   /**
-   * Describes topics, and omits those that were just deleted. Any other error fails the whole refresh, so that it
-   * cannot remove a partition from its task.
+   * Describes topics, and omits those that were just deleted. Any other error fails the whole refresh, because an
+   * incomplete result would remove partitions from their tasks.
    */
   #describe(admin: Admin, topics: readonly string[]): Promise<TopicDescription[]> {
     return collectResults(admin.describeTopics(topics, this.#limits), (error) => {

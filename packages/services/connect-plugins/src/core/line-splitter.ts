@@ -4,8 +4,8 @@ import { PermanentError } from '@skarab/connector';
 
 const [LF, CR] = [0x0a, 0x0d];
 /**
- * The limit on a line, so that a file without line breaks cannot exhaust memory. Brokers reject much smaller records by
- * default.
+ * The maximum size of a line, so that a file without line breaks cannot exhaust memory. It is far above the brokers'
+ * default limit on record size.
  */
 const MAX_LINE_SIZE = 64 * 1024 * 1024;
 
@@ -15,7 +15,7 @@ export interface Line {
   readonly position: number;
 }
 
-/** Takes the chunks of a stream, and returns each line once its end has arrived. */
+/** Splits the chunks of a stream into lines. A line is returned once its line break has arrived. */
 export class LineSplitter {
   /** The byte position after the last chunk. */
   position: number;

@@ -1,4 +1,4 @@
-/** Kafka's `ssl.*` settings under a prefix. */
+/** Declares and loads Kafka's `ssl.*` settings with a prefix, such as `http.ssl.*`. */
 import { type PluginSettings, setting } from '@skarab/connector';
 import type { TlsFiles } from '@skarab/http-client';
 
@@ -38,7 +38,7 @@ export function tlsSettings(prefix: string): Readonly<Record<`${string}ssl.${str
 }
 
 /**
- * Loads the keystore and truststore that the `tlsSettings(prefix)` values name.
+ * Loads the keystore and truststore that are configured in the settings from `tlsSettings(prefix)`.
  *
  * @throws ConfigError
  */

@@ -15,8 +15,8 @@ export interface ConnectFormat {
    */
   schemaText(schema: Schema | undefined): string | undefined;
   /**
-   * Returns the writer for values of `schema`. `target` is the registry schema to write with: the one from
-   * `schemaText`, or one that was already registered.
+   * Returns the writer for values of `schema`. `target` is the registry schema to write with. It is either the result
+   * of `schemaText` or a schema that was already registered.
    */
   writer(schema: Schema | undefined, target: ParsedSchema): PayloadWriter<unknown> | Promise<PayloadWriter<unknown>>;
   reader(written: ParsedSchema, indexes: readonly number[]): PayloadReader<Data> | Promise<PayloadReader<Data>>;

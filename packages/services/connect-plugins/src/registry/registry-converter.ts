@@ -84,8 +84,8 @@ const NAME_ADVICE =
   ". Names may have only letters, digits and underscores: set the converter's scrub.invalid.names=true, or a PostgreSQL source's schema.name.adjustment.mode=avro.";
 
 /**
- * Rethrows an error as the right Connect error. A failure that affects every record must not be a `DataError`, or
- * `errors.tolerance=all` would drop them all.
+ * Converts an error to a Connect error, and throws it. A failure that affects every record must not become a
+ * `DataError`, or `errors.tolerance=all` would drop all records.
  */
 function rethrow(error: unknown): never {
   if (error instanceof DataError || error instanceof RetriableError) throw error;

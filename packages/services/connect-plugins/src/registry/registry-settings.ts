@@ -9,8 +9,8 @@ const authentication = { default: null, group: 'Authentication' } as const;
 const flag = (documentation: string, value = false) => setting.boolean(documentation, { default: value });
 
 /**
- * The subject name strategies. AssociatedNameStrategy, Confluent's newest default, is treated like TopicNameStrategy,
- * which is its fallback.
+ * The subject name strategies. Confluent's newest default, AssociatedNameStrategy, falls back to TopicNameStrategy, so
+ * it is treated as TopicNameStrategy.
  */
 export const STRATEGIES = {
   TopicNameStrategy: 'topic',

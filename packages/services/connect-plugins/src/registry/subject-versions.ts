@@ -1,6 +1,6 @@
 /**
- * Gives a Connect schema that has no version its version number in the registry subject. Sinks compare versions to
- * follow schema evolution.
+ * Sets the version of a Connect schema that has none. The version is the schema's version number in its registry
+ * subject. Sinks compare versions to follow schema evolution.
  */
 import { type Data, perSchema, type Schema } from '@skarab/connector';
 import { RegistryError, type SerdeOptions, SUBJECT_NAMES } from '@skarab/serde/format';

@@ -46,7 +46,7 @@ export function keyAndValue<Table extends PluginSettings>(
   return [define('Key'), define('Value')];
 }
 
-/** Declares a setting with a non-empty list of names. */
+/** Declares a setting whose value is a non-empty list of names. */
 export const namesSetting = (documentation: string) =>
   setting.list(documentation, {
     check: (names) =>

@@ -24,8 +24,8 @@ export const regexRouter = defineTransform({
     return (record) => {
       let topic = names.get(record.topic);
       if (topic === undefined) {
-        // As on the JVM, the whole name must match, but only the first match is replaced. With a reluctant quantifier,
-        // that is only part of the name.
+        // As on the JVM, the whole topic name must match, but only the first match is replaced. With a reluctant
+        // quantifier such as `.*?`, the first match may be only part of the name.
         topic = regex.test(record.topic) ? regex.replaceFirst(record.topic, replacement) : record.topic;
         names.set(record.topic, topic);
       }

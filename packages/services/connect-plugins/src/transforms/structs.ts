@@ -29,8 +29,8 @@ export const nullSetting = {
 };
 
 /**
- * Returns a function that creates an output field that copies an input field. It replaces null with the field's default
- * if `replace.null.with.default` is set.
+ * Returns a function that makes an output `Column` from an input field. The column copies the field's value, and
+ * replaces null with the field's default if `replace.null.with.default` is set.
  */
 export function copier({
   settings,
@@ -65,9 +65,10 @@ export interface Layout {
 }
 
 /**
- * Creates the schema and builder for a list of output fields.
+ * Creates the schema and builder for a list of output fields. The builder throws a `DataError` if a required field is
+ * null.
  *
- * @throws DataError if two fields have the same name. `build` throws one if a required field is null.
+ * @throws DataError if two fields have the same name.
  */
 export function createLayout(columns: readonly Column[], details: SchemaDetails): Layout {
   const names = new Set<string>();
@@ -130,8 +131,8 @@ export function requireObject(value: unknown, purpose: string): Fields {
 }
 
 /**
- * Copies a schemaless object and applies `changes`; an undefined value removes its property. The result has the
- * property order of the JVM's copied HashMap.
+ * Copies a schemaless object and applies `changes`. A change whose value is undefined removes the property. The
+ * properties are in the same order as in the JVM's HashMap.
  */
 export function withEntries(object: Fields, changes: readonly Entry[]): Fields {
   const entries = new Map(Object.entries(object));

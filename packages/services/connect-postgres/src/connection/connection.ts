@@ -29,7 +29,7 @@ const CONNECT_TIMEOUT_MS = 30_000;
 const CLOSE_TIMEOUT_MS = 2000;
 /** Disables the type parsers of `pg`, which would lose microseconds and decimal digits. */
 const KEEP_TEXT = { getTypeParser: () => (text: string) => text } as NonNullable<ClientConfig['types']>;
-/** Fixes the text formats of values, so that they do not depend on server or user settings. */
+/** SQL that sets the session's text formats, so that they do not depend on server or user settings. */
 const FORMATS = `set client_encoding = 'UTF8'; set datestyle = 'ISO'; set intervalstyle = 'postgres'; set timezone = 'UTC';
   set extra_float_digits = 3; set bytea_output = 'hex'; set standard_conforming_strings = on`;
 
@@ -163,8 +163,8 @@ function buildClientConfig(options: ConnectionOptions, ssl: NonNullable<ClientCo
     port: options.port,
     database: options.database,
     user: options.user,
-    // Pass a function. Otherwise `pg` falls back to the worker's PGPASSWORD, and would send it to any host that a
-    // connector configuration names.
+    // Pass the password as a function. Otherwise `pg` falls back to the worker's PGPASSWORD, and would send it to any
+    // host that a connector configuration names.
     password: () => options.password ?? '',
     ssl: ssl && { ...(ssl as object) },
     enableChannelBinding: true,

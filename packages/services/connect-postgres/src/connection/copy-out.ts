@@ -14,7 +14,7 @@ const MAX_QUEUED_BYTES = 64 * 1024;
 export interface CopyListener<Item> {
   /** Decodes one message. The result must not share memory with `bytes`, which are reused. */
   decode(bytes: Buffer): Item;
-  /** Called when the queue is no longer empty, and when the command has ended. */
+  /** Called when an item is added to an empty queue, and when the command ends. */
   onChange(): void;
 }
 

@@ -11,7 +11,10 @@ export interface TlsOptions {
   readonly rootCertificate?: string | null;
   /** The path of the client's certificate, in PEM or DER. */
   readonly certificate?: string | null;
-  /** The path of the client's key, in PEM, in PKCS #8, or with its certificate in PKCS #12 (`.p12`, `.pfx`). */
+  /**
+   * The path of the client's private key. The file is PEM or PKCS #8, or a PKCS #12 file (`.p12`, `.pfx`) that also
+   * contains the certificate.
+   */
   readonly key?: string | null;
   readonly keyPassword?: string | null;
 }

@@ -9,7 +9,7 @@ export interface TableName {
   readonly name: string;
 }
 
-/** Returns `schema.table`, as settings and signals name a table. */
+/** Returns a table's name as `schema.table`, the form that settings and signals use. */
 export const idOf = ({ schema, name }: TableName): string => `${schema}.${name}`;
 
 const SYSTEM_SCHEMA = /^(pg_catalog|information_schema|pg_toast.*|pg_temp.*)$/;

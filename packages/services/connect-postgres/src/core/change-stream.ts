@@ -43,7 +43,10 @@ export interface StreamStart {
   readonly resume: ResumePoint | undefined;
   /** The end of the WAL when the task started. The transaction in `resume` committed before this LSN. */
   readonly walEnd: Lsn;
-  /** Whether each database transaction ends a Kafka transaction (`transaction.boundary=connector`). */
+  /**
+   * Whether a Kafka transaction is committed at the end of each database transaction
+   * (`transaction.boundary=connector`).
+   */
   readonly endsTransactions: boolean;
 }
 
@@ -67,8 +70,8 @@ export class ChangeStream {
   /** The snapshot state, as extra fields that are added to every source offset. */
   snapshotFields: SourceKey | undefined;
   /**
-   * The rows that a resumed initial snapshot will still deliver. While it is set, the stream skips writes to those
-   * rows.
+   * The rows that a resumed initial snapshot has not delivered yet. While this field is set, the stream skips writes to
+   * those rows.
    */
   unread: UnreadRows | undefined;
   readonly #capture: CaptureConfig;
@@ -93,7 +96,10 @@ export class ChangeStream {
     return this.#reached;
   }
 
-  /** Whether no transaction is partly delivered, by this task or an earlier one. Only then may `position` be stored. */
+  /**
+   * Whether the stream is between transactions: neither this task nor an earlier one has left a transaction partly
+   * delivered. Only then may `position` be stored.
+   */
   get isBetweenTransactions(): boolean {
     return this.#transaction === undefined && this.#resume === undefined;
   }
@@ -131,7 +137,10 @@ export class ChangeStream {
     return { sourcePartition: this.#records.partition, sourceOffset };
   }
 
-  /** Appends the current between-transactions offset to `out`, attached to `record` if one is given. */
+  /**
+   * Appends the current source offset to `out`, attached to `record` if one is given. Call it only between
+   * transactions.
+   */
   checkpoint(out: SourceItem[], record?: DraftRecord): void {
     out.push({ ...record, ...this.position() });
     if (this.#start.endsTransactions) out.push({ transaction: 'commit' });
@@ -175,8 +184,8 @@ export class ChangeStream {
   }
 
   /**
-   * Handles a row that cannot be converted, according to `event.processing.failure.handling.mode`: throws, warns or
-   * ignores it.
+   * Handles a row that cannot be converted. Depending on `event.processing.failure.handling.mode`, the error is thrown,
+   * logged or ignored.
    */
   tolerate(error: unknown, table: Table, lsn: Lsn): void {
     if (!(error instanceof DataError)) throw error;

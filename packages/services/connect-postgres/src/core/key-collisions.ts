@@ -13,21 +13,23 @@ import type { SnapshotRequest } from './signal.ts';
 import type { Table } from './table.ts';
 
 /**
- * The maximum number of new keys tracked per table and transaction. Above it, every key that a row gives up is read
- * again.
+ * The maximum number of new keys tracked per table and transaction. Above this limit, the old key of every changed row
+ * is read again.
  */
 const MAX_TAKEN = 100_000;
 /**
- * The maximum length of a filter. Filters are stored in every source offset, so they must stay small. If a filter would
- * be longer, the whole table is read instead. The same happens if `MAX_PENDING` requests are queued.
+ * The maximum length of a snapshot's SQL filter. Filters are stored in every source offset, so they must stay small. If
+ * a filter would be longer, or if `MAX_PENDING` requests are queued, the whole table is read instead.
  */
 const MAX_FILTER_LENGTH = 2000;
 const MAX_PENDING = 20;
 
 interface Keys {
-  /** The keys that rows have been given in this transaction, each as an SQL condition. */
+  /** The new keys that rows received in this transaction, each as an SQL condition. */
   readonly taken: Set<string>;
-  /** An SQL condition that selects the taken keys that some row gave up afterwards. */
+  /**
+   * An SQL condition that selects the keys to read again: the keys in `taken` that a later change removed from a row.
+   */
   filter: string;
 }
 

@@ -36,8 +36,8 @@ export interface StoredOffset {
   /** The LSN at which streaming resumes. */
   readonly lsn: Lsn;
   /**
-   * Whether `lsn` is exactly the end of a transaction. Debezium's offsets before its first commit have only an earlier
-   * LSN.
+   * Whether `lsn` is exactly the end of a transaction. It is false for an offset that Debezium wrote before it saw its
+   * first commit, which has only an earlier LSN.
    */
   readonly isExact: boolean;
   readonly resume: ResumePoint | undefined;
@@ -104,8 +104,8 @@ export function compact(value: bigint): number | bigint {
 }
 
 /**
- * Returns how many of a change's `length` records were already delivered at `resume`. The change and `resume` must be
- * in the same transaction, because LSNs are ordered only within a transaction.
+ * Returns how many of a change's `length` records were delivered before the task stopped at `resume`. The change and
+ * `resume` must be in the same transaction, because LSNs are ordered only within a transaction.
  */
 export function recordsSent(resume: ResumePoint, lsn: Lsn, count: number, length: number): number {
   if (lsn < resume.lsn || (lsn === resume.lsn && count < resume.count)) return length;

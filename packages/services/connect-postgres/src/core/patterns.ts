@@ -34,7 +34,7 @@ export function checkPatterns(list: string): string | undefined {
   }
 }
 
-/** Splits `pattern:value` entries at their last colon. An entry without one has an empty value. */
+/** Splits `pattern:value` entries at their last colon. An entry without a colon has an empty value. */
 export function splitEntries(list: string | null, separator: string): [pattern: string, value: string][] {
   const entries = (list ?? '').split(separator).filter((entry) => entry.trim() !== '');
   return entries.map((entry) => {

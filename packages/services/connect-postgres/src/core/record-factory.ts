@@ -272,7 +272,9 @@ export class RecordFactory {
 const keyOf = (table: Table, tuple: Tuple): Row | null | undefined =>
   table.keySchema === undefined ? null : table.key.decode(tuple);
 
-/** Returns the new row of a change. It takes unchanged TOAST values from the old row, if that has them. */
+/**
+ * Returns the new row of a change. Unchanged TOAST values are filled in from the old row, if the old row contains them.
+ */
 export function withOldValues({ before, after }: RowChange): Tuple | undefined {
   if (before === undefined || !after?.includes(undefined)) return after;
   return after.map((text, index) => (text === undefined ? (before[index] ?? undefined) : text));

@@ -18,7 +18,10 @@ interface ColumnDecoder extends Field {
   readonly parse: (text: string) => unknown;
   /** The field value for SQL NULL. It is null unless the column is masked. */
   readonly nullValue: unknown;
-  /** The field value for a column that the old row omits because it is not in the replica identity. */
+  /**
+   * The field value to use when the old row omits this column, which happens if the column is not in the replica
+   * identity.
+   */
   readonly omittedValue: unknown;
   readonly unchangedToastValue: unknown;
 }

@@ -1,6 +1,5 @@
 /**
- * The settings of the source, with Debezium's names and defaults. Those that only tune Debezium's JVM are not declared,
- * and so they are ignored.
+ * The settings of the source, with Debezium's names and defaults. Settings that only tune Debezium's JVM are ignored.
  */
 import { type SettingsOf, setting } from '@skarab/connector';
 import { SSL_MODES } from '../connection/tls.ts';

@@ -9,7 +9,10 @@ export interface SnapshotRequest {
   readonly table: string;
   /** An SQL condition for an incremental snapshot, or a complete query for a blocking snapshot. */
   readonly filter: string | null;
-  /** The column by which an incremental snapshot is split into chunks, if not by the primary key alone. */
+  /**
+   * The surrogate key: the column by which an incremental snapshot is split into chunks. If it is null, only the
+   * primary key is used.
+   */
   readonly surrogateKey: string | null;
 }
 

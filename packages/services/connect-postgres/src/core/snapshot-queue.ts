@@ -95,13 +95,15 @@ export class SnapshotQueue {
     return this.#incremental.length;
   }
 
-  /** Replaces the tables of the blocking snapshot, which then starts again. */
+  /** Starts a new blocking snapshot of these tables. It replaces any pending blocking snapshot. */
   block(requests: readonly SnapshotRequest[]): void {
     this.blocking = requests;
     if (!this.isInitialPending) this.progress = undefined;
   }
 
-  /** Marks the initial snapshot as finished if it was pending, and otherwise the blocking snapshot. */
+  /**
+   * Marks the running snapshot as finished: the initial snapshot if it is pending, and otherwise the blocking snapshot.
+   */
   endSnapshot(): void {
     if (!this.isInitialPending) this.blocking = [];
     this.isInitialPending = false;

@@ -21,7 +21,10 @@ import type { Table } from './table.ts';
 export interface Chunk {
   readonly table: Table;
   readonly rows: readonly Tuple[];
-  /** The tuple indexes of the columns that define chunk boundaries. `keyIndexes` are those that identify a row. */
+  /**
+   * The tuple indexes of the columns that define chunk boundaries. `keyIndexes` are the indexes of the columns that
+   * identify a row.
+   */
   readonly pageIndexes: readonly number[];
   readonly keyIndexes: readonly number[];
   /** The database's current WAL position, read after the chunk's query. */

@@ -27,8 +27,8 @@ export interface StartPlan {
 }
 
 /**
- * Interprets `snapshot.mode` for a task with this stored offset: whether it takes a snapshot, streams, and re-snapshots
- * after lost changes.
+ * Decides from `snapshot.mode` and the stored offset whether the task takes a snapshot and whether it streams. Also
+ * decides whether it takes a new snapshot if changes were lost.
  */
 export function snapshotPolicy(settings: SourceSettings, offset: StoredOffset | undefined) {
   const mode = settings['snapshot.mode'];
@@ -42,7 +42,7 @@ export function snapshotPolicy(settings: SourceSettings, offset: StoredOffset | 
   const isFirst = offset === undefined || offset.isSnapshotInterrupted;
   return {
     takesSnapshot: mode === 'always' || (isFirst && mode !== 'no_data' && mode !== 'never'),
-    /** Whether every start takes a snapshot, so that delivering rows again is intended. */
+    /** Whether the task takes a snapshot at every start. Duplicate rows are then expected. */
     isRepeated: mode === 'always',
     streams: mode !== 'initial_only',
     snapshotsOnGap: mode === 'always' || mode === 'when_needed',

@@ -69,8 +69,8 @@ function keyOf(relation: Relation, current: TableInfo | undefined): readonly str
 }
 
 /**
- * Returns the name that a since-renamed column has in the Relation message. It is recognized by having the same
- * position and type.
+ * Finds a column that was renamed after the Relation message was written, and returns its old name. The column is
+ * matched by position and type.
  */
 function formerName(name: string, relation: Relation, current: TableInfo): string | undefined {
   const index = current.columns.findIndex((column) => column.name === name);

@@ -76,10 +76,10 @@ export class Table {
   }
 
   /**
-   * Checks that the old row of a delete has all key columns. If the settings tolerate a missing one, it warns once and
-   * the key field is null.
+   * Checks that the old row of a delete has all key columns. If the settings tolerate a missing column, it warns once,
+   * and the key field is null.
    *
-   * @throws DataError otherwise.
+   * @throws DataError if a key column is missing and the settings do not tolerate that.
    */
   checkOldKey(old: Tuple): void {
     if (this.#hasWarned || this.key.indexes.every((index) => old[index] !== null)) return;

@@ -28,8 +28,8 @@ export class UnreadRows {
   }
 
   /**
-   * Returns what the stream must still emit for a change. This is usually the whole change or nothing. If the row has
-   * moved to an unread key, it is only a delete of the old key.
+   * Returns what the stream must still emit for a change, which is usually the whole change or nothing. If an update
+   * gives the row a key that the snapshot has not reached, the result is only a delete of the old key.
    */
   filterChange(table: Table, change: RowChange): RowChange | undefined {
     const next = this.#tableIds.has(table.info.id) ? withOldValues(change) : undefined;

@@ -1,6 +1,6 @@
 /**
- * Debezium settings of which only some values are supported. Each help text is also the error message for the other
- * values.
+ * Debezium settings for which only some values are supported. A setting's help text is also the error message for its
+ * unsupported values.
  */
 import { setting } from '@skarab/connector';
 

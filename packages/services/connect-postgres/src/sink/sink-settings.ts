@@ -1,4 +1,7 @@
-/** The settings of the PostgreSQL sink, with the names of Debezium's JDBC sink and with those of Confluent's. */
+/**
+ * The settings of the PostgreSQL sink, in two variants: with the names of Debezium's JDBC sink, and with the names of
+ * Confluent's.
+ */
 import { type SettingsOf, setting } from '@skarab/connector';
 import { parseJdbcUrl } from './core/jdbc-url.ts';
 import type { SinkOptions } from './core/sink-options.ts';
@@ -15,7 +18,7 @@ const onlyDefault = (documentation: string, value: string, allowed: RegExp) =>
   });
 
 const common = {
-  // Declared as a password, because the URL may contain one.
+  // This setting has the password type, because the URL may contain a password.
   'connection.url': setting.password(
     'The database, as jdbc:postgresql://HOST:PORT/DATABASE. The parameters user, password, currentSchema, ssl, sslmode, sslrootcert, sslcert, sslkey and sslpassword apply.',
     {

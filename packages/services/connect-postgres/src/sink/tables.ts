@@ -35,7 +35,8 @@ export class Tables {
    * Creates or alters the table for a change if needed, and returns its target. Returns undefined for a delete or
    * truncate whose table has not been auto-created yet.
    *
-   * @throws DataError, and those of `Connection`.
+   * @throws DataError
+   * @throws the errors of `Connection`.
    */
   async prepare({ shape, kind }: Change): Promise<Target | undefined> {
     let columns = await this.#fetchColumns(shape);

@@ -91,8 +91,8 @@ export class Catalog {
   }
 
   /**
-   * Builds the table for a Relation message. If the table has since been dropped, its last known definition replaces
-   * the catalog entry.
+   * Builds the table for a Relation message. If the table has since been dropped, its last known definition is used
+   * instead of the catalog.
    */
   async describeStreamedTable(connection: Connection, relation: Relation): Promise<Table> {
     const [row] = await connection.objects<TableRow>(TABLE, [relation.id]);

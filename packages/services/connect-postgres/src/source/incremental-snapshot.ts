@@ -1,6 +1,6 @@
 /**
- * Runs incremental snapshots: it reads tables in chunks while streaming continues. core/snapshot-window.ts explains how
- * the two are reconciled.
+ * Runs incremental snapshots, which read tables in chunks while streaming continues. core/snapshot-window.ts explains
+ * how chunks are reconciled with streamed changes.
  */
 import { type SourceItem, sleep } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';

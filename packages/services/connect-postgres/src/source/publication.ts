@@ -8,10 +8,11 @@ import type { SourceSettings } from '../core/settings.ts';
 import type { ListedTable } from './catalog.ts';
 
 /**
- * Creates or updates the publication. Call it before creating the slot, because pgoutput looks the publication up as of
- * each change.
+ * Creates or updates the publication. Call it before creating the slot, because pgoutput fails on a change that is
+ * older than the publication.
  *
- * @throws PermanentError, and those of `Connection`.
+ * @throws PermanentError
+ * @throws the errors of `Connection`.
  */
 export async function preparePublication(
   connection: Connection,
@@ -54,7 +55,7 @@ const UNPUBLISHED = {
 };
 
 /**
- * Warns about captured tables that are not in the publication, whose topics would get a snapshot but no changes.
+ * Warns about captured tables that are not in the publication. Their topics would get a snapshot, but no changes.
  * `published` is keyed by `schema.table`.
  */
 export function warnOfUnpublished(
@@ -67,7 +68,10 @@ export function warnOfUnpublished(
     logger.warn({ tables: tables.slice(0, 20).map(idOf).join(), count: tables.length }, UNPUBLISHED[kind]);
 }
 
-/** Applies `replica.identity.autoset.values`. It alters only the tables that differ, because that locks them. */
+/**
+ * Applies `replica.identity.autoset.values`. It alters only the tables whose replica identity differs, because ALTER
+ * TABLE locks the table.
+ */
 export async function setReplicaIdentities(
   connection: Connection,
   settings: SourceSettings,

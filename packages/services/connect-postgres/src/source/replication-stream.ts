@@ -79,8 +79,8 @@ export class ReplicationStream {
     ];
     const sql = `START_REPLICATION SLOT ${quoteIdentifier(settings['slot.name'])} LOGICAL ${formatLsn(lsn)} (${options.join(', ')})`;
 
-    // Send status updates well within `wal_sender_timeout`. While the socket is paused, the server's requests for one
-    // are not seen.
+    // Send status updates well within `wal_sender_timeout`. Replying to the server's keepalives is not enough, because
+    // they are not read while the socket is paused.
     const intervalMs = Math.min(
       settings['status.update.interval.ms'],
       senderTimeoutMs === 0 ? Infinity : senderTimeoutMs / 4,

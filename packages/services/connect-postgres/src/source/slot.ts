@@ -21,8 +21,8 @@ export interface Slot extends SlotState {
 }
 
 /**
- * A new slot's starting LSN, and the name of an exported snapshot that sees exactly the transactions committed before
- * it.
+ * A new slot's starting LSN, and the name of its exported snapshot. The snapshot sees exactly the transactions that
+ * committed before the LSN.
  */
 export interface ExportedSnapshot {
   readonly lsn: Lsn;
@@ -34,7 +34,10 @@ export const WAL_END =
   'case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end';
 
 const POLL_INTERVAL_MS = 200;
-/** The polling attempt at which a busy slot is logged. A previous task's connection has usually closed by then. */
+/**
+ * The number of attempts after which a warning says that the slot is still in use. A previous task's connection has
+ * usually closed by then.
+ */
 const WARNING_ATTEMPT = 5;
 
 /** A row of `pg_replication_slots`. It is read as JSON, because the columns differ between PostgreSQL versions. */
@@ -101,8 +104,9 @@ export async function readIdleSlot(
 }
 
 /**
- * Creates a slot. This waits for running transactions to end, but blocks none. The exported snapshot is valid only
- * until the next command on the replication connection. A temporary slot is dropped when that connection closes.
+ * Creates a slot. The command waits for running transactions to end, but does not block them. The exported snapshot is
+ * valid only until the next command on the replication connection. A temporary slot is dropped when that connection
+ * closes.
  */
 export async function createSlot(
   replication: Connection,

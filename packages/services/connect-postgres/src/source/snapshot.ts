@@ -52,8 +52,8 @@ const UNKNOWN_NAME = /^(42P01|42703)$/;
 const MAX_EQUAL_ROWS = 10_000;
 
 /**
- * Detects a table that was rewritten after the snapshot began, by comparing its file node then and now. After TRUNCATE
- * and some forms of ALTER TABLE, an older snapshot would see the table as empty.
+ * A query that detects whether a table was rewritten after the snapshot began, by checking whether its file node has
+ * changed. After TRUNCATE and some forms of ALTER TABLE, an older snapshot would see the table as empty.
  */
 const REWRITTEN = `select from pg_class where oid in (select $1::oid union select relid from pg_partition_tree($1::oid))
   and relkind = 'r' and relfilenode is distinct from pg_relation_filenode(oid)`;
@@ -77,8 +77,8 @@ export class Snapshot {
   readonly #connection: Connection;
   readonly #dependencies: TaskDependencies;
   /**
-   * The most recent record, and any before it with the same sort key. They are held back because the last record of a
-   * table or snapshot gets a special marker.
+   * The records that are held back: the most recent record, and earlier records with the same sort key. They are not
+   * emitted yet, because the last record of a table or snapshot needs a special marker.
    */
   #held: DraftRecord[] = [];
   /** Returns the snapshot progress that applies once the held records are emitted. */
@@ -231,7 +231,7 @@ export class Snapshot {
   }
 
   /**
-   * Returns the tables that remain to be read, starting with a partly read one. It also locks them if
+   * Returns the tables that remain to be read. A partly read table comes first. It also locks the tables if
    * `snapshot.locking.mode` is `shared`.
    */
   async #tables(): Promise<ListedTable[]> {

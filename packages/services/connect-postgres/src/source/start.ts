@@ -1,4 +1,7 @@
-/** Starts a task: checks the stored offset against the slot, prepares the database, and opens the stream. */
+/**
+ * Starts a source task. It validates the stored offset against the slot and prepares the database before it opens the
+ * stream.
+ */
 import { PermanentError, type SourceItem, type SourceTask, sleep } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { quoteIdentifier } from '../connection/sql.ts';
@@ -171,9 +174,9 @@ async function prepareTables({ context, catalog }: TaskDependencies, session: Co
 }
 
 /**
- * Creates or reuses the slot, and returns the starting LSN. If a snapshot is due, it is returned too.
+ * Creates or reuses the slot. Returns the starting LSN, and the snapshot if one is needed.
  *
- * With an existing slot, the changes from before the snapshot are streamed first. They may delete rows that an
+ * With an existing slot, the changes from before the snapshot are streamed first, because they may delete rows that an
  * interrupted snapshot has delivered.
  */
 async function prepareSlot(

@@ -58,8 +58,9 @@ export class StreamingTask implements SourceTask {
     this.#incremental = new IncrementalSnapshot(dependencies, resources.stream);
     dependencies.signal.addEventListener('abort', resources.wakeup.notify);
 
-    // Close the stream when this connection is lost. When the database shuts down, it closes this connection first, and
-    // then waits until the stream is confirmed. That wait must not depend on whether Kafka is available.
+    // Close the replication stream when the query connection is lost. A database that shuts down closes the query
+    // connection first, and then waits for the stream to confirm its last LSN. The shutdown must not hang if Kafka is
+    // unavailable.
     void resources.session.lost.then((error) => this.#replication.fail(error));
     const { settings } = dependencies.context;
     if (settings['signal.enabled.channels'].includes('kafka'))
@@ -250,8 +251,8 @@ export class StreamingTask implements SourceTask {
   }
 
   /**
-   * Does the work that is allowed only between transactions: Kafka signals, starting snapshots, heartbeats and idle
-   * offsets.
+   * Does the work that is allowed only between transactions. It handles Kafka signals and starts snapshots. It also
+   * emits heartbeats, and offsets while there are no changes.
    */
   async *#runMaintenance(): AsyncGenerator<SourceItem[]> {
     const { context, records, queue } = this.#dependencies;

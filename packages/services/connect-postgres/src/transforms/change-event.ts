@@ -32,7 +32,7 @@ export function requireField(schema: Schema, name: string): Schema {
 }
 
 /**
- * Returns the value of a field, or its default instead of null.
+ * Returns the value of a field. If the value is null, it returns the field's default.
  *
  * @throws DataError if there is no such field.
  */

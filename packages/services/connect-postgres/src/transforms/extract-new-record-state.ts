@@ -65,8 +65,8 @@ function parseReference(entry: string, prefix: string) {
 }
 
 /**
- * Resolves the entries of `add.fields` or `add.headers` against the envelope's schema. Fields that it lacks are
- * skipped.
+ * Resolves the entries of `add.fields` or `add.headers` against the envelope's schema. Fields that are not in the
+ * schema are skipped.
  */
 function resolve(entries: readonly string[], prefix: string, envelope: StructSchema): Reference[] {
   return entries.flatMap((entry) => {
@@ -156,8 +156,8 @@ export const extractNewRecordState = defineTransform({
     const tombstoneHeaders = given['add.headers']
       .map((entry) => parseReference(entry, given['add.headers.prefix']))
       .flatMap(({ field, name }) => (field === 'op' ? { name, schema: schemaOf.string(), value: 'd' } : []));
-    // In Debezium, a tombstone shares the header list of the preceding delete, so it also gets the added headers.
-    // Remember that delete to do the same.
+    // Remember the last delete, so that its tombstone gets the same added headers. Debezium does this too, because
+    // there the two records share one header list.
     let lastDelete: Pick<ConnectRecord, 'key' | 'headers'> | undefined;
 
     const extract = (record: ChangeEvent): ConnectRecord | null => {

@@ -51,7 +51,10 @@ function arraySchemaFor(
   return schemaOf.array(schemas.reduce(merge), OPTIONAL);
 }
 
-/** Merges the schemas of two array elements. A `bytes` schema represents a JSON null, and yields to the other one. */
+/**
+ * Merges the schemas of two array elements. A `bytes` schema represents a JSON null, so the other schema is used
+ * instead.
+ */
 function merge(left: Schema, right: Schema): Schema {
   if (left.type === 'bytes' || right.type === 'bytes') return left.type === 'bytes' ? right : left;
   if (left.type === 'array' && right.type === 'array') return { ...left, items: merge(left.items, right.items) };
@@ -76,7 +79,8 @@ function valueFor(node: unknown, schema: Schema, options: ExpansionOptions): unk
 /**
  * Converts a JSON object or array to a Connect value, with an inferred schema called `name`.
  *
- * @throws SyntaxError or `TypeError` if no schema can be inferred.
+ * @throws SyntaxError if the JSON is invalid.
+ * @throws TypeError if no schema can be inferred.
  */
 export function expandJson(text: string, name: string, options: ExpansionOptions): Data & { readonly schema: Schema } {
   const node = /^[{[]/.test(text) ? parse(text) : undefined;

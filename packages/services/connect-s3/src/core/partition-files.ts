@@ -88,7 +88,7 @@ export class PartitionFiles {
   /**
    * Adds a record to its file.
    *
-   * @throws DataError; the record's offset still counts as consumed.
+   * @throws DataError if the record is invalid. Its offset still counts as consumed.
    */
   add(record: SinkRecord, nowMs: number): void {
     const { offset } = record.origin;
@@ -145,8 +145,8 @@ export class PartitionFiles {
   }
 
   /**
-   * Finishes the plan that the partition's previous owner has stored. If `position` is before the plan's end, the topic
-   * now has different records. The plan's offset range is then forgotten.
+   * Finishes the plan that the partition's previous owner has stored. A `position` before the plan's end means that the
+   * topic now has different records, so the plan's offset range is discarded.
    */
   #finishRecoveredPlan(position: number): void {
     const { plan } = this.#recovered!;

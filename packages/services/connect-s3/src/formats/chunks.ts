@@ -1,5 +1,6 @@
 /**
- * Collects the bytes of a file in chunks, so that a file is never copied as a whole and holds on to no fetch response.
+ * Collects the bytes of a file in chunks, so that the file is never copied as a whole. Rows are copied into the chunks,
+ * so they do not keep fetch responses in memory.
  */
 import { Buffer } from 'node:buffer';
 

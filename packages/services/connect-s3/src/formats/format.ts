@@ -5,8 +5,8 @@ export interface Format<Row = unknown> {
   /** The file extension, such as `.json.gz`. */
   readonly extension: string;
   /**
-   * Encodes a value without adding it to a file. All parts of a record are encoded first, so a failure leaves no file
-   * with only some of them.
+   * Encodes a value without adding it to a file. A record's value, key and headers are all encoded before any of them
+   * is added, so a failure cannot leave a partial record.
    *
    * @throws DataError
    */

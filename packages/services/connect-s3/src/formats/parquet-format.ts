@@ -27,8 +27,8 @@ export interface ParquetThread {
 }
 
 /**
- * The maximum number of rows per block. Blocks start with one row and double, so the size of unserialized rows can be
- * estimated from the previous block.
+ * The maximum number of rows per block. The first block has one row, and each next block has twice as many. The size of
+ * the rows that are not serialized yet can then be estimated from the previous block.
  */
 const MAX_BLOCK_ROWS = 128;
 

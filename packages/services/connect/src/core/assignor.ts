@@ -24,11 +24,14 @@ export interface MemberAssignment {
 
 export interface Plan {
   readonly assignments: readonly MemberAssignment[];
-  /** The URL of each job's owner, by job key. Jobs that are reserved for a departed worker are included. */
+  /**
+   * Maps each job's key to the URL of its owner. It includes jobs that are reserved for a worker that has left the
+   * group.
+   */
   readonly owners: ReadonlyMap<string, string>;
   /**
-   * When the reservation for departed workers expires (`scheduled.rebalance.max.delay.ms`), or undefined if no job is
-   * reserved.
+   * The time until which jobs are reserved for workers that have left the group (`scheduled.rebalance.max.delay.ms`).
+   * Undefined if no job is reserved.
    */
   readonly waitsUntilMs: number | undefined;
 }

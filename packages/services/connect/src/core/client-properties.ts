@@ -15,16 +15,16 @@ export type ClientKind = (typeof CLIENT_KINDS)[number];
 
 const PRINCIPAL = ['security.protocol', 'sasl.mechanism', 'sasl.jaas.config'];
 /**
- * Worker properties that configure the worker group. They are not passed to clients, which have properties with the
- * same names.
+ * Worker properties that configure the worker group. Kafka clients have properties with the same names, so these must
+ * not be passed to clients.
  */
 const GROUP_PROPERTIES = ['group.id', 'session.timeout.ms', 'heartbeat.interval.ms', 'transactional.id'];
 const CREDENTIAL = /^(sasl\.(jaas\.config|oauthbearer\.)|ssl\.(keystore|key)\.)/;
 export const MAX_INT = 0x7fffffff;
 
 /**
- * Whether a property may be passed to a Kafka client. `config.providers` may not, because a connector could use it to
- * read any file.
+ * Whether a property may be passed to a Kafka client. `config.providers` is excluded, because a connector could use it
+ * to read any file.
  */
 export const isClientProperty = (name: string): boolean => !name.startsWith('config.providers') && Kafka.knows(name);
 
@@ -57,7 +57,8 @@ export function reasonForbidden(name: string, { overridePolicy, overrideAllowlis
  * Returns the properties for a connector's producer, consumer or admin client. As on the JVM, only the admin client
  * inherits the worker's own credentials.
  *
- * @throws ConfigError for a forbidden override or use of credentials.
+ * @throws ConfigError if the override policy forbids an override.
+ * @throws ConfigError if the client would leak the worker's credentials.
  */
 export function clientProperties(
   kind: ClientKind,

@@ -15,7 +15,10 @@ export interface SessionKey {
   readonly createdMs: number;
 }
 
-/** Which instances a restart request applies to: the connector or also its tasks, and all or only failed ones. */
+/**
+ * What a restart request applies to: whether it includes the connector's tasks, and whether it restarts only failed
+ * instances.
+ */
 export interface RestartScope {
   readonly includeTasks: boolean;
   readonly onlyFailed: boolean;

@@ -50,7 +50,7 @@ export class ConfigState {
    * connector's record.
    */
   readonly #targets = new Map<string, TargetState>();
-  /** Task configurations that have been read, but whose commit record has not. */
+  /** Task configurations that have been read, and are waiting for their commit record. */
   readonly #uncommitted = new Map<string, Map<number, Properties>>();
   /**
    * The task count from each connector's last fencing record. It is kept after the connector is deleted, because zombie
@@ -202,7 +202,7 @@ export function requireProperties({ properties }: Fields): Properties {
   return stringProperties(properties);
 }
 
-/** Keeps only the properties with string values, which is all that the config topic stores. */
+/** Keeps only the properties with string values, because the config topic stores only strings. */
 export const stringProperties = (properties: object): Properties =>
   Object.fromEntries(Object.entries(properties).filter(([, value]) => typeof value === 'string'));
 

@@ -31,8 +31,8 @@ export class WrongWorkerError extends ConnectError {
 export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /**
- * Checks the `retriable` property instead of the class, because the error may come from another thread or another copy
- * of the package.
+ * Whether an error is retriable. It checks the `retriable` property instead of the class, because the error may come
+ * from another thread or another copy of the package.
  */
 export const isRetriable = (error: unknown): boolean => (error as Partial<KafkaError> | null)?.retriable === true;
 

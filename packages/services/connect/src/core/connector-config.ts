@@ -8,10 +8,7 @@ import type { TaskSettings } from '../worker-settings.ts';
 import { messageOf } from './connect-error.ts';
 import type { PluginType } from './plugin-catalogue.ts';
 
-/**
- * The worker's settings, as far as a connector or task needs them. It is plain data, so it can be sent to another
- * thread.
- */
+/** The worker settings that a connector or task needs. It is plain data, so it can be sent to another thread. */
 export interface WorkerProfile {
   readonly settings: TaskSettings;
   /** The properties that the worker passes on to clients and converters. */
@@ -206,8 +203,8 @@ export type ConverterRole = 'key' | 'value' | 'header';
 export const CONVERTER_ROLES: readonly ConverterRole[] = ['header', 'key', 'value'];
 
 /**
- * Resolves the key, value or header converter. A connector that names its own converter inherits none of the worker's
- * properties for it.
+ * Resolves the key, value or header converter. If the connector names its own converter, it does not inherit the
+ * worker's converter properties.
  */
 export function converterUse(role: ConverterRole, config: Properties, worker: WorkerProfile): PluginUse {
   const name = `${role}.converter`;

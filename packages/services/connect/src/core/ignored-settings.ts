@@ -1,4 +1,4 @@
-/** Finds the settings of a connector that are accepted, as on the JVM, but have no effect. */
+/** Finds the connector settings that are accepted for compatibility with the JVM, but have no effect. */
 import { nearest } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
 import { isClientProperty } from './client-properties.ts';
@@ -6,8 +6,8 @@ import { CONVERTER_ROLES } from './connector-config.ts';
 
 const FILTER = /(black|white)list$|(^|\.)(exclude|include)d?([._]lists?)?$/i;
 /**
- * Matches settings that are not for the connector plugin itself, but for its transforms, converters, clients or the
- * worker.
+ * Matches settings that configure a connector's transforms, converters or clients, or the worker, instead of the
+ * connector plugin.
  */
 const NON_CONNECTOR_SETTING =
   /^(transforms|predicates|topic\.creation|(key|value|header)\.converter)\.|(^|\.)(producer|consumer|admin|cluster)\./;

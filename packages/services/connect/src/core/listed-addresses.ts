@@ -5,8 +5,8 @@ const BARE_ADDRESS = /^([\w.-]+|\[[\da-f:.]+\])(:\d+)?$/i;
 const ENCODED_TRAVERSAL = /(\.|%2e){2}(%2f|%5c|;)|(%2f|%5c)(\.|%2e){2}/i;
 
 /**
- * Whether an allowlist entry explicitly covers the address. `*` does not count, so it never grants an address the
- * worker's credentials.
+ * Whether an allowlist entry explicitly covers the address. The entry `*` does not count, so that it cannot let the
+ * worker's credentials be sent to any address.
  */
 export const isListed = (address: string, entries: readonly string[]): boolean =>
   entries.some((entry) => entry === address || isBelow(urlOf(address), entry));
@@ -18,8 +18,8 @@ function urlOf(address: string): URL | null {
 }
 
 /**
- * Whether an entry covers a URL. The URL must have the entry's scheme, host and port, and its path must be at or below
- * the entry's path. For a bare address, only the host must match, and the port if one is given.
+ * Whether an allowlist entry covers a URL. The URL must have the entry's scheme, host and port, and its path must be at
+ * or below the entry's path. For an address without a scheme, only the host and any given port must match.
  */
 function isBelow(url: URL | null, entry: string): boolean {
   const allowed = urlOf(entry);

@@ -23,8 +23,8 @@ export class LiteralSecrets {
   }
 
   /**
-   * Returns a predicate that says whether a setting of this connector or its tasks is secret. The predicate looks at
-   * the setting's name, at the type PASSWORD, and for credentials in a URL.
+   * Returns a predicate that says whether a setting of this connector or its tasks is secret. A setting is secret if
+   * its name suggests so, if it has the type PASSWORD, or if it is a URL with credentials.
    */
   secretPredicate(config: Properties): (name: string, value: string) => boolean {
     const passwordsOf = (plugin: PluginDescription | undefined, prefix: string): string[] =>
@@ -35,7 +35,8 @@ export class LiteralSecrets {
         passwordsOf(this.#plugins.find(className, [type]), `${setting.replace(/\.type$/, '')}.`),
       ),
     ]);
-    // A URL setting may have the PASSWORD type only because it could contain a password. It is secret only if it does.
+    // A URL setting may have the PASSWORD type only because it could contain a password. Treat it as secret only if it
+    // actually contains one.
     return (name, value) =>
       value !== '' && (isSecretSetting(name, value) || (passwords.has(name) && !name.endsWith('.url')));
   }
@@ -67,8 +68,8 @@ export class LiteralSecrets {
   /**
    * Replaces each `[hidden]` in `given` with the connector's stored value for that setting.
    *
-   * @throws ConnectError 400 if there is no stored secret, or if the request changes the plugin or an address, which
-   * could send the secret elsewhere.
+   * @throws ConnectError 400 if there is no stored secret.
+   * @throws ConnectError 400 if the request changes the plugin or an address, which could send the secret elsewhere.
    */
   restoreSecrets(given: Properties, stored: Properties | undefined): Properties {
     const [kept, isSecret] = [new Set(stored && this.namesIn(stored)), this.secretPredicate(given)];
@@ -94,8 +95,8 @@ export class LiteralSecrets {
   }
 
   /**
-   * Whether all secrets in a value are placeholders. A value may also mix a placeholder with a literal secret, such as
-   * in a second header.
+   * Whether all secrets in a value are placeholders. Finding one placeholder is not enough: a list of HTTP headers, for
+   * example, may also contain a literal secret.
    */
   #isOnlyReferenced(value: string): boolean {
     if (!this.#placeholders.some((start) => value.includes(start))) return false;

@@ -72,7 +72,7 @@ export class PluginCatalogue {
   }
 
   /**
-   * Like `find`, but throws if there is no match. `setting` is the setting to blame.
+   * Like `find`, but throws if there is no match. `setting` is the setting that the error names.
    *
    * @throws ConfigError, which lists the available plugins.
    */

@@ -2,7 +2,10 @@
 import { ConfigError } from '@skarab/base';
 
 const RULE = /^(set|add)(Date)?\s+([!#$%&'*+.^`|~\w-]+)\s*:\s*([\t -~]+)$/i;
-/** Headers that may not be configured, because the server uses them to frame responses. */
+/**
+ * Headers that may not be configured, because the server sets them to control the connection and the encoding of the
+ * body.
+ */
 const RESERVED = /^(connection|content-(length|encoding)|keep-alive|proxy-connection|te|transfer-encoding|upgrade)$/;
 
 /**

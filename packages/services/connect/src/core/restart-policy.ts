@@ -25,8 +25,8 @@ export interface Recovery {
 /** Stack traces are truncated, so that they fit into a status topic record. */
 const MAX_TRACE_LENGTH = 32_000;
 /**
- * The errors for a fenced producer or a transaction timeout. They can hit a healthy task, when a zombie worker wakes up
- * and fences its replacement.
+ * The errors for a fenced producer or a transaction timeout. A healthy task can get them too, if a zombie worker wakes
+ * up and fences the task.
  */
 const FENCED = /^(PRODUCER_FENCED|INVALID_PRODUCER_EPOCH|INVALID_TXN_STATE|INVALID_PRODUCER_ID_MAPPING)$/;
 /**
@@ -34,7 +34,7 @@ const FENCED = /^(PRODUCER_FENCED|INVALID_PRODUCER_EPOCH|INVALID_TXN_STATE|INVAL
  * forever.
  */
 const MAX_FENCES = 10;
-/** A run this long must have committed transactions, so it resets the count of fencing errors. */
+/** A job that has run for this long must have committed transactions, so its count of fencing errors is reset. */
 const HEALTHY_RUN_MS = 3_600_000;
 
 /** Classifies an error, and captures its stack trace with secrets redacted. */
@@ -63,8 +63,8 @@ export class RestartPolicy {
   }
 
   /**
-   * Decides whether and when to restart after a failure. `ranMs` is how long the job had run; a run longer than the
-   * maximum backoff resets the backoff.
+   * Decides whether and when to restart after a failure. `ranMs` is how long the job ran. If that is longer than the
+   * maximum backoff, the backoff is reset.
    */
   onFailure({ kind }: Failure, ranMs: number): Recovery {
     if (ranMs > HEALTHY_RUN_MS) this.#fences = 0;

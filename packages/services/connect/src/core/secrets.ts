@@ -15,7 +15,8 @@ const PLAIN_WORD = /^[a-z]{1,10}$/;
 /**
  * Resolves config provider placeholders, and records the resolved values in `secrets`.
  *
- * @throws ConfigError if a provider fails, or if a value could not be decrypted.
+ * @throws ConfigError if a provider fails.
+ * @throws ConfigError if a value could not be decrypted.
  */
 export function resolvePlaceholders(
   properties: Properties,
@@ -88,8 +89,8 @@ function replacing(
     .sort((a, b) => b.length - a.length);
   if (values.length === 0) return (text) => text;
 
-  // Split once per secret instead of building one regular expression, which V8 rejects if it is as long as a large
-  // certificate.
+  // Split once per secret instead of building one regular expression. A secret may be a large certificate, and V8
+  // rejects such long regular expressions.
   return (text) => {
     let parts = [text];
     for (const value of values)

@@ -38,8 +38,8 @@ export function statusRecord(job: Job, status: Status | undefined): StringRecord
 }
 
 /**
- * Builds a topic tracking record. Without `use`, it is a tombstone that says that the connector no longer uses the
- * topic.
+ * Builds a topic tracking record. Without `use`, it builds a tombstone, which means that the connector no longer uses
+ * the topic.
  */
 export function topicRecord(connector: string, topic: string, use?: { task: number; nowMs: number }): StringRecord {
   const value = use && { topic: { name: topic, connector, task: use.task, discoverTimestamp: use.nowMs } };
@@ -76,8 +76,8 @@ export class StatusTable {
   }
 
   /**
-   * Call this after each rebalance. When a group expires, its generations start again at 1. Old statuses with a higher
-   * generation are therefore demoted, so that they cannot outrank new statuses.
+   * Call this after each rebalance. When a group expires, its generations start again at 1. This method therefore
+   * lowers the generation of old statuses, so that they do not override new statuses.
    */
   onGeneration(generation: number): void {
     this.#isInGroup = true;

@@ -13,7 +13,7 @@ import {
 } from '@skarab/connector';
 import type { StringRecord } from './config-records.ts';
 
-/** One connector's stored offsets: serialized offsets by serialized key. */
+/** One connector's stored offsets. Maps each serialized key to its serialized offset. */
 export type StoredOffsets = ReadonlyMap<string, string>;
 
 const offsetKey = (connector: string, partition: SourceKey | null): string => stringifyJson([connector, partition]);
@@ -92,7 +92,8 @@ export class OffsetTable {
   /**
    * Applies an offset record.
    *
-   * @throws SyntaxError or TypeError if the key has another format.
+   * @throws SyntaxError if the key is not JSON.
+   * @throws TypeError if the key is JSON of another shape.
    */
   apply(key: string, value: string | null): void {
     const [connector] = JSON.parse(key) as [string];

@@ -135,7 +135,10 @@ export class ValidationReport {
   readonly #resolved: Properties;
   readonly #entries = new Map<string, Entry>();
 
-  /** `stored` has the placeholders unresolved. The report shows those instead of the resolved values. */
+  /**
+   * `stored` is the configuration with its placeholders unresolved. The report shows the placeholders instead of the
+   * resolved values.
+   */
   constructor(stored: Properties, resolved: Properties) {
     this.#stored = stored;
     this.#resolved = resolved;

@@ -13,7 +13,7 @@ export const SESSIONED = 2;
 export interface Assignment {
   readonly version: number;
   /**
-   * Whether the leader assigned nothing because it could not read the config topic as far as another worker had
+   * Whether the leader assigned nothing, because it is behind another worker in reading the config topic
    * (CONFIG_MISMATCH).
    */
   readonly isMismatch: boolean;

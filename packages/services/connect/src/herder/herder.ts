@@ -29,7 +29,7 @@ export interface PutOptions {
   readonly target?: TargetState | undefined;
 }
 
-/** A limit on connector names, because they are sent as strings in the group protocol. */
+/** The maximum length of a connector name. A limit is needed because the group protocol sends names as strings. */
 const MAX_NAME_LENGTH = 1000;
 
 /**
@@ -100,7 +100,8 @@ export class Herder {
   }
 
   /**
-   * Returns the states of a connector and its tasks. It fails with 404 until the connector's owner has reported one.
+   * Returns the states of a connector and its tasks. It fails with 404 until the connector's worker has reported a
+   * state.
    */
   status(name: string): ConnectorStatus {
     const { table } = this.#dependencies.stores.statuses;
@@ -236,9 +237,7 @@ export class Herder {
     await this.refresh();
   }
 
-  /**
-   * Restarts one task, or only the connector instance if `task` is -1. It must be called on the worker that runs it.
-   */
+  /** Restarts one task, or only the connector instance if `task` is -1. Call it on the worker that runs the job. */
   async restartJob(job: Job): Promise<void> {
     const { membership, stores } = this.#dependencies;
     this.#leader.existing(job.connector, `Unknown connector: ${job.connector}`);

@@ -32,8 +32,8 @@ export interface JobLink {
 }
 
 /**
- * How long a connector waits before it overwrites task configurations that it did not generate. The delay keeps it from
- * fighting with a zombie instance of itself.
+ * How long a connector waits before it overwrites task configurations that it did not generate. Without the delay, the
+ * connector and a zombie instance of it could overwrite each other in a tight loop.
  */
 const REPAIR_DELAY_MS = 1000;
 const BACKOFF = { initialMs: 100, maxMs: 10_000 };
@@ -90,8 +90,8 @@ export function createJobLink(dependencies: LinkDependencies, run: LinkedRun): J
 }
 
 /**
- * Keeps the task configurations in the config topic equal to those that the connector last generated. A leader that
- * dies or stalls in the middle of a write can leave different ones, or none.
+ * Keeps the task configurations in the config topic equal to those that the connector last generated. They can differ
+ * or be missing if a leader dies or stalls in the middle of a write.
  */
 class PublishedTasks {
   readonly #dependencies: LinkDependencies;
@@ -124,7 +124,7 @@ class PublishedTasks {
     });
   }
 
-  /** Forgets the generated task configurations, so that a run that has ended cannot store them. */
+  /** Forgets the generated task configurations, so that they are not stored after the connector has stopped. */
   forget(): void {
     this.#wanted = undefined;
   }

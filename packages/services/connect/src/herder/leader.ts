@@ -96,7 +96,7 @@ export class Leader {
     return this.#dependencies.stores.cipher?.encrypt(record, config) ?? record;
   }
 
-  /** Writes a connector's task configurations, and then their commit record, once all of them are stored. */
+  /** Writes a connector's task configurations. When all of them are stored, it writes their commit record. */
   putTasks(name: string, tasks: readonly Properties[]): Promise<void> {
     return this.change(async (append) => {
       const { target, config } = this.existing(name);

@@ -3,7 +3,7 @@
  */
 import { type Clock, LOGGER_LEVELS, type LoggerLevel, type LogLevels, ROOT_LOGGER } from '@skarab/base';
 
-/** The level of a logger, and when a request has last changed it. */
+/** The level of a logger, and the time when a request last changed the level. */
 export interface LoggerView {
   readonly level: string;
   readonly last_modified: number | null;

@@ -16,7 +16,7 @@ import type { Leader } from './leader.ts';
 import type { Supervisor } from './supervisor.ts';
 import type { WorkerDependencies } from './worker-dependencies.ts';
 
-/** The offset of one partition. A sink's has the fields `kafka_topic`, `kafka_partition` and `kafka_offset`. */
+/** The offset of one partition. For a sink, it uses the fields `kafka_topic`, `kafka_partition` and `kafka_offset`. */
 export interface ConnectorOffset {
   /** The source partition, or for a sink the topic and partition. */
   readonly partition: SourceKey;

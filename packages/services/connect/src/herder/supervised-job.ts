@@ -1,5 +1,5 @@
 /**
- * Runs one revision of a connector or task on this worker: starts it, reports its status, restarts it after failures,
+ * Runs one revision of a connector or task on this worker, and reports its status. It restarts the job after failures,
  * and enforces the shutdown timeout.
  */
 import { type Timer, withDeadline } from '@skarab/base';

@@ -86,8 +86,8 @@ export class Supervisor {
   }
 
   /**
-   * Returns the jobs that should run here. A new task generation waits for the rebalance in which all workers stop the
-   * previous one.
+   * Returns the jobs that should run on this worker. Tasks with new configurations are left out until the next
+   * rebalance, in which all workers stop the previous tasks.
    */
   #wanted(): Map<string, { job: Job; connector: ConnectorState }> {
     const { membership, stores } = this.#dependencies;

@@ -196,8 +196,8 @@ export class WorkerGroup implements Membership {
   }
 
   /**
-   * Checks contact with the coordinator periodically. A worker that has lost it stops its jobs, because the group may
-   * have reassigned them.
+   * Checks periodically that the coordinator is reachable. If it is not, the worker stops its jobs, because the group
+   * may have reassigned them.
    */
   #watchCoordinator(): void {
     const { clock, settings, logger } = this.#dependencies;

@@ -2,8 +2,8 @@ import { sleep } from '@skarab/base';
 import type { JobScope } from './job-scope.ts';
 
 /**
- * The delay between a commit request and the commit. It merges requests, and includes the records that a source yields
- * right after its request.
+ * The delay between a commit request and the commit. Requests within the delay share one commit. The commit also covers
+ * the records that a source yields right after its request.
  */
 const REQUEST_DELAY_MS = 10;
 

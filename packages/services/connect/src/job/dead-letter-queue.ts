@@ -7,14 +7,16 @@ import type { sinkConfig } from '../core/connector-config.ts';
 import type { JobScope } from './job-scope.ts';
 import type { Stage } from './record-stages.ts';
 
-/** The Java exception class to put in the DLQ headers for each error code, because users filter DLQ records by it. */
+/**
+ * Maps each error code to the Java exception class for the DLQ headers. Users filter DLQ records by that class name.
+ */
 const EXCEPTIONS: Readonly<Record<string, string>> = {
   DATA: 'org.apache.kafka.connect.errors.DataException',
   RETRIABLE: 'org.apache.kafka.connect.errors.RetriableException',
 };
 /**
- * The limit on the message and stack trace headers. An error may quote its whole record, which the DLQ record already
- * contains.
+ * The maximum length of the headers with the error message and the stack trace. An error may quote the whole failed
+ * record, which the DLQ record already contains.
  */
 const MAX_TEXT_LENGTH = 8000;
 

@@ -15,7 +15,7 @@ export interface JobSpec {
   readonly job: Job;
   /** The connector's configuration, with its placeholders replaced. */
   readonly config: Properties;
-  /** The task's configuration for a task, and the connector's for a connector instance. */
+  /** The task configuration if the job is a task, and otherwise the connector configuration. */
   readonly properties: Properties;
   readonly secrets: Secrets;
   readonly worker: WorkerProfile;
@@ -37,8 +37,8 @@ export interface WorkerLink {
   readOffsets(): Promise<StoredOffsets>;
   writeOffsets(records: readonly StringRecord[]): Promise<void>;
   /**
-   * Copies offsets that were committed to the connector's own offsets topic to the worker's offsets topic. It does
-   * nothing if they are the same topic.
+   * Copies committed offsets from the connector's own offsets topic to the worker's offsets topic. It does nothing if
+   * these are the same topic.
    */
   copyOffsets(records: readonly StringRecord[]): void;
   /** Resolves when all tasks of the previous generation have been fenced. */

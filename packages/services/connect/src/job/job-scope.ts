@@ -85,8 +85,8 @@ export class JobScope {
   }
 
   /**
-   * Whether the plugin's signal has been aborted. After that, a call may return without having finished, so its result
-   * must not be trusted.
+   * Whether the plugin's signal has been aborted. After that, a call into the plugin may return without having finished
+   * its work, so its result must not be trusted.
    */
   get isInterrupted(): boolean {
     return this.#pluginStop.signal.aborted;

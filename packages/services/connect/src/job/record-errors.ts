@@ -1,4 +1,7 @@
-/** Error handling for a record that fails: retry it, report it, and then skip it or fail the task. Source: KIP-298. */
+/**
+ * Error handling for failed records. A record is retried and reported. Then it is skipped, or the task fails. Source:
+ * KIP-298.
+ */
 import { backoffMs, KafkaError, type LogFields, sleep } from '@skarab/base';
 import { PermanentError, readSettings, type SettingsOf } from '@skarab/connector';
 import { isRetriable, messageOf } from '../core/connect-error.ts';
@@ -97,8 +100,8 @@ export class RecordErrors<Item> {
    * @throws KafkaError TOLERANCE, with `error` as its cause.
    */
   handleFailure(item: Item, stage: Stage, error: unknown): void {
-    // Never tolerate these errors. They would affect every record, as when a schema registry rejects the converter's
-    // credentials.
+    // Never tolerate these errors, because they would affect every record. An example is a schema registry that rejects
+    // the converter's credentials.
     if (error instanceof PermanentError || (error as Error | undefined)?.name === 'PatternLimitError') throw error;
     const { logger, clock } = this.#scope;
     const where = { stage: stage.name, class: stage.className };

@@ -1,6 +1,6 @@
 /**
- * Runs a sink task: consumes records, converts them, passes them to the task, and commits what the task has made
- * durable.
+ * Runs a sink task. It consumes and converts records, and passes them to the task. It commits the offsets of the
+ * records that the task has made durable.
  */
 import { backoffMs, ConcurrencyLimit, sleep, TimeSlice } from '@skarab/base';
 import type { Consumer, ConsumerBatch, ConsumerRecord } from '@skarab/client';
@@ -24,7 +24,10 @@ import { RecordErrors } from './record-errors.ts';
 import { type Eventually, RecordStages, type Stage } from './record-stages.ts';
 import { UsedTopics } from './used-topics.ts';
 
-/** The backoff for retrying `put`. The maximum is short, because a consumer rebalance has to wait for it. */
+/**
+ * The backoff for retrying `put`. The maximum is short, because a consumer rebalance has to wait until the backoff
+ * ends.
+ */
 const BACKOFF = { initialMs: 100, maxMs: 5000 };
 /**
  * Use the classic group protocol, because it is the JVM's default, and JVM and Skarab tasks may share a consumer group.
@@ -118,9 +121,9 @@ class SinkPump {
   readonly #dependencies: SinkDependencies;
   readonly #consumer: Consumer;
   readonly #progress = new SinkProgress();
-  /** Serializes the calls to the task, which handles only one at a time. */
+  /** Runs the calls to the task one at a time. */
   readonly #calls = new ConcurrencyLimit(1);
-  /** Set once the task has thrown. It then gets no more calls, so none of its offsets are committed. */
+  /** Whether the task has thrown an error. It is then not called again, and no more offsets are committed. */
   #hasFailed = false;
   #rewinds = 0;
   #read = 0;
@@ -278,8 +281,8 @@ class SinkPump {
   }
 
   /**
-   * Flushes the task and commits. Returns false if the flush failed, so the task may have lost records that were not
-   * durable.
+   * Flushes the task and commits. Returns false if the flush failed, in which case the task may have lost records that
+   * were not durable.
    *
    * Code path: connect-sink, step 4 — has the task flush, waits for the DLQ, and commits the offsets that the task
    * reports as durable.

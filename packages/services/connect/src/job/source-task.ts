@@ -30,7 +30,7 @@ const WAIT_INDEFINITELY = { 'max.block.ms': String(MAX_INT), 'delivery.timeout.m
 const TRANSACTION_TIMEOUT_MS = 60_000;
 /** The default of the brokers' `transaction.max.timeout.ms`. */
 const MAX_TRANSACTION_TIMEOUT_MS = 900_000;
-/** The time slice is checked once every 64 items, using this bit mask. */
+/** A bit mask for the item count, so that the time slice is checked only once every 64 items. */
 const CLOCK_MASK = 63;
 
 export async function runSourceTask(scope: JobScope, plugin: SourceConnector): Promise<void> {
@@ -76,7 +76,7 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
 
 /**
  * Sets up the transactional producer, or returns undefined without exactly-once support. Read source offsets only after
- * this call. Only then are all zombie tasks fenced, so that they can no longer change the offsets.
+ * this call, because zombie tasks can change the offsets until this call has fenced them.
  */
 async function openTransactions(scope: JobScope) {
   const { job, config, worker } = scope.spec;
@@ -189,7 +189,7 @@ class SourcePump {
   }
 
   /**
-   * Awaits a promise, and then throws if the job is stopping, which abandons the rest of the batch.
+   * Awaits a promise. If the job is stopping by then, it throws, so that the rest of the batch is not sent.
    *
    * @throws AbortError
    */

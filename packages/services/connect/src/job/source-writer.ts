@@ -23,8 +23,8 @@ export interface SourceWriter {
   /** Produces a record. Returns false if the caller must await `drained` before the next one. */
   write(record: SourceRecord, encoded: EncodedRecord): boolean;
   /**
-   * Advances the source offset without producing: for an offset-only item, or for a record that was filtered out or
-   * skipped.
+   * Advances the source offset without producing a record. Use it for an offset-only item, and for a record that was
+   * filtered out or skipped.
    */
   skip(position: Partial<SourcePosition>, dropped?: SourceRecord): void;
   drained(): Promise<void>;
@@ -90,8 +90,8 @@ type OnOutcome = (delivery: Delivery, metadata: PartitionOffset | undefined, err
 const MAX_IN_FLIGHT = 16_384;
 const PRODUCE: Stage = { name: 'KAFKA_PRODUCE', className: 'org.apache.kafka.clients.producer.KafkaProducer' };
 /**
- * The produce errors caused by the record itself. Only these can be tolerated, because any other would skip every
- * record.
+ * The produce errors that are caused by the record itself. Only these errors can be tolerated. Tolerating other errors
+ * would skip every record.
  */
 const RECORD_ERRORS =
   /^(MESSAGE_TOO_LARGE|RECORD_LIST_TOO_LARGE|INVALID_(RECORD|TIMESTAMP|TOPIC_EXCEPTION)|CORRUPT_MESSAGE)$/;

@@ -28,7 +28,9 @@ export interface TransactionDependencies extends WriterDependencies {
   /** The setting `transaction.boundary`: `poll`, `interval` or `connector`. */
   readonly boundary: string;
   readonly offsetTopic: string;
-  /** The first transaction. The writer always keeps one open, which costs nothing until it has a record. */
+  /**
+   * The first transaction. The writer always keeps a transaction open, which costs nothing until a record is written.
+   */
   readonly transaction: OpenTransaction<string | Uint8Array, string | Uint8Array>;
 }
 
@@ -93,8 +95,8 @@ export class TransactionalWriter implements SourceWriter {
   }
 
   /**
-   * Commits a pending interval, and closes the producer. Closing aborts anything uncommitted, so consumers need not
-   * wait for the transaction timeout.
+   * With the boundary `interval`, commits the open transaction. Then closes the producer, which aborts anything
+   * uncommitted, so that consumers need not wait for the transaction timeout.
    */
   async finish(): Promise<void> {
     const { producer, scope, boundary } = this.#dependencies;

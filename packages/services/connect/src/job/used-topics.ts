@@ -5,7 +5,7 @@ const REPORT_INTERVAL_MS = 1000;
 
 /** Reports a task's active topics to the worker, for topic tracking, with almost no cost per record. */
 export class UsedTopics {
-  /** The topic of the last record. A caller can skip `add` for it. */
+  /** The topic of the last record. A caller need not call `add` again for this topic. */
   last: string | undefined;
   readonly #scope: JobScope;
   readonly #reported = new Set<string>();

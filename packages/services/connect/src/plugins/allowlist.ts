@@ -15,7 +15,7 @@ import { type TaskSettings, taskSettings } from '../worker-settings.ts';
 
 type Allowlist = keyof Pick<TaskSettings, 'allowedPaths' | 'fileDirectories' | 'allowedUrls' | 'allowedOauthUrls'>;
 
-/** A file or address that a setting names, and the allowlist that must cover it. */
+/** A file or address from a connector setting, with the name of the allowlist that must permit it. */
 interface Resource {
   readonly setting: string;
   readonly list: Allowlist;
@@ -46,8 +46,8 @@ export function resourcesIn(config: Properties, isFileConnector: boolean): Resou
 }
 
 /**
- * Returns the URL that represents an AWS bucket in any region. A malformed region yields '', because the region becomes
- * part of the real host name.
+ * Returns the URL that represents an AWS bucket in any region. It returns '' for a malformed region, which could
+ * otherwise change the host that the client connects to.
  */
 const awsUrlOf = (bucket: string, region = ''): string =>
   AWS_REGION.test(region) ? `https://s3.amazonaws.com/${bucket}` : '';
@@ -56,7 +56,7 @@ function resourcesOf(name: string, text: string): [Allowlist, string][] {
   const value = text.trim();
   if (value === '') return [];
   if (name.endsWith('jaas.config')) return jaasOptions(value).flatMap((option) => resourcesOf(...option));
-  // Some readers trim a path and others do not, so both spellings must be allowed.
+  // Check the path both trimmed and untrimmed, because only some plugins trim it before they open the file.
   if (FILE.test(name)) return isPath(name, value) ? [...new Set([value, text])].map(asFile) : [];
   if (OAUTH_URL.test(name)) return [['allowedOauthUrls', value]];
   if (!ADDRESS.test(name)) return [];
@@ -78,15 +78,15 @@ function resourcesOfAddress(address: string): [Allowlist, string][] {
 const asFile = (path: string): [Allowlist, string] => ['allowedPaths', path.replace(/^FILE:/, '')];
 
 /**
- * Whether a setting that looks like a file really is one. MirrorMaker's `offset-syncs.topic.location` names a cluster,
- * and some boolean settings end in `file`.
+ * Whether a setting whose name suggests a file really holds a path. MirrorMaker's `offset-syncs.topic.location` names a
+ * cluster, and some boolean settings end in `file`.
  */
 const isPath = (name: string, value: string): boolean =>
   !name.endsWith('.topic.location') && !/^(true|false)$/i.test(value);
 
 /**
- * Returns the options of a JAAS configuration. An unparsable one has none, which is safe because the client rejects it
- * before reading any file.
+ * Returns the options of a JAAS configuration, or an empty list if it cannot be parsed. That is safe, because the
+ * client rejects such a configuration before it reads any file.
  */
 function jaasOptions(text: string): [string, string][] {
   try {
@@ -171,9 +171,10 @@ function rejectVariable(_path: string, name: string): never {
 }
 
 /**
- * Returns a path without its symbolic links, which may have changed since the configuration was checked.
+ * Resolves the symbolic links in a path, and checks the result again, because the links may have changed since the
+ * configuration was checked.
  *
- * @throws ConfigError if the worker does not allow it.
+ * @throws ConfigError if the worker does not allow the path.
  */
 export function resolveFile(path: string, isFileConnector: boolean, settings: TaskSettings): string {
   const list = isFileConnector ? 'fileDirectories' : 'allowedPaths';

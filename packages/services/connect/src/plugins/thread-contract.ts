@@ -18,7 +18,7 @@ export interface WorkerSide extends WorkerLink {
   log(level: Exclude<keyof Logger, 'child'>, context: LogFields, fields: LogFields, message: string): void;
 }
 
-/** Every error arrives as a `ConnectError`. */
+/** Passes errors between the threads. Each error is received as a `ConnectError`. */
 export const pluginErrors: ErrorCodec<{ status: number; message: string; stack: string; retriable: boolean }> = {
   encode: (error) => ({
     status: error instanceof ConnectError ? error.status : 500,

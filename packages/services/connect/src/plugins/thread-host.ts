@@ -16,14 +16,15 @@ import { pluginErrors, type ThreadSide, type WorkerSide } from './thread-contrac
 /** Starts a plugin thread. Pending calls reject when it ends, including after an uncaught error or `process.exit`. */
 export function startPluginThread(served: Partial<WorkerSide>): { calls: ThreadCalls<ThreadSide>; end(): void } {
   const thread = startThread('plugin-thread', import.meta.url);
-  // Register these listeners first. Their errors name the plugin, and so should be the reason that `close` reports.
+  // Register these listeners first, so that `close` reports their errors, which say that the plugin is the cause.
   thread.on('error', (cause) =>
     calls.close(new Error(`The plugin has not caught an error: ${messageOf(cause)}`, { cause })),
   );
   thread.on('exit', (code) => calls.close(new Error(`The plugin has ended its thread, with the exit code ${code}`)));
   const calls = new CallableThread<ThreadSide>(thread, { methods: served, errors: pluginErrors });
   const end = (): void => {
-    // Unreference the thread. If it is blocked in a system call, it cannot be terminated until the call returns.
+    // Call `unref`, so that the thread cannot keep the process alive. A thread that is blocked in a system call cannot
+    // be terminated until the call returns.
     thread.unref();
     void calls.terminate(new Error('The worker has terminated the plugin thread'));
   };

@@ -1,5 +1,6 @@
 /**
- * What all routes of the REST API share: content types, errors, and forwarding to the worker that can serve a request.
+ * Helpers for all routes of the REST API. They handle content types and errors, and forward a request to the worker
+ * that can serve it.
  */
 
 import { type Clock, KafkaError, type Logger } from '@skarab/base';
@@ -120,8 +121,8 @@ async function forward(
   const worker = dependencies.worker();
   const { authentication, ...withoutAuthentication } = dependencies.security;
 
-  // All authenticated callers have the same permissions, so this worker's client certificate can stand in for the
-  // caller's.
+  // The request may be forwarded with this worker's client certificate instead of the caller's, because all
+  // authenticated callers have the same permissions.
   const identity = authentication?.forwardingHeaders({ caller: request.caller, method: request.method, url: path });
   const security = identity === undefined ? withoutAuthentication : dependencies.security;
   const response = await forwardRequest(wrongWorker.url, request, { path, body }, security).catch((error: unknown) => {

@@ -27,7 +27,9 @@ export function withoutNulls(config: Readonly<Record<string, string | null>>): P
   return config as Properties;
 }
 
-/** Explains a common mistake: sending the body format of `POST /connectors` to `PUT …/config`. */
+/**
+ * Rethrows an error with a clearer message if the user sent the body format of `POST /connectors` to `PUT …/config`.
+ */
 function explainWrapped(error: unknown): never {
   if (!(error instanceof HttpError && error.message.startsWith('config must be'))) throw error;
   throw new ConnectError(

@@ -58,7 +58,7 @@ export class ConnectorOffsets {
 
   /**
    * Copies offsets from the connector's own topic to the worker's store in the background, so that the connector can
-   * later switch back to it. A failure is only logged.
+   * later switch back to the worker's store. A failure is only logged.
    */
   copy(records: readonly StringRecord[]): void {
     if (this.#own === undefined) return;
@@ -66,7 +66,7 @@ export class ConnectorOffsets {
     this.#copying ??= Promise.resolve().then(() => this.#copyAll());
   }
 
-  /** Waits for pending copies, so that none can overwrite a later offset reset. */
+  /** Waits until the pending offsets are copied, so that a late copy cannot overwrite an offset reset. */
   async close(): Promise<void> {
     await this.#copying;
     await this.#own?.close();

@@ -89,7 +89,8 @@ export class KafkaLog implements RecordLog {
    * Reads up to the high watermark by default, because a committed record may follow another task's open transaction.
    * With `read_committed`, it reads only to the last stable offset.
    *
-   * @throws AdminError; a retriable ConnectError if there is no progress for 10 s.
+   * @throws AdminError
+   * @throws ConnectError, which is retriable, if there is no progress for 10 s.
    */
   async readToEnd(isolationLevel: 'read_committed' | 'read_uncommitted' = 'read_uncommitted'): Promise<void> {
     const { topic } = this.log;

@@ -126,7 +126,7 @@ export class WorkerStores {
   }
 
   /**
-   * Returns the offsets of a source connector, which the caller must close.
+   * Returns the offset store of a source connector. The caller must close it.
    *
    * @throws ConfigError
    */

@@ -40,7 +40,7 @@ export interface SinkTask {
   /**
    * Receives records, in order within each partition. The worker awaits the result, which provides backpressure.
    *
-   * @throws the same errors as `RetriableError`.
+   * @throws RetriableError to have the worker call `put` again with the same records.
    */
   put(records: readonly SinkRecord[]): void | Promise<void>;
   /**
@@ -55,8 +55,8 @@ export interface SinkTask {
    */
   flush?(offsets: readonly PartitionOffset[], isLast: boolean): OffsetsOrNothing;
   /**
-   * Called when partitions are revoked. The task should drop those records of the partitions that are not durable. If
-   * the partitions were lost, `flush` is not called first.
+   * Called when partitions are revoked. The task should drop its buffered records of these partitions that are not
+   * durable. If the partitions were lost, `flush` is not called first.
    */
   onRevoked?(partitions: readonly TopicPartition[]): void | Promise<void>;
   /** Releases the task's resources. It is called once, also after a failure. */

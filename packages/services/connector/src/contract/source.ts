@@ -42,7 +42,7 @@ export interface SourceTaskContext<Table extends PluginSettings> extends Connect
    * transforms, and `errors.tolerance=none`.
    */
   readonly acceptsBatches: boolean;
-  /** Returns the stored offset of each source partition, or undefined for one that has none. */
+  /** Returns the stored offset of each source partition, or undefined for a partition without a stored offset. */
   storedOffsets(partitions: readonly SourceKey[]): Promise<(SourceKey | undefined)[]>;
   /** Asks the worker to store the offsets soon, instead of after `offset.flush.interval.ms`. */
   requestCommit(): void;
@@ -51,14 +51,14 @@ export interface SourceTaskContext<Table extends PluginSettings> extends Connect
 /** A running source task. */
 export interface SourceTask {
   /**
-   * Yields what the task reads, in order, until the signal aborts. The worker asks for the next batch only when it has
-   * room, and never while the connector is paused. Keep a batch small enough to compute in a few milliseconds. If the
-   * iteration ends, the task stays RUNNING.
+   * Yields what the task reads, in order, until the signal aborts. The worker asks for the next batch only when the
+   * producer has room, and never while the connector is paused. Keep a batch small enough to compute in a few
+   * milliseconds. If the iteration ends, the task stays RUNNING.
    */
   batches(): AsyncIterable<readonly SourceItem[]>;
   /**
-   * Called when Kafka has acknowledged a record, with its topic, partition and offset. That argument is undefined if a
-   * transform or `errors.tolerance` dropped the record.
+   * Called when Kafka has acknowledged a record. `metadata` has the record's topic, partition and offset. It is
+   * undefined if a transform or `errors.tolerance` dropped the record.
    */
   onWritten?(record: SourceRecord, metadata: PartitionOffset | undefined): void;
   /**

@@ -10,7 +10,9 @@ const DECIMAL = /^([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d{1,9}))?$/;
  * at most 131,072 + 16,383 digits.
  */
 const MAX_ZEROS = 200_000;
-/** A global symbol that makes `instanceof` work across copies of this package, because a plugin may bring its own. */
+/**
+ * A global symbol that makes `instanceof` work across copies of this package, because a plugin may bundle its own copy.
+ */
 const BRAND = Symbol.for('skarab.Decimal');
 
 /**

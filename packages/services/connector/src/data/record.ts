@@ -71,7 +71,7 @@ export interface TopicPartition {
 
 /** An offset in a topic partition. */
 export interface PartitionOffset extends TopicPartition {
-  /** The offset of a record. In a commit, it is that of the next record to read. */
+  /** The offset of a record. In a commit, it is the offset of the next record to read. */
   readonly offset: number;
 }
 

@@ -30,7 +30,10 @@ export interface SchemaDetails {
 
 /** The schema of a number, a boolean, a string or bytes. */
 export interface PrimitiveSchema extends SchemaDetails {
-  /** An `int64` is a bigint, all other numbers are numbers, and `bytes` are a Uint8Array. */
+  /**
+   * The schema type. In JavaScript, an `int64` value is a bigint, other numeric values are numbers, and `bytes` are a
+   * Uint8Array.
+   */
   readonly type: PrimitiveType;
 }
 
@@ -76,7 +79,10 @@ export type Schema = PrimitiveSchema | ArraySchema | MapSchema | StructSchema;
 
 /** The names of Connect's logical types. */
 export const LogicalType = {
-  /** Bytes whose value is a `Decimal`. The parameter `scale` has its scale. */
+  /**
+   * A decimal number. Its schema type is `bytes`, its value is a `Decimal`, and its scale is in the schema parameter
+   * `scale`.
+   */
   decimal: 'org.apache.kafka.connect.data.Decimal',
   /** An int32 with the days since 1970-01-01. */
   date: 'org.apache.kafka.connect.data.Date',

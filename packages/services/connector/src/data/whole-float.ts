@@ -1,6 +1,8 @@
 /** Floating-point numbers without a schema. */
 
-/** A global symbol that makes `instanceof` work across copies of this package, because a plugin may bring its own. */
+/**
+ * A global symbol that makes `instanceof` work across copies of this package, because a plugin may bundle its own copy.
+ */
 const BRAND = Symbol.for('skarab.WholeFloat');
 
 /**

@@ -13,8 +13,8 @@ export type Properties = Readonly<Record<string, string>>;
 /** The options that settings of all types have. */
 export interface SettingOptions<Value> {
   /**
-   * The default as a configuration would write it, or null for a setting that may be missing. Without a default, the
-   * setting is required.
+   * The default value, as it would be written in a configuration. Null makes the setting optional without a default. If
+   * this option is omitted, the setting is required.
    */
   readonly default?: string | number | boolean | null;
   /** How prominently a form shows the setting. Default: HIGH if it is required, otherwise MEDIUM. */
@@ -195,7 +195,7 @@ export function readSettings<Table extends PluginSettings>(table: Table, propert
   return Object.fromEntries(values) as SettingsOf<Table>;
 }
 
-/** Returns the properties whose names begin with `prefix`, without it. */
+/** Returns the properties whose names begin with `prefix`, with the prefix removed. */
 export function withoutPrefix(properties: Properties, prefix: string): Properties {
   const found = Object.entries(properties).filter(([name]) => name.startsWith(prefix) && name !== prefix);
   return Object.fromEntries(found.map(([name, value]) => [name.slice(prefix.length), value]));

@@ -29,8 +29,8 @@ export interface KitOptions {
   /** Receives the plugin's log messages. Default: no logs. */
   readonly logger?: Logger;
   /**
-   * Creates the Kafka clients that a connector asks for, such as `(properties) => Kafka.fromProperties(properties)`.
-   * Default: asking for one throws.
+   * Creates the Kafka clients that a connector asks for, such as `(properties) => Kafka.fromProperties(properties)`. By
+   * default, asking for a client throws.
    */
   readonly kafka?: (properties: Properties) => Kafka;
 }

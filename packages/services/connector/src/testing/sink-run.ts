@@ -4,7 +4,7 @@ import type { ConnectRecord, PartitionOffset, SinkRecord, TopicPartition } from 
 import type { PluginSettings, Properties } from '../settings/setting.ts';
 import { connectorContext, type KitOptions, type MetricReaders } from './contexts.ts';
 
-/** A record for a sink under test. Its partition is 0 unless it says otherwise. */
+/** A record for a sink under test. Its partition defaults to 0. */
 export interface TestRecord extends ConnectRecord {
   /** The record's offset. Default: the offset after the previous record of its partition, or 0. */
   readonly offset?: number;
@@ -37,7 +37,8 @@ export class SinkRun implements AsyncDisposable {
   /**
    * Starts a task from a task configuration.
    *
-   * @throws ConfigError, and those of the connector's `start`.
+   * @throws ConfigError
+   * @throws the errors of the connector's `start`.
    */
   static async start<Table extends PluginSettings>(
     connector: SinkConnector<Table>,

@@ -49,7 +49,8 @@ export class SourceRun implements AsyncDisposable {
   /**
    * Starts a task from a task configuration.
    *
-   * @throws ConfigError, and those of the connector's `start`.
+   * @throws ConfigError
+   * @throws the errors of the connector's `start`.
    */
   static async start<Table extends PluginSettings>(
     connector: SourceConnector<Table>,

@@ -14,7 +14,8 @@ const CLASS = 'connector.class';
 /** The name of the free-text form field for settings that the plugin does not declare. */
 const FURTHER = 'further settings';
 /**
- * The generic settings that every connector has but few use. The form collapses them even if their importance is HIGH.
+ * The settings that every connector has, but that are rarely used. The form hides them at first, even if their
+ * importance is HIGH.
  */
 const COMMON = /^(transforms|predicates|errors\.|config\.action|header\.converter|tasks\.max\.enforce)|\.version$/;
 

@@ -10,8 +10,8 @@ const tasksIn = (wanted: string, { tasks }: ConnectorRow): number =>
   tasks.filter(({ state }) => state === wanted).length;
 
 /**
- * Shows the connector's state, or the number of failed tasks: Kafka Connect reports RUNNING even if all tasks have
- * failed.
+ * Shows the connector's state, or the number of failed tasks if there are any. The state alone would mislead, because
+ * Kafka Connect reports RUNNING even if all tasks have failed.
  */
 export function ConnectorState({ connector }: { readonly connector: ConnectorRow }) {
   const failed = tasksIn('FAILED', connector);

@@ -1,6 +1,6 @@
 import type { Field } from '../../src/api/records.ts';
 
-/** The number of characters to put into a table cell, which cannot show more. */
+/** The maximum number of characters to put into a table cell. More would not be visible. */
 const PREVIEW_LENGTH = 240;
 
 /**

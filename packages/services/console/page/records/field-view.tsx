@@ -18,8 +18,8 @@ const FORMATS: Record<Field['format'], string> = {
 };
 
 /**
- * The maximum number of characters or bytes of a field to show. A browser needs seconds to lay out a million, and can
- * crash with more.
+ * The maximum number of characters or bytes of a field to show. A browser needs seconds to lay out a million
+ * characters, and can crash with more.
  */
 const SHOWN_LENGTH = 200_000;
 

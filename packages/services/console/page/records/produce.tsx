@@ -16,8 +16,8 @@ const fieldOf = (values: Values, name: string): NewField => ({
 });
 
 /**
- * Tracks the format of the key or value to produce. It defaults to `schema` if the subject exists, because its
- * consumers could not read plain JSON.
+ * Tracks the format of the key or value to produce. It defaults to `schema` if the subject exists, because the topic's
+ * consumers could not read plain JSON then.
  */
 function useFormat(subject: string) {
   const [chosen, choose] = useState<string>();

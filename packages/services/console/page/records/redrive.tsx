@@ -48,7 +48,7 @@ export function Redrive({ topic }: { readonly topic: string }) {
 
 interface PreviewProps {
   readonly url: string;
-  /** The target topics with their record counts; undefined until the preview has finished. */
+  /** The target topics with their record counts. It is undefined until the preview has finished. */
   readonly targets: readonly RedriveTarget[] | undefined;
   onTargets(targets: readonly RedriveTarget[] | undefined): void;
 }

@@ -43,7 +43,7 @@ const entityText = ({ entity }: QuotaRow): string =>
     .flatMap(([label, name]) => (name === undefined ? [] : `${label} ${name ?? DEFAULT}`))
     .join(', ');
 
-/** Saves the quotas from the form. A quota that `row` has but whose field is empty is removed. */
+/** Saves the quotas from the form. An existing quota is removed if its form field is empty. */
 async function save(row: QuotaRow, values: Values): Promise<string> {
   const changed = QUOTAS.filter(({ name }) => values[name] || name in row.quotas);
   if (changed.length === 0) throw new Error('Give at least one limit.');

@@ -7,7 +7,7 @@ export class RequestError extends Error implements Failure {
   readonly status: number;
 
   constructor({ message, advice }: Failure, status = 0) {
-    // Capitalize the message, because those of the Kafka client start in lower case.
+    // Capitalize the message, because the Kafka client's messages start in lower case.
     super(message.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase()));
     this.advice = advice;
     this.status = status;
@@ -61,7 +61,7 @@ export async function request<Result>(
 /**
  * Yields the events of a streaming NDJSON response, up to the `end` event.
  *
- * @throws RequestError, also if the response breaks off.
+ * @throws RequestError if the request fails, or if the response ends early.
  */
 export async function* streamEvents<Progress extends { readonly type: 'progress' | 'end' }>(
   method: string,

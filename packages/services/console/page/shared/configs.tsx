@@ -18,8 +18,8 @@ interface ConfigsProps {
 }
 
 /**
- * Returns a readable form of a `.ms` or `.bytes` configuration, such as `7 d` or `no limit`. Returns undefined if it
- * needs none.
+ * Returns a readable form of a `.ms` or `.bytes` configuration value, such as `7 d` or `no limit`. Returns undefined if
+ * the value needs no explanation.
  */
 function meaningOf({ name, value }: Config): string | undefined {
   const format = name.endsWith('.ms') ? duration : name.endsWith('.bytes') ? size : undefined;

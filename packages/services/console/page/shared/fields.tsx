@@ -32,7 +32,8 @@ export function Field(props: FieldProps) {
   const id = useId();
   const initial = String(props.initial ?? '');
 
-  // Update the input when `initial` changes, as it does for a field that mirrors the URL when the user navigates back.
+  // Update the input when `initial` changes. That happens if the field's value comes from the URL and the user
+  // navigates back.
   useLayoutEffect(() => {
     const element = document.getElementById(id) as HTMLInputElement;
     if (options === undefined || props.initial !== undefined) element.value = initial;

@@ -2,7 +2,7 @@
 
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:"]+/g;
 const MAX_DEPTH = 40;
-/** Larger documents are shown without syntax highlighting, because each highlighted token is a DOM element. */
+/** JSON above this size is shown without syntax highlighting, because each highlighted token is a DOM element. */
 const MAX_COLOURED = 10_000;
 
 /** Returns the JSON's tokens, with line breaks and indentation inserted between them. */

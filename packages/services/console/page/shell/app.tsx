@@ -36,7 +36,7 @@ export function App() {
   }, [cluster, first]);
   useEffect(() => {
     scrollTo(0, 0);
-    // If the link that led here has been removed, the focus was lost with it. Move it to the new view.
+    // If the clicked link is no longer on the page, the keyboard focus was lost. Move the focus to the new view.
     if (document.activeElement === document.body) main.current?.focus({ preventScroll: true });
   }, [view]);
 

@@ -38,7 +38,7 @@ export interface Quorum {
 export interface QuorumMember {
   readonly id: number;
   readonly role: 'leader' | 'follower' | 'observer';
-  /** How many offsets of the metadata log the member is behind the high watermark. */
+  /** The number of offsets by which this member is behind the high watermark of the metadata log. */
   readonly lag: number;
   /** How long ago the member was last caught up; undefined if it never was. */
   readonly lagMs: number | undefined;
@@ -47,15 +47,15 @@ export interface QuorumMember {
 /** A row of `GET C/tiered-storage`, which returns a `Page` of the topics that use tiered storage. */
 export interface TieredTopic {
   readonly name: string;
-  /** The number of offsets that are only in remote storage. `localOffsets` counts those on local disks. */
+  /** The number of offsets that are only in remote storage. `localOffsets` is the number of offsets on local disks. */
   readonly remoteOffsets: number;
   readonly localOffsets: number;
   readonly localSize: number | undefined;
 }
 
 /**
- * A row of `GET C/acls`, which returns a `Page` and searches principals and resources. `POST` creates the ACL in its
- * body, and `DELETE` deletes it.
+ * A row of `GET C/acls`, which returns a `Page`. Its search matches principals and resources. `POST` creates the ACL
+ * that is in the request body, and `DELETE` deletes that ACL.
  */
 export interface AclRow {
   readonly principal: string;
@@ -88,6 +88,6 @@ export interface QuotaRow {
     readonly clientId?: string | null | undefined;
     readonly ip?: string | null | undefined;
   };
-  /** The limits by Kafka's quota names, such as producer_byte_rate. */
+  /** Maps Kafka's quota names, such as producer_byte_rate, to their limits. */
   readonly quotas: Readonly<Record<string, number | null>>;
 }

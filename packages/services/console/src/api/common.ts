@@ -10,7 +10,7 @@
 /** The body of every error response. The status 401 means that the user must log in. */
 export interface Failure {
   readonly message: string;
-  /** What the user can do about it. */
+  /** What the user can do about the error. */
   readonly advice?: string | undefined;
 }
 
@@ -39,7 +39,7 @@ export interface Session {
 /** The response to `DELETE session`. */
 export interface Logout {
   /**
-   * The identity provider's logout URL, if it has one. Unless the browser goes there, the next login would need no
+   * The identity provider's logout URL, if it has one. The browser must go there, or the next login would need no
    * password.
    */
   readonly location: string | undefined;
@@ -57,7 +57,7 @@ export interface Config {
   readonly name: string;
   /** Null if the configuration is sensitive or not set. */
   readonly value: string | null;
-  /** Where the value comes from, by Kafka's name, such as DYNAMIC_TOPIC_CONFIG or DEFAULT_CONFIG. */
+  /** Kafka's name for the source of the value, such as DYNAMIC_TOPIC_CONFIG or DEFAULT_CONFIG. */
   readonly source: string;
   readonly isDefault: boolean;
 }

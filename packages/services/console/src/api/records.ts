@@ -77,13 +77,16 @@ export interface SearchProgress {
   /** The number of offsets scanned so far, out of at most `total`. A live view has no total. */
   readonly scanned: number;
   readonly total: number | undefined;
-  /** The number of offsets beyond the last stable offsets, which a search of committed records cannot read yet. */
+  /**
+   * The number of offsets after the partitions' last stable offsets. A search of committed records cannot read them
+   * yet.
+   */
   readonly withheld?: number;
   /** The number of matches so far, including those that do not fit on the page or in the live view. */
   readonly matched: number;
   /**
-   * The number of records for which the CEL expression has failed, as it does for a missing field. They count as not
-   * matching.
+   * The number of records for which the CEL expression has failed, for example because a field is missing. These
+   * records count as not matching.
    */
   readonly failed: number;
   readonly firstFailure: string | undefined;

@@ -39,8 +39,8 @@ export interface TaskRow {
 
 /**
  * The response of `GET C/connectors/NAME`. `PUT` takes `{ config }` and creates or updates the connector, and `DELETE`
- * deletes it. `POST C/connectors/NAME/ACTION` runs `pause`, `resume`, `stop` or `restart`; the last restarts only what
- * has failed.
+ * deletes it. In `POST C/connectors/NAME/ACTION`, the action is `pause`, `resume`, `stop` or `restart`. `restart`
+ * affects only the failed instances.
  */
 export interface ConnectorDetails extends ConnectorRow {
   /**

@@ -14,7 +14,7 @@ export interface TopicRow {
   readonly cleanupPolicy: string | undefined;
   /**
    * The number of offsets in the topic. It only estimates the number of records, because compaction and transactions
-   * leave offsets without one.
+   * leave offsets without a record.
    */
   readonly estimatedRecords: number | undefined;
   /** The topic's size on local disks, counting one replica of each partition. */

@@ -8,8 +8,8 @@ export const MASK = '***';
 export type MaskedNames = ReadonlySet<string>;
 
 /**
- * The syntax of a rule, `TOPIC:NAME`. It allows few characters. Any other character is probably a mistake, such as a
- * wrong separator, and not part of a field name.
+ * The syntax of a rule, `TOPIC:NAME`. Only common characters are allowed, because any other character is more likely a
+ * mistake, such as a wrong separator, than part of a field name.
  */
 const RULE = /^([\w.*-]+)\s*:\s*([\p{L}\p{N}_.*$@-]*[\p{L}\p{N}*]_*)$/u;
 /** A longer field name always counts as masked, so that a crafted record cannot make the pattern matching slow. */
@@ -32,7 +32,7 @@ export class Masks {
       const [, topics, name] = RULE.exec(rule) ?? [];
       if (topics === undefined || name === undefined)
         throw new ConfigError('mask.fields', rule, 'must have the form TOPIC:NAME, such as customers*:email');
-      // Treat `.*` like `*`. Whoever writes it means a regular expression, in which it also matches the empty string.
+      // Treat `.*` like `*`. A user who writes `.*` means the regular expression, so no dot is required.
       const pattern = topics
         .split(/\.?\*+/)
         .map(escaped)
@@ -79,7 +79,8 @@ export const mentionsMasked = (text: string, isMasked: (name: string) => boolean
   text.matchAll(NAME_IN_TEXT).some(([, name]) => isMasked(name!));
 
 /**
- * Masks the matching fields of a JSON document at any depth, and also string values that have such a field embedded.
+ * Masks the matching fields of a JSON document at any depth. It also masks strings that contain such a field, such as
+ * embedded JSON.
  *
  * @throws SyntaxError
  * @throws RangeError

@@ -6,7 +6,9 @@ export interface PageQuery {
   readonly limit: number;
 }
 
-/** Returns one page of the items whose names contain the search term, sorted by name. Both ignore case. */
+/**
+ * Returns one page of the items whose names contain the search term, sorted by name. Searching and sorting ignore case.
+ */
 export function paginate<Item>(items: Iterable<Item>, nameOf: (item: Item) => string, query: PageQuery): Page<Item> {
   const search = query.search.toLowerCase();
   const found = Array.from(items, (item) => ({ item, name: nameOf(item).toLowerCase() }))

@@ -1,4 +1,7 @@
-/** The rules of the health checks: each turns cluster state into problem descriptions with a next step for the user. */
+/**
+ * The rules of the health checks. Each rule finds problems in the cluster's state, and suggests a next step to the
+ * user.
+ */
 import type { BrokerRow, Quorum } from '../api/cluster.ts';
 import type { GroupRow } from '../api/groups.ts';
 import type { CheckResult, Problem } from '../api/health.ts';

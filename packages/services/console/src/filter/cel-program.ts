@@ -11,8 +11,8 @@ export type FilterResult = boolean | string;
 
 const { BYTES, STRING } = CelScalar;
 /**
- * The CEL functions that allocate large values, and are therefore metered. The thread's heap limit does not cover byte
- * arrays, and one huge string can crash the whole process.
+ * The CEL functions that can allocate large values. Their allocations are counted and limited, because the thread's
+ * heap limit does not cover byte arrays, and one huge string can crash the whole process.
  */
 const ALLOCATING = [
   ['_+_', [STRING, STRING], STRING],

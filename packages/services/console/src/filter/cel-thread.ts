@@ -23,8 +23,8 @@ export interface FilterMethods {
   evaluate(request: FilterRequest): FilterResponse;
 }
 
-// Every record that lacks a field causes an error, and capturing its stack trace would cost more than the evaluation
-// itself.
+// Disable stack traces. Every record that lacks a field causes an error, and capturing a stack trace would cost more
+// than the evaluation itself.
 Error.stackTraceLimit = 0;
 
 const buffer = Buffer.from(workerData as SharedArrayBuffer);

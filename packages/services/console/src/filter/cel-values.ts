@@ -37,8 +37,8 @@ function inputOf(given: FilterField): CelInput {
 type Json = Readonly<Record<string | number, unknown>>;
 
 /**
- * Converts parsed JSON to a CEL value; whole numbers become CEL integers. `exactly` returns the same value parsed
- * losslessly, which is slow and only needed for very large numbers.
+ * Converts parsed JSON to a CEL value. Whole numbers become CEL integers. The callback `exactly` parses the same value
+ * without loss of precision, which is slow and only needed for very large numbers.
  */
 function toCelValue(value: unknown, exactly: () => unknown): CelInput {
   if (typeof value === 'number') {

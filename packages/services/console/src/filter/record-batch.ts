@@ -6,8 +6,8 @@ import { Buffer } from 'node:buffer';
 import type { Field } from '../api/records.ts';
 
 /**
- * A field as it is passed to a filter: the raw bytes if it needs neither a schema nor masking, otherwise the decoded
- * and masked text.
+ * A field as it is passed to a filter. It is the raw bytes if the field needs neither a schema nor masking. Otherwise
+ * it is the decoded and masked text.
  */
 export type FilterField = Buffer | null | Pick<Field, 'format' | 'text'>;
 

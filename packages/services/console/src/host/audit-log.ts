@@ -49,7 +49,7 @@ export class AuditLog {
   }
 
   /**
-   * Runs a change between two entries: the attempt is recorded first, and the result afterwards.
+   * Runs the change `make`, and writes two audit entries: the attempt before the change, and the result after it.
    *
    * @throws the errors of `make`.
    * @throws ConsoleError 503 if the attempt cannot be recorded.

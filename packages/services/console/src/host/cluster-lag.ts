@@ -29,8 +29,8 @@ const histories = new WeakMap<ClusterView, History>();
 export function allTopics(view: ClusterView): Promise<readonly TopicDescription[]> {
   return view.cached('all topics', async () => {
     const listed = await view.topicList();
-    // Describing topics by ID takes one request. By name, it takes one request after another for every 2,000
-    // partitions.
+    // Describe the topics by ID, which takes one request. Describing them by name takes one sequential request per
+    // 2,000 partitions.
     const ids = listed.filter(({ topicId }) => topicId !== ZERO_UUID).map(({ topicId }) => ({ topicId }));
     const described = await unlessKafkaError(partialResults(view.admin.describeTopics(ids)));
     return described?.length === listed.length ? described : view.describe(listed.map(({ name }) => name));
@@ -74,7 +74,7 @@ export function measureLag(view: ClusterView): Promise<LagReport> {
     });
     all.sort((a, b) => b.lag - a.lag);
 
-    // The number of probes is limited, so put each group's worst partition first.
+    // `probeTimeLag` fetches only a limited number of offsets, so put each group's most lagging partition first.
     await probeTimeLag(view, [
       ...all.flatMap(({ positions }) => positions.slice(0, 1)),
       ...all.flatMap(({ positions }) => positions.slice(1)),

@@ -57,7 +57,7 @@ export class ClusterView {
     return this.cached('groups', () => this.admin.listGroups());
   }
 
-  /** Describes the cluster, including fenced brokers if it can list them, which needs Kafka 4.0. */
+  /** Describes the cluster. Fenced brokers are included if the cluster can list them, which requires Kafka 4.0. */
   description() {
     const options = { includeAuthorizedOperations: true };
     return this.cached('cluster', () =>
@@ -69,8 +69,8 @@ export class ClusterView {
   }
 
   /**
-   * Requires an ACL on the cluster resource. It also guards Kafka Connect and the rebalancer, which have no Kafka ACLs
-   * of their own.
+   * Checks that the user has a permission on the cluster resource. The same check protects Kafka Connect and the
+   * rebalancer, which have no Kafka ACLs of their own.
    *
    * @throws ConsoleError 403.
    */
@@ -143,7 +143,7 @@ export class ClusterView {
   }
 }
 
-/** Returns the partitions that have a leader. A request for any other would only wait for its timeout. */
+/** Returns the partitions that have a leader. A request for a partition without a leader would only time out. */
 export const onlinePartitions = (topics: readonly TopicDescription[]): TopicPartition[] =>
   topics.flatMap(({ name, partitions }) =>
     partitions.filter(({ leader }) => leader !== null).map(({ partition }) => ({ topic: name, partition })),

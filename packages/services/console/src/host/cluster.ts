@@ -35,7 +35,10 @@ export class Cluster {
   readonly #callers: CallerClients;
   readonly #views = new WeakMap<CallerClient, ClusterView>();
 
-  /** @throws ConfigError if a masking rule is invalid, or `user.mechanism` does not suit the login method. */
+  /**
+   * @throws ConfigError if a masking rule is invalid.
+   * @throws ConfigError if `user.mechanism` does not suit the login method.
+   */
   constructor(options: ClusterOptions, { login, isReadOnly, masks }: ConsoleSettings, context: ServiceContext) {
     const { name = 'kafka', kafka, registryUrl, connectUrl, rebalancerUrl } = options;
     const client =

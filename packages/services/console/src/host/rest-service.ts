@@ -1,5 +1,5 @@
 /**
- * A client for a REST service next to a cluster, such as Kafka Connect. It authenticates with the console's own
+ * A client for a REST service that belongs to a cluster, such as Kafka Connect. It authenticates with the console's own
  * credentials, not the user's.
  */
 import { Buffer } from 'node:buffer';
@@ -63,8 +63,8 @@ export class RestService {
     if (ok) return { status, headers: response.headers, content: content as Result };
 
     const { message, errorMessage } = (content ?? {}) as { message?: string; errorMessage?: string };
-    // Report most statuses as 502. A 401 in particular must not be passed on. It means that the console's own
-    // credentials were rejected, but it would send the user to the login page.
+    // Report most statuses as 502. In particular, a 401 means that the service rejected the console's own credentials.
+    // Passing it on would wrongly send the user to the login page.
     throw new ConsoleError(
       [400, 404, 409].includes(status) ? status : 502,
       `${this.#title} responds: ${redact(String(message ?? errorMessage ?? status))}`,

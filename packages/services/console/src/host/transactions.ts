@@ -11,7 +11,10 @@ import { partialResults } from './console-error.ts';
  */
 const HANGING_MS = 900_000;
 
-/** Resolves with the number of open transactions, and the hanging ones, which no coordinator will ever end. */
+/**
+ * Resolves with the number of open transactions, and with a list of the hanging transactions, which no coordinator will
+ * ever end.
+ */
 export async function openTransactions(view: ClusterView) {
   const partitions = onlinePartitions(await allTopics(view));
   const [stable, { ends }] = await Promise.all([view.offsets(partitions, 'latest', true), allEnds(view)]);
@@ -21,8 +24,8 @@ export async function openTransactions(view: ClusterView) {
   const open = await transactionsIn(view, held);
   const count = new Set(open.map(({ producerId }) => producerId)).size;
 
-  // The idle time comes from the last record's timestamp, which is also old when an application reprocesses old input.
-  // So ask the coordinators whether they know the transaction.
+  // A long idle time does not prove that a transaction hangs. It is computed from the last record's timestamp, which is
+  // also old when an application reprocesses old input. So ask the coordinators whether they know the transaction.
   const old = open.filter(({ idleMs }) => idleMs > HANGING_MS);
   if (old.length === 0) return { count, hanging: [] };
 

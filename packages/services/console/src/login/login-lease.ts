@@ -1,14 +1,14 @@
 /**
- * Rechecks a session's password periodically, so that the session ends when the password is changed or deleted. The
- * recheck also protects clusters that never see the password.
+ * Rechecks a session's password periodically, so that the session ends when the password is changed or deleted. This
+ * matters also for clusters to which the console does not pass the password.
  */
 import type { Clock } from '@skarab/base';
 import { ConsoleError } from '../host/console-error.ts';
 
 const RECHECK_MS = 10_000;
 /**
- * How long a session stays valid while its password cannot be checked, because the console is needed most during an
- * outage.
+ * How long a session stays valid while its password cannot be checked. Sessions must survive a short outage, because
+ * that is when the console is needed most.
  */
 const GRACE_MS = 300_000;
 

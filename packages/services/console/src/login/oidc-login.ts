@@ -32,7 +32,10 @@ export class OidcLogin {
   readonly #home: string;
   #configuration: Promise<Configuration> | undefined;
 
-  /** @throws ConfigError if a required setting is missing, or the issuer URL is not https. */
+  /**
+   * @throws ConfigError if a required setting is missing.
+   * @throws ConfigError if the issuer URL is not https.
+   */
   constructor(settings: Settings, clock: Clock) {
     const { oidcIssuer, oidcClientId, publicUrl } = settings;
     if (oidcIssuer === undefined || oidcClientId === undefined || publicUrl === undefined)
@@ -103,7 +106,8 @@ export class OidcLogin {
     if (!needsUserInfo(claims, this.#settings)) return authorizeUser(claims, this.#settings);
     const [oidc, configuration] = await Promise.all([library(), this.#discovered()]);
     const info = await oidc.fetchUserInfo(configuration, accessToken, claims.sub).catch(() => undefined);
-    // `email` and `email_verified` must come from the same source, or one address could borrow another's verification.
+    // Take `email` and `email_verified` from the same source (ID token or userinfo). Otherwise an unverified address
+    // could be combined with the flag of a verified address.
     const email = info?.email !== undefined && {
       email: info.email,
       email_verified: info.email_verified ?? (info.email === claims['email'] ? claims['email_verified'] : undefined),
@@ -112,8 +116,8 @@ export class OidcLogin {
   }
 
   /**
-   * Creates the session's login, which refreshes its tokens. It ends when the provider refuses a refresh, so a user
-   * whom the provider has blocked is soon logged out.
+   * Creates the session's login, which refreshes its tokens. The login ends when the provider refuses a refresh, so a
+   * user whom the provider has blocked is soon logged out.
    */
   #createLogin(user: string, claims: IDToken, first: TokenEndpointResponse): Login {
     const stateOf = (tokens: TokenEndpointResponse, earlier?: TokenEndpointResponse) => {

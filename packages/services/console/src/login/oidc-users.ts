@@ -9,7 +9,7 @@ type Rules = Pick<Settings, 'oidcUserClaim' | 'oidcUsers' | 'oidcGroups' | 'oidc
 const claimAt = (claims: Claims, path: string): unknown =>
   claims[path] ?? path.split('.').reduce<unknown>((inner, name) => (inner as Claims | undefined)?.[name], claims);
 
-/** Whether the ID token lacks a claim that `authorizeUser` needs. Some providers put nothing but `sub` into it. */
+/** Whether the ID token lacks a claim that `authorizeUser` needs. Some providers put only `sub` into the ID token. */
 export function needsUserInfo(
   claims: Claims,
   { oidcUserClaim, oidcGroups, oidcGroupsClaim, oidcDomains }: Rules,
@@ -26,7 +26,8 @@ export function needsUserInfo(
 /**
  * Returns the user's name.
  *
- * @throws ConsoleError 401 if the name claim is missing or unverified, and 403 if the allowlists do not admit the user.
+ * @throws ConsoleError 401 if the name claim is missing or unverified.
+ * @throws ConsoleError 403 if the allowlists do not admit the user.
  */
 export function authorizeUser(claims: Claims, rules: Rules): string {
   const { oidcUserClaim: claim, oidcUsers, oidcGroups, oidcGroupsClaim, oidcDomains } = rules;

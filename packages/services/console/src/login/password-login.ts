@@ -9,8 +9,8 @@ import { LoginLease } from './login-lease.ts';
 import type { Login } from './sessions.ts';
 
 /**
- * Whether the broker has rejected the password itself. Authentication also fails for a disabled mechanism or an
- * untrusted certificate.
+ * Whether the broker has rejected the password. Other authentication failures, such as a disabled mechanism or an
+ * untrusted certificate, do not count.
  */
 const isWrongPassword = (error: unknown): boolean =>
   error instanceof KafkaError && (error.code === 'SASL_AUTHENTICATION_FAILED' || isWrongPassword(error.cause));

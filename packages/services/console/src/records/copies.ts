@@ -26,9 +26,11 @@ export class RecordCopier {
   }
 
   /**
-   * Checks that the target masks the same fields, and that it exists, since producing could auto-create it.
+   * Checks that the target topic masks all fields that the source topic masks. Also checks that the target exists,
+   * because producing could auto-create it.
    *
-   * @throws ConsoleError 403, 404.
+   * @throws ConsoleError 403 if the target masks fewer fields.
+   * @throws ConsoleError 404 if the target does not exist.
    * @throws KafkaError
    */
   async check(to: string): Promise<void> {
@@ -63,7 +65,10 @@ export class RecordCopier {
   }
 }
 
-/** A DLQ with more source topics than this is more likely forged than real. */
+/**
+ * The maximum number of target topics in a redrive. If a DLQ's records name more source topics, their headers are
+ * probably forged.
+ */
 const MAX_TARGETS = 100;
 
 /**

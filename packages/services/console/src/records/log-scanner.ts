@@ -99,7 +99,7 @@ export class LogScanner implements AsyncDisposable {
     return this.#reader.close();
   }
 
-  /** Yields to the event loop. All ranges share one time slice, so they wait for the same turn. */
+  /** Yields to the event loop. All ranges share one time slice, so they all resume in the same event loop iteration. */
   #nextTurn(): Promise<void> {
     this.#turn ??= this.#slice.renew().then(() => {
       this.#turn = undefined;

@@ -1,6 +1,6 @@
 /**
- * Decodes and masks the records of one topic. Filters get their records only from here, so a search cannot probe a
- * masked field.
+ * Decodes and masks the records of one topic. Filters get their records only from here, so a search cannot be used to
+ * guess the value of a masked field.
  */
 import type { Buffer } from 'node:buffer';
 import type { ConsumerRecord } from '@skarab/client';
@@ -24,7 +24,8 @@ import { segment } from '../host/rest-service.ts';
 type Part = 'key' | 'value';
 
 /**
- * Limits the cache of unknown schema IDs, because arbitrary binary data can look as if every record had a different ID.
+ * The maximum number of unknown schema IDs to cache. In arbitrary binary data, every record can seem to have a
+ * different schema ID.
  */
 const MAX_UNKNOWN_SCHEMAS = 100;
 const MAX_LISTED_HEADERS = 32;
@@ -40,7 +41,7 @@ export class RecordDecoder {
   readonly #registry: Cluster['registry'];
   readonly #masks: MaskedNames;
   readonly #isMasked: (name: string) => boolean;
-  /** The registry's error message for each schema ID that it does not know. */
+  /** Maps each schema ID that the registry does not know to the registry's error message. */
   readonly #unknown = new Map<number | undefined, string>();
   readonly #subjects = new Map<string, Promise<boolean>>();
   /** The error message of a registry failure. Once it is set, this decoder stops asking the registry. */
@@ -64,8 +65,8 @@ export class RecordDecoder {
   }
 
   /**
-   * Returns the record with its raw bytes for a CEL filter. The filter's thread guesses their format. Returns undefined
-   * if the record needs masking or a schema; the caller must then use `decode`.
+   * Returns the record with its raw bytes for a CEL filter, whose thread guesses the format of the bytes. Returns
+   * undefined if the record needs masking or a schema. The caller must then use `decode`.
    */
   undecoded(record: ConsumerRecord): FilterRecord | undefined {
     const { partition, offset, timestamp, keyBytes: key, valueBytes: value } = record;

@@ -1,6 +1,6 @@
 /**
- * One search through a topic. Its memory is bounded however much it reads: it keeps only counters and a page of records
- * per partition being read.
+ * One search through a topic. Its memory use is bounded, because it keeps only counters, and one page of matches for
+ * each partition that it is reading.
  */
 import { Buffer } from 'node:buffer';
 import { ConcurrencyLimit } from '@skarab/base';
@@ -24,7 +24,8 @@ export interface SearchPlan {
 }
 
 /**
- * Limits the memory of a search, because each partition being read holds fetched records and its own page of matches.
+ * How many partitions a search reads at once. This limits its memory, because each of these partitions holds fetched
+ * records and its own page of matches.
  */
 const PARTITIONS_AT_ONCE = 8;
 /**
@@ -39,8 +40,8 @@ export class RecordSearch {
   readonly #needle: Buffer | undefined;
   readonly #counts = { scanned: 0, matched: 0, failed: 0, firstFailure: undefined as string | undefined };
   /**
-   * The merged page of the partitions that have been searched. `#pending` holds the matches of each partition that is
-   * still being read.
+   * The merged matches of the partitions that have been searched completely. `#pending` holds the matches of each
+   * partition that is still being read.
    */
   #finished: readonly ShownRecord[] = [];
   readonly #pending = new Set<ShownRecord[]>();

@@ -31,7 +31,7 @@ interface RequestContext {
 
 export class Jobs {
   readonly #api: Api;
-  /** The running jobs, each with its user's view, so that they can be counted per user. */
+  /** Maps each running job to its user's `ClusterView`, so that jobs can be counted per user. */
   readonly #running = new Map<Job, ClusterView>();
 
   constructor(api: Api) {
@@ -39,8 +39,8 @@ export class Jobs {
   }
 
   /**
-   * Starts a job, and returns its streaming response. The job ends when the client disconnects or is logged out. A slow
-   * client gets fewer progress events, so nothing is buffered.
+   * Starts a job, and returns its streaming response. The job ends when the client disconnects or is logged out.
+   * Progress events are not buffered: a slow client just gets fewer of them.
    */
   respond(context: RequestContext, job: Job): HttpResponse {
     const response = text(200, this.#lines(context, job), 'application/x-ndjson');

@@ -75,7 +75,8 @@ function proposalOf({
 
 export function rebalanceRoutes({ route }: Api): Route[] {
   /**
-   * The user task ID of the proposal being computed, by cluster. Without it, each poll would start another computation.
+   * Maps each cluster to the user task ID of the proposal that is being computed. Without the ID, each poll would start
+   * another computation.
    */
   const pending = new Map<string, string>();
 

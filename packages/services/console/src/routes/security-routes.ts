@@ -9,7 +9,7 @@ import { paginate } from '../core/paging.ts';
 import { type Api, PAGE_QUERY, typed } from './api.ts';
 
 const NAME = v.pipe(v.string(), v.nonEmpty());
-/** Every field is required, because a DeleteAcls filter treats a missing one as "any". */
+/** Every field is required, because a DeleteAcls filter treats a missing field as "any". */
 const ACL = object({
   principal: NAME,
   host: NAME,

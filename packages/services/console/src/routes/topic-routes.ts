@@ -27,8 +27,8 @@ const valueIn = (configs: readonly ConfigEntry[] | undefined, wanted: string): s
   configs?.find(({ name }) => name === wanted)?.value ?? undefined;
 
 /**
- * Reads the offsets and sizes of the topics. Resolves with a function that returns the partition rows of any one of
- * them.
+ * Reads the offsets and sizes of the topics. Resolves with a function that returns the partition rows for one of these
+ * topics.
  */
 async function measure(view: ClusterView, topics: readonly TopicDescription[], isTiered = false) {
   const online = onlinePartitions(topics);

@@ -13,7 +13,7 @@ const CLIENT_PREFIX = 'client.';
 const FURTHER_CLUSTER = /^clusters\.([^.]+)\.(.+)$/;
 const CLIENT_DEFAULTS = {
   'client.id': 'console',
-  // A person waits for each response, so the console's timeouts are shorter than the client's defaults.
+  // The console's timeouts are shorter than the client's defaults, because a user is waiting for each response.
   'default.api.timeout.ms': '10000',
   'max.block.ms': '10000',
   // Raise the producer's limit, so that a large record that a topic has accepted can also be resent.
@@ -21,8 +21,8 @@ const CLIENT_DEFAULTS = {
 };
 
 /**
- * The settings that restrict one additional cluster further. They cannot lift a restriction that applies to the whole
- * console.
+ * The settings that add restrictions to a single additional cluster. They cannot lift a restriction that applies to the
+ * whole console.
  */
 const CLUSTER_RESTRICTIONS = {
   isReadOnly: { ...consoleSettings.isReadOnly, fallback: false },
@@ -56,8 +56,8 @@ function buildClusterOptions(properties: Properties, login: string, { clients }:
   const { userMechanism = 'NONE' } = settings;
   const isOnlyAsUser = userMechanism === 'OAUTHBEARER' || (login === 'KAFKA' && userMechanism !== 'NONE');
   const protocol = client.get('security.protocol');
-  // The console only ever connects as its users here, so it needs no SASL credentials of its own. Each user's client
-  // turns SASL on again.
+  // Turn SASL off in the base configuration. The console connects to this cluster only on behalf of its users, so it
+  // needs no SASL credentials of its own. Each user's client turns SASL on again.
   if (isOnlyAsUser && protocol !== undefined && !client.has('sasl.jaas.config'))
     client.set('security.protocol', protocol.replace(/^SASL_/i, ''));
   return { ...settings, kafka: Kafka.fromProperties(client, clients) };

@@ -75,8 +75,8 @@ export const consoleSettings = {
   /** The overview warns about a group whose oldest unread record is older than this. */
   lagWarningMs: integer('lag.warning.ms', 60_000),
   /**
-   * The maximum number of concurrent searches and live views. The last tenth is reserved for users who have none
-   * running.
+   * The maximum number of concurrent searches and live views. A tenth of this limit is reserved for users who have no
+   * search running.
    */
   maxSearches: integer('max.searches', 16, 1),
 };

@@ -55,8 +55,8 @@ const WRITE_LIST = { headers, body: longList(NEW_RECORD), returns: RESULTS, stat
 /** Code path: gateway-request, step 5 — reads the body as one record, as CloudEvents or as a list of records. */
 export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites): Route[] {
   /**
-   * Produces the records. With `isList`, the response lists the partition and offset of each record; otherwise it has
-   * those of the single record.
+   * Produces the records. With `isList`, the response lists the partition and offset of each record. Otherwise it has
+   * the partition and offset of the single record.
    */
   const respond = async (request: HttpRequest, given: readonly RecordToWrite[], isList: boolean) => {
     const topic = request.params['topic']!;

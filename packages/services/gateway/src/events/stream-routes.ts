@@ -101,8 +101,8 @@ async function* renderEvents(stream: CallerStream, render: Render, { limit }: Qu
   let count = 0;
 
   try {
-    // Send the starting position first. The client dispatches no event without data, but remembers its ID. Source: HTML
-    // Standard, 9.2.6.
+    // Send the starting position first, as an event without data. The client does not dispatch such an event, but
+    // remembers its ID. Source: HTML Standard, 9.2.6.
     yield `retry: ${RETRY_MS}\nid: ${cursor.id}\n\n`;
     for await (const records of stream.batches) {
       let text = '';
@@ -113,7 +113,7 @@ async function* renderEvents(stream: CallerStream, render: Render, { limit }: Qu
         text += `id: ${cursor.id}\ndata: ${data}\n\n`;
         if (++count === limit) break;
       }
-      // An event with only an ID also keeps proxies from closing an idle connection.
+      // If no record matched, send an event with only an ID. This also keeps proxies from closing an idle connection.
       yield text === '' ? `id: ${cursor.id}\n\n` : text;
       if (count === limit) return;
     }

@@ -13,8 +13,8 @@ export interface KeyResult {
   readonly request: string;
   readonly records: readonly WrittenRecord[];
   /**
-   * Identifies the caller against whose quota of keys this entry counts. It is undefined in records from earlier
-   * releases of the gateway.
+   * Identifies the caller, so that keys can be counted per caller. It is undefined in records from earlier releases of
+   * the gateway.
    */
   readonly owner: string | undefined;
 }
@@ -30,7 +30,10 @@ interface StoredResult extends Omit<KeyResult, 'records'> {
 
 export const KEY_TOPIC = '_skarab_idempotency_keys';
 const PARTITIONS = 8;
-/** The retention of a newly created topic. A node reads the topic's actual retention only when it opens the log. */
+/**
+ * The retention with which the key topic is created. A node reads the topic's actual retention only when it opens the
+ * log.
+ */
 const DEFAULT_WINDOW_MS = 3_600_000;
 /**
  * The approximate memory of a key with few records. A key with many records counts as several keys towards the limit:
@@ -103,8 +106,8 @@ export class KeyLog {
   }
 
   /**
-   * Returns whether a caller may use another key. The last part of the capacity is reserved for callers that have few
-   * keys.
+   * Returns whether a caller may store another key. When the limit on keys is nearly reached, only callers with few
+   * keys may.
    */
   hasRoomFor(owner: string | undefined): boolean {
     const hasRoom = (): boolean => hasFreeSlot(MAX_KEYS, this.#count, () => this.#countByOwner.get(owner) ?? 0);

@@ -40,8 +40,8 @@ export interface KeyedResponse {
 }
 
 /**
- * Another node has taken the slot over, or a broker has not responded. A retry is safe: if the records were committed,
- * the key log has their result.
+ * Thrown if another node has taken the slot over, or a broker has not responded. A retry is safe: if the records were
+ * committed, the key log has their result.
  */
 export class SlotInterruption extends Error {
   override readonly name = 'SlotInterruption';
@@ -214,8 +214,8 @@ export class KeySlot {
   }
 
   /**
-   * Retries the requests of a failed group one by one, because the records of a single request may be at fault. An
-   * interruption rejects them all.
+   * Handles a failed transaction. Its requests are retried one by one, because the records of a single request may be
+   * at fault. After a `SlotInterruption`, all of them are rejected instead.
    */
   #onFailed(group: readonly PendingRequest[], error: unknown): void {
     const { code = '', retriable = false } = error as { readonly code?: string; readonly retriable?: boolean };
@@ -229,8 +229,8 @@ export class KeySlot {
   }
 
   /**
-   * Closes the producer, which aborts an open transaction if `timeoutMs` allows. Otherwise, the slot's next producer
-   * aborts it.
+   * Closes the producer, which aborts an open transaction if that is possible within `timeoutMs`. Otherwise, the slot's
+   * next producer aborts the transaction.
    */
   async #release(timeoutMs: number): Promise<void> {
     const producer = this.#producer;
@@ -240,8 +240,8 @@ export class KeySlot {
 }
 
 /**
- * Waits before a retry. The whole delay is random, because nodes that need the same slot would otherwise keep fencing
- * each other.
+ * Waits before a retry. The delay is random between 0 and the backoff, because nodes that need the same slot would
+ * otherwise keep fencing each other.
  */
 export function pauseAfterFencing(clock: Clock, random: Random, failures: number): Promise<void> {
   return sleep(clock, random.next() * backoffMs(BACKOFF, failures));

@@ -47,13 +47,16 @@ const MESSAGE = 'write';
 const TIMEOUT_MS = 20_000;
 /** If the node that owns the slot does not respond within this time, this node takes the slot over. */
 const FORWARD_TIMEOUT_MS = 2000;
-/** A larger request does not fit into a message to another node, so this node takes the slot over instead. */
+/**
+ * The maximum size of a forwarded request. A larger request does not fit into a message to another node, so this node
+ * takes the slot over instead.
+ */
 const MAX_FORWARDED_BYTES = 512 << 10;
-/** How long this node forwards no requests to a node that did not respond. */
+/** How long this node stops forwarding requests to a node that did not respond. */
 const AVOIDED_MS = 30_000;
 /**
- * The HTTP status with which forwarding fails if the other node did not respond, or does not know whether the records
- * were written.
+ * The HTTP status of a forwarded request whose outcome is unknown: the other node did not respond, or does not know
+ * whether the records were written.
  */
 const NO_RESPONSE = 504;
 

@@ -36,7 +36,8 @@ export class GatewayNodes {
   /**
    * Sends a request to a node and returns its response.
    *
-   * @throws the other node's HttpError, or 504 if it does not respond in time.
+   * @throws the other node's HttpError.
+   * @throws HttpError 504 if the node does not respond in time.
    * @throws ClientError
    * @throws AdminError
    */

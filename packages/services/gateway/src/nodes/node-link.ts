@@ -76,7 +76,8 @@ export class NodeLink {
   /**
    * Sends a request to a node, and resolves with its response.
    *
-   * @throws the other node's HttpError, or 504 if it does not respond, as after a crash.
+   * @throws the other node's HttpError.
+   * @throws HttpError 504 if the node does not respond, for example after a crash.
    * @throws ClientError
    */
   async send(nodeId: string, kind: string, request: unknown, timeoutMs: number): Promise<unknown> {

@@ -70,8 +70,8 @@ export class TopicSchemas {
    * Code path: gateway-request, step 6 — serializes JSON with the topic's schemas, if the gateway has a registry and
    * the topic has schemas.
    *
-   * @throws HttpError 422 for a key or value that does not match its schema, 503 if it is unknown whether the topic has
-   * a schema.
+   * @throws HttpError 422 if a key or value does not match its schema.
+   * @throws HttpError 503 if it is unknown whether the topic has a schema.
    */
   async encode(
     topic: string,

@@ -15,8 +15,8 @@ const SHORT_BYTES = 32 << 10;
 /** How many bytes are processed before yielding to the event loop. */
 const STEP_BYTES = 128 << 10;
 /**
- * The maximum size of one record's JSON, and also of everything outside the records together, because each is parsed
- * without yielding.
+ * The maximum size of one record's JSON. The same limit applies to the rest of the body without its records. Each of
+ * these parts is parsed without yielding.
  */
 export const MAX_JSON_BYTES = 2 << 20;
 /** The maximum number of records in a request. A parsed record takes much more memory than its JSON. */
@@ -28,13 +28,14 @@ const [OPEN_OBJECT, OPEN_LIST, CLOSE_OBJECT, CLOSE_LIST, QUOTE, BACKSLASH] = Buf
 /**
  * Parses a body. Integers keep all their digits, as in `parseExactJson`.
  *
- * @throws HttpError 400 for invalid JSON, 413 for a record that is too large or for too many records.
+ * @throws HttpError 400 if the JSON is invalid.
+ * @throws HttpError 413 if a record is too large, or if there are too many records.
  */
 export async function jsonIn(body: Uint8Array, clock: Pick<Clock, 'soon'>): Promise<unknown> {
   return body.length <= SHORT_BYTES ? recordJsonIn(body) : finishInTurns(parseInSteps(body), clock).catch(refuse);
 }
 
-/** Like `jsonIn`, for a body that is one record, so that its lists do not count as records. */
+/** Like `jsonIn`, for a body that is a single record. Arrays in the body are not treated as lists of records. */
 export function recordJsonIn(body: Uint8Array): unknown {
   try {
     return parse(body);
@@ -58,11 +59,11 @@ function checkSize(size: number): void {
 }
 
 /**
- * Parses each record separately and replaces it by a placeholder, then parses the remaining text and puts the records
- * back.
+ * Parses a large body in steps. Each record is parsed separately and replaced by a placeholder. The remaining JSON is
+ * parsed last, with the records in place of the placeholders.
  */
 function* parseInSteps(body: Uint8Array): Steps<unknown> {
-  // One check of the whole body costs much less than a decoder that checks each piece.
+  // Validate the UTF-8 of the whole body once, which is much cheaper than validating each record while decoding it.
   if (!isUtf8(body)) throw new SyntaxError('not UTF-8');
   const buffer = Buffer.from(body.buffer, body.byteOffset, body.length);
   const textOf = (start: number, end: number): string => {

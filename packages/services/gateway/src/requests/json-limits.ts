@@ -13,7 +13,8 @@ const [OPEN_OBJECT, OPEN_LIST, CLOSE_OBJECT, CLOSE_LIST, QUOTE, BACKSLASH] = [0x
 /**
  * Checks a JSON string against the limits, and returns it unchanged.
  *
- * @throws HttpError 400 if it is nested too deeply, 413 for too many values.
+ * @throws HttpError 400 if it is nested too deeply.
+ * @throws HttpError 413 if it has too many values.
  */
 export function withinJsonLimits(text: string): string {
   // Most documents have too few brackets to reach a limit, and counting them is ten times faster than the full scan.

@@ -4,13 +4,16 @@ import { HttpError } from '@skarab/http';
 import { RestError } from './rest-error.ts';
 
 /**
- * The Kafka error codes that mean that the request itself is invalid or badly timed. They are reported as the client's
- * fault.
+ * The Kafka error codes that mean that the request is invalid, or conflicts with the current state. They are reported
+ * as the client's fault.
  */
 const CLIENT_ERRORS =
   /^(INVALID_.*|TOPIC_ALREADY_EXISTS|POLICY_VIOLATION|NON_EMPTY_GROUP|STATE|CONFIG|UNSUPPORTED_VERSION|NO_REASSIGNMENT_IN_PROGRESS|MESSAGE_TOO_LARGE|INCONSISTENT_.*|UNKNOWN_MEMBER_ID)$/;
 
-/** Returns the HTTP error for an error. An HttpError passes unchanged, and an unexpected error gives undefined. */
+/**
+ * Converts an error to an HttpError. An HttpError is returned unchanged. For an unexpected error, the result is
+ * undefined.
+ */
 export function toRestError(error: unknown): HttpError | undefined {
   const known = httpErrorIn(error);
   if (known !== undefined) return known;

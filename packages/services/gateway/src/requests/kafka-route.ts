@@ -18,7 +18,7 @@ export function kafkaRoutes(clock: Clock): DeclareRoute<HttpRequest> {
     refuse: refuseV1,
     readJson: async (request) => jsonIn(await request.bytes(), clock),
     serve: async (request, respond, { path, query = {} }) => {
-      // The sender of a webhook may add its own parameters to the URL.
+      // Do not check the parameters of webhooks, because a sender may add its own parameters to the URL.
       if (!path.startsWith('/v1/webhooks/')) checkParameters(query, request.query);
       try {
         return await respond(request);

@@ -29,7 +29,10 @@ export class OrderedResults<Item, Result> implements AsyncIterable<Result> {
   #pendingBytes = 0;
   #isEnded = false;
   #failure: { readonly error: unknown } | undefined;
-  /** Resolved, and then replaced, whenever there is a new result or room for another. */
+  /**
+   * Signals that a new result is ready, or that there is room for another item. It is replaced each time it is
+   * resolved.
+   */
   #change = Promise.withResolvers<void>();
 
   constructor(items: AsyncIterable<Item>, start: StartWork<Item, Result>, clock: Clock) {

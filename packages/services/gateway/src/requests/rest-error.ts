@@ -1,4 +1,6 @@
-/** Errors in the format of Confluent's REST Proxy: an HTTP status, and an error code that starts with it. */
+/**
+ * Errors in the format of Confluent's REST Proxy: an HTTP status, and an error code whose first digits are that status.
+ */
 
 import { HttpError, type HttpResponse, json } from '@skarab/http';
 import { INTEGER, noted, titled } from '@skarab/http/api';

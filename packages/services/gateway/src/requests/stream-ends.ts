@@ -3,8 +3,8 @@ import type { Clock } from '@skarab/base';
 import { type Caller, HttpError } from '@skarab/http';
 
 /**
- * Every stream lasts at least this long. To allow for clock skew, a token is still accepted shortly after its expiry.
- * Such a token must also work for a short stream.
+ * The minimum lifetime of a stream. To allow for clock skew, a token is still accepted shortly after its expiry, and a
+ * stream with such a token must not end immediately.
  */
 const MIN_LIFETIME_MS = 1000;
 /** How often the credentials are checked while a stream is idle. */

@@ -9,7 +9,7 @@ import { RestError } from './rest-error.ts';
 /** Matches the key or value subject of a topic, in any context, and captures the topic. */
 const TOPIC_SUBJECT = /^(?::[^:]*:)?([\w.-]+)-(?:key|value)$/;
 
-/** Caches the results of the checks, so create one instance for each request. */
+/** Checks a caller's permission to write. It caches the results, so create one instance for each request. */
 export class WritePermission {
   readonly #admin: () => Admin;
   readonly #topic: string;
@@ -56,8 +56,8 @@ export class WritePermission {
 }
 
 /**
- * Whether the caller may write to the topic. For a missing topic, Kafka reports no permissions. Producing would create
- * the topic, so the permission to create it decides instead.
+ * Whether the caller may write to the topic. Kafka reports no permissions for a missing topic. Producing would create
+ * the topic, so in that case it checks the permission to create it.
  */
 async function mayWrite(admin: Admin, topic: string): Promise<boolean> {
   try {

@@ -11,7 +11,10 @@ const MAX_INT32 = 2 ** 31 - 1;
 
 export const TEXT: Schema<string> = v.pipe(v.unknown(), v.transform(scalarText), v.string());
 
-/** Like `TEXT`, but the OpenAPI document also lists numbers and booleans, for fields in which those are common. */
+/**
+ * Like `TEXT`, but the OpenAPI document also lists the types number and boolean. Use it for fields in which clients
+ * often send these types.
+ */
 export const SCALAR = describedAs(v.union([v.string(), v.number(), v.boolean()]), TEXT);
 
 export const FLAG: Schema<boolean> = v.pipe(

@@ -18,8 +18,8 @@ export const refuseField: Refuse = ({ kind, path, message }) =>
   kind === 'unknown' ? new RestError(422, `Unrecognized field: ${path.at(-1)}`) : new RestError(400, message);
 
 /**
- * Returns the body handling of REST Proxy routes. An empty body is read as undefined; if the route's schema does not
- * allow that, `noBody` supplies the error.
+ * Returns the functions with which REST Proxy routes read request bodies. An empty body is read as undefined. If the
+ * route's schema does not allow that, the error from `noBody` is thrown.
  */
 export function proxyStyle(clock: Clock, noBody: () => RestError): Omit<ApiStyle<unknown>, 'serve'> {
   return {

@@ -44,7 +44,7 @@ export class CallDispatcher {
     values: ContextValues,
     reserve: NodeRequestDetails['reserve'],
   ): Promise<void> {
-    // The ConnectRPC library would not notice a client that has already disconnected.
+    // Stop if the client has already disconnected, because the ConnectRPC library would not notice that.
     if (isClosed(outgoing)) return;
     if (outgoing.hasHeader('access-control-allow-origin'))
       outgoing.setHeader('access-control-expose-headers', cors.exposedHeaders.join(', '));
@@ -103,7 +103,7 @@ export class CallDispatcher {
     outgoing.once('close', () => deadline?.cancel());
     for await (const piece of body) {
       deadline = this.#options.clock.after(stallMs, () => outgoing.destroy());
-      // The generator resumes only when the client has read the piece.
+      // The generator resumes only when the client has read this part of the response.
       yield piece;
       deadline.cancel();
     }

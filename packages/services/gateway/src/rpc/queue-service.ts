@@ -58,7 +58,7 @@ export function queueService({ queues }: RpcContext): ServiceImpl<typeof QueueSe
 }
 
 /**
- * Converts a duration to milliseconds, with its default.
+ * Converts a duration to milliseconds. A missing duration gets its default.
  *
  * @throws ConnectError INVALID_ARGUMENT if it is out of range.
  */

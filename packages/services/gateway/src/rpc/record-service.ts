@@ -150,8 +150,8 @@ async function write(
 }
 
 /**
- * Starts one request of a stream. The next request waits for the returned promise, which keeps the order of requests
- * without an idempotency key.
+ * Starts one request of a stream. The next request starts only when the returned promise resolves. This keeps requests
+ * without an idempotency key in order.
  */
 async function startWrite(
   context: RpcContext,

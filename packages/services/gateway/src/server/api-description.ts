@@ -14,7 +14,7 @@ const INFO = {
 const CALL = v.object({ method: v.string(), path: v.string(), summary: v.string(), parameters: v.array(v.string()) });
 const INDEX = { returns: v.object({ calls: v.array(CALL), openapi: v.string() }) };
 
-/** Returns `GET /v1`, which lists the calls below it with their parameters, and `GET /openapi.json`. */
+/** Returns two routes: `GET /v1`, which lists the `/v1` routes with their parameters, and `GET /openapi.json`. */
 export function descriptionRoutes(routes: readonly DeclaredRoute[], clock: Clock): DeclaredRoute[] {
   const index = kafkaRoutes(clock)('GET', 'Lists the calls below /v1', INDEX, async () => ({
     calls: routes

@@ -16,8 +16,8 @@ interface FeatureOptions {
 }
 
 /**
- * Starts everything that the gateway serves, and the parts that several features share. The first feature with a
- * matching route responds.
+ * Starts all features of the gateway, and the components that they share. A request goes to the first feature with a
+ * matching route.
  */
 export function startFeatures(context: GatewayContext, options: FeatureOptions): Feature[] {
   const streams = new TopicStreams(context);

@@ -104,8 +104,8 @@ function webhooksText(path: string): string {
 }
 
 /**
- * Returns the properties for one kind of Kafka client. Those with its own prefix override those with the prefix
- * `client.`.
+ * Returns the properties for one kind of Kafka client. Properties with that kind's prefix, such as `producer.`,
+ * override those with the prefix `client.`.
  */
 function clientProperties(kind: string, bootstrapServers: string, properties: Properties): Properties {
   const withPrefix = (prefix: string): [string, string][] =>

@@ -42,8 +42,8 @@ export interface GatewayOptions extends ServiceOptions {
    * The mechanism for authenticating to Kafka with delegation tokens. Tokens are used for callers whose credentials are
    * not passed on, such as mTLS callers. The gateway needs the CreateTokens permission on their users.
    *
-   * Without this option, such callers share the credentials of `kafka`. If the credentials of other callers are passed
-   * on, they are rejected instead.
+   * Without this option, such callers share the credentials of `kafka`. But if the gateway passes on the credentials of
+   * other callers, it rejects such callers instead.
    */
   readonly tokenMechanism?: TokenMechanism | undefined;
   /** The settings of the REST Proxy's consumer instances. */
@@ -72,8 +72,8 @@ const OWN_OPTIONS: readonly (keyof GatewayOptions)[] = [
 const LATEST_SCHEMA_MS = 30_000;
 const MAX_BODY_BYTES = 16 << 20;
 /**
- * The gateway ignores messages on WebSockets, but each connection buffers a message until it is complete, so the limit
- * is small.
+ * The maximum size of an incoming WebSocket message. It is small, because the gateway ignores these messages, but each
+ * connection still buffers a message until it is complete.
  */
 const MAX_MESSAGE_BYTES = 16 << 10;
 /** The limit is high because most connections are idle event streams. */
@@ -90,7 +90,8 @@ export class GatewayServer extends Service {
   /**
    * Starts a gateway, by default on port 8082, and resolves when it listens. It does not wait for Kafka.
    *
-   * @throws ConfigError, TransportError LISTEN.
+   * @throws ConfigError
+   * @throws TransportError LISTEN.
    */
   static async start(options: GatewayOptions): Promise<GatewayServer> {
     checkCallersAreKnown(options);
@@ -157,8 +158,8 @@ function gatewayLogic(options: GatewayOptions, service: ServiceContext): Service
 }
 
 /**
- * A gateway that authenticates on behalf of its callers must reject anonymous ones, who would get the gateway's own
- * permissions.
+ * Checks that a gateway that authenticates on behalf of its callers does not accept anonymous callers. They would get
+ * the gateway's own permissions.
  *
  * @throws ConfigError
  */

@@ -1,6 +1,6 @@
 /**
- * Tracks the records that HTTP clients have acquired from a queue. A client must settle or renew a record with its
- * receipt before the lock expires.
+ * Tracks the records that HTTP clients have acquired from a queue. Each record has a lease, which the client identifies
+ * by a token called a receipt. The client must acknowledge the record or renew the lease before the lock expires.
  */
 import { randomBytes } from 'node:crypto';
 import type { Clock, Timer } from '@skarab/base';
@@ -15,7 +15,7 @@ export type LeaseAction = ShareOutcome | 'renew';
 interface Lease {
   readonly record: ShareRecord;
   readonly consumer: ShareConsumer;
-  /** The caller that has acquired the record. No other caller may use its receipt. */
+  /** The caller that has acquired the record. No other caller may acknowledge the record or renew the lease. */
   readonly principal: string;
   readonly lockMs: number;
   readonly onEnd: () => void;

@@ -7,8 +7,8 @@ export interface QueueName {
 }
 
 /**
- * How long a broker parks a ShareFetch. It is short because the acknowledgements of other records wait behind that
- * request.
+ * How long a broker may wait for records before it responds to a ShareFetch. It is short, because acknowledgements of
+ * other records have to wait for that response.
  */
 const FETCH_WAIT_MS = 250;
 
@@ -36,7 +36,7 @@ async function startAtEarliest(admin: Admin, group: string): Promise<void> {
   try {
     await admin.alterConfigs({ type: 'GROUP', name: group, set: { 'share.auto.offset.reset': 'earliest' } });
   } catch (error) {
-    // A caller who may not change the group's configuration uses the group as it is.
+    // Ignore an authorization error. The caller then uses the group with its current configuration.
     if (!codeOf(error).endsWith('AUTHORIZATION_FAILED')) throw error;
   }
 }

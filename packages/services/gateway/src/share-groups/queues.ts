@@ -25,7 +25,7 @@ export interface AcquireRequest extends QueueName {
   readonly caller: Caller;
   readonly max: number;
   readonly waitMs: number;
-  /** How long the client has to process each record, unless it renews the receipt. */
+  /** How long the client has to process each record, unless it renews the record's lease. */
   readonly lockMs: number;
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
@@ -120,7 +120,8 @@ export class Queues {
    * Applies the action to each receipt. Returns the receipts that are no longer valid, whose records will be or have
    * been delivered again.
    *
-   * @throws HttpError 504 if the node that has the leases does not respond, 413 for too many receipts.
+   * @throws HttpError 504 if the node that has the leases does not respond.
+   * @throws HttpError 413 if there are too many receipts.
    */
   async settle(caller: Caller, receipts: readonly string[], action: LeaseAction): Promise<string[]> {
     const principal = formatPrincipal(caller.principal);

@@ -1,6 +1,6 @@
 /**
- * Reads older records for streams that lag. It reads a small part at a time, so that slow clients tie up neither memory
- * nor connections.
+ * Reads older records for streams that lag. It reads only a few records at a time, so that slow clients do not hold on
+ * to memory or connections.
  */
 import type { Clock } from '@skarab/base';
 import type { Consumer, Kafka } from '@skarab/client';
@@ -22,11 +22,11 @@ export interface LogPart {
 }
 
 /**
- * The maximum number of consumers that are open at once; other streams wait. With more, each turn of the event loop
- * would take too long.
+ * The maximum number of consumers that are open at once. Further streams wait. With more consumers, each event loop
+ * iteration would take too long.
  */
 const MAX_OPEN = 8;
-/** The number of bytes read at a time, and so about the memory that a stalled client occupies. */
+/** The number of bytes that are read at a time. This is about how much memory a stalled client occupies. */
 const PART_BYTES = 128 << 10;
 const PART_MS = 5000;
 const CHECK_MS = 20;
@@ -77,7 +77,8 @@ export class LogReader {
     const isDone = (): boolean => behind.every(({ partition }) => next[partition]! >= to[partition]!);
 
     /**
-     * Polls the consumer's positions, because a gap at the end of the range produces no batch that would end the loop.
+     * Polls the consumer's positions to detect the end of the range. If the last offsets have no records, no batch
+     * arrives that would end the loop.
      */
     const check = (): void => {
       skipGaps(consumer, next);

@@ -19,7 +19,7 @@ export class StreamCursor {
   readonly #source: StreamSource;
   readonly #positions: number[];
   /**
-   * The positions at which to continue after the records that `take` last read from the log. They may be past the last
+   * The positions at which to continue once the records from the last log read are delivered. They may be past the last
    * record, if offsets without records follow it.
    */
   #next: Positions | undefined;
@@ -44,7 +44,7 @@ export class StreamCursor {
   }
 
   /**
-   * Resolves with the next records. The list may be empty, such as after a wait; call again then.
+   * Resolves with the next records. The list may be empty, for example after a wait. In that case, call it again.
    *
    * @throws ClientError
    */

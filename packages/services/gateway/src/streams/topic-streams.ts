@@ -41,7 +41,8 @@ export class TopicStreams {
   /**
    * Opens a stream. `from` is `earliest`, `latest`, a time, or an event ID.
    *
-   * @throws HttpError 400, AdminError.
+   * @throws HttpError 400.
+   * @throws AdminError
    */
   async open(caller: Caller, topic: string, from: string): Promise<OpenStream> {
     const client = this.#context.clients.of(caller);
@@ -143,7 +144,8 @@ async function resolveStart(admin: Admin, topic: string, from: string): Promise<
       `from=${from} must be earliest, latest, a time such as 2026-01-31T12:00:00Z, or an event ID`,
     );
 
-  // Negative timestamps have other meanings in Kafka's protocol, and no record is that old.
+  // Clamp the time to 0, because negative timestamps have special meanings in Kafka's protocol. No record is older than
+  // that anyway.
   const found = await list(new Date(Math.max(0, time.getTime())));
   return ends.map((end, partition) => (found[partition]!.offset < 0 ? end : found[partition]!.offset));
 }

@@ -34,11 +34,14 @@ const TICK_MS = 15_000;
  */
 const REPLACED = ['STATE', 'LOG_TRUNCATION'];
 
-/** The consumer skips aborted transactions, which interrupted requests with an idempotency key leave behind. */
+/**
+ * The consumer reads only committed records, because an interrupted request with an idempotency key leaves an aborted
+ * transaction.
+ */
 const CONSUMER_OPTIONS = {
   isolationLevel: 'read_committed',
-  // Fail instead of resetting the offset: the records of a recreated topic have offsets that streams have already
-  // passed.
+  // Fail instead of resetting the offset. The records of a recreated topic would have offsets that the streams have
+  // already passed.
   autoOffsetReset: 'none',
   allowAutoTopicCreation: false,
   fetchMaxBytes: MAX_BYTES,
@@ -167,7 +170,7 @@ export class TopicTailer {
       this.#recent.addPartitions(partitions.length);
       this.#assign();
     } catch {
-      // The consumer reports lasting failures itself, and the next tick retries.
+      // Ignore the error. The next tick retries, and the consumer itself reports a lasting failure.
     }
   }
 }

@@ -32,7 +32,7 @@ const PARALLEL = 8;
 const RETRY = { initialMs: 1000, maxMs: 300_000 };
 /** A record goes to the dead letter queue (DLQ) after the endpoint has rejected it this many times. */
 const MAX_REJECTIONS = 5;
-/** How often a record that waits for a retry checks whether its partition has moved to another node. */
+/** While a record waits for a retry, how often the sender checks whether the partition has moved to another node. */
 const CHECK_MS = 1000;
 const RESTART_MS = 5000;
 const TYPES = { json: 'application/json', cloudevents: 'application/cloudevents+json' };
@@ -182,8 +182,8 @@ export class OutgoingWebhookSender {
 }
 
 /**
- * Exponential backoff with jitter, so that many records are not retried at once. A longer Retry-After is honoured up to
- * the longest delay.
+ * Returns the delay before a retry: exponential backoff with jitter, so that many records are not retried at once. A
+ * longer Retry-After takes precedence, up to the maximum backoff.
  */
 function retryDelayMs(attempt: number, delivery: Delivery, random: Random): number {
   const wantedMs = delivery.isDelivered ? 0 : Math.min(delivery.retryAfterMs ?? 0, RETRY.maxMs);

@@ -39,8 +39,8 @@ export function webhooks(context: GatewayContext, keyedWrites: KeyedWrites, opti
     const id = checkSignature(signature, { headers, body: value, secret, nowMs: clock.nowMs() });
     const kept = KEPT_HEADERS.flatMap((name) => (headers[name] === undefined ? [] : [[name, String(headers[name])]]));
 
-    // The signature has already authorized the sender. Only the value is serialized: the key is the message's ID,
-    // whatever the topic's key schema.
+    // No permission check is needed, because the signature has authorized the sender. Only the value is serialized. The
+    // key is always the message's ID, even if the topic has a key schema.
     const [encoded] = (await topicSchemas?.encode(topic, [{ value }], async () => {})) ?? [];
     const { records: written } = await keyedWrites.write({
       caller: ANONYMOUS_CALLER,

@@ -14,7 +14,8 @@ export const exportTopics: RunCommand = async ({ operands: [cluster, ...names], 
       ? names
       : (await admin.listTopics()).map(({ name }) => name).filter((name) => !name.startsWith('__'));
   for (const described of await admin.describeTopics(all)) {
-    // No partition has 0 replicas, so expecting 0 makes `readTopic` always check for reassignments in progress.
+    // Pass 0 as the expected replica count. It never matches, so `readTopic` always checks for reassignments in
+    // progress.
     const topic = exportedTopic(await readTopic(admin, described, 0), cluster);
     // Kubernetes reads YAML 1.1, in which a name such as `no` needs quotes.
     print(`---\n${stringify(topic, { version: '1.1' }).trimEnd()}`);

@@ -55,8 +55,8 @@ export async function requireCluster(
 }
 
 /**
- * Adds and removes one finalizer. It lets the operator clean up after a resource that was deleted while the operator
- * was not running.
+ * Adds and removes one finalizer. The finalizer lets the operator clean up after a resource that was deleted while the
+ * operator was not running.
  */
 export class Finalizer {
   readonly #kind: Kind;

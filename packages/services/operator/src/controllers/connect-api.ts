@@ -15,8 +15,8 @@ import type { ReconcileContext } from '../host/controller.ts';
 const STATE_CALLS = { RUNNING: 'resume', PAUSED: 'pause', STOPPED: 'stop' };
 const MAX_REMEMBERED = 10_000;
 /**
- * The connector configuration that each operator instance has last sent, keyed by connector URL. Workers mask secrets
- * in their responses, so a configuration with secrets is sent again if it has no entry here.
+ * Maps each connector URL to the configuration that this operator instance last sent. Workers mask secrets in their
+ * responses, so a configuration with secrets is sent again if it has no entry here.
  */
 const written = new WeakMap<object, Map<string, StringMap>>();
 
@@ -61,8 +61,8 @@ export class ConnectApi {
   }
 
   /**
-   * Creates or updates a connector, moves it to the desired state (running, paused or stopped), and restarts it if an
-   * automatic restart is due.
+   * Creates or updates a connector, and moves it to the desired state (running, paused or stopped). It also restarts
+   * the connector if an automatic restart is due.
    */
   async apply(connector: Connector, former: AutoRestart | undefined): Promise<ConnectorResult> {
     const { name, state } = connector;

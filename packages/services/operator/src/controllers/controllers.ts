@@ -9,8 +9,8 @@ import { userController } from './users.ts';
 import { bridgeController, serviceController } from './workloads.ts';
 
 /**
- * All controllers. Adding one here reconciles its kind, adds its RBAC rules to the Helm chart, and lists its fields in
- * the manual and in the CRD coverage test.
+ * All controllers. The operator reconciles the kinds in this list. The list is also the source for the RBAC rules of
+ * the Helm chart, the field reference of the manual, and the CRD coverage test.
  */
 export const CONTROLLERS: readonly Controller[] = [
   kafkaController,

@@ -11,8 +11,8 @@ import { ignoring } from './child-resources.ts';
 type Limits = Parameters<Rebalancer['propose']>[1];
 
 /**
- * Returns the status of the latest execution, or undefined if `id` is given and differs. If an earlier operator process
- * left the execution unfinished, this call resumes it.
+ * Returns the status of the latest execution. If `id` is given and the latest execution has another ID, it returns
+ * undefined. If an earlier operator process left the execution unfinished, this call resumes it.
  */
 export async function followExecution(
   connection: ClusterConnection,

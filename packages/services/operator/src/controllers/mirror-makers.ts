@@ -26,8 +26,8 @@ export const mirrorMakerController: Controller<MirrorResource> = {
     const { workload, connectors } = buildMirrorMaker(resource, await readSecrets(clustersOf(resource), context));
     const pods = await runWorkload(workload, context);
     const restarts = resource.status?.autoRestartStatuses;
-    // Change no connector until the rollout has finished, because a new connector may need files that only the new pods
-    // have.
+    // Do not change any connector until the rollout has finished, because a new connector may need files that only the
+    // new pods have.
     if (!pods.isReady || workload.spec.replicas === 0)
       return { ...pods, status: { ...pods.status, autoRestartStatuses: restarts } };
 

@@ -51,7 +51,7 @@ export const topicController: Controller<TopicResource> = {
     const isWanted =
       INTERNAL_TOPICS.includes(topicName) ||
       conflictingResources(resource, context.objects.list(TOPIC, context.namespace)).length > 0;
-    // Delete by topic ID, so that a topic of the same name that this resource never managed is safe.
+    // Delete by topic ID, so that a different topic with the same name is never deleted.
     if (isManaged(resource) && isUuid(topicId) && !isWanted && parentOf(KAFKA, resource, context) !== undefined) {
       const { connection } = await requireCluster(resource, context);
       await connection.admin.deleteTopics({ topicId }).catch((error) => {

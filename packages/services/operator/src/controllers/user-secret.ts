@@ -71,8 +71,9 @@ async function readPassword(
   { objects, namespace }: ReconcileContext,
 ): Promise<string> {
   const source = name === '' ? undefined : await objects.fetch(SECRET, namespace, name);
-  // The value is copied into the user's Secret, so it must not be the private key of a CA or a node. The Secret's name
-  // is checked as well as its owner. A CA Secret has no owner annotation if a user or Strimzi has created it.
+  // The password is copied into the user's Secret, so it must not come from a Secret with the private key of a CA or a
+  // node. Check the Secret's name as well as its owner, because a CA Secret that a user or Strimzi has created has no
+  // owner annotation.
   if (source !== undefined && (ownerOf(source)?.kind === 'Kafka' || /-(cluster|clients)-ca$/.test(name)))
     throw new InvalidResourceError(`The Secret ${name} belongs to a Kafka. Put the password into one of your own.`);
   if (source !== undefined) checkPasswordSource(source, user, kafka);

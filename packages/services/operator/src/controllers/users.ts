@@ -88,8 +88,8 @@ async function reconcile(resource: UserResource, context: ReconcileContext): Pro
     await setQuotas(admin, username, toKafkaQuotas(quotas)),
   ];
 
-  // Kafka does not reveal passwords, so every reconciliation sets it. The salt is fixed, because a new salt would fail
-  // the SCRAM authentications in flight.
+  // Set the password in every reconciliation, because Kafka does not reveal the current one. Keep the salt constant,
+  // because a new salt would fail the SCRAM authentications in progress.
   if (username === name) await setPassword(admin, name, secretText(secret, 'password') ?? null, Buffer.from(uid!));
   return {
     conditions: [READY],

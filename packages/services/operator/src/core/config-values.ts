@@ -10,7 +10,8 @@ const MAX_LONG = '9223372036854775807';
 /**
  * Converts configuration values to strings, and lists to comma-separated strings.
  *
- * @throws InvalidResourceError for a nested object, or a number that JSON may have rounded.
+ * @throws InvalidResourceError if a value is a nested object.
+ * @throws InvalidResourceError if JSON parsing may have rounded a number.
  */
 export function toConfigStrings(values: ConfigValues = {}): Record<string, string> {
   const textOf = (name: string, value: unknown): string => {

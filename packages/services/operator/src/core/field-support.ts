@@ -1,6 +1,6 @@
 /**
- * Declares for each field of a custom resource whether it is supported, ignored with a warning, or rejected, and
- * validates resources against that.
+ * Declares how each field of a custom resource is handled: supported, ignored with a warning, or rejected. It also
+ * validates resources against these declarations.
  */
 import type { Notice } from './conditions.ts';
 import { isRecord, type Resource } from './objects.ts';

@@ -16,11 +16,14 @@ import {
 } from './objects.ts';
 
 /**
- * Names the cluster to which a pool, topic or user belongs. Every object that the operator creates has it too, and the
- * operator's watches select on it.
+ * The label that names the cluster to which a pool, topic or user belongs. Every object that the operator creates has
+ * it too, and the operator's watches select on it.
  */
 export const CLUSTER_LABEL = 'strimzi.io/cluster';
-/** Where Strimzi is installed, the operator serves only resources on which this label is `true`. */
+/**
+ * If Strimzi is installed in the same Kubernetes cluster, the operator reconciles only resources on which this label is
+ * `true`.
+ */
 export const SERVED_LABEL = 'skarab.io/operator';
 const MANAGER_LABEL = 'app.kubernetes.io/managed-by';
 const INSTANCE_LABEL = 'app.kubernetes.io/instance';
@@ -69,7 +72,7 @@ export function isFromStrimzi(object: KubeObject, owner: KubeObject): boolean {
   );
 }
 
-/** Returns those of the objects that the operator or Strimzi has written for a resource, by `KIND/NAME`. */
+/** Returns the objects that the operator or Strimzi has written for `owner`, keyed by `KIND/NAME`. */
 export function belongingTo(owner: KubeObject, objects: readonly KubeObject[]): Map<string, KubeObject> {
   const own = objects.filter((object) => isOwnedBy(object, owner) || isFromStrimzi(object, owner));
   return new Map(own.map((object) => [`${object.kind}/${object.metadata.name}`, object]));

@@ -1,6 +1,6 @@
 /**
  * The Kubernetes client that controllers use. Reads come from the informer caches. Writes go to the API server, and
- * their results into the caches.
+ * their results are stored in the caches.
  */
 import { assert } from '@skarab/base';
 import type { Kind, KubeObject } from '../core/objects.ts';
@@ -95,7 +95,7 @@ export class CachedClient {
     return this.#written(kind, await this.#api.patch(kind, object, patch));
   }
 
-  /** Deletes exactly this object, and not a newer one of its name. */
+  /** Deletes exactly this object, and never a newer object with the same name. */
   async delete(kind: Kind, object: KubeObject): Promise<void> {
     const left = await this.#api.delete(kind, object);
     if (left === undefined) this.#informerOf(kind, object.metadata.namespace)?.deleted(object);

@@ -20,11 +20,14 @@ export interface ClusterConnection {
    * `ca('clients').current` to `context.pki.issue`.
    */
   ca(which: CaName): CertificateAuthority;
-  /** Returns the rebalancer of this cluster, with the settings of `spec.cruiseControl.config`. Scaling uses it too. */
+  /**
+   * Returns the rebalancer of this cluster, with the settings of `spec.cruiseControl.config`. It also moves the
+   * replicas when the cluster is scaled.
+   */
   rebalancer(): Promise<Rebalancer>;
 }
 
-/** The access to a cluster's nodes that only the controller of the Kafka resource needs. */
+/** A client for a cluster's nodes. Only the controller of the Kafka resource uses it. */
 export interface NodeClient {
   /** Reads the state of the quorum and the brokers. It never rejects: a failure is reported in `problem`. */
   observe(spec: ClusterSpec, clusterState: ClusterState): Promise<LiveState>;

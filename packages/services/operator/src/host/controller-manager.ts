@@ -31,8 +31,8 @@ const BACKOFF = { initialMs: 250, maxMs: 30_000 };
 const STRIMZI_CHECK_MS = 10_000;
 
 /**
- * The metadata whose change triggers a reconciliation. It includes `generation`, and so covers the spec, but not the
- * status or the finalizers.
+ * Returns the part of the metadata whose change triggers a reconciliation. It includes `generation`, so a change of the
+ * spec triggers one. A change of the status or the finalizers does not.
  */
 const triggeringMetadata = (object: KubeObject | undefined) =>
   object && { ...object.metadata, resourceVersion: undefined, finalizers: undefined };
@@ -82,8 +82,8 @@ export class ControllerManager {
   }
 
   /**
-   * Removes the finalizers in the operator's own namespace, if the namespace is being deleted. Its deletion may be the
-   * reason why this pod is stopping. Call this after `close`, and only on the leader.
+   * Removes the finalizers in the operator's own namespace, if the namespace is being deleted. This pod may be stopping
+   * because of that deletion. Call this after `close`, and only on the leader.
    */
   leave(): Promise<void> {
     return this.#terminating.check(this.#context.installation.namespace);
@@ -158,7 +158,8 @@ export class ControllerManager {
       if (resource === undefined) return undefined;
       if (this.#terminating.released.has(resource.metadata.uid) && !resource.metadata.deletionTimestamp)
         return undefined;
-      // Check an unmanaged resource again later: it becomes ours if Strimzi is uninstalled.
+      // Check a resource that Strimzi manages again later, because this operator takes it over if Strimzi is
+      // uninstalled.
       if (!this.#isServed(resource, controller)) return BACKOFF.maxMs;
 
       const { requeueAfterMs, hasFailed } = await runReconciliation(

@@ -3,7 +3,10 @@ import { backoffMs, type Clock, type Logger, sleep } from '@skarab/base';
 import type { Kind, KubeObject } from '../core/objects.ts';
 import { hasStatus, type KubernetesApi, type Selection, WATCH_SECONDS, type WatchEvent } from './kubernetes-api.ts';
 
-/** `before` is undefined for a new object, and `after` for a deleted one. */
+/**
+ * Called when a cached object changes. `before` is undefined for a new object, and `after` is undefined for a deleted
+ * object.
+ */
 export type OnChange = (before: KubeObject | undefined, after: KubeObject | undefined) => void;
 
 export interface InformerContext {
@@ -58,7 +61,7 @@ export class Informer {
     if (versionOf(object) > BigInt(this.#version ?? 0)) this.#put(object);
   }
 
-  /** Removes a deleted object from the cache, unless a newer object has taken its name. */
+  /** Removes a deleted object from the cache, unless the cache has a newer object with the same name. */
   deleted(object: KubeObject): void {
     const before = this.#objects.get(keyOf(object));
     if (before === undefined || before.metadata.uid !== object.metadata.uid) return;

@@ -64,6 +64,6 @@ export interface KubernetesApi {
   replace<Type extends KubeObject>(kind: Kind<Type>, object: Type, subresource?: 'status'): Promise<Type>;
   /** Applies a JSON merge patch, in which null removes a field. */
   patch<Type extends KubeObject>(kind: Kind<Type>, object: KubeObject, patch: object): Promise<Type>;
-  /** Deletes the object with this UID, if it still exists. Resolves with it if it is still terminating. */
+  /** Deletes the object with this UID, if it still exists. Resolves with the object if it is still terminating. */
   delete<Type extends KubeObject>(kind: Kind<Type>, object: KubeObject): Promise<Type | undefined>;
 }

@@ -37,8 +37,8 @@ export class LeaderElector {
   }
 
   /**
-   * Acquires the Lease and keeps renewing it until the context's signal is aborted. `onLost` must abort that signal. It
-   * never rejects.
+   * Acquires the Lease and keeps renewing it until the context's signal is aborted. `onLost` must abort that signal.
+   * The returned promise never rejects.
    */
   async run(onAcquired: () => void, onLost: () => void): Promise<void> {
     const { clock, logger, signal } = this.#context;

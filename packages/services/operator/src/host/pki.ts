@@ -25,8 +25,8 @@ export interface IdentityRequest {
 /** Certificates are backdated by this much, to allow for clock skew between hosts. */
 const SKEW_MS = 600_000;
 /**
- * The maximum number of cross-signed certificates in a chain. Each CA key replacement adds one, which is used until the
- * replaced CA expires.
+ * The maximum number of cross-signed certificates in a chain. Each CA key replacement adds such a certificate, which
+ * stays in the chain until the replaced CA expires.
  */
 const MAX_CROSS_CERTIFICATES = 3;
 

@@ -1,6 +1,6 @@
 /**
- * Runs one reconciliation of one resource: the field validation, pausing, error handling and status update that all
- * controllers share.
+ * Runs one reconciliation of one resource, with the steps that all controllers share. It validates the fields and
+ * honors the pause annotation. Afterwards, it handles errors and updates the status.
  */
 import { InvalidResourceError, notReady, PAUSED, warning, withTimes } from '../core/conditions.ts';
 import type { FieldValidator } from '../core/field-support.ts';
@@ -10,8 +10,8 @@ import { hasStatus } from './kubernetes-api.ts';
 
 const RESYNC_MS = 120_000;
 /**
- * How soon an invalid resource is checked again. It may only lack an object that is not watched, such as a user's
- * Secret.
+ * How soon an invalid resource is checked again. It may be invalid only because an unwatched object, such as a user's
+ * Secret, does not exist yet.
  */
 const INVALID_REQUEUE_MS = 30_000;
 export const PAUSE = 'strimzi.io/pause-reconciliation';

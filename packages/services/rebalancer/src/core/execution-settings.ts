@@ -18,11 +18,12 @@ export const executionSettings = {
   leaderMoves: restricting(integer('num.concurrent.leader.movements', 1000, 1)),
   /**
    * The upper limit of the replication throttle, in bytes per second for each broker. An execution starts at half of
-   * it.
+   * this limit.
    */
   maxThrottle: restricting(bytes('default.replication.throttle', 104_857_600, 1)),
   /**
-   * The lower limit of the replication throttle, in bytes per second. It applies however high the clients' latency is.
+   * The lower limit of the replication throttle, in bytes per second. The throttle stays at this rate even if the
+   * clients' latency is still high.
    */
   minThrottle: bytes('min.replication.throttle', 1_048_576, 1),
   /**

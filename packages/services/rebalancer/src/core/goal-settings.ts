@@ -17,8 +17,8 @@ export const goalSettings = {
     ]),
   ),
   /**
-   * The goals to optimize after the hard goals, most important first, unless a request names its own. No goal is
-   * improved at the cost of an earlier one.
+   * The goals to optimize after the hard goals, most important first. They apply unless a request names its own goals.
+   * No goal is improved at the cost of an earlier goal.
    */
   defaultGoals: list('default.goals', [
     'ReplicaDistributionGoal',
@@ -34,11 +34,13 @@ export const goalSettings = {
   ]),
   /** A regular expression for topics that are never moved, except off brokers and disks that are being removed. */
   excludedTopics: restricting(pattern('topics.excluded.from.partition.movement')),
-  /** A regular expression for topics of which every broker must lead some partitions. */
+  /**
+   * A regular expression for topics whose leaders must be spread so that every broker leads some of their partitions.
+   */
   minLeaderTopics: pattern('topics.with.min.leaders.per.broker'),
   /**
-   * How many partitions every broker must lead of each topic in `topics.with.min.leaders.per.broker`. With 0, it is the
-   * topic's partition count divided by the number of brokers.
+   * The minimum number of partitions that every broker must lead, for each topic in
+   * `topics.with.min.leaders.per.broker`. With 0, it is the topic's partition count divided by the number of brokers.
    */
   minTopicLeaders: integer('min.topic.leaders.per.broker', 1),
   /** The maximum number of replicas on one broker. */

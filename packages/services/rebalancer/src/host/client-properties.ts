@@ -7,8 +7,8 @@ export const CLIENT_PREFIX = 'client.';
  * Returns the Kafka client properties from a rebalancer's configuration: `bootstrap.servers`, and those with the prefix
  * `client.`.
  *
- * @throws ConfigError if `security.protocol` is set without the prefix, as in a Cruise Control file, because it would
- * be ignored.
+ * @throws ConfigError if `security.protocol` is set without the prefix, as it is in a Cruise Control file. The setting
+ * would otherwise be silently ignored.
  */
 export function clientProperties(properties: ReadonlyMap<string, string>): Map<string, string> {
   const protocol = properties.get('security.protocol') ?? 'PLAINTEXT';

@@ -5,7 +5,10 @@ import type { AdminCluster } from '@skarab/client/admin';
 
 export interface HostContext {
   readonly kafka: Kafka;
-  /** Returns Admin API access for one operation, whose requests and retries together take at most `timeoutMs`. */
+  /**
+   * Returns an Admin API client for one operation. The operation's requests and retries together take at most
+   * `timeoutMs`.
+   */
   readonly call: (timeoutMs?: number) => AdminCluster;
   readonly clock: Clock;
   readonly random: Random;

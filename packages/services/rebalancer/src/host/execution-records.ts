@@ -15,8 +15,8 @@ export interface ExecutionRecord {
   /** The final statuses of earlier executions, newest first. */
   readonly earlier: readonly ExecutionStatus[];
   /**
-   * The brokers that earlier executions have removed. `demotedBrokers` lists the demoted brokers in the same way. A
-   * broker leaves its list when it is given replicas or leaders again.
+   * The brokers that earlier executions have removed. `demotedBrokers` are the brokers that earlier executions have
+   * demoted. A broker is dropped from these lists when it is given replicas or leaders again.
    */
   readonly removedBrokers: readonly number[];
   readonly demotedBrokers: readonly number[];
@@ -51,7 +51,8 @@ export const requestStop = (store: StateStore, id: string): Promise<void> => sto
 export const saveEnd = (lease: Lease, record: ExecutionRecord): Promise<void> => lease.put(EXECUTION, record);
 
 /**
- * Stores a new execution. The proposal is written first, so that a crash never leaves an execution without one.
+ * Stores a new execution. The proposal is written first, so that a crash never leaves an execution without its
+ * proposal.
  *
  * @throws KafkaError
  */

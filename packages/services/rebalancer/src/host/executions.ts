@@ -165,7 +165,7 @@ export class Executions {
     await this.#store.close();
   }
 
-  /** Runs the executor that `prepare` returns, unless this process already has one. */
+  /** Runs the executor that `prepare` returns, unless this process is already running an executor. */
   #run(prepare: () => Promise<[Executor, Lease] | undefined>): Promise<RunningExecution | undefined> {
     return this.#starting.run(async () => {
       if (this.#executor !== undefined) {

@@ -30,8 +30,8 @@ import { sendStep } from './send-step.ts';
 import { Throttles } from './throttles.ts';
 
 /**
- * The pause before the next check after a move has started or ended, so that small partitions move quickly. It doubles
- * while nothing changes.
+ * The delay before the next progress check after a move has started or ended. It is short, so that small partitions
+ * move quickly. The delay doubles while nothing changes.
  */
 const SHORTEST_PAUSE_MS = 50;
 /**

@@ -1,13 +1,13 @@
 /**
- * Rejects ignored settings that look like restrictions, as the service does, for programs that use the rebalancer as a
- * library.
+ * Rejects settings that look like restrictions but have no effect. The service does this check itself; this function is
+ * for programs that use the rebalancer as a library.
  */
 import { PropertyCatalogue } from '@skarab/service';
 import { engineSettings } from './rebalancer.ts';
 
 /**
- * These properties are exempt: a library has no web server to restrict, takes its Kafka client from the caller, and
- * never estimates capacity.
+ * The properties that are exempt from the check. A library has no web server, gets its Kafka client from the caller,
+ * and never estimates capacity.
  */
 const EXEMPT_PROPERTIES = /^(client|webserver)\.|\.capacity\.estimation$/;
 

@@ -37,7 +37,7 @@ export function publishedStatus(store: StateStore): ExecutionStatus | undefined 
   return store.get<LeaseRecord>(NAME)?.status;
 }
 
-/** Returns whether the lease has no holder, or one that seems to have crashed. */
+/** Returns whether the lease has no holder, or its holder seems to have crashed. */
 export function seemsAbandoned(store: StateStore, nowMs: number): boolean {
   const lease = store.get<LeaseRecord>(NAME);
   return lease === undefined || lease.holder === null || nowMs - lease.writtenMs > lease.periodMs;

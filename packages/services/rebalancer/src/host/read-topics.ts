@@ -49,7 +49,7 @@ export async function readTopics(context: HostContext, names?: readonly string[]
     }
   }
 
-  // Drop a topic that was recreated between two pages, which shows as a topic ID without partition 0.
+  // Drop a topic that was recreated between two pages. Such a topic appears under a new topic ID, without partition 0.
   const whole = [...topics.values()].filter(({ partitions }) => partitions[0] !== undefined);
   for (const chunk of chunksOf(whole, TOPICS_PER_REQUEST)) await readMinInSync(context, chunk);
   return whole;

@@ -32,7 +32,9 @@ import { Executions, type RunningExecution } from './executions.ts';
 import { loadSettings } from './load-settings.ts';
 import { readCluster } from './read-cluster.ts';
 
-/** All settings of the rebalancer library, which leaves out those of the REST service and of anomaly detection. */
+/**
+ * All settings of the rebalancer library. The settings of the REST service and of anomaly detection are not included.
+ */
 export const engineSettings = { ...goalSettings, ...executionSettings, ...loadSettings };
 
 export interface RebalancerOptions {
@@ -52,7 +54,10 @@ export interface ExecuteOptions {
 }
 
 const CALL_TIMEOUT_MS = 15_000;
-/** Shorter than `CALL_TIMEOUT_MS`, so that a call has time to try another broker if one does not respond. */
+/**
+ * The timeout of one request. It is shorter than `CALL_TIMEOUT_MS`, so that a call has time to try another broker if
+ * one does not respond.
+ */
 const REQUEST_TIMEOUT_MS = 5000;
 const MAX_WAITING = 32;
 /**

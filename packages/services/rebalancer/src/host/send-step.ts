@@ -1,6 +1,6 @@
 /**
- * Sends the requests of one execution step, and reports their results to the `Execution`. A request that fails with a
- * retriable error is decided again in the next step.
+ * Sends the requests of one execution step, and reports their results to the `Execution`. After a retriable error, the
+ * next step decides whether to send the request again.
  */
 import { KafkaError } from '@skarab/base';
 import { alterReassignments, electLeaders, errorIn } from '@skarab/client/admin';

@@ -141,8 +141,8 @@ export class StateStore {
     if (value === null) {
       this.#keys.delete(key);
       this.#validOffsets.delete(key);
-      // A tombstone removes the value only if it is for a part of a proposal. The names of such parts have a slash. Any
-      // other key may have been written again since it was selected for deletion.
+      // Apply a tombstone only if it is for a part of a proposal, whose name contains a slash. Any other key may have
+      // been written again since it was selected for deletion.
       if (name.includes('/') && this.#entries.get(name)?.key === key) this.#entries.delete(name);
       return;
     }

@@ -1,4 +1,4 @@
-/** Creates the state topic on brokers and disks that the first execution is not about to empty. */
+/** Creates the state topic. It avoids the brokers and disks that the first execution will empty. */
 import { KafkaError } from '@skarab/base';
 import { createTopics } from '@skarab/client/admin';
 import { alterReplicaLogDirsApi } from '@skarab/protocol';

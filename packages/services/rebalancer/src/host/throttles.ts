@@ -48,7 +48,7 @@ const RATES = [...REPLICATION_RATES, DISK_RATE];
 const CLUSTER: Resource = { type: 'BROKER', name: '' };
 
 /**
- * Whether an earlier execution has left throttles on a resource that can be reached now.
+ * Whether an earlier execution has left throttles that can be restored now. Throttles on dead brokers do not count.
  *
  * @throws KafkaError
  */
@@ -188,7 +188,7 @@ export class Throttles {
       const own = outcome.configs.filter((entry) => entry.source === `DYNAMIC_${source}_CONFIG`);
       const entries = namesOf(resource).flatMap((name): [string, string | null][] => {
         const value = own.find((entry) => entry.name === name)?.value;
-        // Leave a configuration alone in two cases:
+        // Do not change a configuration in two cases:
         // - The broker hides its value, so the value could not be restored.
         // - It is a per-broker configuration that is not set.
         return value === null || (value === undefined && source === 'BROKER') ? [] : [[name, value ?? null]];

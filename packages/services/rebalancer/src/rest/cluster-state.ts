@@ -7,7 +7,10 @@ import { withHeaders } from './responses.ts';
 type Counts = Record<number, number>;
 type Lists = Record<string, (readonly [TopicState, PartitionState])[]>;
 
-/** The per-broker counts cover all topics, but only the partitions of the `listed` topics are listed. */
+/**
+ * Builds the response. The per-broker counts cover all topics, but the partition lists include only the topics in
+ * `listed`.
+ */
 export function* buildClusterStateResponse(
   snapshot: ClusterSnapshot,
   listed: ReadonlySet<string>,

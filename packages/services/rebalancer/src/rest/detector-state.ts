@@ -47,7 +47,8 @@ export function detectorState(rest: RestContext): object {
 }
 
 /**
- * Returns one number for each Cruise Control anomaly type, which `read` computes from our anomaly kinds of that type.
+ * Returns one number for each Cruise Control anomaly type. `read` computes the number from the anomaly kinds that
+ * belong to that type.
  */
 function byType(read: (kinds: readonly AnomalyKind[]) => number): Record<string, number> {
   const groups = Map.groupBy(KINDS, (kind) => TYPES[kind][0]);

@@ -2,7 +2,7 @@
 import { type HttpError, type HttpResponse, json, text } from '@skarab/http';
 
 /**
- * Cruise Control clients conclude from this version header that the status 202 means "still in progress", and any other
+ * The version header. It tells Cruise Control clients that the status 202 means "still in progress", and that any other
  * status is final.
  */
 const VERSION = { 'cruise-control-version': '2.5.0' };

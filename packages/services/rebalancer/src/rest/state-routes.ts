@@ -95,7 +95,8 @@ async function executorState({ rebalancer }: RestContext): Promise<object> {
     : operation === 'demote-brokers'
       ? 'LEADER'
       : 'INTER_BROKER_REPLICA';
-  // Strimzi parses the start time from the first date in `triggeredTaskReason`, and fails if it has milliseconds.
+  // Strimzi parses the start time from the first date in `triggeredTaskReason`, and fails if that date has
+  // milliseconds.
   const date = new Date(startedMs).toISOString().replace(/\.\d+/, '');
 
   return {

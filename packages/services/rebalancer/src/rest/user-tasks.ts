@@ -58,8 +58,8 @@ export class UserTasks {
   }
 
   /**
-   * Starts a task. Executing tasks have their own limit, so that users who may only request proposals cannot block
-   * them.
+   * Starts a task. Dry runs and executions have separate limits, so that users who may only request proposals cannot
+   * block executions.
    *
    * @throws HttpError if too many tasks are active.
    */
@@ -93,8 +93,8 @@ export class UserTasks {
 }
 
 /**
- * Returns the error message for a client. For an unknown broker, it names Java's exception, because Strimzi looks for
- * that.
+ * Returns the error message for a client. For an unknown broker, the message includes the name of the Java exception,
+ * because Strimzi looks for that name.
  */
 export function messageOf(error: Error): string {
   if (!(error instanceof KafkaError)) return 'The rebalancer has failed; see its log';

@@ -1,5 +1,6 @@
 /**
- * The service's background loops: they sample the cluster, report and fix anomalies, and resume abandoned executions.
+ * The service's background loops. They sample the cluster, and report and fix anomalies. They also resume abandoned
+ * executions.
  */
 import { KafkaError, sleep } from '@skarab/base';
 import type { SettingsOf } from '@skarab/config/settings';
@@ -54,7 +55,7 @@ export class Monitor {
     ]);
   }
 
-  /** Logs the start of an execution of this instance, and logs and counts its end. */
+  /** Logs that this instance has started an execution. When the execution ends, it logs and counts the result. */
   follow({ status, ended }: RunningExecution): void {
     const { logger } = this.#context;
     const { id, operation, origin } = status();

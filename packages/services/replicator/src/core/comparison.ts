@@ -18,8 +18,8 @@ export type Verdict = 'equal' | 'extra' | 'compacted' | 'behind' | 'different' |
 export interface SideReport {
   readonly count: number;
   /**
-   * Eight hexadecimal digits. It depends on keys, values, headers and their order, but not on offsets, batches or
-   * compression.
+   * The checksum, as eight hexadecimal digits. It depends on keys, values, headers and their order, but not on offsets,
+   * batches or compression.
    */
   readonly checksum: string;
 }
@@ -83,8 +83,8 @@ export class Comparison {
   readonly #source = new RunningChecksum();
   readonly #target = new RunningChecksum();
   /**
-   * Whether the current remote records may predate the source's log start. This holds if the source has deleted records
-   * and none has matched yet.
+   * Whether the current remote records may be older than the source's log start offset. It is true if the source has
+   * deleted records, until the first remote record matches a source record.
    */
   #mayBeOlder: boolean;
   #olderCount = 0;

@@ -15,8 +15,8 @@ export const nameOfFlow = ({ source, target }: Flow): string => `${source}->${ta
 const BYTE_ARRAYS = 'org.apache.kafka.connect.converters.ByteArrayConverter';
 const CLIENT_PROPERTY = /^(producer|consumer|admin)/;
 /**
- * The unprefixed properties that are passed to workers. `CONNECTOR_PROPERTY` matches those passed to connectors in
- * addition to their own settings.
+ * Matches the unprefixed properties that are passed to workers. `CONNECTOR_PROPERTY` matches the unprefixed properties
+ * that connectors get in addition to their own settings.
  */
 const WORKER_PROPERTY =
   /^((offset|config|status)\.storage|(key|value|header)\.converter|task|worker|config\.providers)/;
@@ -26,7 +26,7 @@ const CONNECTOR_PROPERTY =
 const FLOW_ONLY_PROPERTY =
   /^(source|target|consumer|producer|admin|transforms|predicates|(key|value|header)\.converter|topic\.creation|exactly\.once(?!\.source)|transaction|offsets\.storage|task\.restart)\./;
 const PROCESS_PROPERTY = /^(clusters$|dedicated\.mode\.enable\.internal\.rest$|listeners|rest\.advertised\.)/;
-/** The properties of the HTTP server that all services have. */
+/** Matches the HTTP server properties that are common to all Skarab services. */
 export const HTTP_PROPERTY =
   /^(authentication\.(method|realm|users\.file|roles|scopes)|allowed\.hosts|trusted\.proxies|rest\.extension\.classes)$/;
 const SETTINGS = new Set(plugins.flatMap(({ settings }) => Object.keys(settings)));
@@ -201,9 +201,9 @@ function returningTopics(file: Properties, flow: Flow): Properties {
 }
 
 /**
- * Returns the properties that have no effect, here and on the JVM.
+ * Returns the properties that have no effect, either in Skarab or on the JVM.
  *
- * @throws ConfigError if one looks like a misspelled `topics.confined`.
+ * @throws ConfigError if such a property looks like a misspelled `topics.confined`.
  */
 export function ignoredProperties(file: Properties): string[] {
   const aliases = parseAliases(file);

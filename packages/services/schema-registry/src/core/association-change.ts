@@ -68,8 +68,10 @@ export function changedAssociation(old: Association, requested: AssociationSetti
 }
 
 /**
- * @throws RestError 40904 or 40905 if a strong association would share its subject. `old` is the association being
- * replaced, which is ignored.
+ * Checks that a strong association does not share its subject. `old` is the association being replaced, which is
+ * ignored.
+ *
+ * @throws RestError 40904 or 40905.
  */
 export function checkOwnership(state: RegistryState, { subject, lifecycle }: Association, old?: Association): void {
   const others = state.associations.with('subject', subject).filter((other) => other !== old);
@@ -88,8 +90,9 @@ export function checkChangeable(state: RegistryState, { subject }: Association):
  * Returns the records that delete associations. With `isCascading`, they also permanently delete the subjects of strong
  * associations, except in mode IMPORT.
  *
- * @throws RestError 40908 if an association is frozen and `isCascading` is false, 40904 or 42206 if a subject is still
- * in use, 42205 if a subject is read-only.
+ * @throws RestError 40908 if an association is frozen and `isCascading` is false.
+ * @throws RestError 40904 or 42206 if a subject is still in use.
+ * @throws RestError 42205 if a subject is read-only.
  */
 export function deleteAssociations(
   state: RegistryState,
@@ -97,8 +100,8 @@ export function deleteAssociations(
   isCascading: boolean,
 ): RegistryRecord[] {
   /**
-   * Maps each subject to delete to its last association in `deleted`. The subject's records follow the record of that
-   * association.
+   * Maps each subject to delete to its last association in `deleted`. The records that delete the subject come after
+   * the record that deletes this association.
    */
   const owners = new Map<string, Association>();
   for (const association of deleted) {

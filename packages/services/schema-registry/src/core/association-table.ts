@@ -1,8 +1,8 @@
 /** Stores associations. An association gives serializers the subject to use for the keys or values of a topic. */
 
 /**
- * A weak association may share its subject with other associations. A strong association owns its subject, and both can
- * be deleted together.
+ * A weak association may share its subject with other associations. A strong association owns its subject, so the
+ * subject can be deleted together with the association.
  */
 export const LIFECYCLES = ['WEAK', 'STRONG'] as const;
 export type Lifecycle = (typeof LIFECYCLES)[number];

@@ -11,8 +11,8 @@ import { RestError } from './rest-error.ts';
 import { pauseAfter, type Schema, type SchemaParser } from './schema-parser.ts';
 
 /**
- * Returns the versions that a new schema is compared with, newest first: the latest one, or all with a transitive
- * level.
+ * Returns the versions that a new schema is compared with, newest first. That is only the latest version, or all
+ * versions if the compatibility level is transitive.
  */
 export function versionsToCheck(
   { compatibilityLevel = 'NONE', compatibilityGroup }: SubjectConfig,

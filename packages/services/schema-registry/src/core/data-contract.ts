@@ -13,8 +13,8 @@ import {
 } from './registry-record.ts';
 
 /**
- * Returns the schema with the contract to register. The client's metadata and rules take precedence over the defaults,
- * and the overrides over both.
+ * Returns the schema with the metadata and rules to register. The client's values take precedence over the subject's
+ * defaults, and the subject's overrides take precedence over both.
  */
 export function withContract(config: SubjectConfig, content: SchemaContent): SchemaContent {
   const { defaultMetadata, overrideMetadata, defaultRuleSet, overrideRuleSet } = config;
@@ -28,8 +28,8 @@ export function withContract(config: SubjectConfig, content: SchemaContent): Sch
 }
 
 /**
- * Fills in missing metadata and rules from the latest version. A client sends empty metadata or rules to remove them.
- * Serializers register schemas without either, and that must not switch off a rule such as the encryption of a field.
+ * Fills in missing metadata and rules from the latest version. Serializers register schemas without them, and that must
+ * not switch off a rule such as the encryption of a field. To remove metadata or rules, a client sends empty ones.
  */
 export function inheritContract(latest: SchemaContent | undefined, content: SchemaContent): SchemaContent {
   return { ...content, metadata: content.metadata ?? latest?.metadata, ruleSet: content.ruleSet ?? latest?.ruleSet };
@@ -76,8 +76,8 @@ function mergeRules(under: RuleSet, over: RuleSet): RuleSet {
 }
 
 /**
- * Returns `ruleSet` with the rules of `merged` added, replacing rules of the same name, and without the rules named in
- * `removed`.
+ * Returns `ruleSet` with the rules of `merged` added, and the rules named in `removed` left out. An added rule replaces
+ * a rule with the same name.
  */
 export function changedRules(ruleSet: RuleSet = {}, merged: RuleSet = {}, removed: readonly string[] = []): RuleSet {
   const all = mergeRules(ruleSet, merged);

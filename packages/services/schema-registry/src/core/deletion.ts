@@ -102,8 +102,8 @@ export function deleteContext(state: RegistryState, context: string): RegistryDe
  * Returns the records that remove soft-deleted versions before an import, because imported IDs could clash with their
  * IDs. `scope` is as in `RegistryState.versionsWithin`.
  *
- * @throws RestError 42205 if the scope has versions that are not deleted, 42206 if schemas outside the scope reference
- * its versions.
+ * @throws RestError 42205 if the scope has versions that are not deleted.
+ * @throws RestError 42206 if schemas outside the scope reference its versions.
  */
 export function clearForImport(state: RegistryState, scope: string): RegistryRecord[] {
   const versions = state.versionsWithin(scope);
@@ -125,15 +125,17 @@ function settingsRemoval(state: RegistryState, subject: string): RegistryRecord[
 }
 
 /**
- * Returns the records of a permanent deletion. The record that preserves the highest ID comes first, so that a crash in
- * between cannot lose the ID.
+ * Returns the records of a permanent deletion. The record that preserves the highest ID comes first, so that the ID is
+ * not lost if only some of the records are written.
  */
 function removalRecords(state: RegistryState, versions: readonly SubjectVersion[]): RegistryRecord[] {
   const removals = versions.map(({ subject, version }) => ({ keytype: 'SCHEMA', subject, version }) as const);
   return [...lastIdRecords(state, versions), ...removals];
 }
 
-/** Returns a record for each context that loses the schema with its highest ID. */
+/**
+ * Returns a record that preserves the highest ID, for each context whose schema with the highest ID is being deleted.
+ */
 function lastIdRecords(state: RegistryState, versions: readonly SubjectVersion[]): RegistryRecord[] {
   const removed = new Set(versions);
   return [...new Set(versions.map(({ subject }) => contextOf(subject)))].flatMap((context) => {

@@ -55,7 +55,7 @@ export function assignLeader(members: readonly GroupMember[]): Uint8Array {
   return encode(assignment);
 }
 
-/** Returns undefined if no node is eligible. */
+/** Returns the leader that an assignment names, or undefined if no node is eligible. */
 export function decodeAssignment(bytes: Uint8Array): Leader | undefined {
   const assignment = decode<AssignmentJson>(bytes);
   const identity = assignment?.master_identity;
@@ -70,7 +70,7 @@ function encode(value: unknown): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(value));
 }
 
-/** Returns undefined if another member has sent malformed JSON. */
+/** Parses another member's JSON. Returns undefined if it is malformed. */
 function decode<Json>(bytes: Uint8Array): Json | undefined {
   try {
     return JSON.parse(new TextDecoder().decode(bytes)) as Json;

@@ -16,7 +16,7 @@ export class RecordSequence {
   readonly writer: WriterEpoch;
   #next = 0;
   /**
-   * How many sequence numbers have an append with an unknown outcome, counted from `#next`. It starts at 1, so the
+   * The number of sequence numbers, starting at `#next`, whose append has an unknown outcome. It starts at 1, so the
    * leader first appends a NOOP record. That record makes the new epoch known to the broker.
    */
   #unconfirmedCount = 1;

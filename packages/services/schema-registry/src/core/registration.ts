@@ -27,7 +27,7 @@ import {
 import { computeGuid, isSameContent } from './schema-guid.ts';
 import { type RegistryDependencies, versionsWithSchema } from './schema-lookup.ts';
 
-/** The highest ID and version. A serialized record has four bytes for the ID of its schema. */
+/** The highest possible schema ID and version number. A serialized record has four bytes for the ID of its schema. */
 const MAX_INT = 0x7fffffff;
 
 const RESERVED_NAMES = ['', '__GLOBAL', '__EMPTY'];
@@ -41,7 +41,7 @@ export interface NewSchema extends SchemaContent {
    * - Undefined matches any existing version with this schema.
    * - -1 matches only the latest version.
    *
-   * If no version matches, both values mean the next version.
+   * In both cases, the schema is registered as the next version if no version matches.
    */
   readonly version: number | undefined;
 }
@@ -110,8 +110,9 @@ export function* findRegistered(
  * Code path: registration, step 6 — decides: checks mode, references and compatibility, chooses ID and version, and
  * returns records.
  *
- * @throws RestError 40901 for an incompatible schema, 42201 for an invalid schema, 42205 if the mode forbids the change
- * or another schema has the ID.
+ * @throws RestError 40901 if the schema is incompatible.
+ * @throws RestError 42201 if the schema is invalid.
+ * @throws RestError 42205 if the mode forbids the change, or if another schema has the ID.
  */
 export function* register(
   dependencies: RegistryDependencies,
@@ -198,7 +199,8 @@ function checkReferences(state: RegistryState, context: string, { schemaType, re
 }
 
 /**
- * A request must have an ID in the modes IMPORT and FORWARD, and must not have an ID in READWRITE.
+ * Checks that the subject's mode allows the registration. The request must have an ID in the modes IMPORT and FORWARD,
+ * and must not have an ID in READWRITE.
  *
  * @throws RestError 42205.
  */

@@ -23,7 +23,7 @@ type Lists = Readonly<Record<string, readonly string[]>>;
 type StringMap = Readonly<Record<string, string>>;
 
 export interface Metadata {
-  /** The tags for each path in the schema. */
+  /** Maps each path in the schema to its tags. */
   readonly tags?: Lists | undefined;
   readonly properties?: StringMap | undefined;
   /** The names of the properties that are sensitive. */
@@ -126,7 +126,7 @@ export interface EncodedRecord {
   readonly value: string | null;
 }
 
-/** The only tenant. Only Confluent Cloud uses others. */
+/** The only tenant that this registry has. Other tenants exist only in Confluent Cloud. */
 const TENANT = 'default';
 
 export function encodeRecord(record: RegistryRecord): EncodedRecord {
@@ -199,7 +199,7 @@ function associationValue(association: Association): string {
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Returns undefined for unknown kinds of record, which later releases may add.
+ * Decodes a record. Returns undefined for unknown kinds of record, which later releases may add.
  *
  * @throws SyntaxError or TypeError if the record is malformed.
  */

@@ -34,8 +34,8 @@ export interface SubjectVersion {
 interface SchemaContext {
   readonly byId: Map<number, StoredSchema>;
   /**
-   * The schemas by GUID. Several can share one if a schema was imported with another ID, or if they differ only in
-   * something that the GUID ignores.
+   * The schemas by GUID. Several schemas can have the same GUID if one was imported with another ID, or if they differ
+   * only in something that the GUID ignores.
    */
   readonly byGuid: Map<string, readonly StoredSchema[]>;
   /** The highest ID assigned so far, including the IDs of deleted schemas. */
@@ -99,8 +99,8 @@ export class RegistryState {
   }
 
   /**
-   * Makes this new state continue after the highest IDs of `other`, because clients may have produced records with
-   * those IDs.
+   * Makes this state assign only IDs that are higher than those in `other`, because clients may have produced records
+   * with the IDs of `other`.
    */
   skipIdsOf(other: RegistryState): void {
     for (const [name, { lastId }] of other.#contexts) this.#context(name).lastId = lastId;

@@ -14,8 +14,8 @@ type Part = string | Uint8Array | undefined;
 const PRESENT = Uint8Array.of(1);
 
 /**
- * Different contents can have the same GUID, such as the same text with two schema types. Use `isSameContent` to test
- * for equality.
+ * Returns the GUID of a schema. Different contents can have the same GUID, such as the same text with two schema types.
+ * Use `isSameContent` to test for equality.
  */
 export function computeGuid({ schema, references, metadata, ruleSet }: SchemaContent): string {
   const parts = [

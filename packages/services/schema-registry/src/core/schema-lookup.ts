@@ -12,9 +12,9 @@ import type { SchemaParser } from './schema-parser.ts';
 const MAX_VERSION = 0x7fffffff;
 
 /**
- * Returns the versions of a subject; soft-deleted versions only with `withDeleted`.
+ * Returns the versions of a subject. Soft-deleted versions are included only with `withDeleted`.
  *
- * @throws RestError 40401 if there are none.
+ * @throws RestError 40401 if there are no versions.
  */
 export function existingVersions(state: RegistryState, subject: string, withDeleted = false): SubjectVersion[] {
   const versions = state.versionsOf(subject).filter(({ isDeleted }) => withDeleted || !isDeleted);
@@ -23,9 +23,12 @@ export function existingVersions(state: RegistryState, subject: string, withDele
 }
 
 /**
- * `text` is a version number, or `latest` or `-1` for the newest version that is not deleted.
+ * Finds a version of a subject. `text` is a version number, or `latest` or `-1` for the newest version that is not
+ * deleted.
  *
- * @throws RestError 42202, 40401, 40402.
+ * @throws RestError 42202 if `text` is invalid.
+ * @throws RestError 40401 if the subject does not exist.
+ * @throws RestError 40402 if the version does not exist.
  */
 export function findVersion(state: RegistryState, subject: string, text: string, withDeleted = false): SubjectVersion {
   const number = parseVersion(text);

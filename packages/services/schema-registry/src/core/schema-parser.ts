@@ -16,13 +16,13 @@ import { invalidSchema, RestError, unparsableSchema } from './rest-error.ts';
 export type Schema = ReturnType<typeof parseSchema>;
 
 /**
- * The limit for the total length of the schemas in the cache, in characters. It fits the largest request, its stored
- * form and the previous version. A parsed schema takes up to 50 times as much memory as its source.
+ * The limit for the total length of the schemas in the cache, in characters. It is enough for the largest request's
+ * schema, its stored form and the previous version. A parsed schema takes up to 50 times as much memory as its source.
  */
 const MAX_CACHED_LENGTH = 4_000_000;
 /**
- * If a schema and its references have more characters than this, the work on the schema yields to the event loop
- * between phases.
+ * If a schema and its references have more characters than this, the registry yields to the event loop between the
+ * phases of processing it.
  */
 const SHORT_LENGTH = 20_000;
 /**
@@ -205,7 +205,10 @@ export function* pauseAfter(schema: Schema): Steps<void> {
   if (longSchemas.has(schema)) yield;
 }
 
-/** Resolves the type references of a long Protobuf schema in steps. A short schema does that on demand. */
+/**
+ * Resolves the type references of a long Protobuf schema in steps. The references of a short schema are resolved on
+ * demand.
+ */
 function* link(schema: Schema): Steps<void> {
   if (!(schema instanceof ProtobufSchema && longSchemas.has(schema))) return;
   yield* schema.prepare();
@@ -233,7 +236,7 @@ function toRestError({ schemaType }: SchemaContent, error: unknown): unknown {
 
 /**
  * Caches the canonical and the normalized form of each schema, because clients register the same schemas whenever they
- * start. The inner key is `normalize`.
+ * start. The key of the inner map is true for the normalized form.
  */
 const textsBySchema = new WeakMap<Schema, Map<boolean, string>>();
 const identitiesBySchema = new WeakMap<Schema, Map<boolean, string>>();

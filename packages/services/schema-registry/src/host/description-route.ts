@@ -13,7 +13,10 @@ const INFO = {
 const TYPES = [DEFAULT_CONTENT_TYPE];
 const DEFAULTS = { statuses: [200], returns: v.unknown(), bodyTypes: TYPES, responseTypes: TYPES };
 
-/** Returns `GET /openapi.json`. It leaves out the copies of paths below a context or with a trailing slash. */
+/**
+ * Returns the route `GET /openapi.json`. The document leaves out the path variants that start with `/contexts/:context`
+ * or end with a slash.
+ */
 export function descriptionRoute(endpoints: readonly Endpoint[]): Route {
   const described = endpoints.filter(({ path }) => !/^\/contexts\/:context\/|.\/$/.test(path));
   return openApiRoute(

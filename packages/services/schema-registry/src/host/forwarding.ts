@@ -22,8 +22,8 @@ export const isUnsent = ({ cause }: RestError): boolean => (cause as ForwardingE
  *
  * Code path: registration, step 4 — on a follower, sends the request to the leader, where it starts again at step 1.
  *
- * @throws RestError 50003 if the leader does not respond or no longer leads; 50005 if the caller's identity cannot be
- * forwarded.
+ * @throws RestError 50003 if the leader does not respond or no longer leads.
+ * @throws RestError 50005 if the caller's identity cannot be forwarded.
  */
 export async function forward(
   leaderUrl: string,

@@ -18,8 +18,8 @@ export class FreshReads {
   #isRefreshing = false;
   #isFailing = false;
   /**
-   * The term in which this node is the leader and has read all changes of earlier leaders. Reads need no refresh during
-   * this term.
+   * The current election term, if this node is the leader and has read all changes of earlier leaders. Reads need no
+   * refresh during this term.
    */
   #currentTerm: number | undefined;
 

@@ -51,11 +51,14 @@ const GROUP = {
   heartbeatIntervalMs: 2000,
   rebalanceTimeoutMs: 10_000,
 };
-/** Later versions of these APIs identify topics by ID instead of by name. */
+/** Use older versions of these APIs, because later versions identify topics by ID instead of by name. */
 const commitByName = withVersions(offsetCommitApi, { max: 9 });
 const fetchByName = withVersions(offsetFetchApi, { min: 8, max: 9 });
 const MAX_INT = 0x7fffffff;
-/** The leader's lease: how long after its last proof of leadership it may still begin an append. */
+/**
+ * The duration of the leader's lease: how long it may still begin an append after the coordinator last confirmed its
+ * leadership.
+ */
 const LEASE_MS = SESSION_TIMEOUT_MS - WRITE_TIMEOUT_MS;
 
 export class LeaderElection {

@@ -64,7 +64,10 @@ export class SchemaRegistryServer extends Service {
    * Starts a node, by default on port 8081, and resolves when it has read all schemas and serves them. `failed` rejects
    * if it cannot read its topic any more.
    *
-   * @throws ConfigError, ClientError, StateError, TransportError LISTEN.
+   * @throws ConfigError
+   * @throws ClientError
+   * @throws StateError
+   * @throws TransportError LISTEN.
    */
   static async start(options: SchemaRegistryOptions): Promise<SchemaRegistryServer> {
     const ownOptions = [...Object.keys(registrySettings), 'accessRules'];
@@ -261,8 +264,8 @@ function unlessRestError(error: unknown): undefined {
 }
 
 /**
- * Returns whether the headers show that there is no body. In HTTP/2, a body needs no header. So an empty HTTP/2 body
- * without a length is not recognized here, and counts as invalid JSON.
+ * Returns whether the headers show that there is no body. An HTTP/2 request can have a body without Content-Length. So
+ * an empty HTTP/2 body without that header is not recognized here, and counts as invalid JSON.
  */
 function isEmpty({ headers }: HttpRequest): boolean {
   const length = headers['content-length'];

@@ -27,7 +27,8 @@ export class RegistryWriter {
    *
    * @throws any error of `decide`.
    * @throws ClientError or StateError if appending fails.
-   * @throws RestError 50002 if `signal` aborted while the change was queued, 50004 if this node no longer leads.
+   * @throws RestError 50002 if `signal` aborted while the change was queued.
+   * @throws RestError 50004 if this node no longer leads.
    */
   write(decide: () => RegistryDecision | Promise<RegistryDecision>, signal: AbortSignal): Promise<unknown> {
     const done = this.#last.then(() => {
@@ -74,9 +75,12 @@ export class RegistryWriter {
   }
 
   /**
+   * Appends records, and checks that the offset has advanced. It does not advance if the topic has lost records. It
+   * also does not advance if the group has lost the latest epoch, so that the broker mistakes the records for
+   * duplicates of another leader's records.
+   *
    * @throws the same errors as `SchemaLog.append`.
-   * @throws ApiError INVALID_PRODUCER_EPOCH if the offset has not advanced. That happens if the topic has lost records,
-   * or if the group has lost an epoch and the broker mistakes the records for duplicates of another leader's records.
+   * @throws ApiError INVALID_PRODUCER_EPOCH if the offset has not advanced.
    */
   async #append(records: readonly RegistryRecord[], sequence: RecordSequence): Promise<void> {
     const offset = await this.#log.append(records, sequence);

@@ -1,6 +1,6 @@
 /**
- * Appends records to the schemas topic with the caller's producer ID, epoch and sequence numbers. A producer
- * of @skarab/client would choose its own.
+ * Appends records to the schemas topic with the caller's producer ID, epoch and sequence numbers. The producer of
+ * `@skarab/client` cannot be used, because it chooses these values itself.
  */
 
 import { TransportError } from '@skarab/base';
@@ -20,7 +20,7 @@ import type { RecordSequence } from '../core/record-sequence.ts';
 import { encodeRecord, type RegistryRecord } from '../core/registry-record.ts';
 
 const ACKS_ALL = -1;
-/** Later versions of Produce identify topics by ID instead of by name. */
+/** Use an older version of Produce, because later versions identify topics by ID instead of by name. */
 const produceByName = withVersions(produceApi, { max: 12 });
 
 export class TopicAppender {
@@ -64,7 +64,8 @@ export class TopicAppender {
     const { clock, cluster } = this.#context;
     const topic = newTopicProduceData({ name: this.#topic, partitionData: [{ index: 0, records: batch }] });
     const leader = await cluster.leaderOf(this.#topic, 0, Math.max(1, endMs - clock.monotonicMs()));
-    // Finding the partition's leader may have used up the time, and another registry node may lead by now.
+    // Check the deadline again. Finding the partition's leader may have taken so long that another registry node is now
+    // the registry's leader.
     const timeoutMs = Math.ceil(endMs - clock.monotonicMs());
     if (timeoutMs <= 0)
       throw new TransportError('TIMEOUT', `cannot write to the topic ${this.#topic} in time`, { retriable: true });

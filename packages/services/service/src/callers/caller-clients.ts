@@ -38,7 +38,10 @@ export interface CallerClientsOptions {
   readonly maxCallers?: number | undefined;
 }
 
-/** A caller's credentials for clients that outlive the request that opened them, and perhaps also its OAuth token. */
+/**
+ * A caller's credentials for Kafka clients that outlive the request that opened them. Such clients may also outlive the
+ * caller's OAuth token.
+ */
 export interface RenewableCredentials {
   readonly kafka: Kafka;
   /** Call this with each later request of the same principal, so that the clients pick up a newer token. */
@@ -55,7 +58,9 @@ interface Entry {
   readonly client: CallerClient;
   /** The caller's principal. One user can have many entries, one for each token. */
   readonly user: string;
-  /** The SASL client, if it authenticates with a delegation token, which must be expired when the entry is closed. */
+  /**
+   * The SASL client, if it authenticates with a delegation token. That token must be expired when the entry is closed.
+   */
   readonly delegated: DelegationTokenSaslClient | undefined;
   usedMs: number;
 }
@@ -97,8 +102,8 @@ export class CallerClients {
    * Code path: gateway-request, step 8 — supplies the producer for step 7, authenticated as the caller if the gateway
    * is configured for that.
    *
-   * @throws HttpError 503 if there are too many callers, 403 if the service cannot authenticate to Kafka with this kind
-   * of credentials.
+   * @throws HttpError 503 if there are too many callers.
+   * @throws HttpError 403 if the service cannot authenticate to Kafka with this kind of credentials.
    */
   of(caller: Caller): CallerClient {
     const sasl = this.#resolveCredentials(caller);

@@ -48,9 +48,10 @@ export class CallerTokens {
   }
 
   /**
-   * Resolves once all brokers accept the token.
+   * Creates a token for `owner`, and resolves once all brokers accept it.
    *
-   * @throws HttpError 403 if this service may not act for `owner`, 503 for other failures.
+   * @throws HttpError 403 if this service may not act for `owner`.
+   * @throws HttpError 503 if the token cannot be created for another reason.
    */
   async create(owner: string): Promise<CallerToken> {
     const { mechanism, admin, random, logger } = this.#options;

@@ -19,8 +19,8 @@ export interface DelegationTokenOptions {
   readonly tokens: CallerTokens;
   readonly clock: Clock;
   /**
-   * Called when creating a token fails. Kafka clients do not retry a failed authentication, so their owner must replace
-   * them.
+   * Called when creating a token fails. Kafka clients do not retry a failed authentication, so the callback must
+   * replace the clients that use this SASL client.
    */
   readonly onFailed: () => void;
 }
@@ -50,8 +50,8 @@ export class DelegationTokenSaslClient implements SaslClient {
     const current = this.#current;
     return {
       respond: async (challenge) => (await exchange).respond(challenge),
-      // The token may have been expired early, so replace it. But wait a little, because brokers may just not know a
-      // new token yet.
+      // Replace the token, because someone may have expired it early. Wait until it is `MIN_AGE_MS` old, because
+      // brokers may simply not know a new token yet.
       onFailed: () => {
         if (current !== undefined) current.replaceAtMs = Math.min(current.replaceAtMs, current.createdMs + MIN_AGE_MS);
       },

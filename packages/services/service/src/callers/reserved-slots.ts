@@ -1,6 +1,6 @@
 /**
  * Keeps one caller from exhausting a limited resource, such as open queues. The last tenth of the slots is reserved for
- * callers that use few.
+ * callers that hold only a few slots.
  */
 
 const RESERVED_SHARE = 0.1;
@@ -8,8 +8,8 @@ const RESERVED_SHARE = 0.1;
 const SMALL_SHARE = 0.01;
 
 /**
- * Returns whether a caller may take another slot. `countOwn` counts the caller's slots, and is called only when few are
- * left.
+ * Returns whether a caller may take another slot. `countOwn` counts the caller's slots. It is called only when few
+ * slots are free.
  */
 export function hasFreeSlot(max: number, taken: number, countOwn: () => number): boolean {
   if (taken >= max) return false;

@@ -11,15 +11,14 @@ export type Entry<Key = string> = readonly [key: Key, value: unknown];
 
 const keyHashCode = (entry: Entry<unknown>): number => valueHashCode(entry[0]);
 
-/** Returns entries in the order of a HashMap that was created with `capacity` and then received them. */
+/** Returns `entries` in the iteration order of a HashMap with the initial capacity `capacity`. */
 export function inHashOrder<Key>(entries: readonly Entry<Key>[], capacity = DEFAULT_CAPACITY): readonly Entry<Key>[] {
   if (entries.length < 2) return entries;
   return sortByBucket(entries, keyHashCode, grownCapacity(entries.length, tableSizeFor(capacity)));
 }
 
 /**
- * Returns an object whose properties are in the order of `inHashOrder`, except that JavaScript puts names that are
- * numbers first.
+ * Returns an object whose properties are in the order of `inHashOrder`, except that JavaScript puts numeric keys first.
  */
 export function hashedFields(entries: readonly Entry[], capacity?: number): Fields {
   const fields: Fields = {};

@@ -8,7 +8,7 @@ const SYNTAX: JsonSyntax = {
   error: (expected, position) => notJson(`expected ${expected} at character ${position}`),
 };
 
-/** Its methods throw a `DataError` for invalid JSON. */
+/** A JSON tokenizer whose methods throw a `DataError` for invalid JSON. */
 export class JsonCursor extends JsonTokenizer {
   constructor(text: string) {
     super(boundedJson(text), SYNTAX);

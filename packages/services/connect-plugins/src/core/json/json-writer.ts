@@ -29,7 +29,7 @@ import {
 export interface JsonOptions {
   /** Whether a decimal is written as its bytes or as a number. Default: base64. */
   readonly decimalFormat?: 'base64' | 'numeric';
-  /** Whether a null becomes the default of its schema. Default: true. */
+  /** Whether a null is replaced with its schema's default value. Default: true. */
   readonly replacesNullWithDefault?: boolean;
 }
 

@@ -67,7 +67,10 @@ class SchemaMapper {
   readonly #mapping: AvroMapping;
   /** The named types defined so far. Avro allows only one definition, and later uses refer to it by name. */
   readonly #defined = new Set<string>();
-  /** For each generated name prefix, the unnamed schemas seen so far, as JSON. A schema's index determines its name. */
+  /**
+   * Maps each prefix of generated names to the unnamed schemas seen so far, as JSON. A schema's index in that list
+   * determines its name.
+   */
   readonly #generatedNames = new Map<string, string[]>();
 
   constructor(mapping: AvroMapping) {

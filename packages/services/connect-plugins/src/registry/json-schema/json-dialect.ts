@@ -42,7 +42,8 @@ export const writerDialect: WriterDialect = (schema, compile) => {
 };
 
 /**
- * Counts how many of a JSON object's properties a union branch has fields for. The branch with the most is tried first.
+ * Counts the properties of a JSON object that are also fields of a union branch. The branch with the highest count is
+ * tried first.
  */
 function countMatchingFields(schema: Schema, names: ReadonlySet<string>): number {
   return schema.type === 'struct' ? schema.fields.filter(({ name }) => names.has(name)).length : names.size;

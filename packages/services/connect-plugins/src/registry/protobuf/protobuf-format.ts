@@ -11,7 +11,10 @@ import { MessageMapper } from './protobuf-reader.ts';
 import { ProtobufWriterCompiler } from './protobuf-writer.ts';
 import { protoFileText } from './to-proto-file.ts';
 
-/** Chooses the message type to write: the one named like the Connect schema, or else the first in the .proto file. */
+/**
+ * Chooses the message type to write: the message with the same name as the Connect schema, or else the first message in
+ * the .proto file.
+ */
 function messageNameFor(schema: Schema, file: ProtobufSchema): string {
   if (schema.type !== 'struct') return wrapperNameOf(schema);
   const names = file.file.messageType.map((_, index) => file.messageName([index]));

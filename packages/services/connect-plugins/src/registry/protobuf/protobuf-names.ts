@@ -22,7 +22,7 @@ export const META_FILE = 'confluent/meta.proto';
 export const isUnion = (schema: Schema): schema is StructSchema & { name: `${typeof UNION}${string}` } =>
   schema.type === 'struct' && schema.name?.startsWith(UNION) === true;
 
-/** The Protobuf message and .proto file for each of Connect's logical types. */
+/** Maps each of Connect's logical types to its Protobuf message and .proto file. */
 export const LOGICAL_MESSAGES: ReadonlyMap<string | undefined, readonly [message: string, file: string]> = new Map([
   [LogicalType.decimal, ['confluent.type.Decimal', 'confluent/type/decimal.proto']],
   [LogicalType.date, ['google.type.Date', 'google/type/date.proto']],

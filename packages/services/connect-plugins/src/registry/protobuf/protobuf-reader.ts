@@ -38,7 +38,7 @@ interface MappedValue {
 
 /**
  * The reader of one message field. A field can occur several times, so `read` receives its own previous result.
- * `finish` turns the last result into the value. It receives undefined if the field was absent.
+ * `finish` converts the last result of `read` to the field's value, and receives undefined if the field was absent.
  */
 interface FieldReader {
   readonly number: number;
@@ -50,7 +50,7 @@ interface FieldReader {
 const FIELD_META = new ProtobufSchema(`syntax = "proto3"; import "${META_FILE}";`).types.getExtension(
   'confluent.field_meta',
 )!;
-/** Zero bytes, from which the reader of any scalar type produces that type's default value. */
+/** A buffer of zeros. Reading any scalar type from it gives that type's default value. */
 const ZEROS = new Uint8Array(8);
 const TYPES: Readonly<Record<string, PrimitiveType>> = {
   double: 'float64',
@@ -193,7 +193,7 @@ export class MessageMapper {
     const fieldReader = isRepeated
       ? this.#repeated(field)
       : single(part, this.#value(part, field ? paramsOf(field) : {}), hasPresence);
-    // Unless one of these two settings says how nullable fields are marked, every field must be treated as optional.
+    // Treat every field as optional, unless one of these two settings says how nullable fields are marked.
     const knowsRequired = this.#settings['optional.for.nullables'] || this.#settings['wrapper.for.nullables'];
     const optional = !knowsRequired || isRepeated || hasPresence || part.enum !== undefined || undefined;
     return {

@@ -25,7 +25,7 @@ import {
 
 type Write<Value = unknown> = (writer: BinaryWriter, value: Value) => void;
 
-/** The scalar types that can hold the values of each Connect type. */
+/** Maps each Connect type to a pattern for the Protobuf scalar types that can hold its values. */
 const TARGETS: Readonly<Record<string, RegExp>> = {
   int8: /\d/,
   int16: /\d/,

@@ -42,7 +42,7 @@ export function protoFileText(schema: Schema, settings: ProtobufSettings): strin
   return schema.type === 'struct' ? new FileBuilder(settings).file(schema.name, schema.fields) : WRAPPERS_FILE;
 }
 
-/** The source of the message and enum definitions nested in a message, by name. */
+/** Maps the name of each nested message or enum to its .proto source. */
 type Nested = Map<string, string>;
 
 class FileBuilder {

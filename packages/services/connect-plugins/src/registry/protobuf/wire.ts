@@ -14,8 +14,8 @@ export interface ValueType {
 }
 
 /**
- * The key or value of a map entry. It is a real field if the entry is an ordinary message that only looks like a map
- * entry.
+ * The key or value of a map entry. It is a `DescField` if the map is encoded as a repeated message instead of as a
+ * Protobuf `map`.
  */
 export type EntryPart = DescField | (ValueType & { readonly number: number });
 

@@ -34,11 +34,11 @@ export interface ColumnType {
    * omits.
    */
   readonly zero: string;
-  /** The value for such an omitted column, if it differs from `parse(zero)`. */
+  /** The value of a NOT NULL column that the old row of a delete omits. Default: `parse(zero)`. */
   readonly absent?: unknown;
   /**
-   * Converts the configured placeholder bytes to the value that marks an unchanged TOAST column. Without it, the zero
-   * value is used.
+   * Converts the configured placeholder bytes to the value that marks an unchanged TOAST column. If this function is
+   * undefined, the type's zero value is used.
    */
   readonly placeholder?: ((bytes: Buffer) => unknown) | undefined;
 }

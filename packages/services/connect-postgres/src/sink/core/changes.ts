@@ -26,14 +26,14 @@ export interface Change {
 interface Layout extends TableShape {
   readonly keySchema: Schema | undefined;
   readonly rowSchema: StructSchema | undefined;
-  /** The record's field name for each column. It may differ from the column name in case. */
+  /** The name of the record field for each column. The two names may differ in letter case. */
   readonly fields: readonly string[];
 }
 
 const MAX_NAME_SIZE = 63;
 /**
- * The size limit of the layout cache. Table names can come from record contents, so their number is otherwise
- * unbounded.
+ * The size limit of the layout cache. Table names can come from record contents, so the cache could otherwise grow
+ * without limit.
  */
 const MAX_LAYOUTS = 10_000;
 const KAFKA_KEY: readonly Field[] = [

@@ -18,7 +18,7 @@ const vector = (numbers: number[]): string => `[${numbers.join(',')}]`;
 /** Quotes and escapes an element of an array literal or an hstore literal. */
 const element = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
 
-/** The bit in the type of PostGIS's extended WKB which says that an SRID follows. */
+/** The flag that says that an SRID follows. It is a bit in the type field of PostGIS's extended WKB. */
 const HAS_SRID = 0x20;
 
 /**
@@ -78,8 +78,8 @@ const MILLI_TIME: Mapping = ['time', (time: number) => formatTime(time, 3)];
 const MILLI_TIMESTAMP: Mapping = ['timestamp', timestampFormatter(3)];
 
 /**
- * The column type and formatter for each logical type. A key, such as `int32 time.Date`, consists of the Connect schema
- * type and the schema name. The name lacks the prefix `io.debezium.`.
+ * Maps each logical type to its column type and formatter. A key, such as `int32 time.Date`, consists of the Connect
+ * schema type and the schema name, without the prefix `io.debezium.`.
  */
 const LOGICAL_TYPES: Readonly<Record<string, Mapping>> = {
   [`int32 ${LogicalType.date}`]: DATE,
@@ -126,13 +126,14 @@ const LOGICAL_TYPES: Readonly<Record<string, Mapping>> = {
 };
 
 /**
- * The PostgreSQL types that the sink recreates exactly if the source names them with `column.propagate.source.type`.
+ * The source column types that the sink reuses when it creates a column. The source connector reports them if
+ * `column.propagate.source.type` is set.
  */
 const SOURCE_TYPES =
   /^(jsonb|hstore|varbit|citext|inet|cidr|macaddr8?|(int4|int8|num|date|ts|tstz)range|money|oid|point|lseg|path|polygon|box)$/;
 /**
- * The size of the WKB header (byte order, type and counts) before the coordinates, for each geometric type that
- * Debezium encodes as WKB.
+ * Maps each geometric type that Debezium encodes as WKB to the size of its header. The header holds the byte order, the
+ * type and the element counts.
  */
 const SHAPE_HEADER_SIZES: Readonly<Record<string, number>> = { lseg: 9, path: 9, polygon: 13, box: 13 };
 
@@ -172,8 +173,8 @@ function mappingOf(schema: Schema, target: string | undefined): Mapping {
 }
 
 /**
- * Maps arrays, maps and structs. An array of simple values becomes a PostgreSQL array, a map can go into an hstore
- * column, and everything else becomes JSON.
+ * Maps arrays, maps and structs to column types. An array of simple values becomes a PostgreSQL array. A map becomes an
+ * hstore if the column has that type. Everything else becomes JSON.
  */
 function compositeMapping(schema: Schema, target: string | undefined): Mapping {
   if (schema.type === 'map' && target === 'hstore') return [target, hstore];

@@ -28,7 +28,7 @@ export interface SinkOptions {
   readonly excludedFields: readonly string[];
   /** The placeholder for an unchanged TOAST value. With the prefix `hex:`, the rest is hexadecimal bytes. */
   readonly placeholder: string;
-  /** The time zone in which instants are written to columns without a time zone. */
+  /** The time zone to which timestamps are converted for columns whose type has no time zone. */
   readonly timeZone: string;
   /** The maximum number of records in one database transaction. */
   readonly batchSize: number;

@@ -13,7 +13,10 @@ import type { SinkOptions } from './sink-options.ts';
 import type { Column } from './table-changes.ts';
 import { localTimes } from './time-formats.ts';
 
-/** A shape whose table exists with all its columns, with a literal formatter for each column. */
+/**
+ * A `TableShape` that is ready for writing: its table and columns exist, and each column has a function that formats
+ * values as SQL literals.
+ */
 export interface Target {
   readonly shape: TableShape;
   /** The quoted names of the columns. */
@@ -78,8 +81,8 @@ const isPartial = ({ literals }: Row): boolean => literals.includes(undefined);
 const keyOf = ({ literals, target }: Row): string => literals.slice(0, target.shape.keyCount).join(',');
 
 /**
- * Returns the end of the run of rows from `start` that can share one statement. An upsert run ends at a repeated key,
- * because one statement cannot change a row twice.
+ * Finds the consecutive rows from `start` that can share one statement, and returns their end index. Upserts with the
+ * same key cannot share a statement, because one statement cannot change a row twice.
  */
 function endOfRun(rows: readonly Row[], start: number, mode: SinkOptions['insertMode']): number {
   const first = rows[start]!;

@@ -2,7 +2,7 @@
 import { DAY_MS, zoneOffsets } from '@skarab/base/dates';
 import { LogicalType, type Schema } from '@skarab/connector';
 
-/** The range of the years 1 to 9999, and the range of PostgreSQL's `date` type, in days since the Unix epoch. */
+/** Two ranges, in days since the Unix epoch: the years 1 to 9999, and the dates that PostgreSQL supports. */
 const [FIRST_ISO_DAY, LAST_ISO_DAY, FIRST_DAY, LAST_DAY] = [-719_162, 2_932_896, -2_440_588, 2_145_042_905];
 /** Debezium's values for -infinity and infinity. Timestamps at or beyond them count as infinite, in any unit. */
 const [MINUS_INFINITY, INFINITY] = [-9_223_372_036_832_400_000n, 9_223_372_036_825_200_000n];

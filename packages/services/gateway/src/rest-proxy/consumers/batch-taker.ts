@@ -82,7 +82,7 @@ export class BatchTaker {
       await batches.return();
     } catch (error) {
       this.#taking = undefined;
-      // Another request has closed the consumer.
+      // A StateError means that another request has closed the consumer.
       if (error instanceof StateError) return undefined;
       if (this.#isWanted) throw error;
       this.#error = error;

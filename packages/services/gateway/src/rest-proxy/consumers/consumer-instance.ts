@@ -107,7 +107,7 @@ export class ConsumerInstance {
   /** Seeks back to these records, because their response did not reach the client. Never rejects. */
   async unread(views: readonly RecordView[]): Promise<void> {
     const firsts = new Map(views.toSorted((a, b) => b.offset - a.offset).map((view) => [nameOf(view), view]));
-    // Skip partitions without a position: another member may own them now, and starts at the last commit.
+    // Skip partitions without a position. Another member may own them now, and that member starts at the last commit.
     for (const position of this.#consumer.positions()) {
       const first = firsts.get(nameOf(position));
       // The position may already have been moved back further, for an earlier response that was lost.

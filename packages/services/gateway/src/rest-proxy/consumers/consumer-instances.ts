@@ -48,7 +48,10 @@ export class ConsumerInstances {
     return this.#entries.size;
   }
 
-  /** @throws RestError 40902 if the name is taken; 503 if there are too many instances, or too many of one caller. */
+  /**
+   * @throws RestError 40902 if the name is taken.
+   * @throws RestError 503 if there are too many instances, in total or of this caller.
+   */
   add(name: InstanceName, owner: string, create: () => ConsumerInstance): void {
     const key = keyOf(name);
     if (this.#entries.has(key))
@@ -67,7 +70,8 @@ export class ConsumerInstances {
   /**
    * Calls `work` with an instance, which does not expire in the meantime.
    *
-   * @throws RestError 40403; any error of `work`.
+   * @throws RestError 40403 if the instance does not exist or belongs to another caller.
+   * @throws any error of `work`.
    */
   async use<Result>(
     name: InstanceName,

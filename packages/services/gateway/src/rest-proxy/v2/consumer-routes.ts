@@ -91,7 +91,7 @@ export function consumerRoutes(
           'The requested embedded data format does not match the deserializer for this consumer instance',
         );
       const { method, signal } = request;
-      // A response to HEAD has no body, so the records that it consumed would be lost.
+      // Reject HEAD: its response has no body, so the consumed records would be lost.
       if (method === 'HEAD') throw new RestError(405, 'HTTP 405 Method Not Allowed');
       const views = await instance.read({
         timeoutMs: Math.min(instance.settings.timeoutMs, query.timeout),

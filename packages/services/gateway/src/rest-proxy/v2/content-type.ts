@@ -15,7 +15,7 @@ export const PLAIN_TYPE = 'application/vnd.kafka.v2+json';
 export const RECORD_TYPES = FORMATS.map((format) => `application/vnd.kafka.${format}.v2+json`);
 
 /**
- * Returns the format of records in the body; `binary` if it has no type.
+ * Returns the format of the records in the request body. Without a content type, the format is `binary`.
  *
  * @throws RestError 415.
  */

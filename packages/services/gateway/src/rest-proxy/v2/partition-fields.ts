@@ -11,7 +11,7 @@ export const TOPICS = longList(TOPIC, MAX_LIST_LENGTH);
 export const PARTITION_FIELDS = { topic: TOPIC, partition: NATURAL };
 export const PARTITIONS = object({ partitions: longList(object(PARTITION_FIELDS), MAX_LIST_LENGTH) });
 
-/** Returns the schema of a body with a list of offsets, of which `min` is the lowest valid one. */
+/** Returns the schema of a body with a list of offsets. `min` is the lowest valid offset. */
 export function offsetsFrom(min: number) {
   const offset = object({ ...PARTITION_FIELDS, offset: orDigits(integer(min)), metadata: maybe(TEXT) });
   return object({ offsets: maybe(longList(offset, MAX_LIST_LENGTH)) });

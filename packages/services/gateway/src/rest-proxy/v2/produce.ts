@@ -141,9 +141,9 @@ function written({ partition, offset }: { readonly partition: number; readonly o
 }
 
 /**
- * Returns the entry for a failed record.
+ * Returns the response entry for a failed record.
  *
- * @throws an error that concerns the caller or the topic, and so all records.
+ * @throws `error` if it affects all records, because it concerns the caller or the topic.
  */
 function failed(error: unknown): Written {
   if (!(error instanceof KafkaError) || REQUEST_WIDE_ERRORS.test(error.code)) throw error;

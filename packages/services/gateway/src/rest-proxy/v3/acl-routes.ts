@@ -32,15 +32,15 @@ function byField<Value>(make: (name: FieldName) => Value): Record<FieldName, Val
 }
 
 /**
- * Returns the schema of one ACL field. It rejects UNKNOWN, because a broker closes the connection on a request that
- * contains it.
+ * Returns the schema of one ACL field. It rejects UNKNOWN, because a broker closes the connection if a request contains
+ * that value.
  */
 function schemaOf(name: FieldName): Schema<string> {
   const known = VALUES[name]?.filter((one) => one !== 'UNKNOWN');
   return known === undefined ? TEXT : word(known);
 }
 
-/** Returns the value with which a filter matches everything. */
+/** Returns the filter value that matches any value of the field. */
 const anyOf = (name: FieldName): string => (name in VALUES ? 'ANY' : '');
 
 const ACL = resourceKind('KafkaAcl', byField(schemaOf));
@@ -81,7 +81,7 @@ export function addAclRoutes(routes: V3Routes): void {
     'Deletes the ACLs that match',
     DELETE,
     async ({ admin, resources, request }, { query }) => {
-      // Require the enumerated fields explicitly, because a forgotten filter would otherwise delete all ACLs.
+      // Require a value for each enum field, because a forgotten filter would otherwise delete all ACLs.
       const missing = NAMES.find((name) => name in VALUES && !request.query.get(name));
       if (missing !== undefined) throw new RestError(400, `${missing} cannot be unspecified or UNKNOWN`);
       return { data: aclResources(resources, await admin.deleteAcls(filterOf(query))) };

@@ -1,4 +1,7 @@
-/** `POST …/topics/TOPIC/records:batch`: writes a list of records, each with an ID by which the response names it. */
+/**
+ * `POST …/topics/TOPIC/records:batch`: writes a list of records. Each record has an ID, which identifies it in the
+ * response.
+ */
 import { INTEGER, longList, maybe, object } from '@skarab/http/api';
 import * as v from 'valibot';
 import { RestError } from '../../requests/rest-error.ts';

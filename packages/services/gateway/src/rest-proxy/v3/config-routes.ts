@@ -83,8 +83,8 @@ function addOwnerRoutes(owner: ConfigOwner, routes: V3Routes): void {
     validateOnly = false,
   ): Promise<void> => {
     const resource = await resourceOf(call);
-    // The names to set cannot be checked for the defaults of all brokers, because Kafka lists only the defaults that
-    // are already set.
+    // For the cluster-wide broker defaults, skip checking the names to set. Kafka lists only the defaults that are
+    // already set, so any new name would seem unknown.
     const names = [...Object.keys(owner === ALL_BROKERS ? {} : (change.set ?? {})), ...(change.delete ?? [])];
     await checkKnown(call, resource, names);
     await call.admin.alterConfigs({ ...resource, ...change }, { validateOnly });
@@ -153,7 +153,7 @@ function configResource(
 }
 
 /**
- * Rejects unknown configuration names. Kafka itself rejects a misspelled name only when a topic's value is set.
+ * Rejects unknown configuration names. Kafka itself rejects an unknown name only when a topic configuration is set.
  *
  * @throws RestError 404.
  */

@@ -27,7 +27,8 @@ export class JsonSplitter {
   /**
    * Yields the text of each object that ends in this chunk.
    *
-   * @throws RestError 400 for a value that is not an object, 413 for an object that is too large.
+   * @throws RestError 400 if a value is not an object.
+   * @throws RestError 413 if an object is too large.
    */
   *split(chunk: Uint8Array): Generator<string> {
     let start = 0;

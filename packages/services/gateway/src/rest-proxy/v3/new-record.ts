@@ -18,7 +18,7 @@ const HEADER = v.pipe(
   v.transform(({ name, value = null }) => [name, value] as const),
 );
 
-/** The schema of a record timestamp, which it converts to milliseconds since the epoch. */
+/** The schema of a record timestamp. It converts the timestamp to milliseconds since the epoch. */
 const TIMESTAMP = v.pipe(
   noted('In ISO 8601, or in seconds since the epoch', TEXT),
   v.transform((text) => new Date(/^[\d.]+$/.test(text) ? Math.round(1000 * Number(text)) : text).getTime()),

@@ -1,5 +1,6 @@
 /**
- * The keys and values of v3 produce requests: data with either a type or a schema, which can be named in several ways.
+ * The keys and values of v3 produce requests. Each has its data, and either a type or a schema. The schema is given by
+ * its ID, its version or its definition.
  */
 
 import { Buffer } from 'node:buffer';

@@ -25,7 +25,7 @@ export const WRITTEN_RECORD = titled('WrittenRecordV3', v.object({ error_code: v
 
 export type Report = Shape<typeof WRITTEN_RECORD> | Shape<typeof ERROR>;
 
-/** Kafka errors whose code in a report differs from the code that `toRestError` gives them. */
+/** Maps Kafka errors to the `error_code` of a record's result, where that differs from the code of `toRestError`. */
 const CODES: Readonly<Record<string, number>> = {
   MESSAGE_TOO_LARGE: 413,
   RECORD_LIST_TOO_LARGE: 413,

@@ -20,7 +20,10 @@ interface ResourceList<Fields> {
   readonly data: readonly Resource<Fields>[];
 }
 
-/** A kind of resource. `one` and `list` declare the routes that return one such resource, or a list of them. */
+/**
+ * A kind of resource. `one` is the declaration for routes that return a single resource, and `list` for routes that
+ * return a list.
+ */
 export interface ResourceKind<Fields> {
   readonly name: string;
   readonly one: { readonly returns: Schema<Resource<Fields>> };

@@ -70,7 +70,8 @@ export function addTopicRoutes(routes: V3Routes): void {
   routes.add('PATCH /topics/:topic', 'Adds partitions to a topic', GROW, async (call, { query, body }) => {
     const total = (await body()).partitions_count;
     await call.admin.createPartitions({ topic: call.param('topic'), total });
-    // The broker that describes the topic may not know the new partitions yet.
+    // Report the requested partition count, because the broker that describes the topic may not know the new partitions
+    // yet.
     return { ...(await findTopic(call, query.include_authorized_operations)), partitions_count: total };
   });
   routes.add('DELETE /topics/:topic', 'Deletes a topic', {}, ({ admin, param }) => admin.deleteTopics(param('topic')));

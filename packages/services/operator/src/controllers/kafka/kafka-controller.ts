@@ -1,6 +1,6 @@
 /**
- * Reconciles a Kafka and its KafkaNodePools: observes the cluster, takes the step that `decide` returns, and repeats
- * until it has to wait.
+ * Reconciles a Kafka and its KafkaNodePools. In a loop, it observes the cluster and takes the step that `decide`
+ * returns, until it has to wait.
  */
 import { type Attempts, type Decision, decide, pickFirstStep } from '../../core/cluster/decide/decide.ts';
 import { launchPods } from '../../core/cluster/decide/pod-creation.ts';
@@ -31,8 +31,8 @@ const [READY_MS, WAITING_MS, FAILED_MS] = [5000, 1000, 10_000];
 /** The maximum age of the Kafka state on which a decision is based. */
 const LIVE_MS = 1000;
 /**
- * How often one reconciliation may decide on the same step. A step that keeps coming up has had no effect yet, so the
- * operator waits instead of repeating it.
+ * How often one reconciliation may take the same step. If `decide` keeps returning a step, the step has had no effect
+ * yet, so the operator waits instead of repeating it.
  */
 const MAX_REPEATS = 5;
 

@@ -140,8 +140,8 @@ async function readStrimziObjects(
 }
 
 /**
- * Whether the current minute lies in a maintenance window, or no window is configured. Windows are Quartz cron
- * expressions in UTC.
+ * Whether the current minute lies in a maintenance window. It is always true if no window is configured. Windows are
+ * Quartz cron expressions in UTC.
  *
  * @throws InvalidResourceError
  */

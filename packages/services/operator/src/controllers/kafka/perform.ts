@@ -1,4 +1,4 @@
-/** Carries out the actions of a step. */
+/** Carries out the actions of a `Step` that `decide` has returned. */
 import { CA_STATE_KEY, type CertificateAuthority } from '../../core/cluster/certificate-authority.ts';
 import { NOT_AFTER, SERIAL } from '../../core/cluster/decide/certificates.ts';
 import type { Action, CertificateAction } from '../../core/cluster/decide/step.ts';

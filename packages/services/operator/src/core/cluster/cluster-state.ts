@@ -13,8 +13,8 @@ export interface VolumeState {
 
 export interface NodeState extends NodeName {
   /**
-   * A node keeps the broker role until it has no replicas, and the controller role until it is no longer a voter. A
-   * node without roles is being deleted.
+   * The node's current roles. A node keeps the broker role until it has no replicas, and the controller role until it
+   * is no longer a voter. A node without roles is being deleted.
    */
   readonly roles: readonly Role[];
   /** A volume that was removed from the pool stays in this list until it has no replicas. */
@@ -48,7 +48,9 @@ export interface ClusterState {
    */
   readonly voters?: string | undefined;
   readonly isTakingOver?: true | undefined;
-  /** The names of the dynamic configurations that the operator has set. It removes no others. */
+  /**
+   * The names of the dynamic configurations that the operator has set. The operator never removes other configurations.
+   */
   readonly configKeys: readonly string[];
   readonly hasQuotas?: true | undefined;
   /** Sorted by node ID. */

@@ -12,7 +12,7 @@ export const CONTROLLER_LISTENER = `CONTROLPLANE-${CONTROLLER_PORT}`;
 export const REPLICATION_LISTENER = `REPLICATION-${REPLICATION_PORT}`;
 /**
  * The organization (O) in the certificate subjects of the nodes and the operator. KafkaUser certificates never have it,
- * so they cannot impersonate either.
+ * so a user cannot impersonate a node or the operator.
  */
 export const ORGANIZATION = 'io.strimzi';
 export const OPERATOR_NAME = 'cluster-operator';

@@ -34,7 +34,7 @@ export interface BrokerState {
   readonly isFenced: boolean;
   /** The broker's per-broker dynamic configurations; undefined if it does not respond. */
   readonly config?: StringMap | undefined;
-  /** The number of replicas in each log directory. It is only read for a broker that is to lose a volume. */
+  /** The number of replicas in each log directory. It is read only if one of the broker's volumes is being removed. */
   readonly replicaCounts?: Readonly<Record<string, number>> | undefined;
 }
 
@@ -60,8 +60,8 @@ export interface LiveState {
   /** The error that explains why `quorum` or `kafka` is undefined. */
   readonly problem?: string | undefined;
   /**
-   * The serial number of the TLS certificate that each running node presents, by node ID; '' if the node does not
-   * respond.
+   * Maps the ID of each running node to the serial number of the TLS certificate that it presents. The value is '' if
+   * the node does not respond.
    */
   readonly serials: ReadonlyMap<number, string>;
 }
@@ -79,7 +79,10 @@ export interface ObservedState extends LiveState {
   readonly certificateAuthorities: Readonly<Record<CaName, ObservedCa>>;
   /** The PEM key and certificate chain of each listener that has `brokerCertChainAndKey`, by listener name. */
   readonly listenerKeys: ReadonlyMap<string, { readonly key: string; readonly chain: string }>;
-  /** The Kubernetes nodes, by name, that host pods which still wait for their rack or node port address. */
+  /**
+   * The Kubernetes nodes, by name. It includes only the hosts of pods that are still waiting for their rack or node
+   * port address.
+   */
   readonly kubernetesNodes: ReadonlyMap<string, KubernetesNode>;
   /** The StrimziPodSets and Deployments that a takeover from Strimzi still has to delete. */
   readonly strimziObjects: readonly KubeObject[];

@@ -13,7 +13,10 @@ export const STARTED_WITH = 'skarab.io/started-with';
  * does not start until it is set.
  */
 export const PLACEMENT = 'skarab.io/placement';
-/** A pod annotation that is set once the restarted broker leads its preferred partitions again. */
+/**
+ * A pod annotation that is set once the restarted broker is again the leader of the partitions whose preferred leader
+ * it is.
+ */
 export const LEADERSHIP_RESTORED = 'skarab.io/leads';
 
 export const podOf = ({ spec, observed }: PodView, node: NodeName): Pod | undefined =>

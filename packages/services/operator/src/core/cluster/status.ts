@@ -33,8 +33,8 @@ export function kafkaStatus(view: ClusterView, isReady: boolean): KafkaStatus {
     kafkaVersion: isReady ? KAFKA_VERSION : previous?.kafkaVersion,
     kafkaMetadataVersion:
       (observed.kafka && metadataVersionOf(observed.kafka.metadataLevel)) ?? previous?.kafkaMetadataVersion,
-    // If the cluster is handed back, Strimzi reads this field as its own version. So a cluster that was taken over
-    // keeps Strimzi's value.
+    // If the cluster is handed back to Strimzi, Strimzi reads this field as its own version. So a cluster that was
+    // taken over from Strimzi keeps the value that Strimzi wrote.
     operatorLastSuccessfulVersion:
       isReady && clusterState.voters === undefined
         ? spec.installation.version

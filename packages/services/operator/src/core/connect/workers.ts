@@ -28,8 +28,8 @@ const BUILT_IN =
 export function allowedConfig({ config }: Pick<GroupSpec, 'config'>, warnings: Notice[]): StringMap {
   const entries = Object.entries(toConfigStrings(config));
   const reserved = entries.map(([name]) => name).filter((name) => RESERVED.test(name) && !TUNABLE.test(name));
-  // Strimzi silently drops these too. They are rejected here, because the user would believe that the REST API requires
-  // authentication.
+  // Reject the settings that enable authentication, although Strimzi silently drops them. Otherwise the user would
+  // believe that the REST API requires authentication.
   const authenticationKey = reserved.find((name) =>
     /^rest\.extension\.classes$|^listeners\..*client\.auth$/.test(name),
   );
@@ -77,7 +77,8 @@ export function workerProperties(
     // credentials.
     {
       'connector.allowed.paths': paths,
-      // As in Strimzi. The workers get their own credentials from files, not from environment variables.
+      // Let connectors read all environment variables, as Strimzi does. That is safe, because the workers get their own
+      // credentials from files.
       'config.providers.strimzienv.param.allowlist.pattern': '.*',
       'key.converter': JSON_CONVERTER,
       'value.converter': JSON_CONVERTER,

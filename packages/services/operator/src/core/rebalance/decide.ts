@@ -6,7 +6,7 @@ import { annotationOf, isAnnotated } from '../objects.ts';
 import type { RebalanceResource } from './resource.ts';
 
 export const COMMAND = 'strimzi.io/rebalance';
-/** The NotReady reason after an execution that failed to complete all its moves. */
+/** The reason of the NotReady condition if an execution has not completed all its moves. */
 const FAILED = 'RebalanceFailed';
 
 export type State = 'PendingProposal' | 'ProposalReady' | 'Rebalancing' | 'Stopped' | 'Ready' | 'NotReady';
@@ -14,7 +14,8 @@ export type State = 'PendingProposal' | 'ProposalReady' | 'Rebalancing' | 'Stopp
 export type RebalanceStep =
   | { readonly type: 'enter'; readonly state: State; readonly reason?: string }
   /**
-   * `consume` removes the annotation with the user's command, `follow` reports the progress, and `rest` does nothing.
+   * `consume` removes the annotation with the user's command. `follow` reports the execution's progress. `rest` does
+   * nothing.
    */
   | { readonly type: 'propose' | 'start' | 'follow' | 'stop' | 'consume' | 'rest' };
 

@@ -1,10 +1,13 @@
-/** Turns a KafkaRebalance into a request of the rebalancer. */
+/** Converts a KafkaRebalance into a request for the rebalancer. */
 import type { Operation, RebalanceRequest, STRATEGIES } from '@skarab/rebalancer/engine';
 import { logDirOf } from '../cluster/names.ts';
 import { InvalidResourceError } from '../conditions.ts';
 import type { RebalanceSpec } from './resource.ts';
 
-/** @throws InvalidResourceError for an unknown strategy, or if a field that the mode needs is missing. */
+/**
+ * @throws InvalidResourceError if a strategy is unknown.
+ * @throws InvalidResourceError if a field that the mode needs is missing.
+ */
 export function buildRebalanceRequest(spec: RebalanceSpec = {}, strategies: typeof STRATEGIES): RebalanceRequest {
   const priorities = (spec.replicaMovementStrategies ?? []).flatMap((name) => {
     const simple = name.slice(name.lastIndexOf('.') + 1);

@@ -30,7 +30,10 @@ export function conflictingResources(resource: TopicResource, all: readonly Topi
 const rankOf = ({ status, metadata }: TopicResource): string =>
   `${status?.topicId === undefined ? 1 : 0} ${metadata.creationTimestamp} ${metadata.name}`;
 
-/** @throws InvalidResourceError if the resource tries to rename its topic, or another KafkaTopic manages that topic. */
+/**
+ * @throws InvalidResourceError if the resource tries to rename its topic.
+ * @throws InvalidResourceError if another KafkaTopic manages the topic.
+ */
 export function checkTopicOwnership(resource: TopicResource, all: readonly TopicResource[]): void {
   const [name, former] = [topicNameOf(resource), resource.status?.topicName];
   if (former !== undefined && former !== name)
@@ -62,8 +65,8 @@ interface Replicas {
 }
 
 /**
- * Returns the replication factor that each partition will have after its reassignment. During one, the replica list has
- * both the old and the new replicas.
+ * Returns the replication factor that each partition will have after its reassignment. During a reassignment, the
+ * replica list has both the old and the new replicas.
  */
 export function finalFactors(
   partitions: readonly Replicas[],

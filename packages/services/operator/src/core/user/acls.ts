@@ -1,4 +1,4 @@
-/** The ACLs and quotas of a KafkaUser, in Kafka's terms. */
+/** Converts the ACL rules and quotas of a KafkaUser to Kafka's ACL bindings and quota names. */
 import type { AclBinding } from '@skarab/client';
 import { InvalidResourceError } from '../conditions.ts';
 import { canonicalJson } from '../objects.ts';

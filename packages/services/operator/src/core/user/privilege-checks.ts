@@ -6,14 +6,15 @@ import { type DataObject, isAnnotated, labelOf } from '../objects.ts';
 import { CLUSTER_LABEL, ownerOf } from '../ownership.ts';
 
 /**
- * A Kafka with this annotation treats its KafkaUsers as written by tenants, who must not become cluster administrators.
+ * The annotation of a Kafka resource that prevents its KafkaUsers from becoming cluster administrators. Use it if
+ * untrusted tenants write the KafkaUsers.
  */
 const RESTRICT_USERS = 'skarab.io/restrict-users';
 const HARMLESS_ON_CLUSTER = ['DESCRIBE', 'IDEMPOTENT_WRITE'];
 
 /**
- * Checks that a Secret is meant to hold a password. Its value is copied into the user's Secret, so a KafkaUser could
- * otherwise read any Secret in the namespace.
+ * Checks that a Secret is meant to hold a password. The password is copied into the user's Secret, so without this
+ * check a KafkaUser could read any Secret in the namespace.
  *
  * @throws InvalidResourceError
  */
@@ -31,7 +32,9 @@ export function checkPasswordSource(source: DataObject, user: string, kafka: Kaf
     );
 }
 
-/** @throws InvalidResourceError if the Kafka restricts its users, and this one would become a cluster administrator. */
+/**
+ * @throws InvalidResourceError if the Kafka restricts its users, and this user would become a cluster administrator.
+ */
 export function checkPrivileges(username: string, acls: readonly AclBinding[], kafka: KafkaResource): void {
   if (!isAnnotated(kafka, RESTRICT_USERS)) return;
   if (kafka.spec?.kafka.authorization?.superUsers?.includes(username))

@@ -53,8 +53,8 @@ export const urlOf = (resource: KubeObject, component: Component, https = false)
   `${https ? 'https' : 'http'}://${nameOf(resource, component)}-api.${resource.metadata.namespace}.svc:${component.port}`;
 
 /**
- * Returns the `allowed.hosts` setting. It lists the Service's names that lack `.svc`. Without the setting, a service
- * without authentication would reject these names in the Host header.
+ * Returns the `allowed.hosts` setting, which lists the Service's short DNS names, those without `.svc`. A service
+ * without authentication would otherwise reject these names in the Host header.
  */
 export function allowedHostsConfig(resource: KubeObject, component: Component): StringMap {
   const [name, { namespace }] = [nameOf(resource, component), resource.metadata];
@@ -138,7 +138,8 @@ export function renderWorkload(workload: Workload, filesRevision: string, instal
     rendered(SERVICE_ACCOUNT, buildMetadata(name, labels, serviceAccount), {}),
     service(`${name}-api`, apiService, {}),
     service(name, headlessService, { clusterIP: 'None', publishNotReadyAddresses: true }),
-    // NetworkPolicies are additive, so one that admits everyone would override the user's own policies.
+    // Create no NetworkPolicy without peers. Policies are additive, so one that admits everyone would override the
+    // user's own policies.
     ...(peers === undefined
       ? []
       : [
@@ -149,7 +150,8 @@ export function renderWorkload(workload: Workload, filesRevision: string, instal
     rendered(DISRUPTION_BUDGET, buildMetadata(name, labels, podDisruptionBudget), {
       spec: { selector: podSelector, maxUnavailable: podDisruptionBudget?.maxUnavailable ?? 1 },
     }),
-    // With the default policy OrderedReady, a pod that is not ready would block the update that fixes it.
+    // Do not use the default pod management policy, OrderedReady. With it, a pod that is not ready would block the
+    // update that fixes it.
     rendered(STATEFUL_SET, buildMetadata(name, labels, podSet), {
       spec: {
         replicas: spec.replicas,
@@ -168,8 +170,8 @@ function podSpec(workload: Workload, installation: Installation): object {
 
   return {
     serviceAccountName: name,
-    // Only the config providers that read Secrets and ConfigMaps call the Kubernetes API. The user must grant them the
-    // RBAC permissions.
+    // Mount the service account token only for the config providers that read Secrets and ConfigMaps. Nothing else
+    // calls the Kubernetes API. The user must grant these providers their RBAC permissions.
     automountServiceAccountToken: propertiesOf(workload).some(([, value]) =>
       value.startsWith('io.strimzi.kafka.Kubernetes'),
     ),
@@ -232,7 +234,8 @@ function renderContainer(workload: Workload, installation: Installation): object
     ],
     env: [
       { name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } },
-      // The compile cache would be written to /tmp, and Kubernetes evicts a pod whose /tmp exceeds its size limit.
+      // Disable Node's compile cache. It would be written to /tmp, and Kubernetes evicts a pod whose /tmp exceeds its
+      // size limit.
       { name: 'NODE_DISABLE_COMPILE_CACHE', value: '1' },
       ...(tokenUrls.size > 0
         ? [{ name: 'KAFKA_OPTS', value: `-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=${[...tokenUrls].join()}` }]

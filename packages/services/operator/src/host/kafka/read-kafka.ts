@@ -12,7 +12,7 @@ const LIMITS = { timeoutMs: READ_TIMEOUT_MS };
 /** Listing and describing all topics of a large cluster needs a longer timeout. */
 const TOPIC_LIMITS = { timeoutMs: 15_000 };
 /**
- * A quorum member counts as caught up if it was so within this time. It is the default of
+ * A quorum member counts as caught up if it was last caught up at most this long ago. The value is the default of
  * `controller.quorum.fetch.timeout.ms`.
  */
 const CAUGHT_UP_MS = 2000;
@@ -22,8 +22,8 @@ const GONE = ['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'];
 
 export async function readQuorum(controllers: Admin): Promise<QuorumState> {
   const { leaderId, voters, observers } = await controllers.describeMetadataQuorum(LIMITS);
-  // These timestamps come from the leader's clock. The leader is always caught up, so the latest one is the current
-  // time on that clock.
+  // These timestamps come from the leader's clock. The leader is always caught up, so the highest timestamp is the
+  // current time on that clock.
   const nowMs = Math.max(...voters.map(({ lastCaughtUpTimestamp = 0 }) => lastCaughtUpTimestamp));
   const memberOf =
     (isVoter: boolean) =>

@@ -26,8 +26,8 @@ export const keyOf = ({ kind, subject }: DetectedAnomaly): string => `${kind}/${
 
 export class AnomalyTracker {
   /**
-   * Counts the self-healing attempts. `waitedMs` is the total time that the started attempts have waited, each from the
-   * detection of its anomaly to its start.
+   * Counts the self-healing attempts. `waitedMs` is the time from the detection of an anomaly to the start of its
+   * healing, summed over all started attempts.
    */
   readonly healings = { started: 0, failed: 0, waitedMs: 0 };
   /** For each kind of anomaly: how many have been reported, and when the first and the latest were detected. */

@@ -53,8 +53,8 @@ export function* findAnomalies(given: ProposalInputs, settings: AnomalySettings)
     ...slowBrokers(snapshot, request, settings),
     ...(stats.isMoving ? [] : yield* violatedGoals(given, settings, request)),
   ];
-  // Fix nothing else while a broker is dead. It may only be restarting, and other fixes would treat the cluster as
-  // smaller than it is.
+  // Do not fix other anomalies while a broker is dead. The broker may only be restarting, and other fixes would treat
+  // the cluster as smaller than it is.
   return [...findings, ...others.map((finding) => (dead.length === 0 ? finding : { ...finding, fix: undefined }))];
 }
 
@@ -146,7 +146,8 @@ function slowBrokers(
 ): DetectedAnomaly[] {
   const latencies = brokers.flatMap(({ latencyMs }) => latencyMs ?? []).sort((a, b) => a - b);
   if (latencies.length === 0) return [];
-  // Round the median's index down: a slow broker is in the upper half, so this gives the median of the other brokers.
+  // Round the median's index down. A slow broker is in the upper half of the sorted latencies, so this gives the median
+  // of the other brokers.
   const median = latencies[Math.max(0, Math.floor(latencies.length / 2) - 1)]!;
   return brokers.flatMap(({ id, isAlive, disks, latencyMs = 0 }): DetectedAnomaly[] => {
     const isSilent = isAlive && disks.length === 0;
@@ -160,8 +161,8 @@ function slowBrokers(
 }
 
 /**
- * Detects violated goals with wider bounds than a proposal uses. A proposal leaves brokers right at their bounds, so
- * any drift of the load would otherwise be an anomaly.
+ * Detects violated goals, with wider bounds than a proposal uses. After a rebalance, brokers may be exactly at their
+ * bounds, so any small change in load would otherwise be an anomaly.
  */
 function* violatedGoals(
   given: ProposalInputs,

@@ -25,8 +25,8 @@ export interface BrokerState {
    */
   readonly unknownReplicas?: number;
   /**
-   * The mean latency of produce requests, or else that of a small probe request. Undefined if the broker has not
-   * responded.
+   * The mean latency of produce requests. If that is unknown, it is the latency of a small probe request. Undefined if
+   * the broker has not responded.
    */
   latencyMs?: number | undefined;
   /** The fraction of the time, from 0 to 1, for which a Skarab broker's event loop was busy. */
@@ -87,8 +87,8 @@ export interface LogState {
    */
   readonly isFuture: boolean;
   /**
-   * The replica's cumulative traffic since it was opened. Undefined if it has had none, or the broker does not report
-   * it.
+   * The replica's cumulative traffic since it was opened. Undefined if the replica has had no traffic, or if the broker
+   * does not report traffic.
    */
   readonly counters?: Traffic | undefined;
 }
@@ -124,8 +124,8 @@ export function targetReplicasOf({ replicas, reassignment }: PartitionState): re
 }
 
 /**
- * Returns how many more bytes fit on the disk until `threshold` of it is used. The result is negative if it is fuller
- * than that.
+ * Returns how many more bytes fit on the disk until the used fraction reaches `threshold`. The result is negative if
+ * the disk is already above the threshold.
  */
 export function freeBytesOn({ totalBytes, usedBytes }: DiskState, threshold: number): number {
   return totalBytes === 0 ? Number.POSITIVE_INFINITY : Math.floor(totalBytes * threshold) - usedBytes;

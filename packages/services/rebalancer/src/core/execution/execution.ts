@@ -65,14 +65,17 @@ interface MoveState {
   /** Whether the controller has accepted the move's reassignment. */
   isStarted?: boolean;
   /**
-   * When the partition was first seen with unexpected replicas. That may only be stale metadata, so the move fails only
-   * if it lasts.
+   * When the partition was first seen with unexpected replicas. The cause may be stale metadata, so the move fails only
+   * if the replicas stay unexpected.
    */
   unexpectedSinceMs?: number | undefined;
   outageMs?: number | undefined;
   leastMissing?: number;
   phase?: MovePhase;
-  /** Why the move is being cancelled, if the reason is a failure and not a stop. */
+  /**
+   * The failure because of which the move is being cancelled. Undefined if the move is cancelled because the execution
+   * was stopped.
+   */
   failure?: string;
 }
 
@@ -105,7 +108,10 @@ export class Execution {
   #inFlight = 0;
   #progressMs: number;
   #isStopping = false;
-  /** The first step checks all moves, because a previous rebalancer may have started any of them. */
+  /**
+   * Whether the next step checks all moves. The first step does, because a previous rebalancer may have started any of
+   * them.
+   */
   #watchesAll = true;
 
   constructor(moves: readonly Move[], limits: ExecutionLimits, nowMs: number) {
@@ -165,7 +171,7 @@ export class Execution {
     this.#inFlight = 0;
     this.#inFlightBytes = 0;
 
-    // Count the moves in flight first, so that they hold their share of the limits before any other move starts.
+    // Handle the moves in flight first, so that they count against the limits before any new move starts.
     for (const [index, [move, phase]] of phases.entries()) {
       if (!isWaiting(phase)) this.#follow(move, phase, context);
       if (index % MOVES_PER_STEP === 0) yield;

@@ -16,8 +16,8 @@ import {
 import { addedBy, type Move, type ReplicaDisk } from '../proposal/proposal.ts';
 
 /**
- * The phases of a move in their normal order, from `pending` to `done`. The last three mean that something else has
- * happened to the partition.
+ * The phases of a move. The normal phases come first, in order, from `pending` to `done`. The last three phases mean
+ * that something other than the move has changed the partition.
  */
 export type MovePhase =
   | 'pending'
@@ -72,7 +72,7 @@ export class ClusterView {
     const { replicas, reassignment, leader } = state;
     if (reassignment !== undefined) return isSameList(targetReplicasOf(state), move.to) ? 'reassigning' : 'taken-over';
     if (!isSameList(replicas, move.to)) {
-      // Ignore the order, because a cancelled reassignment leaves the old replicas in a different one.
+      // Ignore the order of the replicas, because a cancelled reassignment may reorder the old replicas.
       const isAsBefore = replicas.length === move.from.length && replicas.every((id) => move.from.includes(id));
       return isAsBefore ? 'pending' : 'changed';
     }

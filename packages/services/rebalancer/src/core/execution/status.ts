@@ -16,8 +16,8 @@ export interface ExecutionStatus {
   readonly startedMs: number;
   readonly progress: Progress;
   /**
-   * The current throttle in bytes per second. It and the estimated remaining time `leftMs` are 0 once the execution has
-   * ended.
+   * The current throttle, in bytes per second. `leftMs` is the estimated remaining time. Both are 0 once the execution
+   * has ended.
    */
   readonly throttle: number;
   readonly leftMs: number;

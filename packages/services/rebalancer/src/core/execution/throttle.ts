@@ -22,7 +22,7 @@ export const LEADER_REPLICAS = 'leader.replication.throttled.replicas';
 export const FOLLOWER_REPLICAS = 'follower.replication.throttled.replicas';
 
 const GROWTH = 1.25;
-/** The throttle stays at least this many times above the producers' rate, or a new replica would never catch up. */
+/** The throttle is at least this multiple of the producers' rate. Otherwise a new replica would never catch up. */
 const HEADROOM = 1.5;
 
 export class ThrottleRate {
@@ -57,9 +57,8 @@ export class ThrottleRate {
 }
 
 /**
- * Returns the throttled traffic of the busiest broker, counting only traffic that producers cause. Produced records
- * must be replicated to the new replicas too, and this uses up part of the throttle. A leader's traffic includes what
- * it sends to all its followers.
+ * Returns the highest rate, over all brokers, at which newly produced records use up the throttle. These records must
+ * be replicated to the new replicas too. For a leader, the rate includes what it sends to all its followers.
  */
 function highestProducerRate(copying: readonly Move[]): number {
   const rates = new Map<number, number>();

@@ -47,7 +47,8 @@ export class DiskCapacityGoal extends LoadBoundsGoal {
     const change = super.change(action);
     if (change > 0 || !action.isLegal) return change;
     if (back === NONE) return this.#fits(out, to, NONE) ? change : Number.POSITIVE_INFINITY;
-    // The two moves of a swap run one after the other, so one replica must fit before the other has freed any space.
+    // The two moves of a swap run one after the other, so the first replica must fit before the second replica has
+    // freed any space.
     const isPossible =
       (this.#fits(out, to, NONE) && this.#fits(back, from, out)) ||
       (this.#fits(back, from, NONE) && this.#fits(out, to, back));

@@ -1,6 +1,6 @@
 /**
- * The interface between the goals and the search. A goal measures how far the model is from meeting it as an integer,
- * called its violation.
+ * The interface between the goals and the search. A goal's violation is an integer that says how far the model is from
+ * meeting the goal.
  */
 import type { Action, MovementType } from '../model/action.ts';
 import type { Disk } from '../model/brokers.ts';
@@ -24,8 +24,8 @@ export interface BrokerProblem extends Problem {
 
 interface GoalChecks<Found extends Problem> {
   /**
-   * The number of indexes that `problemsAt` accepts. Depending on the goal, they stand for brokers, topics, partitions
-   * or replicas.
+   * The number of indexes that `problemsAt` accepts. Depending on the goal, an index stands for a broker, a topic, a
+   * partition or a replica.
    */
   readonly checkCount: number;
   problemsAt(place: number): readonly Found[];
@@ -66,7 +66,7 @@ export interface LoadBounds {
   readonly isAroundMean: boolean;
 }
 
-/** A goal with its name and hardness, as an entry in a request's priority list. */
+/** An entry in a request's priority list: a goal, its name, and whether it is a hard goal. */
 export interface RankedGoal<Kind extends Goal = Goal> {
   readonly name: string;
   readonly isHard: boolean;

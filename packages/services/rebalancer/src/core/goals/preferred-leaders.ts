@@ -1,6 +1,6 @@
 /**
- * The goal that each partition is led by its preferred (first) replica. No action can harm it, because every leader
- * change also makes the new leader the preferred one.
+ * The goal that each partition is led by its preferred (first) replica. No action can violate it, because every leader
+ * change also makes the new leader the preferred replica.
  */
 import { type ClusterModel, ReplicaFlag } from '../model/model.ts';
 import { type BrokerGoal, NO_PROBLEMS } from './goal.ts';

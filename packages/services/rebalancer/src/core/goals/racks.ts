@@ -15,7 +15,7 @@ export class RackGoal implements BrokerGoal {
   readonly #rackOf: Int32Array;
   /**
    * The number of rack collisions that cannot be avoided, indexed by replication factor. It is undefined in strict
-   * mode, which allows none.
+   * mode, which allows no collisions.
    */
   readonly #least: readonly number[] | undefined;
 
@@ -80,8 +80,8 @@ export class RackGoal implements BrokerGoal {
   }
 
   /**
-   * Returns how many avoidable rack collisions the partition would have with `added` more. Collisions between two
-   * pinned replicas do not count.
+   * Returns the partition's number of avoidable rack collisions, assuming `added` further collisions. Collisions
+   * between two pinned replicas do not count.
    */
   #excess(partition: number, added: number): number {
     const { firstReplica, brokerOf, flags } = this.#model;
@@ -95,8 +95,8 @@ export class RackGoal implements BrokerGoal {
         if ((flags[one]! & flags[other]! & ReplicaFlag.PINNED) === 0) pairs++;
       }
     }
-    // The partition may have more replicas than there are brokers that can receive one. The minimum is then unknown,
-    // and no collision counts as avoidable.
+    // If the partition has more replicas than there are brokers that can receive replicas, the minimum is unknown. No
+    // collision counts as avoidable then.
     const least = this.#least === undefined ? 0 : (this.#least[end - start] ?? Number.POSITIVE_INFINITY);
     return Math.max(0, pairs - least);
   }

@@ -1,6 +1,6 @@
 /**
- * The brokers and disks of a cluster model, with what the request allows for each. Both are identified by their indexes
- * in the model.
+ * The brokers and disks of a cluster model, with the restrictions that the request places on them. Brokers and disks
+ * are identified by their indexes in the model.
  */
 import type { BrokerState, DiskState } from '../cluster/snapshot.ts';
 
@@ -86,7 +86,8 @@ export function diskWithMostFreeSpace({ disks }: Broker): Disk | undefined {
   for (const disk of disks) {
     if (!disk.canReceive) continue;
     const gain = best === undefined ? 1 : disk.limit - disk.load - (best.limit - best.load);
-    // Disks of unknown size have an infinite limit, so the difference between two is NaN. Prefer the emptier one then.
+    // A disk of unknown size has an infinite limit, so `gain` is NaN for two such disks. In that case, prefer the disk
+    // with less load.
     if (gain > 0 || (Number.isNaN(gain) && disk.load < best!.load)) best = disk;
   }
   return best;

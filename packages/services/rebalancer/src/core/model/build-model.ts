@@ -15,7 +15,9 @@ import { type Broker, type BrokerRoles, buildBrokers, diskWithMostFreeSpace } fr
 import { ClusterModel, NONE, ReplicaFlag } from './model.ts';
 import { estimateCpuCapacity, RESOURCES, ROWS, writeWeights } from './resources.ts';
 
-/** The replicas and leader with which a partition enters the search, if the operation changes them in advance. */
+/**
+ * A partition's initial replicas and leader in the model, for an operation that changes them before the search starts.
+ */
 export interface Placement {
   /** The broker IDs. `NO_BROKER` stands for a new replica for which the search must find a broker. */
   readonly replicas: readonly number[];

@@ -57,8 +57,8 @@ export class ClusterModel {
    */
   readonly replicasOn: readonly number[][];
   /**
-   * The reason for each replica's first move, by replica index, and for each partition's first leader change, by
-   * partition index.
+   * Maps each moved replica's index to the reason for its first move. `leaderReasons` maps each partition's index to
+   * the reason for its first leader change.
    */
   readonly replicaReasons = new Map<number, Reason>();
   readonly leaderReasons = new Map<number, Reason>();
@@ -182,7 +182,7 @@ export class ClusterModel {
     return log === undefined ? diskWithMostFreeSpace(target)! : target.disks[log.disk]!;
   }
 
-  /** Moves a replica to another broker. A leader replica stays the leader, and becomes the preferred one. */
+  /** Moves a replica to another broker. A leader replica stays the leader, and also becomes the preferred leader. */
   moveReplica(replica: number, broker: number, reason: Reason): void {
     const partition = this.partitionOf[replica]!;
     const { replicas, isr } = this.partitions[partition]!;

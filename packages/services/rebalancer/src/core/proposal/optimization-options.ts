@@ -66,7 +66,8 @@ function* skippedByDemotion({ topics }: ClusterSnapshot, operation: Operation): 
   for (const { partitions } of topics) {
     for (const state of partitions) {
       const { replicas, isr, leader } = state;
-      // A preferred leader does not count as a mere follower, because Kafka would soon make it the leader again.
+      // A partition does not count as only followed if one of these brokers is its preferred leader, because Kafka
+      // would soon make that broker the leader again.
       const isFollowed = !brokers.includes(leader) && !brokers.includes(replicas[0]!);
       if ((skipsUnderReplicated && isr.length < replicas.length) || (skipsFollowers && isFollowed)) skipped.add(state);
     }
@@ -101,7 +102,8 @@ function* buildPlacements(
     }
   }
 
-  // Lower the state topic's replication factor if necessary, so that it does not keep the cluster from shrinking.
+  // Lower the state topic's replication factor if necessary, so that this topic does not prevent the removal of
+  // brokers.
   const remaining = snapshot.brokers.filter(({ id, isAlive }) => isAlive && !leaving.has(id)).length;
   const own = snapshot.topics.find(({ name }) => name === stateTopic)?.partitions[0];
   if (leaving.size > 0 && remaining > 0 && own !== undefined && own.replicas.length > remaining)

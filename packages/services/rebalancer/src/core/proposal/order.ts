@@ -16,8 +16,8 @@ import type { Priority } from './request.ts';
 export interface Ordering {
   readonly ordered: Move[];
   /**
-   * The moves that cannot start because they wait for each other's disk space, each with a disk that is too full for
-   * it.
+   * The moves that cannot start because they wait for each other's disk space. Each is paired with a disk that is too
+   * full for it.
    */
   readonly stuck: readonly (readonly [Move, ReplicaDisk])[];
 }

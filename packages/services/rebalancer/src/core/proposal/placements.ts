@@ -101,7 +101,8 @@ function replicaValue(
 }
 
 /**
- * Returns the original placement of each partition that is still as its move left it.
+ * Returns the original placement of each moved partition. Partitions that have changed again since their move are left
+ * out.
  *
  * @throws RebalanceError
  */

@@ -8,7 +8,9 @@ export interface Proposal {
   readonly operation: string;
   /** The IDs of the brokers that the operation adds, removes or demotes. */
   readonly namedBrokers: readonly number[];
-  /** The brokers that must have no replicas afterwards. With a path, only that disk must be empty. */
+  /**
+   * The brokers that must have no replicas after the execution. If an entry has a `path`, only that disk must be empty.
+   */
   readonly emptied: readonly { readonly brokerId: number; readonly path?: string }[];
   /** The moves, in an order in which no disk exceeds its limit. */
   readonly moves: readonly Move[];
@@ -37,7 +39,7 @@ export interface Move {
   readonly leader: number;
   /** The disks to which the partition is copied, either on a new broker or on a broker that has it on another disk. */
   readonly copies: readonly ReplicaDisk[];
-  /** The disks from which a replica is deleted, as far as they are known. */
+  /** The disks from which a replica is deleted. Unknown disks are left out. */
   readonly drops: readonly ReplicaDisk[];
   /** The size of one replica, in bytes. */
   readonly size: number;

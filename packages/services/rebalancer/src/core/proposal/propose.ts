@@ -33,8 +33,8 @@ interface Assessment {
 }
 
 /**
- * The maximum number of searches. The search is repeated if its moves wait for each other's disk space, with those
- * partitions pinned.
+ * The maximum number of searches. If the resulting moves wait for each other's disk space, their partitions are pinned
+ * and the search is repeated.
  */
 const MAX_ATTEMPTS = 6;
 const BALANCING_OPERATIONS: readonly Operation['kind'][] = ['rebalance', 'rebalance-disks', 'add-brokers'];
@@ -92,7 +92,8 @@ export function* propose(given: ProposalInputs): Steps<Proposal> {
 }
 
 /**
- * Checks that the brokers being removed are really empty, since users take a proposal without moves as proof of that.
+ * Checks that the brokers being removed would really be empty. Users take a proposal without moves as proof that a
+ * broker is empty.
  *
  * @throws RebalanceError
  */
@@ -126,8 +127,8 @@ export function* assessGoals(given: ProposalInputs): Steps<ReadonlyMap<string, G
 }
 
 /**
- * Hides the state topic from balancing. The first execution creates it, which would otherwise unbalance a small cluster
- * that has just been balanced.
+ * Removes the state topic from the snapshot for balancing operations. The first execution creates this topic, so a
+ * small cluster would otherwise be unbalanced again right after its first rebalance.
  */
 function withoutStateTopic({ snapshot, request, settings }: ProposalInputs): ClusterSnapshot {
   if (!BALANCING_OPERATIONS.includes(request.operation.kind)) return snapshot;

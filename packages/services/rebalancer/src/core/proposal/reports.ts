@@ -11,7 +11,7 @@ import type { BrokerLoad, BrokerReport, GoalState, Move, Proposal, Totals } from
 
 const CHECKS_PER_STEP = 64;
 /**
- * The estimated time that every batch of moves takes, even if it copies nothing. It covers the requests, and the time
+ * The estimated minimum duration of a batch of moves, even if it copies nothing. It covers the requests, and the time
  * until the new replicas join the ISR.
  */
 const BATCH_MS = 1000;
@@ -66,8 +66,8 @@ export function loadSourceOf(snapshot: ClusterSnapshot): Proposal['load'] {
 }
 
 /**
- * Counts the moves and estimates the execution time, which is set by the broker that has the most to send, receive or
- * copy.
+ * Counts the moves and estimates the execution time. The broker that has the most bytes to send, receive or copy
+ * determines that time.
  */
 export function* computeTotals(moves: readonly Move[], settings: ExecutionSettings): Steps<Totals> {
   const totals = { replicaMoves: 0, replicaBytes: 0, diskMoves: 0, diskBytes: 0, leaderMoves: 0, estimatedMs: 0 };

@@ -54,7 +54,7 @@ export interface RebalanceRequest {
   readonly operation: Operation;
   /** The goals to optimize after the hard goals, most important first. Default: the setting `default.goals`. */
   readonly goals?: readonly string[] | undefined;
-  /** Whether the hard goals apply only if `goals` names them. Default: false. */
+  /** If true, a hard goal applies only if `goals` names it. Default: false. */
   readonly skipsHardGoals?: boolean | undefined;
   /** A regular expression for topics that must not move, in addition to `topics.excluded.from.partition.movement`. */
   readonly excludedTopics?: string | undefined;

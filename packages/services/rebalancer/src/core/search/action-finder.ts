@@ -2,8 +2,8 @@
  * Finds an action that reduces one problem of a goal. It tries leadership movements before replica movements, and
  * single movements before swaps.
  *
- * Whether it finds an action depends only on the state of the model, which is why a second run on the result proposes
- * nothing. Which action it finds also depends on where its previous scan ended.
+ * Whether an action is found depends only on the state of the model. So optimizing an already optimized model proposes
+ * nothing. Which action is found also depends on where the previous scan ended.
  */
 import { getOrInsert, type Steps } from '@skarab/base';
 import type { BrokerGoal, BrokerProblem } from '../goals/goal.ts';
@@ -30,15 +30,15 @@ export interface SearchTask {
 }
 
 /**
- * A scan ends when it has found this many acceptable actions, or has found at least one and has tried `MAX_TRIES`
- * candidates.
+ * A scan ends when it has found this many acceptable actions. It also ends after `MAX_TRIES` candidates, if it has
+ * found at least one acceptable action.
  */
 const MAX_ACCEPTED = 48;
 const MAX_TRIES = 1024;
 const FEW_PARTNERS = 3;
 const MANY_PARTNERS = 16;
 const SWAP_PARTNERS = 6;
-/** How many replicas the first, quick scan tries, against only the few best partner brokers. */
+/** The number of replicas that the first, quick scan tries. That scan considers only the few best partner brokers. */
 const FIRST_ROWS = 64;
 const SWAP_SAMPLE = 24;
 const HEAVIEST = 8;

@@ -17,9 +17,14 @@ interface Axis {
   readonly scale: Float64Array;
 }
 
-/** The weight of a load's distance from the middle of its bounds, relative to its distance beyond them. */
+/**
+ * The weight of a load's distance from the middle of its bounds. For comparison, the distance by which a load is
+ * outside its bounds has the weight 1.
+ */
 const MIDDLE_WEIGHT = 0.1;
-/** The bonus for each replica copy that an action avoids, as by redirecting a replica that is moving anyway. */
+/**
+ * The bonus for each replica copy that an action avoids, for example by redirecting a replica that is moving anyway.
+ */
 const SAVED_COPY_BONUS = 0.5;
 
 export class BalanceScorer {

@@ -107,7 +107,8 @@ function bestMove(
 }
 
 /**
- * Returns the swap that reduces the violation most. One of its replicas must fit before the other has freed any space.
+ * Returns the swap that reduces the violation most. The two moves run one after the other, so the first replica must
+ * fit before the second has freed any space.
  */
 function* bestSwap(
   model: ClusterModel,

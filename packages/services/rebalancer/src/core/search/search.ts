@@ -67,8 +67,8 @@ function* improve(
   const rank = all.indexOf(ranked);
   const earlier = all.slice(0, rank).map((other) => other.goal);
 
-  // First try not to harm the later hard goals either. If that is impossible, they get their own turn to repair the
-  // harm.
+  // First try not to make the later hard goals worse either. If that is impossible, allow it: those goals are optimized
+  // later, and can be repaired then.
   const laterHard = all.slice(rank + 1).flatMap((other) => (other.isHard ? [other.goal] : []));
   const attempts = laterHard.length === 0 ? [earlier] : [[...earlier, ...laterHard], earlier];
   const scope = isHard ? EVERYTHING : softScope;

@@ -64,8 +64,9 @@ export class ApiCall<Body = unknown> {
   /**
    * The validated body.
    *
-   * @throws RestError 422 if there is no body, 400 if it does not match its schema; any error that the schema itself
-   * throws.
+   * @throws RestError 422 if there is no body.
+   * @throws RestError 400 if the body does not match its schema.
+   * @throws any error that the schema itself throws.
    */
   get body(): Body {
     this.#body ??= check(this.#declaration.body!, this.#request.body, refuse);
@@ -111,8 +112,8 @@ export class ApiCall<Body = unknown> {
   }
 
   /**
-   * Returns the prefix of the subjects to list. The prefix includes a context, or `:*:` for all contexts. If the query
-   * has no prefix and the path has no context, `whole` is the default.
+   * Returns the prefix of the subjects to list. The prefix includes a context, or `:*:` for all contexts. `whole` is
+   * the prefix to use if the query has no prefix and the path has no context.
    */
   subjectPrefix(whole: string): string {
     const prefix = this.query.subjectPrefix ?? (this.#contextOfPath === undefined ? whole : '');

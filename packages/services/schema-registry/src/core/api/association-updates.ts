@@ -87,8 +87,8 @@ function* changeFor(
     old === undefined || isCreate ? newAssociation(resource, requested, isCreate) : changedAssociation(old, requested);
   const { subject, resourceName, associationType, lifecycle, frozen } = association;
   checkOperation(call.access, 'Write', subject);
-  // A new association needs Write on the topic's default subject. Otherwise the owner of any subject could direct every
-  // topic's serializers to that subject.
+  // A new association needs Write on the topic's default subject. Otherwise the owner of any subject could make the
+  // serializers of any topic use that subject.
   for (const named of old === undefined ? [resource, ...present] : [])
     checkOperation(call.access, 'Write', `${named.resourceName}-${associationType}`);
   checkChangeable(state, association);

@@ -44,8 +44,8 @@ export const compatibilityEndpoints: readonly Endpoint[] = [
 ];
 
 /**
- * Checks the request's schema against `versions`, by default those of the subject. With the parameter `verbose`, an
- * invalid schema is reported as incompatible instead of as an error.
+ * Checks the request's schema against `versions`, which default to the subject's versions. With the parameter
+ * `verbose`, an invalid schema is reported as incompatible instead of as an error.
  */
 function* check(
   dependencies: RegistryDependencies,

@@ -8,7 +8,7 @@ export type ContentType = (typeof CONTENT_TYPES)[number];
 
 export const [DEFAULT_CONTENT_TYPE] = CONTENT_TYPES;
 
-/** Returns undefined if the client accepts none of the types. */
+/** Returns the content type for the response, or undefined if the client accepts none of the supported types. */
 export function acceptedType(accept: string | undefined): ContentType | undefined {
   if (!accept) return DEFAULT_CONTENT_TYPE;
   let best: ContentType | undefined;

@@ -24,15 +24,18 @@ export interface Endpoint<Body = unknown> extends Declaration<Body>, Pick<RouteD
    */
   readonly isImmutable?: (dependencies: RegistryDependencies, call: ApiCall<Body>) => boolean;
   /**
-   * Returns the response if the requested change has already been made, so that any node can respond. Returns undefined
-   * if the leader must decide.
+   * Returns the response if the requested change has already been made. Any node can then respond. Returns undefined if
+   * the request must go to the leader.
    */
   readonly known?: (dependencies: RegistryDependencies, call: ApiCall<Body>) => unknown;
   /**
    * Returns true if the request is not idempotent. A node must not retry such a request when its outcome is unknown.
    */
   readonly isNonIdempotent?: (call: ApiCall<Body>) => boolean;
-  /** Decides on a change, and runs only on the leader. An undefined `result` gives a response without a body. */
+  /**
+   * Serves a write, and returns the records to append with the response. It runs only on the leader. An undefined
+   * `result` gives a response without a body.
+   */
   readonly write?: (
     dependencies: RegistryDependencies,
     call: ApiCall<Body>,

@@ -151,7 +151,10 @@ export const schemaEndpoints: readonly Endpoint[] = [
   },
 ];
 
-/** Returns the default context, and every context in which the caller may read everything or at least one subject. */
+/**
+ * Returns the default context, and every context in which the caller may read at least one subject or the whole
+ * context.
+ */
 function readableContexts(state: RegistryDependencies['state'], { access }: ApiCall): string[] {
   const isOpen = (name: string): boolean => name === DEFAULT_CONTEXT || access('Read', inContext(name, ''));
   const all = state.contexts();
@@ -163,10 +166,10 @@ function readableContexts(state: RegistryDependencies['state'], { access }: ApiC
 }
 
 /**
- * Returns whether a node that lags may answer a lookup by ID.
+ * Returns whether a node may answer a lookup by ID without first catching up with the topic.
  *
- * It must not answer if it has not seen the ID in the named subject. The schema may then be in another context, and the
- * node would wrongly return the default context's schema with the same ID.
+ * It may not if it has not seen the ID in the named subject. The schema may then be in another context, and the node
+ * would wrongly return the default context's schema with the same ID.
  */
 function isImmutableId({ state }: RegistryDependencies, call: ApiCall): boolean {
   const { id, subjectParameter: subject } = call;
@@ -182,8 +185,8 @@ function hasRule({ ruleSet = {} }: StoredSchema, ruleType: string): boolean {
  * Returns a version whose schema has the requested ID. Deserializers name a record's subject but not its context, so
  * the search first tries that subject in every context.
  *
- * @throws RestError 40403, with `shownId` in its message, if there is no such schema or the caller may read none of its
- * subjects.
+ * @throws RestError 40403 if there is no such schema, or if the caller may not read any of its subjects. The message
+ * includes `shownId`.
  */
 function findVersionById(state: RegistryState, call: ApiCall, shownId?: number): SubjectVersion {
   const { id, subjectParameter: given } = call;

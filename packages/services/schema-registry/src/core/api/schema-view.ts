@@ -11,8 +11,8 @@ import { asRestError } from '../schema-parser.ts';
 import type { ApiCall } from './api-call.ts';
 
 /**
- * Returns the schema's text in `format`, the value of the query parameter. If the schema's type lacks that format, it
- * returns the stored text, because clients request the same format for schemas of all types.
+ * Returns the schema's text in the format that the query parameter `format` names. If that format does not apply to the
+ * schema's type, it returns the stored text, because clients request the same format for schemas of all types.
  */
 export function schemaText(
   { parser }: RegistryDependencies,
@@ -30,8 +30,8 @@ export function schemaText(
 }
 
 /**
- * Parses the version's schema in advance, in steps, if the query parameter `format` will need it. Returns `found`
- * unchanged.
+ * Parses the version's schema in advance if the query parameter `format` will need it, yielding to the event loop
+ * meanwhile. Returns `found` unchanged.
  */
 export function* parsedForView(
   { parser }: RegistryDependencies,
@@ -84,8 +84,8 @@ export function tagsView({ parser }: RegistryDependencies, { subject, stored }: 
 }
 
 /**
- * Builds the response to a registration. Its metadata and rules may be inherited from earlier versions, so only a
- * caller who may read the subject gets the content.
+ * Builds the response to a registration. The schema's metadata and rules may be inherited from earlier versions, so the
+ * response includes the content only if the caller may read the subject.
  */
 export function registeredView(
   dependencies: RegistryDependencies,

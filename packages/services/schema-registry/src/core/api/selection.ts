@@ -13,8 +13,9 @@ import { checkOperation } from './subject-access.ts';
 /**
  * Returns the schema in the body of a request.
  *
- * @throws RestError 40301 unless the caller may read every referenced subject, because a response could reveal their
- * schemas; 42201 if a reference to the version -1 names an unknown subject.
+ * @throws RestError 40301 unless the caller may read every referenced subject. A response could otherwise reveal their
+ * schemas.
+ * @throws RestError 42201 if a reference to the version -1 names an unknown subject.
  */
 export function parseRequestSchema(state: RegistryState, call: ApiCall<SchemaBody>, subject = call.subject): NewSchema {
   const newSchema = toNewSchema(call.body);
@@ -32,8 +33,8 @@ export function checkReferencedSubjects({ access }: ApiCall, subject: string, { 
  * latest schema.
  *
  * @throws the same errors as `parseRequestSchema`.
- * @throws RestError 42210 for invalid rules; 40301 if the request has an ID and the caller may not write to the whole
- * context.
+ * @throws RestError 42210 if the rules are invalid.
+ * @throws RestError 40301 if the request has an ID and the caller may not write to the whole context.
  */
 export function schemaToRegister(state: RegistryState, call: ApiCall<SchemaBody>): NewSchema {
   const given = parseRequestSchema(state, call);

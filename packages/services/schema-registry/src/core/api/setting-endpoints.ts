@@ -58,7 +58,8 @@ const FIELDS = {
 /**
  * The body of a config update. A null removes a setting, and becomes a field whose value is undefined.
  *
- * @throws RestError 42203 for an unknown level, 422 for an unsupported setting.
+ * @throws RestError 42203 if the compatibility level is unknown.
+ * @throws RestError 422 if a setting is unsupported.
  */
 const SETTINGS = v.pipe(ANY_OBJECT, v.transform(withoutUnchangedFields), tolerantObject(FIELDS));
 const MODE = tolerantObject({ mode: v.optional(describedAs(v.nullable(v.picklist(MODES)), v.unknown())) });
@@ -162,7 +163,8 @@ export const settingEndpoints: readonly Endpoint[] = [...configEndpoints, ...mod
 const ALL_SETTINGS = inContext(GLOBAL_CONTEXT, '');
 
 /**
- * Whether the subject stands for the default context or for the global settings, both of which always have settings.
+ * Whether the subject stands for the default context or for the global settings. These two always have default
+ * settings.
  */
 const hasDefaults = (subject: string): boolean => subject === '' || subject === ALL_SETTINGS;
 

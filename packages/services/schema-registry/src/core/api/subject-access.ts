@@ -43,7 +43,8 @@ export function checkAccess(
     /^(?:\/contexts\/:context)?\/(subjects|config|mode|compatibility)(.*)$/.exec(path) ?? [];
   const isSetting = area === 'config' || area === 'mode';
   if (area === '' || (area === 'subjects' && rest === '')) return;
-  // A request for settings applies to an alias itself. All other requests apply to the alias's target.
+  // If the subject is an alias, a request for settings applies to the alias itself. All other requests apply to the
+  // alias's target.
   const subject = isSetting ? call.givenSubject : call.subject;
   const operation = isSetting || area === 'compatibility' ? settingOperation(method) : subjectOperation(method, rest);
   checkOperation(call.access, operation, subject);

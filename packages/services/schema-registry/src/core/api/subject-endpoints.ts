@@ -170,7 +170,8 @@ function* registration(dependencies: RegistryDependencies, call: ApiCall, schema
 /**
  * Finds the requested version in any searched context.
  *
- * @throws RestError 42202; 40401 or 40402 for the request's own subject if no context has it.
+ * @throws RestError 42202 if the version in the path is invalid.
+ * @throws RestError 40401 or 40402 if no context has the version. The error names the request's own subject.
  */
 function requireVersion(state: RegistryState, call: ApiCall, withDeleted = call.query.deleted): SubjectVersion {
   let failure: unknown;

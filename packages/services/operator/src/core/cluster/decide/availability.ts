@@ -9,8 +9,9 @@
  * would fail. So brokers 1 and 2 must wait until the ISR is [0, 1, 2] again. Likewise, one of 3 voters may stop only
  * while the other 2 have caught up with the leader.
  *
- * Waiting never helps a partition that has no more replicas than its minimum, or a quorum of one or two voters. Such a
- * node may stop once all replicas or voters are in sync, and `describeOutage` words the warning.
+ * Some restarts always cause an outage: if a partition has no more replicas than min.insync.replicas, or if the quorum
+ * has only one or two voters. The node may then stop once all replicas or voters are in sync, and `describeOutage`
+ * returns a warning.
  */
 
 import { isAnnotated } from '../../objects.ts';
@@ -43,8 +44,8 @@ export function reasonNotToStop(view: ClusterView, node: NodeState): string | un
   if (quorum === undefined || kafka === undefined) return `Kafka does not respond (${problem})`;
 
   const needed = kafka.partitions.find(({ replicas, isr, minIsr }) => {
-    // The last test exempts a partition whose ISR is complete. Otherwise, a partition with no more replicas than
-    // min.insync.replicas would block restarts forever.
+    // The last condition skips partitions whose replicas are all in sync. Otherwise, a partition with no more replicas
+    // than min.insync.replicas would block restarts forever.
     return isr.includes(node.id) && isr.length <= minIsr && isr.length < replicas.length;
   });
   if (needed !== undefined)

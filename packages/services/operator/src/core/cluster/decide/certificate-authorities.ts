@@ -62,8 +62,8 @@ function changeCaStep(
 }
 
 /**
- * Creates or adopts each CA, publishes it in Strimzi's key Secret and certificate Secret, and starts a renewal when one
- * is due.
+ * Creates or adopts each CA, and publishes it in Strimzi's key Secret and certificate Secret. It also starts a renewal
+ * when one is due.
  */
 export function* maintainCas(view: ClusterView): Phase {
   for (const which of CA_NAMES) {

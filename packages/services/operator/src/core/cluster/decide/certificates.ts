@@ -95,8 +95,8 @@ export function* reconcileNodeSecret(view: ClusterView, node: NodeState): Phase 
   );
 
   if (isExpiring || !hasCurrentSecret(view, node)) {
-    // Until it restarts, a node still advertises its old host names and reads the keys of its old listeners. So the old
-    // names and keys stay in the Secret. A later renewal drops them, when no restart is pending.
+    // Keep old host names and listener keys in the Secret, because the node still uses them until it restarts. A later
+    // certificate renewal drops them, when no restart is pending.
     const isPruned = (isExpiring || annotationOf(secret, INPUTS) !== inputs.digest) && isSettled(view);
     const hosts = [...new Set([...subjectAltNames(view, node), ...(isPruned ? [] : hostsIn(secret))])];
     const earlier = Object.keys(secret?.data ?? {}).filter((file) => file.startsWith('listener-') && !isPruned);

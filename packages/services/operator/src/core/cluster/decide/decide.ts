@@ -1,6 +1,6 @@
 /**
- * Decides the next step for a cluster. It remembers nothing: all progress is in Kubernetes and in Kafka, so the
- * operator can be killed at any time.
+ * Decides the next step for a cluster. It keeps no state in memory. All progress is stored in Kubernetes and in Kafka,
+ * so the operator can be killed at any time.
  */
 import type { Notice } from '../../conditions.ts';
 import { isSame } from '../../objects.ts';
@@ -18,7 +18,7 @@ import { configure, upgradeMetadata } from './settings.ts';
 import { type Phase, type Step, saveAction, step, wait } from './step.ts';
 import { changeVoters } from './voters.ts';
 
-/** The next step, if there is one. A decision with neither a step nor a wait means that the cluster is ready. */
+/** The next step, or the reasons to wait. A decision with neither means that the cluster is ready. */
 export interface Decision {
   readonly step?: Step;
   readonly waits: readonly Notice[];
@@ -62,8 +62,8 @@ function* phases(view: ClusterView): Phase {
   const settings = [...configure(view)];
   yield* settings;
   yield* scaleDown(view);
-  // Our configuration files leave out the dynamic configurations. So a pod that Strimzi started must not restart until
-  // they are set in Kafka.
+  // Do not restart a pod that Strimzi started until the dynamic configurations are set in Kafka, because this operator
+  // leaves them out of the configuration files.
   yield* roll(view, settings.length === 0);
   if (view.observed.problem !== undefined) yield wait('Kafka', `Kafka does not respond: ${view.observed.problem}.`);
   yield* upgradeMetadata(view);
@@ -73,8 +73,8 @@ function* phases(view: ClusterView): Phase {
 }
 
 /**
- * Returns the first step that has not been attempted yet, with the waits and warnings before it. A failed step does not
- * block the later ones.
+ * Returns the first step that has not been attempted yet, together with the reasons to wait and the warnings that
+ * precede it. A failed step does not block later steps.
  */
 export function pickFirstStep(results: Phase, attempts: Attempts): Decision {
   const waits: Notice[] = [];

@@ -22,12 +22,12 @@ import type { Role } from '../resources.ts';
 import type { Pool } from '../spec/pools.ts';
 import { buildInitialVoters, clusterStateOnPvc, hasLostAllData, newNode } from './identity.ts';
 
-/** Returns the roles that the node's pool asks for, or none if the node is being scaled away. */
+/** Returns the roles that the node's pool specifies, or an empty list if the node is being removed. */
 export const desiredRoles = ({ spec }: ClusterView, node: NodeState): readonly Role[] =>
   node.isLeaving ? [] : (spec.pools.get(node.pool)?.roles ?? []);
 
 /**
- * Returns the cluster state with the nodes, roles and volumes that the pools ask for added.
+ * Returns the cluster state after adding the nodes, roles and volumes that the pools specify.
  *
  * @throws InvalidResourceError
  */

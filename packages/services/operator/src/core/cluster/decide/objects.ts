@@ -95,7 +95,7 @@ export function* takeOver(view: ClusterView): Phase {
 
 /**
  * Deletes the Services, Ingresses and routes of removed listeners and brokers, and the PVCs of removed volumes. It
- * waits until no restart is pending, because a node uses them until then.
+ * waits until no restart is pending, because a node uses these objects until it restarts.
  */
 export function* deleteUnused(view: ClusterView): Phase {
   if (!isSettled(view)) return;

@@ -1,6 +1,6 @@
 /**
- * Creates missing pods and lets their nodes start. It uses the pod templates stored in the nodes' ConfigMaps, so it
- * also works while the resources are paused or invalid.
+ * Creates missing pods, and sets the placement annotation that their nodes need to start. It uses the pod templates
+ * stored in the nodes' ConfigMaps, so it also works while the resources are paused or invalid.
  */
 import { CONFIG_MAP, type KubernetesNode, POD, type Pod, PVC, SECRET, SERVICE_ACCOUNT } from '../../kinds.ts';
 import { canonicalJson, labelOf } from '../../objects.ts';

@@ -38,8 +38,8 @@ import { DELETE_POD_AND_PVC, MANUAL_ROLL, pvcsOf, reasonsToRestart } from './res
 import { type Action, applySteps, deleteAction, type Phase, type Step, step, stepWithEvent, wait } from './step.ts';
 
 /**
- * How long to wait for a restarted broker to rejoin the ISRs of its preferred partitions. A replica that needs longer
- * may be broken, and must not block the rolling update forever.
+ * How long to wait for a restarted broker to rejoin the ISRs of the partitions whose preferred leader it is. A replica
+ * that needs longer may be broken, and must not block the rolling update forever.
  */
 const CATCH_UP_MS = 600_000;
 
@@ -47,12 +47,12 @@ const activeNodes = ({ clusterState }: ClusterView): NodeState[] =>
   clusterState.nodes.filter(({ roles }) => roles.length > 0);
 
 /**
- * Writes the PodDisruptionBudget. It allows one eviction while every node could be stopped safely. It allows no
+ * Writes the PodDisruptionBudget. It allows one eviction if any single node could be stopped safely. It allows no
  * eviction in these cases:
  *
  * - A pod is not ready.
  * - A pod needs a restart.
- * - A partition or the quorum cannot do without one of the pods.
+ * - Stopping one of the pods would make a partition or the quorum unavailable.
  */
 export function writeDisruptionBudget(view: ClusterView): Phase {
   const { names, kafka } = view.spec;
@@ -186,8 +186,8 @@ function* restorePreferredLeaders(view: ClusterView, nodes: readonly NodeState[]
 }
 
 /**
- * Chooses the next nodes to restart together. They share no partition, and include at most one controller and a third
- * of the brokers. The active controller goes last.
+ * Chooses the next nodes to restart together. They share no partition. They include at most one controller, and at most
+ * a third of the brokers. The active controller is restarted last.
  */
 function nextRestartBatch(view: ClusterView, stale: readonly NodeState[]): NodeState[] {
   const { quorum, kafka } = view.observed;

@@ -1,5 +1,6 @@
 /**
- * Removes roles, volumes and whole nodes from a cluster, but only once they hold no replicas and no vote.
+ * Removes roles, volumes and whole nodes from a cluster. Nothing is removed while it still holds replicas or is a KRaft
+ * voter.
  *
  * Deleting a broker that still has replicas reduces their redundancy, and loses the partitions of which it has the only
  * copy. Checking once is not enough, because a new topic may get a replica on the broker after the check.
@@ -82,8 +83,8 @@ function* cordon(view: ClusterView, kafka: KafkaState, node: NodeState): Phase {
   if (config === undefined || !isBroker(node) || kafka.metadataLevel < CORDON_LEVEL) return;
   const pathOf = ({ name }: VolumeState): string => logDirOf(name, node.id);
   const current = config[CORDON]?.split(',');
-  // Keep removed volumes cordoned: the broker uses them until it restarts. After that, it no longer reports them in
-  // this setting.
+  // Keep removed volumes cordoned, because the broker uses them until it restarts. After the restart, the broker no
+  // longer lists them in `cordoned.log.dirs`.
   const removed = current?.filter((path) => path.startsWith('/') && !node.volumes.map(pathOf).includes(path)) ?? [];
   const paths = [...removed, ...removedVolumes(view.spec, node).map(pathOf)];
   const wanted = losesBroker(view, node) ? '*' : paths.sort().join();
@@ -138,8 +139,8 @@ function* dropVolumes(view: ClusterView, kafka: KafkaState, node: NodeState): Ph
 }
 
 /**
- * Completes a scale-down: deletes the pod of a node without roles, unregisters a former broker, and drops the node from
- * the cluster state.
+ * Completes a scale-down. It deletes the pod of a node without roles, and unregisters the node if it was a broker.
+ * Finally, it drops the node from the cluster state.
  */
 function* finishRemoval(view: ClusterView, kafka: KafkaState, node: NodeState): Phase {
   const { clusterState } = view;

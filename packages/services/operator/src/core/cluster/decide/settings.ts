@@ -6,8 +6,8 @@ import { isSettled } from './restart-reasons.ts';
 import { type Phase, saveAction, step, stepWithEvent, warn } from './step.ts';
 
 /**
- * With eligible leader replicas (ELR) enabled, Kafka does not allow deleting this cluster-wide configuration. It is set
- * to Kafka's default instead.
+ * The cluster-wide configurations that Kafka does not allow deleting while eligible leader replicas (ELR) are enabled.
+ * They are set to these default values instead.
  */
 const UNDELETABLE: Readonly<Record<string, string>> = { 'min.insync.replicas': '1' };
 
@@ -27,8 +27,8 @@ export function* configure(view: ClusterView): Phase {
   if (keys.length > clusterState.configKeys.length)
     return yield step('Record the new dynamic configurations', saveAction(view, { ...clusterState, configKeys: keys }));
 
-  // These keys were removed from the resource, or now contain a `${…}` variable. A value with a variable goes into the
-  // configuration files, and takes effect after a restart.
+  // Find the keys that are no longer dynamic: they were removed from the resource, or their value now contains a `${…}`
+  // variable. A value with a variable goes into the configuration files, and takes effect after a restart.
   const gone = keys.filter((name) => !(name in dynamic));
   const restored = gone.flatMap((name) => (name in UNDELETABLE ? [[name, UNDELETABLE[name]!] as const] : []));
   const set = [...Object.entries(dynamic), ...restored].filter(([name, value]) => !isEqual(kafka.config[name], value));

@@ -47,7 +47,7 @@ export type CertificateAction =
     };
 
 export type KafkaAction =
-  /** Without `broker`, it changes the cluster-wide defaults. */
+  /** Changes dynamic broker configurations. Without `broker`, it changes the cluster-wide defaults. */
   | {
       readonly type: 'configure';
       readonly broker?: number;
@@ -72,7 +72,7 @@ export interface Step {
    */
   readonly text: string;
   readonly actions: readonly Action[];
-  /** The reason of the Kubernetes event to record. Without it, the step is only logged. */
+  /** The `reason` field of the Kubernetes event for this step. If it is undefined, the step is only logged. */
   readonly reason?: string | undefined;
 }
 

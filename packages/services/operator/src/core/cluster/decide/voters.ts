@@ -1,5 +1,5 @@
 /**
- * Adds and removes KRaft voters, one at a time, until they are the controllers that the pools ask for.
+ * Adds and removes KRaft voters, one at a time, until the voters are exactly the controllers that the pools specify.
  *
  * A quorum is available only while a majority of its voters has caught up. So a controller becomes a voter only after
  * it has caught up as an observer, and all new voters are added before any old one is removed.

@@ -88,8 +88,8 @@ export function subjectAltNames(view: ClusterView, node: NodeState): string[] {
     ...(listener.type === 'cluster-ip'
       ? [undefined, node].flatMap((one) => forms(names.listenerService(listener, one)))
       : []),
-    // The bootstrap node port on any Kubernetes node can forward to any broker, so every certificate needs all these
-    // addresses.
+    // Every broker's certificate needs all bootstrap addresses, because the bootstrap node port on any Kubernetes node
+    // can forward to any broker.
     ...bootstrapAddresses(view, listener).map(({ host }) => host),
     assignedAddress(view, listener, node).host,
     brokerExposure(listener, names, node).advertisedHost,

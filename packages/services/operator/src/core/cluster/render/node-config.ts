@@ -33,7 +33,7 @@ function tlsConfig(listener: string, keyFile: string, trustFile: string | undefi
 }
 
 /**
- * Returns the node's static configuration, any change of which needs a restart. Returns undefined until Kubernetes has
+ * Returns the node's static configuration. Any change to it needs a restart. Returns undefined until Kubernetes has
  * assigned all listener addresses.
  */
 export function nodeConfig(view: ClusterView, node: NodeState): StringMap | undefined {

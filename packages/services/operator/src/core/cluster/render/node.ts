@@ -27,8 +27,8 @@ export interface NodePodTemplate {
   /** The Kubernetes node label whose value becomes `broker.rack`. */
   readonly rackLabel?: string | undefined;
   /**
-   * The preferred Kubernetes node address type of each node port listener, keyed by its placement property; '' if there
-   * is no preference.
+   * Maps the placement property of each node port listener to its preferred type of Kubernetes node address. The value
+   * is '' if there is no preference.
    */
   readonly addressTypes: StringMap;
 }

@@ -42,8 +42,8 @@ export function renderPod(view: ClusterView, node: NodeState, pool: Pool): Manif
     hostname: name,
     subdomain: names.brokers,
     serviceAccountName: names.component,
-    // Only the config providers that read Secrets and ConfigMaps call the Kubernetes API. The user must grant them the
-    // RBAC permissions.
+    // Mount the service account token only for the config providers that read Secrets and ConfigMaps. Nothing else
+    // calls the Kubernetes API. The user must grant these providers their RBAC permissions.
     automountServiceAccountToken: Object.values(configuration.fixed).some((value) =>
       value.startsWith('io.strimzi.kafka.Kubernetes'),
     ),
@@ -151,7 +151,8 @@ function renderEnvironment({ spec, clusterState }: ClusterView, node: NodeState,
   const values = {
     CLUSTER_ID: clusterState.clusterId,
     SKARAB_METRICS_ADDR: `:${METRICS_PORT}`,
-    // The compile cache would be written to /tmp, and Kubernetes evicts a pod whose /tmp exceeds its size limit.
+    // Disable Node's compile cache. It would be written to /tmp, and Kubernetes evicts a pod whose /tmp exceeds its
+    // size limit.
     NODE_DISABLE_COMPILE_CACHE: '1',
     KAFKA_OPTS: options.join(' '),
     ...logLevels(spec.kafka.logging?.loggers),

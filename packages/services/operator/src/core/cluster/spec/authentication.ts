@@ -89,7 +89,7 @@ function oauthConfig(listener: string, jaas: string, warnings: Notice[]): String
   if (audience === '') throw invalid('needs oauth.client.id to check the audience');
   if (options.get('oauth.check.access.token.type') === 'true')
     throw invalid('cannot check the type of a token. Use oauth.check.audience');
-  // Strimzi checks no audience by default. Here, as in Kafka 4.4, that needs an explicit choice.
+  // Strimzi does not check the audience by default. As in Kafka 4.4, skipping that check must be configured explicitly.
   if (audience === undefined && options.get('oauth.check.audience') !== 'false')
     throw invalid('needs oauth.check.audience=true and oauth.client.id, or else oauth.check.audience=false');
 

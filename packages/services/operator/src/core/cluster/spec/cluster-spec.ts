@@ -31,7 +31,7 @@ export interface ClusterSpec {
   readonly image: string;
   readonly metadataLevel: number;
   readonly configuration: Configuration;
-  /** The pools by name, in ascending order. */
+  /** The pools by name, sorted by name. */
   readonly pools: ReadonlyMap<string, Pool>;
   readonly certificateAuthorities: Readonly<Record<CaName, CaPolicy>>;
   /** The modes that `spec.cruiseControl.autoRebalance` enables: `add-brokers`, `remove-brokers`, or both. */

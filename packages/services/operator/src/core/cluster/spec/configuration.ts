@@ -12,8 +12,8 @@ export interface Configuration {
   /** The static configurations. They are written to each node's file, so changing one restarts the nodes. */
   readonly fixed: StringMap;
   /**
-   * The configurations that are set as cluster-wide dynamic defaults. They are left out of the files, so that removing
-   * one does not uncover an older value.
+   * The configurations that are set as cluster-wide dynamic defaults. They are left out of the configuration files.
+   * Otherwise, removing one would bring back an older value from the file.
    */
   readonly dynamic: StringMap;
   /** The listener and tiered storage configurations, which only brokers get. */
@@ -29,8 +29,8 @@ const RESERVED =
 const ALLOWED =
   /^(sasl\.server\.max\.receive\.size|ssl\.(cipher\.suites|protocol|enabled\.protocols)|broker\.(session\.timeout|heartbeat\.interval)\.ms|controller\.(socket\.timeout|quorum\.(election\.backoff\.max|election\.timeout|fetch\.timeout))\.ms|listener\.name\.(?!controlplane|replication)[^.]+\.(connections\.max\.reauth\.ms|max\.connections.*|max\.connection\.creation\.rate))$/;
 /**
- * The reserved configurations that restrict access. Ignoring one would leave the cluster more open than the user
- * believes, so the resource is rejected.
+ * The reserved configurations that restrict access. A resource that sets one is rejected, because ignoring it would
+ * leave the cluster less secure than the user believes.
  */
 const RESTRICTING =
   /(^|\.)(ssl\.client\.auth|sasl\.oauthbearer\.expected\.\w+)$|^config\.providers\.strimzi.*\.param\./;
@@ -42,8 +42,8 @@ const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthor
 const PROVIDERS = 'org.apache.kafka.common.config.provider';
 
 /**
- * @throws InvalidResourceError if Kafka would reject the configuration, or if ignoring a part of it would weaken
- * security.
+ * @throws InvalidResourceError if Kafka would reject the configuration.
+ * @throws InvalidResourceError if ignoring a part of the configuration would weaken security.
  */
 export function buildBrokerConfig(kafka: KafkaSection, names: Names, warnings: Notice[]): Configuration {
   const given = Object.entries(toConfigStrings(kafka.config)).filter(([name, value]) => {
@@ -93,8 +93,8 @@ function check(config: StringMap): void {
     );
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
-    // Values with variables were left out above, because only a node can resolve them. So ignore an error that is about
-    // one of them.
+    // Ignore an error about a value with a variable. Such values were left out above, because only a node can resolve
+    // them.
     if (Object.entries(config).some(([name, value]) => hasVariable(value) && error.message.includes(name))) return;
     throw new InvalidResourceError(
       `Kafka would reject the configuration: ${error.message}`,

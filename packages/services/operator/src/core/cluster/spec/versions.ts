@@ -5,8 +5,8 @@ import type { KafkaSection } from '../resources.ts';
 export const KAFKA_VERSION = '4.3.1';
 
 /**
- * How many metadata versions each Kafka release added, starting at feature level 21. Source:
- * org.apache.kafka.server.common.MetadataVersion.
+ * Maps each Kafka release to the number of metadata versions that it added. The first of them has feature
+ * level 21. Source: org.apache.kafka.server.common.MetadataVersion.
  */
 const RELEASES = { '3.9': 1, '4.0': 4, '4.1': 2, '4.2': 2, '4.3': 1 };
 const FIRST_LEVEL = 21;
