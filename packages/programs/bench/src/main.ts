@@ -132,8 +132,8 @@ class Bench {
 }
 
 /**
- * Returns the program of a benchmark that lives outside this package, because it uses the test harnesses, which a
- * package cannot import.
+ * Returns the program of the selected benchmark if that program is outside this package. Such benchmarks use the test
+ * harnesses, which a package cannot import.
  */
 function externalProgram(options: BenchOptions): string | undefined {
   const { measuresConnect, measuresStreams, measuresTiering, measuresImages } = options;

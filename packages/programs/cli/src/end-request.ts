@@ -16,8 +16,8 @@ class WatchedPromise<Value> extends Promise<Value> {
 }
 
 /**
- * Resolves with the first SIGINT or SIGTERM. A second signal exits the process at once. The first signal also exits at
- * once, unless the program waits for this promise or `isService` is set.
+ * Resolves with the first SIGINT or SIGTERM. If the program does not await this promise and `isService` is false, that
+ * signal exits the process at once. A second signal always does.
  *
  * The process must exit explicitly. In a container, it may be the first process (PID 1), for which signals have no
  * default action.

@@ -31,8 +31,8 @@ const isConnectScript = (name: string | undefined): boolean =>
   name === 'connect-distributed' || name === 'connect-standalone' || name === 'connect-mirror-maker';
 
 /**
- * Returns the command that a link to the single executable stands for, such as `kafka-topics` for
- * `bin/kafka-topics.sh`, or nothing.
+ * Returns the command name if the single executable was started through a link, such as `kafka-topics` for
+ * `bin/kafka-topics.sh`. Otherwise it returns an empty array.
  */
 function commandOfLink(path: string): string[] {
   const name = /([^\\/]*?)(\.sh|\.exe)?$/.exec(path)![1]!;
@@ -70,7 +70,10 @@ const SERVICES = [
   'operator',
 ];
 
-/** On a terminal, people can edit the line, repeat earlier ones, and drop it with Ctrl+C. */
+/**
+ * Reads the lines of standard input. On a terminal, the user can edit a line, recall earlier lines, and discard a line
+ * with Ctrl+C.
+ */
 async function* readLines({ prompt, complete }: Dialog = { prompt: '', complete: () => [[], ''] }) {
   const { stdin, stdout } = process;
   if (prompt === '' && !stdin.isTTY) {

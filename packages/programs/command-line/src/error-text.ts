@@ -17,8 +17,8 @@ export function errorText(error: unknown): string {
 }
 
 /**
- * Returns `in read (skarab.mjs:3:71) < load (skarab.mjs:3:99) < …` for a bug or for the text of a stack; undefined for
- * an expected error.
+ * Returns a stack trace as one line: `in read (skarab.mjs:3:71) < load (skarab.mjs:3:99) < …`. `error` is an error or
+ * the text of a stack trace. Returns undefined for an expected error.
  */
 export function errorPlace(error: unknown): string | undefined {
   if (error instanceof Error && isExpected(error)) return undefined;
@@ -30,9 +30,7 @@ export function errorPlace(error: unknown): string | undefined {
   return `in ${frames.map((frame) => frame.replace(/(?:file:\/\/)?\/[^()]*\//, '')).join(' < ')}`;
 }
 
-/**
- * Returns the lines of a stack trace that are stack frames if `areFrames` is true, and otherwise the remaining lines.
- */
+/** Returns the frame lines of a stack trace if `areFrames` is true, and its other lines otherwise. */
 function linesOf(stack: string, areFrames: boolean): string[] {
   return stack.split('\n').filter((line) => line.startsWith(FRAME) === areFrames);
 }

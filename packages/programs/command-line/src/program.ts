@@ -14,8 +14,8 @@ export interface ProgramContext {
   /** Reads the lines of standard input. */
   readonly readLines: (dialog?: Dialog) => AsyncIterable<string>;
   /**
-   * Resolves with the name of the signal that asks the program to stop. A program that does not wait for this is ended
-   * by the signal.
+   * Resolves with the name of the signal that asks the program to stop. If the program does not await this promise, the
+   * signal ends the process.
    */
   readonly endRequested: Promise<string>;
   /** Registers a listener for SIGHUP, which then no longer ends the process. */
@@ -31,7 +31,7 @@ export interface Dialog {
 
 export interface Output {
   write(text: string | Buffer): unknown;
-  /** Reports that nothing reads the output any more. */
+  /** Registers a listener that is called when the output has lost its reader, as with a closed pipe. */
   on?(event: 'error', listener: (error: Error) => void): unknown;
   readonly isTTY?: boolean;
   /** Width of the terminal. */

@@ -34,7 +34,7 @@ export class Progress {
     this.#startMs = clock.monotonicMs();
   }
 
-  /** Prints a line that stays, with the time since the start. */
+  /** Prints a permanent line, with the time since the start. */
   print(text: string): void {
     this.clear();
     this.#output.write(`[${timeText(this.#elapsedMs).padStart(6)}] ${text}\n`);

@@ -1,6 +1,6 @@
 /**
- * `--json` of the tools whose results are not tables: programs get objects, and the text for people moves to standard
- * error.
+ * Implements `--json` for the tools whose results are not tables. JSON objects go to standard output, and the
+ * human-readable text moves to standard error.
  */
 import type { Output } from '@skarab/command-line';
 

@@ -1,5 +1,5 @@
 /**
- * Texts of the records in __remote_log_metadata, as Kafka's tools print them. Source: RemoteLogMetadataSerde and the
+ * Formats the records of __remote_log_metadata as Kafka's tools print them. Source: RemoteLogMetadataSerde and the
  * classes that it returns.
  */
 import { StateError, type Uuid } from '@skarab/base';

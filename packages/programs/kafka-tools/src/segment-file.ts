@@ -36,7 +36,7 @@ export class SegmentFile implements Disposable {
       const size = nextBatchSize(this.#read(position, HEADER_SIZE_UP_TO_MAGIC), 0);
       if (position + size > this.size) return;
       const bytes = this.#read(position, size);
-      // An old message is returned even with a wrong CRC, so that it can be shown as invalid.
+      // Yield a v0 or v1 message even if its CRC is wrong, so that it can be shown as invalid.
       const isOld = bytes[HEADER_SIZE_UP_TO_MAGIC - 1]! < MAGIC_V2;
       for (const batch of isOld ? [batchAt(bytes)] : iterateBatches(bytes)) yield { batch, position };
       position += size;

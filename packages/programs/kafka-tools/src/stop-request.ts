@@ -10,7 +10,7 @@ export class StopRequest {
   readonly #controller = new AbortController();
   #processSignal: string | undefined;
 
-  /** `onSignal` is called first when the process receives a signal. */
+  /** When the process receives a signal, `onSignal` is called before the tool is stopped. */
   constructor(endRequested: Promise<string>, onSignal: () => void = () => {}) {
     void endRequested.then((name) => {
       this.#processSignal = name;

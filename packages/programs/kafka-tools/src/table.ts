@@ -1,4 +1,4 @@
-/** Tables of Kafka's newer tools: columns end in tabs. */
+/** Prints tables in the style of Kafka's newer tools, in which a tab follows each column. */
 import type { ToolContext } from './kafka-tool.ts';
 
 export type Cell = string | number | bigint | null;

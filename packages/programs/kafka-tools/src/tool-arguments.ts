@@ -98,7 +98,7 @@ export class ToolArguments<Name extends string = string> {
     if (missing !== undefined) throw new UsageError(`Missing required argument "${shown(missing)}"`);
   }
 
-  /** @throws UsageError if `used` is present together with one of the other options. */
+  /** @throws UsageError if the option `used` is present together with one of `names`. */
   exclude(used: Name, ...names: Name[]): void {
     const rival = this.has(used) ? names.find((name) => this.has(name)) : undefined;
     if (rival !== undefined)
@@ -149,6 +149,6 @@ export function parseToolArguments<Name extends string>(
   return new ToolArguments(values, { sequence });
 }
 
-/** Returns Kafka's line about an option that `current` replaces. */
+/** Returns Kafka's deprecation warning for the option `old`, which the option `current` replaces. */
 export const deprecationText = (old: string, current = 'command-config'): string =>
   `Option --${old} has been deprecated and will be removed in a future version. Use --${current} instead.\n`;

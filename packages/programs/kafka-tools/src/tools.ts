@@ -54,7 +54,7 @@ export const KAFKA_TOOLS: Readonly<Record<string, () => Promise<KafkaTool>>> = {
     (await import('./verifiable-share-consumer/verifiable-share-consumer-tool.ts')).verifiableShareConsumerTool,
 };
 
-/** Commands whose names are not those of their scripts. */
+/** Maps a command to its script, if the script is not named `kafka-COMMAND`. */
 const SCRIPTS: Readonly<Record<string, string>> = {
   consume: 'kafka-console-consumer',
   produce: 'kafka-console-producer',

@@ -1,6 +1,6 @@
 /**
- * Measures any cluster: produces to a new topic as fast as its leaders acknowledge, fetches those batches, and deletes
- * the topic.
+ * Measures the throughput of any cluster. It produces to a new topic as fast as the leaders acknowledge, and then
+ * fetches the same batches. The topic is deleted afterwards.
  */
 import { randomUuid, systemRandom } from '@skarab/base';
 import type { Address, ClientConnection } from '@skarab/connections';
@@ -48,7 +48,8 @@ export interface Results {
 /**
  * Yields the results of each load when it ends.
  *
- * @throws rejects at the first response with an error code, and if the topic cannot be deleted.
+ * @throws Error if a response has an error code.
+ * @throws Error if the topic cannot be deleted.
  */
 export async function* loadCluster(options: ClusterLoadOptions): AsyncGenerator<Results> {
   const { partitions, size } = options;

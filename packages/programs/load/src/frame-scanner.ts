@@ -15,8 +15,8 @@ export class FrameScanner {
   #total = Number.POSITIVE_INFINITY;
 
   /**
-   * `onFrame` receives the first `headBytes` after the length field, in a buffer that the next frame overwrites, and
-   * the frame's length.
+   * `onFrame` is called with the frame's head and the frame's length. The head is the first `headBytes` bytes after the
+   * length field. The next frame overwrites the head's buffer.
    */
   constructor(headBytes: number, onFrame: (head: Buffer, length: number) => void) {
     this.#head = Buffer.alloc(LENGTH_BYTES + headBytes);

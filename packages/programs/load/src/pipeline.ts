@@ -28,7 +28,7 @@ export interface Slot {
 
 /** State shared by all connections of a load. */
 export interface LoadControl {
-  /** Returns true and counts a request if another one may be sent. */
+  /** Returns whether another request may be sent. If so, it counts that request as started. */
   tryStart(): boolean;
   readonly latencies: Samples;
 }
@@ -56,7 +56,7 @@ export class Pipeline {
     this.#scanner = new FrameScanner(headBytes, (head, length) => this.#onResponse(head, length));
   }
 
-  /** Connects without sending a request of the load. */
+  /** Opens the connection. No request is sent until `run` is called. */
   static async connect(
     address: Address,
     security: Security,
@@ -73,9 +73,9 @@ export class Pipeline {
   }
 
   /**
-   * Sends requests until `tryStart` returns false; resolves after the last response.
+   * Sends requests until `tryStart` returns false, and resolves after the last response.
    *
-   * @throws rejects at the first bad response.
+   * @throws Error at the first bad response.
    */
   run(): Promise<void> {
     this.#stream.cork();

@@ -27,7 +27,7 @@ export interface Leader {
   readonly partitions: readonly number[];
 }
 
-/** Returns the leaders of a topic whose partitions are all led by one broker. */
+/** Returns the list of leaders for a topic whose partitions are all led by the broker at `address`. */
 export function singleLeader(address: Address, partitionCount: number): Leader[] {
   return [{ address, partitions: Array.from({ length: partitionCount }, (_, partition) => partition) }];
 }

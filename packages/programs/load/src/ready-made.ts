@@ -1,9 +1,10 @@
 /**
- * Encodes produce and fetch requests of one batch that are sent many times, and locates the error codes in their
- * responses.
+ * Encodes produce and fetch requests for one batch, so that they can be sent many times. It also locates the error
+ * codes in their responses.
  *
- * To find the position of a field, it encodes a message twice with different values, so it depends on no version's
- * layout. Responses arrive in the order of the requests, so a frame can always use the same correlation ID.
+ * To find the position of a field, it encodes a message twice with different values and compares the bytes. This works
+ * for every API version. Responses arrive in the order of the requests, so a frame can always use the same correlation
+ * ID.
  */
 import { Buffer } from 'node:buffer';
 import {
@@ -33,7 +34,7 @@ import {
 import { BatchBuilder } from '@skarab/records';
 import type { TopicName } from './topics.ts';
 
-/** Requests with a larger batch share the batch's memory instead of copying it. */
+/** If a batch is larger than this, the requests share its memory instead of copying it. */
 const MAX_COPIED_BYTES = 32 * 1024;
 const LENGTH_BYTES = 4;
 const REQUEST_TIMEOUT_MS = 30_000;

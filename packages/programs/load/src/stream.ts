@@ -19,7 +19,7 @@ export interface Stream {
 }
 
 export interface StreamEvents {
-  /** `chunk[0, length)` has arrived. The chunk is only valid during the call. */
+  /** Called when bytes have arrived in `chunk[0, length)`. The chunk is only valid during the call. */
   onBytes(chunk: Uint8Array, length: number): void;
   onClosed(error: Error): void;
 }

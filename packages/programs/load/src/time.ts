@@ -11,7 +11,8 @@ export const pause = (milliseconds: number): Promise<void> => sleep(milliseconds
 /**
  * Calls `attempt` until it returns a value. `what` names that value in the error.
  *
- * @throws Error after `timeoutMs` with the last failure; a FatalError of `attempt` is rethrown immediately.
+ * @throws Error with the last failure if `timeoutMs` has passed.
+ * @throws FatalError immediately if `attempt` throws one.
  */
 export async function retry<T>(
   what: string,

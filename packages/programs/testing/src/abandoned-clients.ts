@@ -1,5 +1,5 @@
 /**
- * Cleans up after the clients of the broker from which a snapshot was taken:
+ * Cleans up after the clients that were connected when a broker snapshot was taken:
  *
  * - It removes their group memberships, because new consumers would wait for these members.
  * - It aborts their open transactions, because these would hide later messages.

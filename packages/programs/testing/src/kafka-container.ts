@@ -1,6 +1,6 @@
 /**
- * The part of `KafkaContainer` from @testcontainers/kafka that most tests use, without Docker: replace the import, and
- * existing set-up code works.
+ * A replacement for `KafkaContainer` of @testcontainers/kafka that needs no Docker. It has the methods that most tests
+ * use, so existing setup code only needs a different import.
  */
 import { startBroker, type TestBroker } from './test-broker.ts';
 
@@ -30,9 +30,10 @@ export class KafkaContainer {
   }
 
   /**
-   * Selects a port of this machine with `{ container: 9093, host: 9092 }`.
+   * Chooses the port on this machine. For example, `{ container: 9093, host: 9092 }` makes the broker listen on
+   * port 9092.
    *
-   * @throws TypeError for ports other than 9093.
+   * @throws TypeError if a container port is not 9093.
    */
   withExposedPorts(...ports: readonly (number | { readonly container: number; readonly host: number })[]): this {
     for (const port of ports) {

@@ -33,7 +33,7 @@ const SHARE_STATE_TOPIC = '__share_group_state';
 const MAX_IDLE_WAIT_MS = 300;
 const INTERVAL_MS = 2;
 const TIMEOUT_MS = 30_000;
-/** Matches every value of an ACL's enumerations. */
+/** The code of ANY, which matches every value in the enum fields of an ACL filter. */
 const ANY = 1;
 /** The operations of IncrementalAlterConfigs. */
 const SET = 0;
@@ -66,9 +66,9 @@ export async function resetBrokers(brokers: LocalBrokers, initial: InitialState)
 }
 
 /**
- * Waits a moment until the consumers of all groups have consumed everything and wait for new messages. Returns the IDs
- * of the groups that have become idle. The consumers of an idle group notice immediately that a topic has been emptied.
- * The consumers of other groups could skip new messages.
+ * Waits briefly for all groups to become idle, and returns the IDs of the idle groups. A group is idle if its consumers
+ * have consumed everything and are waiting for new messages. Such consumers notice immediately that a topic has been
+ * emptied, whereas busy consumers could skip new messages.
  */
 async function idleGroups(brokers: LocalBrokers): Promise<ReadonlySet<string>> {
   const deadlineMs = systemClock.monotonicMs() + MAX_IDLE_WAIT_MS;

@@ -1,6 +1,6 @@
 /**
- * The content of a broker's storage at one moment, from which other brokers can start. They recover it like files after
- * a crash.
+ * The content of a broker's storage at one moment. Other brokers can start from it, and recover its files as they would
+ * after a crash.
  */
 import type { MemoryStorage } from '@skarab/storage';
 
@@ -21,7 +21,7 @@ export function takeSnapshot(storage: MemoryStorage): BrokerSnapshot {
 /**
  * Returns a new storage with the content of the snapshot.
  *
- * @throws TypeError for another object.
+ * @throws TypeError if `snapshot` was not returned by `broker.snapshot()`.
  */
 export function storageOf(snapshot: BrokerSnapshot): MemoryStorage {
   const storage = storages.get(snapshot);

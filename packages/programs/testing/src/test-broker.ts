@@ -43,13 +43,13 @@ export interface StartBrokerOptions extends TestListener {
    */
   readonly config?: Readonly<Record<string, string | number | boolean>>;
   /**
-   * More listeners by name, for clients that reach this process by another address. Clients get the addresses of the
-   * listener they connect to.
+   * Additional listeners, keyed by name, for clients that reach this process at another address. A client receives the
+   * advertised address of the listener that it has connected to.
    */
   readonly listeners?: Readonly<Record<string, TestListener>>;
   /**
-   * Whether a topic that a client requests is created before the response, so that services can start in any order. If
-   * false, the client gets an error and must retry, as with Kafka. Default: true.
+   * Whether the broker creates a missing topic before it responds to the client that has requested it. This lets
+   * services start in any order. If false, the client gets an error and must retry, as with JVM Kafka. Default: true.
    *
    * To never create topics, set the configuration `auto.create.topics.enable` to false.
    */
@@ -141,9 +141,9 @@ export class TestBroker extends Inspector implements AsyncDisposable {
   }
 
   /**
-   * Returns the address for clients of one of the `listeners`.
+   * Returns the client address of one of the `listeners`.
    *
-   * @throws RangeError if there is none of this name.
+   * @throws RangeError if no listener has this name.
    */
   addressOf(listener: string): string {
     return this.#listeners.addressOf(listener);
@@ -199,7 +199,8 @@ export class TestBroker extends Inspector implements AsyncDisposable {
   /**
    * Creates a topic unless it exists, and resolves once clients can use it.
    *
-   * @throws ApiError with Kafka's error code, TypeError for an invalid option.
+   * @throws ApiError with Kafka's error code if the broker rejects the topic.
+   * @throws TypeError if an option is invalid.
    */
   async createTopic(given: TestTopic): Promise<void> {
     const { topic, partitions, configs } = checkedTopic(given);
@@ -207,8 +208,8 @@ export class TestBroker extends Inspector implements AsyncDisposable {
   }
 
   /**
-   * Returns a client of `@skarab/client` for this broker, which creates producers, consumers and admin clients.
-   * `options` are those of `new Kafka()`. Close what it creates.
+   * Returns a `Kafka` instance of `@skarab/client` for this broker. `options` are those of `new Kafka()`. You must
+   * close the producers, consumers and admin clients that you create with it.
    */
   client(options?: ClientOptions): Promise<Kafka> {
     return newClient(this, options);

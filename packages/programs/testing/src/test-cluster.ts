@@ -1,8 +1,8 @@
 /**
  * `startCluster()` runs several real brokers inside the test process, on free ports and with their storage in memory.
  *
- * The brokers replicate over loopback. They share one controller, which never fails, so that failures of a controller
- * quorum cannot be tested here.
+ * The brokers replicate over loopback. They share one controller, which never fails. You therefore cannot test failures
+ * of a controller quorum here.
  */
 
 import { keepingAlive, type Logger, silentLogger } from '@skarab/base';
@@ -153,7 +153,8 @@ export class TestCluster extends Inspector implements AsyncDisposable {
   /**
    * Creates a topic unless it exists, and resolves once clients can use it.
    *
-   * @throws ApiError with Kafka's error code, TypeError for an invalid option.
+   * @throws ApiError with Kafka's error code if the cluster rejects the topic.
+   * @throws TypeError if an option is invalid.
    */
   async createTopic(given: ClusterTestTopic): Promise<void> {
     const { topic, partitions, configs } = checkedTopic(given, ['replicationFactor']);
@@ -163,8 +164,8 @@ export class TestCluster extends Inspector implements AsyncDisposable {
   }
 
   /**
-   * As `reset()` of a broker. Stopped brokers are not started, and brokers that are disconnected from each other stay
-   * so.
+   * Resets the cluster, like `TestBroker.reset()`. It does not start stopped brokers, and does not reconnect brokers
+   * that are disconnected from each other.
    */
   async reset(): Promise<void> {
     this.faults.clear();
@@ -238,7 +239,8 @@ export class TestCluster extends Inspector implements AsyncDisposable {
   /**
    * Resolves once all replicas of the topics are running and in sync.
    *
-   * @throws Error after `timeoutMs`, and for an unknown topic.
+   * @throws Error if that takes longer than `timeoutMs`.
+   * @throws Error if a topic is unknown.
    */
   async untilInSync(topics: readonly string[], timeoutMs = 20_000): Promise<void> {
     const isInSync = ({ isr, replicas }: PartitionState): boolean =>

@@ -17,7 +17,10 @@ export interface CaseOptions {
   readonly seconds: number;
 }
 
-/** The measured values, keyed as in `results`. `sent` is the number of records that the topic must have afterwards. */
+/**
+ * The measured values, with the keys of `results`. The extra key `sent` holds the number of records that the topic must
+ * contain after the run.
+ */
 export type CaseResult = Readonly<Record<string, number>>;
 
 export interface ClientCase {
@@ -30,7 +33,7 @@ export interface ClientCase {
   readonly run: (open: OpenDriver, options: CaseOptions) => Promise<CaseResult>;
 }
 
-/** Rows of the report, by the name of the value in a `CaseResult`. */
+/** Maps each key of a `CaseResult` to the label of its row in the report. */
 export const results: Readonly<Record<string, string>> = {
   cpuUs: 'CPU µs/record',
   p50Ms: 'p50 ms',
@@ -61,7 +64,7 @@ interface WriteLoad {
   readonly compression?: CompressionType;
 }
 
-/** A case that first writes `records` records to warm up the process, and then measures as many again. */
+/** Returns a case that writes `records` records twice: first to warm up the process, then for the measurement. */
 function write(name: string, about: string, records: number, load: WriteLoad): ClientCase {
   const { atOnce, areLists, bytes, compression = 'none' } = load;
 

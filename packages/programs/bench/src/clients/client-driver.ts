@@ -20,12 +20,14 @@ export interface ClientDriver {
   send(value: string): Promise<unknown>;
   /** Writes a list of records in the library's cheapest way. Resolves when all are acknowledged. */
   sendAll(values: readonly string[]): Promise<unknown>;
-  /** Joins a new group and passes on each record of the topic, from its beginning, until `close`. */
+  /**
+   * Joins a new group and reads the topic from its beginning. Calls `onValue` for each record until `close` is called.
+   */
   readRecords(onValue: OnValue): Promise<unknown>;
   /**
    * Like `readRecords`, but uses the library's batch API.
    *
-   * @throws Error if the library has none.
+   * @throws Error if the library has no batch API.
    */
   readBatches(onValue: OnValue): Promise<unknown>;
   close(): Promise<unknown>;

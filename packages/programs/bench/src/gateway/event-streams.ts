@@ -45,7 +45,8 @@ export class EventStreams {
   /**
    * Resolves when the streams have received this number of events in total.
    *
-   * @throws Error after a timeout, and if a stream has ended.
+   * @throws Error if the wait times out.
+   * @throws Error if a stream has ended.
    */
   async received(events: number): Promise<void> {
     await this.#until('events', () => this.#events >= events);

@@ -1,5 +1,6 @@
 /**
- * Ways to write records of 100 bytes: requests to a gateway, and Kafka's protocol for comparison.
+ * The loads of the gateway benchmark. Each writes records of 100 bytes, either through a gateway or, for comparison,
+ * with the Kafka protocol.
  */
 import { Kafka } from '@skarab/client';
 import { HttpConnection } from './http-connection.ts';

@@ -1,6 +1,6 @@
 /**
- * Writes records through a gateway, and by Kafka's protocol, with 1, 16 and 100 clients that each have one request in
- * flight.
+ * Measures writes through a gateway and with the Kafka protocol. It uses 1, 16 and 100 clients, each with one request
+ * in flight.
  */
 import type { Progress } from '@skarab/command-line';
 import { now, Samples } from '@skarab/load';

@@ -54,7 +54,10 @@ export class RepeatedBatch implements ByteSource {
   readonly byteLength: number;
   readonly pieces: Uint8Array[] = [];
 
-  /** Repeats `sample` from `offset` on, at least once, within `maxBytes` if possible. */
+  /**
+   * Repeats the batch `sample`, starting at `offset`, to fill up to `maxBytes`. The batch appears at least once, even
+   * if it is larger.
+   */
   constructor(sample: Buffer, recordCount: number, offset: bigint, maxBytes: number) {
     const repeats = Math.min(MAX_REPEATS, Math.max(1, Math.floor(maxBytes / sample.length)));
     const offsets = Buffer.allocUnsafe(repeats * BASE_OFFSET_BYTES);

@@ -62,9 +62,10 @@ export class LineProcess {
   }
 
   /**
-   * Runs a load and resolves with its result.
+   * Runs a load and resolves with its result. Kills the process if the load takes longer than `timeoutMs`.
    *
-   * @throws Error with the process's error text, or if it exits. It is killed after `timeoutMs`.
+   * @throws Error if the process reports an error.
+   * @throws Error if the process exits.
    */
   run(load: string, options: Options, timeoutMs: number, marks?: Marks): Promise<Record<string, number>> {
     if (this.#ended !== undefined) return Promise.reject(this.#ended);

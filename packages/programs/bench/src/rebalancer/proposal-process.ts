@@ -23,7 +23,7 @@ export interface ProposalResults {
   readonly moves: number;
   readonly problemsBefore: number;
   readonly problemsAfter: number;
-  /** The bytes that the proposal copies, divided by the fewest bytes that any proposal could copy. */
+  /** The number of bytes that the proposal copies, divided by the minimum that any proposal must copy. */
   readonly bytesRatio: number;
 }
 
@@ -63,11 +63,11 @@ function* timed<Result>(work: Steps<Result>): Steps<Result> {
 }
 
 /**
- * Returns the fewest bytes that a proposal could move. The bound depends on the operation:
+ * Returns the minimum number of bytes that any proposal must move, given what the operation requires:
  *
  * - Removed brokers must be emptied.
- * - Added brokers must come within 10% of the mean.
- * - In a rebalance, all brokers must come within 10% of the mean.
+ * - Added brokers must come within 10% of the mean disk usage.
+ * - In a rebalance, all brokers must come within 10% of the mean disk usage.
  */
 function lowerBound({ brokers: reports }: Proposal): number {
   const bytes = reports.map(({ before }) => before.diskBytes);

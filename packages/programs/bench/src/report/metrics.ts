@@ -71,7 +71,7 @@ export type MetricName = keyof typeof metrics;
 /** The measured values of one run. */
 export type Measurement = Partial<Record<MetricName, number>>;
 
-/** Formats a number with three significant digits, and with k or M from 10,000 on. */
+/** Formats a number with three significant digits. Numbers of 10,000 or more get the suffix k or M. */
 export function formatValue(value: number): string {
   const size = Math.abs(value);
   if (size >= 1e6) return `${digits(value / 1e6)}M`;

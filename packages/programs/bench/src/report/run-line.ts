@@ -1,4 +1,4 @@
-/** The line that reports a run while the benchmark goes on. */
+/** Formats the progress line that is printed after each run. */
 import { formatValue, metrics } from './metrics.ts';
 import type { Run, ScenarioInfo } from './report.ts';
 
@@ -6,7 +6,7 @@ const SHOWN_METRICS = 3;
 /** If other processes keep more cores than this busy, a run's results are unreliable. */
 const DISTURBED_CORES = 0.3;
 
-/** Returns the first results of a run, or its error. */
+/** Returns a line with the first few metrics of a run, or with its error. */
 export function runLine(info: ScenarioInfo, run: Run): string {
   const results = info.metrics.slice(0, SHOWN_METRICS).flatMap((name) => {
     const value = run.measurement[name];

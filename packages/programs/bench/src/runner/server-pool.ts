@@ -1,6 +1,6 @@
 /**
- * The running servers, one per system. A server starts on first use and is replaced by one of another kind if a
- * scenario needs it.
+ * Keeps at most one running server per system. A server starts on first use. It is replaced when a scenario needs
+ * another kind of server.
  */
 import type { Server } from '../systems/server.ts';
 import { ONE_NODE, type ServerKind } from '../systems/server-kind.ts';

@@ -9,8 +9,8 @@ const PATIENCE_RUNS = 4;
 /** A result must beat all earlier ones by this fraction to count as an improvement. */
 const MIN_GAIN = 0.05;
 /**
- * The CPU cost metrics that also count as improvements. The broker's CPU time keeps falling while its JIT compiler
- * works, even if the clients limit the throughput.
+ * The CPU cost metrics. A drop in one of them also counts as an improvement, because the broker's CPU time keeps
+ * falling while its JIT compiler works, even if the clients limit the throughput.
  */
 const COSTS: readonly MetricName[] = ['brokerUsPerRecord', 'brokerUsPerRequest'];
 

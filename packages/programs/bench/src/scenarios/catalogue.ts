@@ -33,9 +33,10 @@ export const scenarios: readonly Scenario[] = [
 ];
 
 /**
- * Returns the scenarios whose names match a pattern; without patterns, those of the quick or the full run.
+ * Returns the scenarios whose names match a pattern. Without patterns, it returns the scenarios of the quick or the
+ * full run.
  *
- * @throws Error if a pattern matches none.
+ * @throws Error if a pattern matches no scenario.
  */
 export function selectScenarios(
   all: readonly Scenario[],
@@ -49,7 +50,7 @@ export function selectScenarios(
 /**
  * Returns the scenarios or cases whose names match a pattern, where `*` matches any characters.
  *
- * @throws Error if a pattern matches none.
+ * @throws Error if a pattern matches no name.
  */
 export function selectByName<T extends { readonly name: string }>(all: readonly T[], patterns: readonly string[]): T[] {
   const expressions = patterns.map(

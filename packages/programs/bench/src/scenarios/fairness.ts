@@ -11,8 +11,8 @@ const SMALL_RATE = 200;
 const KIB = 1024;
 const TIMEOUT_MS = 600_000;
 /**
- * The noisy neighbour starts this much earlier and ends this much later than the small client, which needs time to
- * connect.
+ * The noisy neighbour starts `LEAD_SECONDS` before the small client and ends `TAIL_SECONDS` after it. The margin gives
+ * the small client time to connect.
  */
 const LEAD_SECONDS = 1;
 const TAIL_SECONDS = 5;

@@ -39,7 +39,9 @@ async function inWindows<T>(all: readonly T[], act: (one: T) => Promise<void>): 
   for (let i = 0; i < all.length; i += WINDOW) await Promise.all(all.slice(i, i + WINDOW).map(act));
 }
 
-/** Runs `act`, which adds `count` groups or members, and returns the growth of resident memory for each in KiB. */
+/**
+ * Runs `act`, which adds `count` groups or members. Returns the growth of resident memory per group or member, in KiB.
+ */
 async function measureKibEach(server: Server, count: number, act: () => Promise<void>): Promise<number> {
   const resident = (): number => residentOf(server.pids[0]!)?.nowMiB ?? Number.NaN;
   await pause(SETTLE_MS);

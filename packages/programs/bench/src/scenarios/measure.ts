@@ -1,5 +1,6 @@
 /**
- * Measures one run of a load: CPU of broker and client between the load's BEGIN and END marks, memory and delayed ACKs.
+ * Measures one run of a load, between its BEGIN and END marks: the CPU time of broker and client, memory, and delayed
+ * ACKs.
  */
 import type { LineProcess, Options } from '../process/line-process.ts';
 import { cpuSecondsOf, machineBusySeconds, mainThreadSecondsOf, resetPeak, residentOf } from '../process/proc-stat.ts';

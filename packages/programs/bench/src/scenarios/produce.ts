@@ -1,8 +1,8 @@
 /**
- * Producer throughput with the official client, for all combinations of record size, codec, acks, number of clients,
- * and batching.
+ * Measures producer throughput with the official client. There is a scenario for each combination of record size,
+ * codec, acks, number of clients, and batching.
  *
- * The full run has only part of them, see `setOf`; `--scenario 'produce-*'` runs all.
+ * The full run includes only some of these scenarios (see `setOf`). `--scenario 'produce-*'` runs them all.
  */
 import type { MetricName } from '../report/metrics.ts';
 import { measure } from './measure.ts';
@@ -94,7 +94,7 @@ function nameOf({ size, codec, acks, clients, isBatched }: Variant): string {
 }
 
 /**
- * Returns which runs include a variant.
+ * Returns the scenario set (`quick`, `full` or `extra`) of a variant.
  *
  * The baseline is one batching producer with acks=all and no compression. The full run has the variants that differ
  * from the baseline in at most one property, with these exceptions:

@@ -1,6 +1,6 @@
 /**
- * Ready-made produce and fetch requests of 1 KiB to 1 MiB over 1 to 16 connections, so that the broker is the
- * bottleneck.
+ * Scenarios that send pre-encoded produce and fetch requests, so that the broker is the bottleneck. They use sizes of 1
+ * KiB to 1 MiB and 1 to 16 connections.
  */
 import type { MetricName } from '../report/metrics.ts';
 import { measure } from './measure.ts';
@@ -10,7 +10,7 @@ import type { LoadScenario, Target } from './scenario.ts';
 const PARTITIONS = 12;
 const SIZES = [1024, 16 * 1024, 64 * 1024, 256 * 1024, 1 << 20] as const;
 const CONNECTIONS = [1, 4, 16] as const;
-/** Limits the window of large requests, so that they don't queue in socket buffers. */
+/** Limits how many large requests are in flight, so that they don't queue in socket buffers. */
 const MAX_BYTES_IN_FLIGHT = 4 << 20;
 const MAX_WINDOW = 8;
 const MIN_WINDOW = 2;
@@ -34,8 +34,8 @@ const windowOf = (size: number): number =>
   Math.max(MIN_WINDOW, Math.min(MAX_WINDOW, Math.floor(MAX_BYTES_IN_FLIGHT / size)));
 
 /**
- * Returns which runs include a combination. The quick run has the middle values of size and connection count. The full
- * run adds 1 and 16 connections, and leaves out the size 256 KiB.
+ * Returns the scenario set (`quick`, `full` or `extra`) for a request size and a connection count. The quick run uses
+ * 64 KiB and 4 connections. The full run adds 1 and 16 connections, and leaves out the size 256 KiB.
  */
 const setOf = (size: number, connections: number): LoadScenario['set'] => {
   if (size === 64 * 1024 && connections === 4) return 'quick';
@@ -84,7 +84,7 @@ function fetch(size: number, connections: number): LoadScenario {
     partitions: PARTITIONS,
     fill: async (target) => {
       const requests = batchesOf(target, size) * PARTITIONS;
-      // With one slot per partition, every partition receives the same number of batches.
+      // Keep one request in flight per partition, so that every partition receives the same number of batches.
       const fill = { window: PARTITIONS, requests, seconds: FILL_TIMEOUT_MS / 1000 };
       await target.loads.raw.run('raw-produce', { ...optionsOf(target, size, 1), ...fill }, FILL_TIMEOUT_MS);
     },

@@ -26,7 +26,7 @@ export interface RunSize {
    * The maximum number of warm-up runs of a system. The warm-up ends earlier once the results have stopped improving.
    */
   readonly maxWarmups: number;
-  /** Whether a new server first gets the `minWarmupSeconds` of its system. */
+  /** Whether a newly started server is first warmed up for the `minWarmupSeconds` of its system. */
   readonly awaitsMinWarmup: boolean;
   /** Number of measured runs of a load scenario. */
   readonly rounds: number;

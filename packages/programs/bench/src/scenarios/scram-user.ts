@@ -12,7 +12,7 @@ import { MIN_SCRAM_ITERATIONS, SCRAM_SHA_256, saltPassword } from '@skarab/secur
 
 export const [USER, PASSWORD] = ['bench', 'secret'];
 
-/** The number of SCRAM-SHA-256 in the protocol. */
+/** The ID of the mechanism SCRAM-SHA-256 in the Kafka protocol. */
 const SCRAM_SHA_256_ID = 1;
 
 /** Creates the SCRAM-SHA-256 credential of the benchmark's user. */

@@ -1,6 +1,6 @@
 /**
- * Defines the systems: Skarab, JVM Kafka with its start script's default heap and with a small one, and the null
- * broker.
+ * Defines the systems under test: Skarab, JVM Kafka, and the null broker. JVM Kafka runs either with the default heap
+ * of its start script or with a small heap.
  */
 import { availableParallelism } from 'node:os';
 import type { JvmInstallation } from './jvm-installation.ts';

@@ -29,7 +29,9 @@ export interface NodeFiles {
 /** Entries of server.properties. */
 export type Properties = Readonly<Record<string, string>>;
 
-/** Entries that replace or complement those of every node; may depend on the node's `listeners`. */
+/**
+ * Properties that override or extend each node's server.properties. The function form receives the node's `listeners`.
+ */
 export type AdditionalProperties = Properties | ((listeners: string) => Properties);
 
 interface Ports {

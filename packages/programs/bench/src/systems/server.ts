@@ -63,8 +63,8 @@ export class Server {
   }
 
   /**
-   * Creates a topic unless it exists, and waits until it serves requests. Scenarios that measure this use
-   * `wire/topics.ts`.
+   * Creates a topic unless it exists, and waits until it serves requests. Scenarios that measure topic creation use
+   * `wire/topics.ts` instead.
    *
    * @throws ClientError
    */

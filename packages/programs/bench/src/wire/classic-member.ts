@@ -20,7 +20,10 @@ import {
 const SESSION_TIMEOUT_MS = 45_000;
 const REBALANCE_TIMEOUT_MS = 120_000;
 const PROTOCOL = 'range';
-/** The bytes that stand for a subscription or an assignment. Their size is that of a real one with one topic. */
+/**
+ * Dummy bytes that are sent as the subscription and as the assignment. They have the size of a real subscription to one
+ * topic.
+ */
 const CONTENT = Buffer.alloc(40);
 
 export class ClassicMember {

@@ -19,7 +19,8 @@ export interface Readiness {
 /**
  * Connects as soon as the server is ready.
  *
- * @throws Error if `checkAlive` throws a FatalError, and after `timeoutMs`.
+ * @throws Error if `checkAlive` throws a FatalError.
+ * @throws Error if the server is not ready within `timeoutMs`.
  */
 export async function connectWhenReady(
   address: Address,

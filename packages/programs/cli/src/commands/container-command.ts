@@ -145,9 +145,10 @@ function formatArguments(
 }
 
 /**
- * Rejects several controllers without a list of voters, because each would bootstrap a quorum of its own.
+ * Checks that a new controller in a cluster of several controllers has a list of voters. Without that list, each
+ * controller would bootstrap a quorum of its own.
  *
- * @throws StateError
+ * @throws StateError if the list is missing.
  */
 function checkQuorum(config: BrokerConfig): void {
   const bootstrapsQuorum = config.processRoles.has('controller') && config.quorumVoters.size === 0;

@@ -1,4 +1,7 @@
-/** `skarab dev`: starts a single-node cluster for development, for a command or until it is stopped. */
+/**
+ * `skarab dev`: starts a single-node cluster for development. The cluster runs until the given command ends or, without
+ * a command, until it is stopped.
+ */
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { mkdtemp, readFile } from 'node:fs/promises';

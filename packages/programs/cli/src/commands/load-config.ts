@@ -7,8 +7,9 @@ import { BrokerConfig, parseProperties, withResolvedVariables } from '@skarab/co
 import { type NodeOptionValues, nodeProperties } from './node-options.ts';
 
 /**
- * @throws UsageError for an option, ConfigError with Kafka's text for a configuration, Node's error if the file cannot
- * be read.
+ * @throws UsageError if an option is invalid.
+ * @throws ConfigError with Kafka's text if a configuration is invalid.
+ * @throws Node's error if the file cannot be read.
  */
 export async function loadConfig(
   values: NodeOptionValues & { readonly config?: string | undefined },

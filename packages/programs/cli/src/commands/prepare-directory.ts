@@ -1,7 +1,8 @@
 /**
- * Checks whether a node's log directories are formatted, and formats them for a cluster of this one node by default.
+ * Checks whether a node's log directories are formatted, and formats them. By default, they are formatted for a
+ * single-node cluster.
  *
- * Shared by `format`, `broker` and `dev`. The storage tool has Kafka's options instead.
+ * The commands `format`, `broker` and `dev` use this file. The storage tool does not, because it takes Kafka's options.
  */
 
 import { existsSync, readFileSync, statSync } from 'node:fs';

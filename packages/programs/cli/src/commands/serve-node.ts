@@ -1,4 +1,4 @@
-/** Runs the node of a command that only a signal ends, or the nodes of a host, and reports to systemd. */
+/** Runs a node, or all nodes of a host, until a signal arrives. Reports their state to systemd. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,8 @@ import type { ServedNode } from './served-node.ts';
 /**
  * Resolves with the exit code.
  *
- * @throws UsageError for an invalid option, `StateError` if the nodes of the host cannot run.
+ * @throws UsageError if an option is invalid.
+ * @throws StateError if the nodes of the host cannot run.
  */
 export async function serveNode(context: ProgramContext, served: ServedNode): Promise<number> {
   const { env, endRequested, onHangup } = context;

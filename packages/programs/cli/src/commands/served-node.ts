@@ -4,7 +4,7 @@ import type { BrokerConfig } from '@skarab/config';
 import type { StartNode } from '../node/running-node.ts';
 import type { HostValues, ObservabilityValues } from './node-options.ts';
 
-/** What a command has prepared for its node, or for the nodes of its host. */
+/** The configuration and logging that a command has set up for running a node, or all nodes of a host. */
 export interface ServedNode {
   readonly config: BrokerConfig;
   readonly logger: LevelledLogger;

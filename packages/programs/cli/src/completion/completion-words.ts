@@ -1,4 +1,4 @@
-/** What shells can complete, from the declarations of commands. This file does no I/O. */
+/** Derives the words that shells can complete from the declarations of the commands. This file does no I/O. */
 import type { Documented } from '@skarab/command-line';
 
 export interface CompletedOption {

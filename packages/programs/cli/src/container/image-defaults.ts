@@ -34,5 +34,5 @@ export function imageDefaults(): ReadonlyMap<string, string> {
   return isUsable ? IMAGE_DEFAULTS : new Map([...IMAGE_DEFAULTS, ['log.dirs', IMAGE_VOLUME]]);
 }
 
-/** The image formats a new node for this cluster unless CLUSTER_ID is set. */
+/** The cluster ID with which the image formats a new node, unless CLUSTER_ID is set. */
 export const IMAGE_CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';

@@ -27,15 +27,13 @@ const NOT_CONFIGS: ReadonlySet<string> = new Set([
   'KAFKA_JMX_PORT',
 ]);
 
-/** The variables that name a file in the secrets directory, each with the variable that is set to the file's path. */
+/** Maps a variable that names a file in the secrets directory to the variable that receives the file's path. */
 const SECRET_FILES = {
   KAFKA_SSL_KEYSTORE_FILENAME: 'KAFKA_SSL_KEYSTORE_LOCATION',
   KAFKA_SSL_TRUSTSTORE_FILENAME: 'KAFKA_SSL_TRUSTSTORE_LOCATION',
 } as const;
 
-/**
- * The variables that name a file in the secrets directory, each with the variable that is set to the file's content.
- */
+/** Maps a variable that names a file in the secrets directory to the variable that receives the file's content. */
 const SECRET_CONTENTS = {
   KAFKA_SSL_KEYSTORE_CREDENTIALS: 'KAFKA_SSL_KEYSTORE_PASSWORD',
   KAFKA_SSL_KEY_CREDENTIALS: 'KAFKA_SSL_KEY_PASSWORD',
@@ -51,7 +49,8 @@ export interface Secrets {
 /**
  * Returns the properties that the environment sets.
  *
- * @throws ConfigError for a malformed escape, and those of `secrets.read`.
+ * @throws ConfigError if an escape sequence is malformed.
+ * @throws Node's error if a secret file cannot be read.
  */
 export function imageProperties(env: Environment, secrets: Secrets): Map<string, string> {
   return propertiesOf(withListeners(withSecrets(withoutServiceLinks(env), secrets)));
@@ -72,8 +71,8 @@ function propertyName(variable: string): string {
 }
 
 /**
- * Unless `KAFKA_LISTENERS` is set, a broker listens on the ports that it advertises. On a controller, an empty list
- * counts as not set.
+ * Derives `KAFKA_LISTENERS` from the advertised listeners if it is not set, so that a broker listens on the ports that
+ * it advertises. On a controller-only node, it just removes an empty `KAFKA_ADVERTISED_LISTENERS`.
  */
 function withListeners(env: Environment): Environment {
   const advertised = env['KAFKA_ADVERTISED_LISTENERS'] ?? '';

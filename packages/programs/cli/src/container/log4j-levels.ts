@@ -6,7 +6,7 @@
 import { LOGGER_LEVELS, type LoggerLevel, type LogLevels, ROOT_LOGGER } from '@skarab/base';
 import type { Environment } from '@skarab/command-line';
 
-/** Levels of Log4j that have another name here. */
+/** Maps the Log4j levels that Skarab lacks to their equivalents in Skarab. */
 const SYNONYMS: Readonly<Record<string, LoggerLevel>> = { ALL: 'TRACE', OFF: 'FATAL' };
 
 /**

@@ -12,7 +12,7 @@ export interface ChildCommandOptions {
   readonly env: Environment;
   readonly bootstrapServers: string;
   readonly services: readonly DevService[];
-  /** Resolves with a signal to pass on. */
+  /** Resolves with the name of a signal that must be forwarded to the command. */
   readonly endRequested: Promise<string>;
 }
 

@@ -90,7 +90,7 @@ async function sumRevenue(kafka: Kafka, signal: AbortSignal): Promise<void> {
     .groupByKey({ key: text, value: long })
     .reduce((sum, cents) => sum + cents, { name: 'sums' })
     .to(revenue);
-  // A user may produce a record that is not a valid order.
+  // Handle invalid records, because a user may produce a record that is not an order.
   const options = {
     applicationId: 'revenue',
     engine: 'memory',
@@ -119,7 +119,7 @@ async function sendEmails(kafka: Kafka, signal: AbortSignal): Promise<void> {
 }
 
 /**
- * Resolves with the function that stops the shop, once its topics have records.
+ * Starts the shop, and waits until its topics have records. Resolves with a function that stops the shop.
  *
  * @throws ClientError
  */

@@ -37,7 +37,7 @@ export function addDevNode({ bootstrapServers, logDir }: DevNode): () => void {
   return () => rmSync(file, { force: true });
 }
 
-/** Returns a running node that uses the log directory or the port; port 0 matches none. */
+/** Returns a running node that uses the log directory or the port. Port 0 never matches. */
 export function findDevNode(logDir: string, port: number): DevNode | undefined {
   return devNodes().find(
     (node) => node.logDir === resolve(logDir) || (port !== 0 && node.bootstrapServers.endsWith(`:${port}`)),

@@ -1,4 +1,7 @@
-/** One run of `skarab dev`: starts the node, fills it, and serves until the command ends or a signal arrives. */
+/**
+ * One run of `skarab dev`. It starts the node and creates the initial topics and messages. It then serves until the
+ * command ends or a signal arrives.
+ */
 import { errorText, type ProgramContext, Progress } from '@skarab/command-line';
 import { type RunNodeOptions, runNode } from '../node/run-node.ts';
 import type { RunningNode } from '../node/running-node.ts';

@@ -33,8 +33,8 @@ function parseTopic(text: string): InitialTopic {
 }
 
 /**
- * @throws ApiError for a topic.
- * @throws KafkaError SEED names the line of a message that cannot be produced.
+ * @throws ApiError if a topic cannot be created.
+ * @throws KafkaError SEED if a message cannot be produced. The error names the message's line.
  */
 export async function createInitialTopics(
   node: RunningNode,

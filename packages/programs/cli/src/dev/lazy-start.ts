@@ -1,6 +1,6 @@
 /**
- * Listens on the port of a service that is started only when the first client connects, and proxies the connections to
- * it.
+ * Starts a service on demand. It listens on the service's port, starts the service when the first client connects, and
+ * then proxies all connections to the service.
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';

@@ -13,9 +13,9 @@ export interface SeedMessage {
 }
 
 /**
- * Returns the messages in the order of their lines; empty lines are skipped.
+ * Returns the messages in the order of their lines. Empty lines are skipped.
  *
- * @throws KafkaError SEED names the first invalid line.
+ * @throws KafkaError SEED if a line is invalid. The error names the first such line.
  */
 export function parseSeedFile(path: string, text: string): SeedMessage[] {
   const lines = text.split('\n').map((line, i) => ({ line: line.trim(), place: `${path}:${i + 1}` }));

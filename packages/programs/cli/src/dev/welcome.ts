@@ -1,4 +1,7 @@
-/** What `skarab dev` prints once the node is running. The first things to try need no installation. */
+/**
+ * The message that `skarab dev` prints once the node is running. It suggests first steps that need no further
+ * installation.
+ */
 
 import type { Environment } from '@skarab/command-line';
 import type { DevService } from './dev-services.ts';

@@ -20,7 +20,7 @@ import { quorumFindings } from './quorum-check.ts';
 const METADATA_TOPIC = '__cluster_metadata';
 const MAX_DIFFERENCE_MS = 5_000;
 
-/** Checks the clock, and with the same response the voters of the quorum. */
+/** Checks the clock and the voters of the quorum, using one DescribeQuorum response for both checks. */
 export async function checkClockAndQuorum(connection: ClientConnection): Promise<Finding[]> {
   const partitions = [newDescribeQuorumRequestPartitionData()];
   const topics = [newDescribeQuorumRequestTopicData({ topicName: METADATA_TOPIC, partitions })];
@@ -29,7 +29,10 @@ export async function checkClockAndQuorum(connection: ClientConnection): Promise
   return [clockFinding(response, sentMs, systemClock.nowMs()), ...quorumFindings(response)];
 }
 
-/** The controller's clock was read at some time between `sentMs` and `receivedMs`. */
+/**
+ * Compares this machine's clock with the time in the response. The controller read its clock at some point between
+ * `sentMs` and `receivedMs`.
+ */
 export function clockFinding(response: DescribeQuorumResponse, sentMs: number, receivedMs: number): Finding {
   const partition = response.topics[0]?.partitions[0];
   const errorCode = response.errorCode || (partition?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);

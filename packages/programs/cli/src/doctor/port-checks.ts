@@ -8,7 +8,7 @@ import { connect, isIP } from 'node:net';
 import type { Address } from '@skarab/connections';
 import { type Finding, failed, ok } from './finding.ts';
 
-/** Where a connection goes, and whether it got there. */
+/** The result of `checkPort`: the findings, and whether a connection could be opened. */
 export interface Reachability {
   readonly findings: readonly Finding[];
   readonly isReachable: boolean;

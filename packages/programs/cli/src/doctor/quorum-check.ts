@@ -6,7 +6,8 @@ const MAX_SILENCE_MS = 30_000;
 
 export function quorumFindings({ topics }: DescribeQuorumResponse): Finding[] {
   const { leaderId, currentVoters = [], observers = [] } = topics[0]?.partitions[0] ?? {};
-  // The leader reports its current time as its own last fetch. Kafka 3.2 and earlier report no times.
+  // Get the leader's current time, which it reports as its own last fetch timestamp. Kafka 3.2 and earlier report no
+  // timestamps.
   const leaderMs = Number(currentVoters.find(({ replicaId }) => replicaId === leaderId)?.lastFetchTimestamp ?? -1);
   const silent = currentVoters.filter(
     ({ lastFetchTimestamp }) => leaderMs - Number(lastFetchTimestamp) > MAX_SILENCE_MS,

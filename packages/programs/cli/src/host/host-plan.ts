@@ -37,7 +37,7 @@ const BUDGETS = [
   'num.network.threads',
   'num.io.threads',
 ];
-/** The tiered storage settings that are divided in the same way, without their prefix. */
+/** The tiered storage settings that are divided among the nodes, like `BUDGETS`. The names omit their common prefix. */
 const STORE_BUDGETS = [
   'fetch.chunk.cache.size',
   'fetch.chunk.cache.memory.size',

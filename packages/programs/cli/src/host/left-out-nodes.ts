@@ -20,10 +20,10 @@ function namesIn(directory: string): string[] {
 }
 
 /**
- * Checks the nodes that have run on this host before but are not started now. It warns about such a node if it has no
- * partitions.
+ * Checks the nodes that have run on this host before but are not started now. Logs a warning for such a node if it has
+ * no partitions.
  *
- * @throws StateError if it has partitions, which the cluster would silently lack.
+ * @throws StateError if such a node has partitions, because the cluster would otherwise run without them unnoticed.
  */
 export function checkLeftOutNodes(first: BrokerConfig, nodes: number, logger: Logger): void {
   const found = [...new Set([first.metadataLogDir, ...first.logDirs])].flatMap((directory) => {

@@ -17,7 +17,7 @@ export interface NodeSetup {
   readonly watchdogMs: number | undefined;
   readonly logFormat: string | undefined;
   readonly logLevels: readonly [string, LoggerLevel][];
-  /** Whether the launcher prints the lines on a terminal. */
+  /** Whether the launcher prints the node's log lines to a terminal. */
   readonly isTerminal: boolean;
 }
 

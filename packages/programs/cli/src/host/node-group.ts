@@ -31,7 +31,7 @@ export class NodeGroup {
   readonly #logger: Logger;
   readonly #running = new Map<Member, NodeProcess>();
   readonly #ready = new Set<Member>();
-  /** The nodes that have responded since the last message for the watchdog. */
+  /** The nodes that have reported being alive since the launcher last notified systemd's watchdog. */
   readonly #alive = new Set<Member>();
   readonly #end = Promise.withResolvers<number>();
   #stopSignal: string | undefined;
@@ -70,7 +70,7 @@ export class NodeGroup {
       if (message.kind === 'signal') this.stop(message.signal);
       else if (message.text.startsWith('READY=1')) this.#onReady(member);
       else if (message.text === 'WATCHDOG=1') this.#onAlive(member);
-      // Pass on the status and the timeout extensions of a starting or stopping node as those of the whole service.
+      // Forward the node's status and timeout extensions to systemd, which sees the whole host as one service.
       else this.#notify(message.text);
     });
     this.#running.set(member, node);

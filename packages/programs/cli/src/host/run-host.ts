@@ -16,7 +16,8 @@ import { spawnNode } from './node-process.ts';
 /**
  * Resolves with the exit code.
  *
- * @throws StateError if the nodes cannot be derived, or one with partitions is left out.
+ * @throws StateError if the nodes cannot be derived from the configuration.
+ * @throws StateError if a node that has partitions on this host would not be started.
  */
 export function runHost(
   { env, endRequested, onHangup }: ProgramContext,

@@ -20,7 +20,7 @@ const ADVICE: Readonly<Record<string, string>> = {
 const EFFECTIVE =
   /^-D(?:java\.security\.(?:auth\.login\.config|krb5\.(?:conf|realm|kdc))|org\.apache\.kafka\.(?:sasl\.oauthbearer\.allowed\.(?:urls|files)|automatic\.config\.providers))$/;
 
-/** Advice for the options that have no effect, by the beginning of their names. */
+/** Pairs of a pattern and advice. The pattern matches the beginning of a JVM option that has no effect in Skarab. */
 const OPTION_ADVICE: readonly (readonly [RegExp, string])[] = [
   [/^-javaagent/, 'agents cannot be loaded; instead of the JMX exporter, set SKARAB_METRICS_ADDR=HOST:PORT'],
   [/^-Dcom\.sun\.management\.|^-Djava\.rmi\./, jmx],
@@ -30,7 +30,7 @@ const OPTION_ADVICE: readonly (readonly [RegExp, string])[] = [
   [/^-X/, tuning],
 ];
 
-/** Returns a line for each of these settings in the environment. */
+/** Returns a warning for each JVM-only setting in the environment. */
 export function jvmSettings(env: Environment): string[] {
   const variables = Object.entries(ADVICE)
     .filter(([name]) => (env[name] ?? '') !== '')

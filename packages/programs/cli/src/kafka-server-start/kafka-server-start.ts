@@ -66,7 +66,7 @@ export function kafkaServerStart(loadStartNode: () => Promise<StartNode>): Progr
 /**
  * Parses `--override key=value` and `--override=key=value`.
  *
- * @throws Error that names any other argument, after the file has been read as in Kafka.
+ * @throws Error if there is any other argument. As in Kafka, this happens only after the properties file has been read.
  */
 function* parseOverrides(args: readonly string[]): Generator<[string, string]> {
   for (let at = 0; at < args.length; at++) {
@@ -81,7 +81,10 @@ function* parseOverrides(args: readonly string[]): Generator<[string, string]> {
   }
 }
 
-/** Returns what Kafka would log below the message: a Java exception, the message alone, or the error itself. */
+/**
+ * Returns the detail to log below an error message, as Kafka would log it. The detail is a Java exception's text, the
+ * error's message, or the error itself.
+ */
 function describe(error: unknown): unknown {
   const isPlain = error instanceof Error && error.constructor === Error && !('code' in error);
   return javaException(error) ?? (isPlain ? error.message : error);

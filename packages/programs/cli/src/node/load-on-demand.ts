@@ -1,4 +1,4 @@
-/** Loads the server's packages once a command needs them, because that takes most of the start. */
+/** Loads the server's packages only when a command needs them, because loading them takes most of the startup time. */
 import { type ResolveHookSync, registerHooks } from 'node:module';
 import type { StartNode } from './running-node.ts';
 

@@ -12,7 +12,7 @@ import type { ServiceManager } from '../systemd/service-manager.ts';
 import type { RunningNode, StartNode, StartNodeOptions } from './running-node.ts';
 import { handleUncaughtErrors } from './uncaught-errors.ts';
 
-/** The Kafka release whose protocol, files and configurations these are. */
+/** The Kafka release whose protocol, file formats and configurations Skarab implements. */
 export const KAFKA_VERSION = '4.3.1';
 
 export interface RunNodeOptions extends Omit<StartNodeOptions, 'signal'> {
@@ -27,7 +27,10 @@ export interface RunNodeOptions extends Omit<StartNodeOptions, 'signal'> {
   readonly service?: ServiceManager | undefined;
   /** Reports a failed start. Default: an error in the log. */
   readonly onStartFailed?: (error: unknown) => void;
-  /** The node runs until this resolves with the exit code; it must not reject. Default: until `endRequested`. */
+  /**
+   * Work to do while the node runs. The node stops when the task resolves with the exit code. The task must not reject.
+   * By default, the node runs until `endRequested` resolves.
+   */
   readonly task?: (node: RunningNode) => Promise<number>;
 }
 
@@ -83,7 +86,8 @@ export async function runNode(options: RunNodeOptions): Promise<number> {
   let code: number;
   try {
     code = await Promise.race([done, node.ended.then(() => 0), failed]);
-    // A failure also ends the wait for the shutdown: without its disk, a node could wait for its controller forever.
+    // Stop waiting for the shutdown if the node fails. A node that has lost its disk could wait for its controller
+    // forever.
     await Promise.race([node.stop(), node.ended, failed]);
   } catch (error) {
     // Exit without a clean shutdown, which would take long on a failed node and might fail as well. Acknowledged

@@ -20,7 +20,8 @@ export interface RunningNode {
   /**
    * Appends a message to a topic.
    *
-   * @throws ApiError, RangeError for an unknown partition.
+   * @throws ApiError
+   * @throws RangeError if the partition is unknown.
    */
   produce(topic: string, message: NewMessage): Promise<void>;
   /** Performs a controlled shutdown. */

@@ -43,7 +43,7 @@ export const startNode: StartNode = async (config, logger, options = {}) => {
   };
 };
 
-/** Returns the directories in which the node keeps records, with those of tiered storage. */
+/** Returns the directories in which the node keeps records, including the directories of tiered storage. */
 function directoriesOf({ logDirs, metadataLogDir, originals }: BrokerConfig): string[] {
   const ofTiering = [...originals].flatMap(([name, value]) => {
     if (!/^rsm\.config\.(url|storage\.root|fetch\.chunk\.cache\.path)$/.test(name)) return [];

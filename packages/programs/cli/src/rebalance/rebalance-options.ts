@@ -49,7 +49,10 @@ const UNUSED: Readonly<Record<Control, readonly string[]>> = {
   undo: OF_PROPOSAL,
 };
 
-/** For each operation, the placeholders of its operands, and a function that builds the operation from them. */
+/**
+ * Maps each operation's name to the placeholders of its operands and to a function that builds the operation from the
+ * operands.
+ */
 const OPERATIONS: Readonly<Record<string, readonly [string[], (...operands: string[]) => Operation]>> = {
   add: [['ID,…'], (ids) => ({ kind: 'add-brokers', brokers: brokerIds(ids) })],
   remove: [['ID,…'], (ids) => ({ kind: 'remove-brokers', brokers: brokerIds(ids) })],
@@ -64,7 +67,8 @@ const OPERATIONS: Readonly<Record<string, readonly [string[], (...operands: stri
 };
 
 /**
- * `args` are needed to distinguish options on the command line from those that environment variables set.
+ * Builds the request from the operands and options. `args` is needed to tell options on the command line from options
+ * that environment variables set.
  *
  * @throws UsageError
  */

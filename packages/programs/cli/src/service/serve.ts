@@ -11,7 +11,7 @@ type Running = Pick<Service, 'failed' | 'close'> & Partial<Pick<Service, 'url' |
 /**
  * Resolves with the exit code.
  *
- * @throws the errors of the service's start and of its failure.
+ * @throws the service's error if it cannot start, or if it fails later.
  */
 export async function serve(
   title: string,

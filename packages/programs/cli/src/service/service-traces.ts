@@ -1,4 +1,4 @@
-/** Traces of requests to a service and of its Kafka clients, if the environment names a collector. */
+/** Traces the HTTP requests and the Kafka clients of a service, if the environment names an OpenTelemetry collector. */
 
 import { type Logger, systemClock, systemRandom } from '@skarab/base';
 import { openTelemetry, type Tracing } from '@skarab/client';
@@ -14,7 +14,7 @@ export interface ServiceTraces {
   readonly records: Tracing;
 }
 
-/** `name` is the service in traces, unless the environment sets another one. */
+/** `name` is the service name in the traces, unless the environment sets another name. */
 export function serviceTraces(name: string, env: ProgramContext['env'], logger: Logger): ServiceTraces | undefined {
   const settings = traceSettings(env, logger, name);
   if (settings === undefined) return undefined;

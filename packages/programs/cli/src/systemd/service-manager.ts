@@ -31,7 +31,7 @@ export class ServiceManager {
   readonly #clock: Clock;
   #isServing = false;
 
-  /** Sends `WATCHDOG=1` every `watchdogMs` / 2, unless that is undefined. */
+  /** If `watchdogMs` is set, the instance sends `WATCHDOG=1` twice in each such period. */
   constructor(send: SendNotification, watchdogMs: number | undefined, clock: Clock) {
     this.#send = send;
     this.#clock = clock;

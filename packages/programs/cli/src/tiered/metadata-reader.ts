@@ -1,4 +1,7 @@
-/** Reads `__remote_log_metadata` up to its current end, each time from where the last read has ended. */
+/**
+ * Reads `__remote_log_metadata` incrementally. Each read continues where the previous read ended, and stops at the
+ * topic's current end.
+ */
 import { foregroundClock, StateError, withDeadline } from '@skarab/base';
 import type { ClientError, Consumer, Kafka, TopicPartition } from '@skarab/client';
 import type { Progress } from '@skarab/command-line';
@@ -10,7 +13,7 @@ const CLOSE_MS = 1000;
 export class MetadataReader {
   readonly #kafka: Kafka;
   readonly #progress: Progress;
-  /** By partition: the offset of the next record to read. */
+  /** Maps each partition to the offset of the next record to read. */
   readonly #positions = new Map<number, number>();
   /** True if retention has deleted a record before it was read. */
   isShortened = false;

@@ -1,4 +1,4 @@
-/** The result of `skarab rebuild-tiered`, for programs and for people. */
+/** Formats the result of `skarab rebuild-tiered` as JSON or as text. */
 import type { TopicPlan } from '@skarab/tiered';
 
 interface Outcome {

@@ -130,7 +130,10 @@ async function writeMetadata(
   }
 }
 
-/** Returns the names of the topics that still have a partition without offsets when the time is up. */
+/**
+ * Waits for the brokers to serve the topics. Returns the names of the topics that still have a partition without
+ * offsets after the timeout.
+ */
 async function silentTopics(
   plans: readonly TopicPlan[],
   timeoutMs: number,

@@ -9,9 +9,9 @@ import { systemProperties } from '@skarab/security';
 import { configProviders } from '../config/config-providers.ts';
 
 /**
- * Returns the properties of a file with their placeholders.
+ * Returns the properties of a file without resolving their placeholders.
  *
- * @throws StateError if it cannot be read.
+ * @throws StateError if the file cannot be read.
  */
 export function readUnresolvedProperties(file: string): ReadonlyMap<string, string> {
   let text: string;
@@ -24,9 +24,10 @@ export function readUnresolvedProperties(file: string): ReadonlyMap<string, stri
 }
 
 /**
- * Returns no properties without a file.
+ * Returns the properties of a file, or an empty map if `file` is undefined.
  *
- * @throws StateError if it cannot be read, `ConfigError` of its configuration providers.
+ * @throws StateError if the file cannot be read.
+ * @throws ConfigError if a configuration provider fails.
  */
 export function readClientProperties(file: string | undefined, keepsProviders = false): Map<string, string> {
   if (file === undefined) return new Map();

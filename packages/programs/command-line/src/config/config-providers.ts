@@ -5,7 +5,9 @@ import { kubernetesProvider } from './kubernetes-provider.ts';
 
 const STRIMZI = 'io.strimzi.kafka.Kubernetes';
 
-/** Returns a factory of providers by class name, which read from `env`. */
+/**
+ * Returns a factory that creates a provider from its class name. The providers read environment variables from `env`.
+ */
 export function configProviders(env: Environment): ConfigProviderFactory {
   const kafka = kafkaProviders(env);
   return (className, parameters) => {

@@ -21,9 +21,7 @@ const LIMITS = { timeoutMs: 10_000, maxResponseBytes: 8 << 20 };
 
 /**
  * Returns a provider for secrets or config maps. If a key pattern matches several values, they are joined with
- * `separator`. Each resource is read once.
- *
- * @throws `get` throws ConfigError.
+ * `separator`. Each resource is read once. The provider's `get` method throws ConfigError if it fails.
  */
 export function kubernetesProvider(kind: Kind, env: Environment, separator = '\n'): ConfigProvider {
   const resources = new Map<string, ReadonlyMap<string, string>>();

@@ -4,7 +4,10 @@ import { BrokerConfig, parseProperties, withResolvedVariables } from '@skarab/co
 import type { Environment } from '../options/environment.ts';
 import { configProviders } from './config-providers.ts';
 
-/** @throws ConfigError with Kafka's text, Node's error if the file cannot be read. */
+/**
+ * @throws ConfigError with Kafka's text if the configuration is invalid.
+ * @throws Node's error if the file cannot be read.
+ */
 export async function readConfig(
   path: string,
   env: Environment,

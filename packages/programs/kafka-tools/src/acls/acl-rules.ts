@@ -28,7 +28,7 @@ export interface AclRule {
 
 const CLUSTER: AclResource = { resourceType: 'CLUSTER', name: CLUSTER_NAME, patternType: 'LITERAL' };
 
-/** Options that name resources, with their type. */
+/** Pairs of an option that names a resource and the type of that resource. */
 const RESOURCE_OPTIONS = [
   ['topic', 'TOPIC'],
   ['group', 'GROUP'],
@@ -71,7 +71,7 @@ export function selectedResources(args: Arguments): AclResource[] {
 }
 
 /**
- * Returns the rules that --add and --remove are about. Without principals, they have no entries.
+ * Returns the ACL rules that --add or --remove applies to. If no principal is given, the rules have no entries.
  *
  * @throws UsageError
  * @throws StateError

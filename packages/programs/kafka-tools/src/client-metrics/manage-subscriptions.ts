@@ -48,7 +48,7 @@ export async function manageSubscriptions({ args, stdout, connect }: ClientMetri
   }
 }
 
-/** Returns new values by name; an empty one deletes the configuration. */
+/** Yields the name and the new value of each changed configuration. An empty value deletes the configuration. */
 function* changedConfigs(args: ClientMetricsContext['args']): Generator<[string, string]> {
   if (args.has('interval')) yield ['interval.ms', args.value('interval')!];
   for (const name of ['metrics', 'match'] as const) if (args.has(name)) yield [name, args.values(name).join(',')];

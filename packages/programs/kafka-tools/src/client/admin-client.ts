@@ -22,7 +22,10 @@ export interface AdminConnection {
   readonly timeoutMs?: number | undefined;
 }
 
-/** @throws ConfigError for invalid addresses and properties, `StateError` if the file cannot be read. */
+/**
+ * @throws ConfigError if an address or a property is invalid.
+ * @throws StateError if the properties file cannot be read.
+ */
 export function connectAdminClient(connection: AdminConnection): AdminClient {
   const { brokers, controllers, configFile, stderr, timeoutMs } = connection;
   const properties = readClientProperties(configFile);
@@ -44,7 +47,7 @@ export function parseBootstrapServers(text: string): Address[] {
   });
 }
 
-/** Sends the requests of a tool, and tells people why they wait. */
+/** Sends the requests of a tool, and tells the user the reason if a request has to wait. */
 export class AdminClient extends AdminCluster {
   constructor(
     bootstrap: readonly Address[],

@@ -22,7 +22,7 @@ export function listConsumerGroups(
 }
 
 /**
- * Returns the committed offsets of a group by `partitionName`.
+ * Returns the committed offsets of a group, keyed by `partitionName`.
  *
  * @throws ApiError
  */
@@ -31,7 +31,7 @@ export async function committedOffsets(client: AdminClient, groupId: string): Pr
   return new Map(offsets.map((offset) => [partitionName(offset), offset]));
 }
 
-/** Returns the only group of a description; undefined if the group does not exist. */
+/** Returns the result of a describe request for a single group, or undefined if the group does not exist. */
 export async function foundGroup<Group>(described: Promise<Outcomes<Group>>): Promise<Group | undefined> {
   try {
     return onlyResult(await described);

@@ -11,9 +11,9 @@ export interface PartitionWithLeader extends TopicPartition {
 export const partitionName = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 /**
- * Returns the partitions of some topics by `partitionName`.
+ * Returns the partitions of the given topics, keyed by `partitionName`.
  *
- * @throws ApiError for a topic.
+ * @throws ApiError if a topic cannot be described.
  */
 export async function leadersOf(
   client: AdminClient,

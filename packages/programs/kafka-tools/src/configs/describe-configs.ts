@@ -23,7 +23,7 @@ const DYNAMIC_SOURCES: Readonly<Record<string, ConfigSource>> = {
   groups: 'DYNAMIC_GROUP_CONFIG',
 };
 
-/** The names of the quota entity types in text output. `QUOTA_KEYS` has those in JSON output. */
+/** The names of the quota entity types in text output. `QUOTA_KEYS` has their names in JSON output. */
 const QUOTA_NAMES = { user: 'user-principal', clientId: 'client-id', ip: 'ip' } as const;
 const QUOTA_KEYS = { user: 'user', clientId: 'client-id', ip: 'ip' } as const;
 
@@ -44,7 +44,7 @@ async function describeResources(
   { args, stdout }: ConfigsContext,
 ): Promise<void> {
   const isComplete = args.has('all');
-  // Brokers also have defaults for the whole cluster, whose name is empty.
+  // Brokers also have cluster-wide defaults, which are stored under an empty entity name.
   const hasDefaults = type === 'brokers' || type === 'broker-loggers';
   const present = isComplete && name !== undefined ? [name] : await namesOf(client, type);
   if (hasDefaults) present.push('');

@@ -22,7 +22,10 @@ const ENTITY_TYPES = [
   'broker-loggers',
 ] as const;
 
-/** The options that stand for an entity type and a name, and the options for the defaults of a type. */
+/**
+ * Shorthand options, mapped to their entity type. Those of the first table take an entity name, and those of the second
+ * select the type's default entity.
+ */
 const NAME_OPTIONS = {
   topic: 'topics',
   client: 'clients',

@@ -10,7 +10,10 @@ import { CONSUMER_CONFIG, CONSUMER_PROPERTY, type ConsoleConsumerContext } from 
 
 const MAX_GENERATED_GROUP = 100_000;
 
-/** @throws UsageError if options contradict each other, `StateError` if a file cannot be read. */
+/**
+ * @throws UsageError if options contradict each other.
+ * @throws StateError if a file cannot be read.
+ */
 export function consumerProperties(args: ConsoleConsumerContext['args']): Map<string, string> {
   const [file] = renamedValues(args, CONSUMER_CONFIG);
   const pairs = renamedValues(args, CONSUMER_PROPERTY);

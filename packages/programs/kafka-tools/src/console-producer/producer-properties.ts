@@ -6,7 +6,10 @@ import { mergedProperties } from '../client-options.ts';
 import { renamedValues } from '../console-tools/renamed-options.ts';
 import { type ConsoleProducerContext, PRODUCER_CONFIG, PRODUCER_PROPERTY } from './console-producer-options.ts';
 
-/** Each option overrides its property. The default applies if neither is set. */
+/**
+ * Each entry holds an option, the producer property that it overrides, and a default. The default applies if neither
+ * the option nor the property is set.
+ */
 const SETTINGS = [
   ['timeout', 'linger.ms', undefined],
   ['request-required-acks', 'acks', '-1'],
@@ -20,7 +23,10 @@ const SETTINGS = [
   ['max-block-ms', 'max.block.ms', undefined],
 ] as const;
 
-/** @throws UsageError for an invalid number, `StateError` if a file cannot be read. */
+/**
+ * @throws UsageError if a number is invalid.
+ * @throws StateError if a file cannot be read.
+ */
 export function producerProperties(args: ConsoleProducerContext['args']): Map<string, string> {
   const properties = mergedProperties(renamedValues(args, PRODUCER_CONFIG)[0], renamedValues(args, PRODUCER_PROPERTY));
   properties.set('bootstrap.servers', args.value('bootstrap-server')!);

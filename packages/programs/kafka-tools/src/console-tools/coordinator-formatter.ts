@@ -8,7 +8,10 @@ import { recordJson } from '@skarab/protocol/record-json';
 import type { MessageFormatter } from './message-formatter.ts';
 
 const ANY = /^/;
-/** The codecs of a topic, and which of its records a formatter prints. */
+/**
+ * For each formatter: the codecs of the topic that it reads, and a pattern for the names of the record types that it
+ * prints.
+ */
 const SELECTIONS = {
   offsets: [groupRecordCodecs, /^(?:Legacy)?OffsetCommit/],
   groups: [groupRecordCodecs, /^GroupMetadata/],

@@ -1,4 +1,4 @@
-/** The group of a console consumer, which several options can set. */
+/** Determines the group ID of a console consumer, which several options can set. */
 import { UsageError } from '@skarab/command-line';
 import { mergedProperties } from '../client-options.ts';
 
@@ -14,7 +14,8 @@ export interface GroupSources {
 /**
  * Returns the group that the options select, or undefined if no option sets a group.
  *
- * @throws UsageError if options contradict each other, `StateError` if the file cannot be read.
+ * @throws UsageError if options contradict each other.
+ * @throws StateError if the file cannot be read.
  */
 export function selectedGroup({ group, file, pairs, fileOption }: GroupSources): string | undefined {
   const given = [group, mergedProperties(file, []).get('group.id'), mergedProperties(undefined, pairs).get('group.id')];

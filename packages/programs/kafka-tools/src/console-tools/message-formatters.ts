@@ -1,4 +1,4 @@
-/** How records are printed, by the names of Kafka's formatter classes. */
+/** Maps the names of Kafka's formatter classes to the functions that print records. */
 import { UsageError } from '@skarab/command-line';
 import { mergedProperties } from '../client-options.ts';
 import type { ToolArguments } from '../tool-arguments.ts';
@@ -39,7 +39,10 @@ async function remoteLogMetadataFormatter(): Promise<MessageFormatter> {
     );
 }
 
-/** @throws UsageError for an unknown class, `StateError` if a file cannot be read. */
+/**
+ * @throws UsageError if the formatter class is unknown.
+ * @throws StateError if a file cannot be read.
+ */
 export async function messageFormatter(args: ToolArguments<PrintOption>): Promise<MessageFormatter> {
   if (args.has('json')) return (record, output) => output.write(`${recordJson(record)}\n`);
   const name = args.value('formatter') ?? `${PACKAGE}DefaultMessageFormatter`;

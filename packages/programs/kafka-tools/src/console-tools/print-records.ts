@@ -1,5 +1,5 @@
 /**
- * Prints the records of a consumer until a limit, a timeout or a signal.
+ * Prints the records of a consumer until the record limit is reached, the timeout expires, or a signal arrives.
  *
  * Source: org.apache.kafka.tools.consumer.ConsoleConsumer, ConsoleShareConsumer.
  */
@@ -14,9 +14,10 @@ export interface PrintedConsumer<Received> extends AsyncIterable<Received> {
 }
 
 /**
- * `open` returns a consumer whose loops end when the signal aborts. Resolves with the exit code.
+ * Prints records, and resolves with the exit code. `open` must return a consumer that stops iterating when the abort
+ * signal fires.
  *
- * @throws the errors of the consumer and of `format`.
+ * @throws any error of the consumer or of `format`.
  */
 export async function printRecords<Received extends PrintedRecord>(
   { args, stdout, stderr, endRequested }: ToolContext<PrintOption>,
@@ -41,7 +42,7 @@ export async function printRecords<Received extends PrintedRecord>(
         timer?.refresh();
         count++;
         format(record, output);
-        // Stop instead of using `break`, so that this record counts as processed.
+        // Stop the consumer instead of using `break`, so that this record counts as processed.
         if (count === limit) stop.now();
       }
   } finally {

@@ -52,8 +52,8 @@ interface PartitionRow extends TopicPartition {
 }
 
 /**
- * Returns the partitions of each member, starting with the member that has the most, and then the unassigned
- * partitions.
+ * Returns one row per partition. The rows are grouped by member, starting with the member that has the most partitions.
+ * Unassigned partitions come last.
  */
 async function partitionRows(
   client: AdminClient,
@@ -95,7 +95,7 @@ async function partitionRows(
   ];
 }
 
-/** Prints what is unusual about the state of a group. Returns whether there is more to show. */
+/** Prints a warning or an error if the group's state is unusual. Returns true if the group has details to print. */
 function printUnusualState(
   { groupId, state }: ConsumerGroupDescription,
   rows: number,

@@ -1,4 +1,4 @@
-/** How long a group member was without partitions. This file does no I/O. */
+/** Measures how long a group member had no assigned partitions. This file does no I/O. */
 export class JoinTime {
   totalMs = 0;
   #partitions = 0;

@@ -52,7 +52,7 @@ export async function measureConsumer(context: ConsumerPerfTestContext): Promise
         if (isDetailed) text.write(`${timeText(now.timeMs)}, 0, ${rates(last, now)}\n`);
         last = now;
       }
-      // Stop instead of using `break`, so that this batch counts as processed and is committed.
+      // Stop the consumer instead of using `break`, so that this batch counts as processed and is committed.
       if (now.records >= limit) stop.now();
     }
   } finally {
@@ -77,7 +77,10 @@ function withGroup(args: ConsumerPerfTestContext['args'], properties: Map<string
     .set('auto.offset.reset', args.has('from-latest') ? 'latest' : 'earliest');
 }
 
-/** Returns the total volume, and the rates between two moments: with and without the time for joining the group. */
+/**
+ * Formats the total volume and the rates between `from` and `to`. Each rate appears twice: including and excluding the
+ * time spent joining the group.
+ */
 function rates(from: Progress, to: Progress): string {
   const megabytes = (to.bytes - from.bytes) / BYTES_PER_MB;
   const records = to.records - from.records;

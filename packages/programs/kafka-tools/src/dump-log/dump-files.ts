@@ -1,4 +1,4 @@
-/** Dumps each file by its type, and reports at the end what was wrong. */
+/** Dumps each file according to its type, and lists the problems that it has found at the end. */
 
 import { basename, normalize } from 'node:path';
 import { CorruptDataError } from '@skarab/base';

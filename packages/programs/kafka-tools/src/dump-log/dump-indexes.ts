@@ -136,7 +136,7 @@ function readEntries<Entry>(file: string, entryBytes: number, read: (reader: Rea
   return Array.from({ length: Math.floor(bytes.length / entryBytes) }, () => read(reader));
 }
 
-/** Yields entries until the zeros that end the index of an active segment. */
+/** Yields the entries of an index, without the zero padding at the end of an active segment's index. */
 function* withoutPadding<Entry extends { readonly offset: number }>(
   entries: readonly Entry[],
   file: string,

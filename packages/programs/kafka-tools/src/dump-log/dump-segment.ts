@@ -91,7 +91,7 @@ function batchFields(batch: RecordBatch, position: number): Record<string, unkno
   };
 }
 
-/** Returns the fields that only v2 batches have, unlike old messages. */
+/** Returns the fields that v2 batches have and v0 and v1 messages lack. */
 function ownFields(batch: RecordBatch): Record<string, unknown> {
   return {
     baseOffset: batch.baseOffset,
@@ -152,7 +152,7 @@ function recordText(
   return parts.length === 0 ? '' : `| ${parts.join(' ')}`;
 }
 
-/** The names of KRaft's control records in the output, with their types. */
+/** Maps each type of KRaft control record to its title in the output, its message name and its decoder. */
 const KRAFT_RECORDS = {
   [ControlRecordType.LEADER_CHANGE]: ['LeaderChange:', 'LeaderChangeMessage', decodeLeaderChangeMessage],
   [ControlRecordType.SNAPSHOT_HEADER]: ['SnapshotHeader', 'SnapshotHeaderRecord', decodeSnapshotHeaderRecord],

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { getOrInsert } from '@skarab/base';
 import type { Output } from '@skarab/command-line';
 
-/** Problems by their title and file, printed after everything else. */
+/** Collects the problems found in the files, grouped by title and file. They are printed after the dump. */
 export class Findings {
   readonly #lines = new Map<string, string[]>();
 

@@ -107,7 +107,7 @@ function randomRecord(args: E2eLatencyContext['args']): SentRecord {
 /** Returns `size` copies of one random letter. */
 const randomText = (size: number): Buffer => Buffer.alloc(size, FIRST_LETTER + Math.floor(Math.random() * LETTERS));
 
-/** @throws StateError if another record was received. */
+/** @throws StateError if the received record differs from the sent record. */
 function checkReceived({ keyBytes, valueBytes, headers }: ConsumerRecord, sent: SentRecord): void {
   const check = (part: string, read: Buffer | null, expected: Buffer | null): void => {
     if (read === null ? expected !== null : expected === null || !read.equals(expected))

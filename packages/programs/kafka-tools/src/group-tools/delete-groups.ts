@@ -13,15 +13,17 @@ export interface GroupKind {
   readonly name: string;
   /** Kafka's text for a group that is missing or of another type. */
   readonly missing: (groupId: string) => string;
-  /** What Kafka prints after the list of groups that were deleted although others failed. */
+  /**
+   * The punctuation that Kafka's tool prints after the list of deleted groups, in the message for a partial failure.
+   */
   readonly end: '' | '.';
 }
 
 const quoted = (groups: readonly string[]): string => groups.map((group) => `'${group}'`).join(', ');
 
 /**
- * Deletes groups that are among `present` and have no members, and prints the outcome. Returns the groups that were
- * deleted.
+ * Deletes the requested groups that are in `present` and have no members, and prints the outcome. Returns the deleted
+ * groups.
  */
 export async function deletePresentGroups(
   client: AdminClient,
@@ -48,7 +50,10 @@ export async function deletePresentGroups(
   return printDeletion(groupIds, failures, { name, end }, stdout);
 }
 
-/** Prints the outcome of a deletion; `failures` has the reasons by group. Returns the groups that were deleted. */
+/**
+ * Prints the outcome of a deletion, and returns the deleted groups. `failures` maps a group ID to the reason why the
+ * group was not deleted.
+ */
 export function printDeletion(
   groupIds: readonly string[],
   failures: ReadonlyMap<string, string>,

@@ -23,11 +23,11 @@ const PARTITION_ERRORS: readonly ErrorCode[] = [
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
 ];
 
-/** The results by `partitionName`, or by topic name for a topic that does not exist. */
+/** The results, keyed by `partitionName`. For a topic that does not exist, the key is the topic name. */
 type Results = Map<string, { readonly partition: TopicPartition; readonly error: ApiError | undefined }>;
 
 /**
- * Deletes the offsets of topics such as `orders` and `orders:0,1`, and prints the outcome.
+ * Deletes the group's offsets for arguments such as `orders` or `orders:0,1`, and prints the outcome.
  *
  * @throws UsageError
  * @throws TransportError

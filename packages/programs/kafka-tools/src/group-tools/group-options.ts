@@ -34,9 +34,9 @@ export const OFFSET_OPTIONS = {
 type Names = ToolArguments<keyof typeof GROUP_OPTIONS | 'group' | 'all-groups'>;
 
 /**
- * `choices` are the two options in the order of Kafka's message.
+ * Requires --group or --all-groups. `choices` lists these two options in the order of Kafka's error message.
  *
- * @throws UsageError unless groups are selected.
+ * @throws UsageError if neither option is present.
  */
 export function requireGroups(args: Names, action: string, choices = '[all-groups], [group]'): void {
   if (!args.has('group') && !args.has('all-groups'))
@@ -51,7 +51,10 @@ export function checkDescribe(args: Names, choices?: string): void {
   if (args.value('state') !== undefined) throw new UsageError('Option [describe] does not take a value for [state]');
 }
 
-/** @throws UsageError unless exactly one of `--execute` and `--dry-run` is present, or at most one if `isOptional`. */
+/**
+ * @throws UsageError if both `--execute` and `--dry-run` are present.
+ * @throws UsageError if neither is present, unless `isOptional` is set.
+ */
 export function checkExecution(args: Names, isOptional = false): void {
   if (args.has('dry-run') && args.has('execute'))
     throw new UsageError('Option [reset-offsets] only accepts one of [execute] and [dry-run]');
@@ -68,9 +71,9 @@ export function checkScenarios<Name extends string>(
 }
 
 /**
- * `names` are the actions as Kafka's message lists them.
+ * Requires exactly one action option. `names` lists the actions as they appear in Kafka's error message.
  *
- * @throws UsageError unless exactly one is present.
+ * @throws UsageError if there is no action, or more than one.
  */
 export function requireOneAction<Name extends string>(
   args: ToolArguments<Name>,

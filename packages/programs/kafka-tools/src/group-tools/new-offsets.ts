@@ -1,5 +1,5 @@
 /**
- * The new offsets of a group, by the options --to-earliest, --shift-by and so on. Source:
+ * Computes a group's new offsets from the options --to-earliest, --shift-by and so on. Source:
  * org.apache.kafka.tools.OffsetsUtils.
  */
 
@@ -18,7 +18,7 @@ import { parseDateTime, parseDuration } from './reset-time.ts';
 import { parseTopicPartitions } from './topic-partitions.ts';
 
 /**
- * Returns the new offsets of partitions. `committed` has the current ones by `partitionName`.
+ * Returns the new offsets of partitions. `committed` holds the current offsets, keyed by `partitionName`.
  *
  * @throws StateError
  * @throws UsageError
@@ -93,7 +93,7 @@ export async function newOffsets(
 }
 
 /**
- * Returns the partitions that strings such as `orders` and `orders:0,1` name, sorted.
+ * Resolves arguments such as `orders` or `orders:0,1` to a sorted list of partitions.
  *
  * @throws UsageError
  * @throws ApiError
@@ -157,7 +157,7 @@ async function offsetsSince(
   };
 }
 
-/** Moves offsets outside the log to its start or end. */
+/** Clamps each offset to the range between the log start offset and the log end offset. */
 async function withinLog(
   client: AdminClient,
   offsets: readonly NewOffset[],

@@ -21,15 +21,18 @@ export function formatOffsets(offsets: readonly (NewOffset & { group: string })[
     .join('');
 }
 
-/** Quotes a value if it is long, or has an ASCII character up to the comma, such as a space or a quote. */
+/**
+ * Quotes a value if it is long, or if it contains a character from 0x00 to 0x2C (the comma), such as a space or a
+ * quote.
+ */
 function quoted(text: string): string {
   return text.length > MAX_UNQUOTED || /[\0-,]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
 /**
- * Reads offsets; `group` is the group of lines without one.
+ * Parses the CSV text. Lines without a group column belong to `group`.
  *
- * @throws StateError for a malformed line.
+ * @throws StateError if a line is malformed.
  */
 export function parseOffsets(text: string, group: string | undefined): (NewOffset & { group: string })[] {
   return text

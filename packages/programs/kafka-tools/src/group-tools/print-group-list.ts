@@ -7,7 +7,7 @@ import { connectWithTimeout, parseNames } from './select-groups.ts';
 const MIN_WIDTH = 15;
 
 /**
- * Prints the groups of a type. `states` are those that the user may select.
+ * Prints the groups of one type. `states` lists the group states that the user may filter by.
  *
  * @throws UsageError
  * @throws ApiError

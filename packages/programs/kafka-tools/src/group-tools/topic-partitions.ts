@@ -1,4 +1,4 @@
-/** Partitions as --topic names them: `orders:0,1`. */
+/** Parses and formats partitions in the syntax of --topic, such as `orders:0,1`. */
 
 import type { TopicPartition } from '@skarab/client';
 import { UsageError } from '@skarab/command-line';

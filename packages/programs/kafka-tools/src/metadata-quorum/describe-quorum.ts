@@ -50,7 +50,7 @@ function printReplicas({ voters, observers }: QuorumDescription, leader: QuorumR
   );
 }
 
-/** @throws StateError for a time in the future. */
+/** @throws StateError if the timestamp is in the future. */
 function ageMs(timestampMs: number, event: string): number {
   const now = Date.now();
   if (timestampMs > 0 && timestampMs <= now) return now - timestampMs;

@@ -6,7 +6,7 @@ import { type FoundNode, findNodes, nodesIn } from './find-nodes.ts';
 import { listingLines } from './listing.ts';
 import type { MetadataNode } from './metadata-tree.ts';
 
-/** How many levels below the named nodes a command shows. */
+/** Maps each command to the number of levels that it shows below the nodes in its arguments. */
 const DEPTHS: Readonly<Record<string, number>> = { cat: 0, ls: 1, find: Infinity, tree: Infinity };
 
 export class MetadataShell {

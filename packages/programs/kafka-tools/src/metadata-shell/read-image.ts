@@ -5,7 +5,10 @@
 import { decodeMetadataRecord, type MetadataImage, MetadataStateMachine } from '@skarab/metadata';
 import { SegmentFile } from '../segment-file.ts';
 
-/** @throws StateError if the file can't be read, `CorruptDataError`. */
+/**
+ * @throws StateError if the file cannot be read.
+ * @throws CorruptDataError if the file is corrupt.
+ */
 export function readImage(path: string): MetadataImage {
   using file = new SegmentFile(path);
   const metadata = new MetadataStateMachine();

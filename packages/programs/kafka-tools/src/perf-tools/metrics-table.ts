@@ -1,6 +1,6 @@
 /**
- * The metrics of a client as `--print-metrics` shows them, by the names of Java's clients. Source:
- * org.apache.kafka.tools.ToolsUtils. This file does no I/O.
+ * Formats a client's metrics for `--print-metrics`, using the metric names of the Java clients. This file does no
+ * I/O. Source: org.apache.kafka.tools.ToolsUtils.
  */
 import type { ClientMetric } from '@skarab/client';
 

@@ -1,4 +1,4 @@
-/** The settings of a run that `PERF_OPTIONS` describe. */
+/** Reads the settings of a performance test from the options in `PERF_OPTIONS`. */
 
 import { dateFormat } from '@skarab/base/dates';
 import { mergedProperties } from '../client-options.ts';
@@ -19,7 +19,11 @@ export interface PerfRun {
   readonly properties: Map<string, string>;
 }
 
-/** @throws UsageError for an invalid number, `StateError` for an invalid date format or if a file cannot be read. */
+/**
+ * @throws UsageError if a number is invalid.
+ * @throws StateError if the date format is invalid.
+ * @throws StateError if a file cannot be read.
+ */
 export function perfRun(args: ToolArguments<keyof typeof PERF_OPTIONS>, clientId: string): PerfRun {
   const file = args.value('consumer.config') ?? args.value('command-config');
   const properties = mergedProperties(file, args.values('command-property'));

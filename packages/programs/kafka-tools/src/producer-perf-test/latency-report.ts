@@ -38,7 +38,10 @@ export class LatencyReport {
     }
   }
 
-  /** Describes the records since the last call; undefined if that was less than `intervalMs` ago. */
+  /**
+   * Returns a progress line for the records since the previous line. Returns undefined if the previous line is less
+   * than `intervalMs` old.
+   */
   progress(intervalMs: number, nowMs: number): string | undefined {
     if (nowMs - this.#window.startMs < intervalMs) return undefined;
     const window = this.#window;

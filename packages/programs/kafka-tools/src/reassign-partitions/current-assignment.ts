@@ -1,4 +1,4 @@
-/** Where partitions and their replicas are now. */
+/** Looks up the brokers and log directories on which the replicas of partitions currently are. */
 import { KafkaError } from '@skarab/base';
 import type { Replica, ReplicaLocation } from '@skarab/client';
 import { allResults, describeReplicaLogDirs, describeTopics } from '@skarab/client/admin';
@@ -57,7 +57,7 @@ export async function directoriesOf(
 }
 
 /**
- * Returns the log directories of replicas by `replicaName`.
+ * Returns the log directories of replicas, keyed by `replicaName`.
  *
  * @throws ApiError
  */

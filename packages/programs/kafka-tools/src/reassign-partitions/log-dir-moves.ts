@@ -12,7 +12,7 @@ import { byReplica, type ReplicaDirectory, replicaName } from './reassignment-fi
 const RETRY_MS = 100;
 
 /**
- * Starts the moves. Replicas that their broker does not have yet are tried again until the time is over.
+ * Starts the moves. If a broker does not have a replica yet, that move is retried until the timeout.
  *
  * @throws TerseFailure
  * @throws StateError

@@ -75,7 +75,7 @@ export const reassignPartitionsTool: KafkaTool<OptionName> = {
   failure: (error) => (error instanceof UsageError ? undefined : { stdout: `${failureText(error)}\n`, code: 1 }),
 };
 
-/** Formats a failure as Kafka's tool does, which marks the errors that it does not expect. */
+/** Formats a failure as Kafka's tool does: unexpected errors get the prefix `Error:`. */
 function failureText(error: unknown): string {
   return error instanceof Error && error.name === 'TerseFailure' ? error.message : `Error: ${apiException(error)}`;
 }

@@ -8,7 +8,7 @@ export interface PartitionReplicas extends TopicPartition {
   readonly replicas: readonly number[];
 }
 
-/** A replica with the log directory that it has, or shall have. */
+/** A replica with its current or its target log directory. */
 export interface ReplicaDirectory extends TopicPartition {
   readonly brokerId: number;
   readonly logDir: string;

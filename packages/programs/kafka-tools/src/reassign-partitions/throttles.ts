@@ -89,7 +89,7 @@ async function setRates(
 }
 
 /**
- * Removes the limits from all brokers, because any of them may have been a source, and from the topics.
+ * Removes the throttles from the topics and from all brokers. Any broker may have been the source of a move.
  *
  * @throws ApiError
  */

@@ -12,10 +12,10 @@ export interface FetchedReplica {
 }
 
 export interface ReplicaComparison {
-  /** Where to continue: after the last batch that all replicas have. */
+  /** The offset at which the next comparison starts. It follows the last batch that all replicas have. */
   readonly nextOffset: number;
   readonly differences: readonly string[];
-  /** The replicas have batches with different offsets, so that nothing after them can be compared. */
+  /** True if the replicas have batches with different offsets. Nothing after those batches can be compared. */
   readonly isDiverged: boolean;
 }
 

@@ -39,7 +39,7 @@ export interface FetchLimits {
   readonly partitionMaxBytes: number;
 }
 
-/** Returns the responses of the replicas by `partitionName`, without those that failed. */
+/** Returns the responses of the replicas, keyed by `partitionName`. Replicas whose fetch failed are left out. */
 export async function fetchReplicas(
   cluster: Pick<ClusterClient, 'send'>,
   partitions: readonly VerifiedPartition[],
@@ -59,7 +59,7 @@ export async function fetchReplicas(
           if (!(error instanceof KafkaError)) throw error;
           warn(`broker ${nodeId}: ${error.message}\n`);
         });
-      // Responses contain names up to version 12, and IDs since then.
+      // Fetch responses identify a topic by name up to version 12, and by ID in later versions.
       for (const { topic, topicId, partitions: results } of response?.responses ?? [])
         for (const result of results) {
           if (result.errorCode !== ErrorCode.NONE) continue;

@@ -1,5 +1,5 @@
 /**
- * Fetches partitions from all their replicas and compares what these contain, until it is stopped.
+ * Fetches partitions from all their replicas and compares the replicas' contents, until the tool is stopped.
  *
  * A broker that does not respond delays the verification of its partitions. Source:
  * org.apache.kafka.tools.ReplicaVerificationTool.

@@ -12,7 +12,7 @@ import type { ShareConsumerPerfTestContext } from './share-consumer-perf-test-op
 
 const HEADER = 'start.time, end.time, data.consumed.in.MB, MB.sec, nMsg.sec, data.consumed.in.nMsg, fetch.time.ms\n';
 
-/** What has been read until a moment. */
+/** A snapshot of how much has been read by the time `timeMs`. */
 interface Progress {
   readonly timeMs: number;
   readonly records: number;
@@ -67,7 +67,7 @@ export async function measureShareConsumers(context: ShareConsumerPerfTestContex
           text.write(`${rates(member.reported, member.progress)} for share consumer ${index + 1}\n`);
         member.reported = member.progress;
       }
-      // Stop instead of using `break`, so that this record is acknowledged.
+      // Stop the consumer instead of using `break`, so that this record is acknowledged.
       if (++total >= limit) stop.now();
     }
   };

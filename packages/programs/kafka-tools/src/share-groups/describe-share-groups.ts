@@ -55,7 +55,7 @@ function printOffsets({ groupId, offsets: rows }: ListedShareGroupOffsets, { arg
   stdout.write(`\n${table}`);
 }
 
-/** Prints what is unusual about the state of a group. */
+/** Prints a warning or an error if the group's state is unusual. */
 function printUnusualState({ groupId, state }: ShareGroupDescription, { stdout, stderr }: ShareGroupsContext): void {
   if (state === 'Dead') stdout.write(`\nError: Share group '${groupId}' does not exist.\n`);
   if (state === 'Empty') stderr.write(`\nShare group '${groupId}' has no active members.\n`);

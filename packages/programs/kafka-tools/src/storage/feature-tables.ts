@@ -28,7 +28,7 @@ export function printVersionMapping(release: string | undefined, { text, printJs
 /**
  * Prints the dependencies of each `feature=level`.
  *
- * @throws TerseFailure at the first invalid one; those before it are printed.
+ * @throws TerseFailure at the first invalid argument. The earlier arguments have already been printed.
  */
 export function printFeatureDependencies(wanted: readonly string[], { text, printJson }: Outputs): void {
   for (const named of wanted) {
@@ -103,9 +103,9 @@ function terse<T>(action: () => T): T {
 }
 
 /**
- * Parses `feature=level`.
+ * Parses `feature=level`. Each tool passes its own error class as `Failure`.
  *
- * @throws an instance of `Failure`, a class that differs between the tools.
+ * @throws Failure if the text is invalid.
  */
 export function parseFeatureLevel(text: string, Failure: new (message: string) => Error): [string, number] {
   const equals = text.indexOf('=');

@@ -25,9 +25,10 @@ export function logDirectoriesOf(config: BrokerConfig): string[] {
 }
 
 /**
- * Builds the request.
+ * Builds the request. Errors have Kafka's text.
  *
- * @throws TerseFailure and KafkaError with Kafka's text.
+ * @throws TerseFailure
+ * @throws KafkaError
  */
 export function formatRequest(config: BrokerConfig, args: FormatArguments, newDirectoryId: () => Uuid): FormatRequest {
   const unstableFeatureVersionsEnabled = config.get('unstable.feature.versions.enable');

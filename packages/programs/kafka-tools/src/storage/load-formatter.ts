@@ -1,6 +1,6 @@
 /**
- * Loads the code that formats log directories once a command needs it, because the server's packages take most of the
- * start.
+ * Loads the code that formats log directories only when a command needs it, because loading the server's packages takes
+ * most of the startup time.
  */
 import type { FormatRequest } from '@skarab/metadata';
 

@@ -16,7 +16,7 @@ import type { StreamsApplicationResetContext } from './streams-application-reset
 type OffsetOf = (partition: TopicPartition) => number;
 
 /**
- * `committed` has the current offsets by `partitionName`.
+ * `committed` holds the current offsets, keyed by `partitionName`.
  *
  * @throws StateError
  * @throws ApiError
@@ -71,7 +71,11 @@ function withinLog(wanted: NewOffset, start: number, end: number, stdout: Output
   return { ...wanted, offset };
 }
 
-/** @throws StateError, also from the returned function for a partition without an offset. */
+/**
+ * Parses a reset plan in CSV format. The returned function throws StateError for a partition that is not in the plan.
+ *
+ * @throws StateError if the plan is empty or invalid.
+ */
 function resetPlan(text: string): OffsetOf {
   if (text === '') throw new StateError('Error parsing reset plan CSV file. It is empty,');
   const offsets = new Map(

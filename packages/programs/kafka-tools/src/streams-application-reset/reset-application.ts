@@ -54,7 +54,7 @@ function topicsIn(
 }
 
 /**
- * Removes members that are left over, if `--force` allows it.
+ * Checks that the application's group has no members. With `--force`, it removes the remaining members instead.
  *
  * @throws StateError if the application is running.
  */

@@ -1,11 +1,11 @@
-/** The offsets that a streams group has committed for the topics that its application reads from outside. */
+/** Reads the offsets that a streams group has committed for its external input topics. */
 import type { CommittedOffset } from '@skarab/client';
 import { describeStreamsGroups, onlyResult } from '@skarab/client/admin';
 import type { AdminClient } from '../client/admin-client.ts';
 import { committedOffsets } from '../client/group-requests.ts';
 
 /**
- * Returns the offsets by `partitionName`.
+ * Returns the offsets, keyed by `partitionName`.
  *
  * @throws ApiError
  */

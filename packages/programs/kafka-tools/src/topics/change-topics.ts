@@ -53,7 +53,7 @@ export async function alterTopics({ args, connect }: TopicsContext): Promise<voi
   const changes = allResults(await describeTopics(client, names)).map(({ name: topic, partitions }) => ({
     topic,
     total,
-    // The assignment also lists the partitions that exist.
+    // Skip the existing partitions, which the user's assignment also lists.
     assignment: assignments.length === 0 ? undefined : assignments.slice(partitions.length),
   }));
   allResults(await createPartitions(client, changes, OPTIONS));

@@ -161,7 +161,10 @@ async function topicConfigs(client: AdminClient, topics: readonly Topic[]): Prom
   );
 }
 
-/** Returns the reassignments by `topic-partition`; none if this user may not see them. */
+/**
+ * Returns the ongoing reassignments, keyed by `topic-partition`. The result is empty if this user is not authorized to
+ * list them.
+ */
 async function ongoingReassignments(
   client: AdminClient,
   topics: readonly Topic[],

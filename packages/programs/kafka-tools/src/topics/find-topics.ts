@@ -12,9 +12,9 @@ export async function allTopics(client: AdminClient): Promise<(MetadataResponseT
 }
 
 /**
- * Returns the names that match --topic.
+ * Returns the topic names that match --topic.
  *
- * @throws StateError if there is none, unless `isOptional` is set.
+ * @throws StateError if no topic matches, unless `isOptional` is set.
  */
 export async function findTopics(
   client: AdminClient,

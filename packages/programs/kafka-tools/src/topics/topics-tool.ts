@@ -6,7 +6,7 @@ import { options, type TopicsArguments } from './topics-options.ts';
 const ACTIONS = ['create', 'list', 'alter', 'describe', 'delete'] as const;
 type Action = (typeof ACTIONS)[number];
 
-/** The actions that each option is for. */
+/** Pairs of an option and the actions with which it may be used. */
 const ACTIONS_OF: readonly (readonly [keyof typeof options, readonly Action[]])[] = [
   ['config', ['alter', 'create']],
   ['partitions', ['alter', 'create']],

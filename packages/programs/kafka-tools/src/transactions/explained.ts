@@ -2,9 +2,9 @@
 import { KafkaError, StateError } from '@skarab/base';
 
 /**
- * Resolves as `result`.
+ * Awaits `result` and returns its value.
  *
- * @throws StateError, whose text begins with `attempt`.
+ * @throws StateError if `result` rejects. The message begins with `attempt`.
  */
 export async function explained<T>(attempt: string, result: Promise<T>): Promise<T> {
   try {

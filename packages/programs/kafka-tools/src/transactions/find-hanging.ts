@@ -1,6 +1,6 @@
 /**
- * `find-hanging` of `skarab transactions`: open transactions that their coordinator does not know, or considers
- * complete.
+ * `find-hanging` of `skarab transactions`. It finds transactions that are open on a partition, although their
+ * coordinator does not know them or considers them complete.
  */
 import { KafkaError, StateError } from '@skarab/base';
 import type { ActiveProducer, TopicPartition } from '@skarab/client';
@@ -108,7 +108,7 @@ async function hangingAmong(client: AdminClient, candidates: readonly Candidate[
     listTransactions(client, { producerIds }),
   );
 
-  /** For each producer, the partitions to which its coordinator will still write a transaction marker. */
+  /** Maps each producer ID to the partitions to which the coordinator has yet to write a transaction marker. */
   const pending = new Map<number, Set<string>>();
   const ids = known.map(({ transactionalId }) => transactionalId);
   const outcomes = await explained(

@@ -41,7 +41,7 @@ export async function managePartitionProducers(context: ToolContext): Promise<vo
 }
 
 /**
- * Returns how to find the transaction that the options name.
+ * Returns a function that finds the open transaction that the options identify.
  *
  * @throws StateError
  */

@@ -64,8 +64,8 @@ export class Admin {
   }
 
   /**
-   * Repeats `attempt` until it succeeds. The error `doneCode` also counts as success, because it says that an earlier
-   * attempt has succeeded.
+   * Repeats `attempt` until it succeeds. The error code `doneCode` also counts as success, because it means that an
+   * earlier attempt has already made the change.
    */
   async #untilDone(attempt: () => Promise<unknown>, doneCode?: string): Promise<void> {
     for (;;) {

@@ -7,7 +7,7 @@ import type { MemberOptions } from './member.ts';
 import type { Owner, Owners } from './owners.ts';
 import { RunningClient } from './running-client.ts';
 
-/** The request timeout is so long that the coordinator may end a session before the client notices. */
+/** The request timeout is long enough that the coordinator can end a session before the client notices. */
 const REQUEST_TIMEOUT_MS = 2000;
 const REBALANCE_TIMEOUT_MS = 20_000;
 const MAX_WORK_MS = 50;

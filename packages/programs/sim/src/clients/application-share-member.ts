@@ -11,8 +11,8 @@ const RELEASE_SHARE = 0.15;
 const WORK_SHARE = 0.1;
 const MAX_WORK_MS = 200;
 /**
- * A record that has been delivered this many times is always accepted, because `share.delivery.count.limit` would
- * otherwise end its delivery.
+ * A record that has been delivered this many times is always accepted. Otherwise it could reach
+ * `share.delivery.count.limit` and never be delivered again.
  */
 const MANY_DELIVERIES = 4;
 
@@ -40,7 +40,8 @@ export class ApplicationShareMember extends RunningClient {
       this.#tracker.deliver(partition, offset, value!, clock.monotonicMs());
       if (random.next() < WORK_SHARE) await this.client.pause(random.int(MAX_WORK_MS));
       if (deliveryCount < MANY_DELIVERIES && random.next() < RELEASE_SHARE) record.release();
-      // Record the acceptance only as sent, because the client does not report whether it has arrived.
+      // Track the acceptance as sent but not as acknowledged, because the client does not report whether the broker
+      // received it.
       else this.#tracker.send(partition, offset);
     }
   }

@@ -9,7 +9,7 @@ import { claimIn } from './embedded-protocol.ts';
 
 /** Returns the partitions of each member, in the order of `members`. */
 export function assign(members: readonly JoinGroupResponseMember[], partitions: number): number[][] {
-  // The coordinator lists members in any order.
+  // Sort the member IDs, because the coordinator lists members in any order.
   const ids = members.map(({ memberId }) => memberId).toSorted();
   const owners = ownersOf(members);
   const isFree = (partition: number, id: string): boolean => (owners.get(partition) ?? id) === id;

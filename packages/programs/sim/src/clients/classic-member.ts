@@ -1,9 +1,9 @@
 /**
  * A consumer group member with the classic protocol: all members join, and one of them assigns the partitions.
  *
- * An eager member gives up all partitions before it joins again. A cooperative one keeps them, gives up those that it
- * is no longer assigned, and then joins again. The group may have switched to the consumer protocol, in which case the
- * coordinator assigns.
+ * An eager member gives up all its partitions before it rejoins. A cooperative member keeps its partitions while it
+ * rejoins. It then gives up those that are no longer assigned to it, and rejoins once more. If the group has switched
+ * to the consumer protocol, the coordinator assigns the partitions instead.
  */
 import {
   ErrorCode,
@@ -141,18 +141,19 @@ export class ClassicMember extends Member {
   }
 
   /**
-   * Gives up the ownership of all partitions until the group's leader has assigned them again.
+   * Stops counting this member as the owner of its partitions, until the group leader assigns them to it again.
    *
-   * The group may switch to the consumer protocol meanwhile. The coordinator then immediately reassigns the partitions
-   * that the leader has taken away. It does not wait until this member has revoked them.
+   * This is needed because the group may switch to the consumer protocol during the rebalance. The coordinator then
+   * immediately reassigns the partitions that the leader has taken from this member, without waiting for their
+   * revocation.
    */
   #releaseToLeader(): void {
     if (this.#hasLeader) for (const partition of this.owned) this.#options.owners.giveUp(partition, this);
   }
 
   /**
-   * Sends SyncGroup, with the assignments of all members if this member leads the group, and receives this member's
-   * assignment. Returns false if the member must join again.
+   * Sends SyncGroup and receives this member's assignment. If this member is the group leader, the request carries the
+   * assignments of all members. Returns false if the member must join again.
    */
   async #sync({ generationId, leader, members, skipAssignment }: JoinGroupResponse): Promise<boolean> {
     const { groupId, topic, partitions, sessionTimeoutMs } = this.#options;
@@ -176,7 +177,7 @@ export class ClassicMember extends Member {
     const response = await this.coordinator.send(syncGroupApi, request, JOIN_TIMEOUT_MS);
     if (!this.#isAccepted('SyncGroup', response?.errorCode, sentMs)) return false;
 
-    // Ignore a response that was sent before another member with the same instance ID joined.
+    // Ignore the response if another member has joined with the same instance ID in the meantime.
     if (this.#options.owners.isReplaced(this)) return false;
     this.#isKnown = true;
     this.#sessionEndMs = sentMs + sessionTimeoutMs;
@@ -230,7 +231,9 @@ export class ClassicMember extends Member {
     return errorCode === ErrorCode.NONE;
   }
 
-  /** Drops all partitions, which the group may have assigned to other members. */
+  /**
+   * Starts over with this member ID. Drops all partitions, because the group may have assigned them to other members.
+   */
   #begin(memberId: string): void {
     this.partitions.drop();
     this.memberId = memberId;

@@ -1,7 +1,7 @@
 /**
- * The transactions of @skarab/client, with the interface of the simulation's own transactional producer.
+ * Adapts the transactions of @skarab/client to the interface of the simulation's own transactional producer.
  *
- * The client repeats requests by itself, and raises its epoch where necessary.
+ * The client retries requests by itself, and bumps its producer epoch where necessary.
  */
 import type { ClientError, Kafka, OpenTransaction, Producer } from '@skarab/client';
 import {
@@ -29,7 +29,10 @@ export class ClientTransactions implements Transactor {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Continues with the same producer after an abortable error, and with another one after a fatal error. */
+  /**
+   * Recovers from an error. After an abortable error, it keeps the same producer. After a fatal error, it creates a new
+   * producer.
+   */
   async initialize(): Promise<void> {
     if (this.#mustAbort) {
       this.#mustAbort = false;
@@ -43,7 +46,7 @@ export class ClientTransactions implements Transactor {
       deliveryTimeoutMs: LONG_TIMEOUT_MS,
       maxBlockMs: LONG_TIMEOUT_MS,
     });
-    // Fences the predecessor before this process reads committed offsets.
+    // Run an empty transaction to fence the previous producer before this process reads committed offsets.
     await this.#translated(this.#producer.beginTransaction().then((transaction) => transaction.abort()));
   }
 

@@ -1,8 +1,8 @@
 /**
- * A process that commits increasing offsets to a group without members, and checks at the end that the group has the
+ * A process that commits increasing offsets to a group without members. At the end, it checks that the group has the
  * last committed offset.
  *
- * A commit without a response may take effect late, so finding the offset of such a commit is valid as well.
+ * A commit that got no response may take effect late, so the check also accepts the offset of such a commit.
  */
 import { CoordinatorType } from '@skarab/connections';
 import { ErrorCode, errorName } from '@skarab/protocol';
@@ -27,7 +27,7 @@ export class Committer extends RunningClient {
     this.#offsets = new GroupOffsets(this.#coordinator, topic);
   }
 
-  /** @throws Error when another offset is found. */
+  /** @throws Error if the group has an unexpected committed offset. */
   protected override async finish(): Promise<void> {
     const { offset } = await this.#offsets.committed(0);
     if (offset !== this.#last && !this.#repeated.has(offset))

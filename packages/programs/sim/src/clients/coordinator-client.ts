@@ -1,10 +1,12 @@
 /**
- * Requests to the coordinator of a group or transactional ID that are repeated until there is a final response.
+ * Sends requests to a group coordinator or a transaction coordinator, and retries them until it gets a final response.
  */
 import { Attempts, type ClusterClient, CoordinatorChannel, type CoordinatorType } from '@skarab/connections';
 import { type Api, ApiError, ErrorCode } from '@skarab/protocol';
 
-/** Errors that a coordinator may respond with while another one takes over, or while an earlier request is not done. */
+/**
+ * Errors that a coordinator may return during a coordinator change, or while an earlier request is still in progress.
+ */
 export const TRANSIENT_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.NOT_COORDINATOR,
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
@@ -28,7 +30,10 @@ export class CoordinatorClient {
     this.#attempts = new Attempts(cluster.settings.retry, cluster.settings);
   }
 
-  /** Repeats a request until the part of the response that `read` returns has no transient error. */
+  /**
+   * Retries a request while it has a transient error. `read` extracts the part of the response that holds the error
+   * code.
+   */
   async untilFinal<Request, Response, Result extends { readonly errorCode: ErrorCode }>(
     api: Api<Request, Response>,
     request: Request,
@@ -56,7 +61,7 @@ export class CoordinatorClient {
     return this.#channel.send(api, request, timeoutMs).catch(() => undefined);
   }
 
-  /** Looks for the coordinator again before the next request. */
+  /** Forgets the coordinator, so that the next request looks it up again. */
   forget(): void {
     this.#channel.forget();
   }

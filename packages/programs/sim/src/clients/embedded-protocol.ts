@@ -17,7 +17,9 @@ import {
 
 const VERSION = 3;
 
-/** The partitions of the only topic that a member claims to own, and the generation of the claim. */
+/**
+ * The partitions that a member claims to own, and the generation of that claim. The group subscribes to only one topic.
+ */
 export interface Claim {
   readonly owned: readonly number[];
   readonly generationId: number;
@@ -46,7 +48,7 @@ export function assignmentOf(topic: string, partitions: number[]): Uint8Array {
   return writer.toBytes();
 }
 
-/** Returns the assigned partitions of the only topic. */
+/** Returns the partitions in an assignment, which covers only one topic. */
 export function partitionsIn(assignment: Uint8Array): number[] {
   if (assignment.length === 0) return [];
   const reader = new Reader(assignment);

@@ -65,7 +65,7 @@ export class GroupMember extends Member {
   #topicId = '';
   #heartbeatIntervalMs = 0;
   #sessionEndMs = 0;
-  /** Times of heartbeats without a response. */
+  /** The times of the heartbeats that got no response. */
   readonly #lostMs: number[] = [];
 
   constructor(simulation: Simulation, process: number, options: GroupMemberOptions) {
@@ -75,8 +75,9 @@ export class GroupMember extends Member {
   }
 
   /**
-   * Returns true until the member's session expires. However, a lost response may have revoked partitions, in which
-   * case the member is fenced after its rebalance timeout.
+   * Returns whether this member still owns its partitions. The ownership normally ends when the session expires. It can
+   * end earlier if a lost heartbeat response has revoked partitions, because the coordinator then fences the member
+   * after the rebalance timeout.
    */
   override isOwnerAt(nowMs: number): boolean {
     const isDue = (lostMs: number): boolean =>
@@ -161,7 +162,7 @@ export class GroupMember extends Member {
     if (!this.#isReconciling) this.#reconcile().catch((error: unknown) => this.simulation.violation(error));
   }
 
-  /** Drops all partitions and joins again. */
+  /** Handles a heartbeat error by dropping all partitions and rejoining the group. */
   #acceptError(errorCode: number): void {
     if (this.memberEpoch === 0 && TRY_LATER.has(errorCode)) return;
     if (!OUTDATED.has(errorCode)) throw new Error(`${this.name}: heartbeat failed with ${errorName(errorCode)}`);
@@ -174,7 +175,10 @@ export class GroupMember extends Member {
     this.#isFull = true;
   }
 
-  /** Gives up revoked partitions, then takes new ones, until it owns its target. */
+  /**
+   * Gives up revoked partitions and then takes new ones. Repeats this until the member owns exactly its target
+   * assignment.
+   */
   async #reconcile(): Promise<void> {
     this.#isReconciling = true;
     while (this.#target !== undefined) {

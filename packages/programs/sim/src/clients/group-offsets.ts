@@ -17,7 +17,7 @@ import {
 } from '@skarab/protocol';
 import type { CoordinatorClient } from './coordinator-client.ts';
 
-// Later versions identify topics by ID.
+// Limit the versions, because later ones identify topics by ID.
 const commitApi = withVersions(offsetCommitApi, { max: 9 });
 const fetchApi = withVersions(offsetFetchApi, { max: 9 });
 
@@ -60,7 +60,10 @@ export class GroupOffsets {
     return errorCode;
   }
 
-  /** Fetches the committed offset, after transactions that change it have ended. */
+  /**
+   * Fetches the committed offset. If an open transaction changes that offset, this waits until the transaction has
+   * ended.
+   */
   committed(partition: number): Promise<CommittedOffset> {
     return this.#coordinator.untilFinal(fetchApi, this.#fetchRequest(partition), committedOffsetIn);
   }

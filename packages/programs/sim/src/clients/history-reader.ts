@@ -23,7 +23,7 @@ const MAX_PAUSE_MS = 250;
 const RETRY_MS = 50;
 
 export class HistoryReader extends RunningClient {
-  /** The number of responses with records that the replica had in remote storage only. */
+  /** The number of responses whose records the replica had to read from remote storage. */
   remoteReads = 0;
   readonly #topic: string;
   readonly #partition: number;

@@ -62,10 +62,10 @@ export class IdempotentProducer {
   }
 
   /**
-   * Sends a batch and resolves with its offset. `acksTimeoutMs` may limit the time that the leader waits for its
-   * followers, for each attempt.
+   * Sends a batch and resolves with its offset. For each attempt, `acksTimeoutMs` may limit how long the leader waits
+   * for its followers.
    *
-   * @throws Error when a leader responds with an error that is not transient.
+   * @throws Error if a leader responds with an error that is not transient.
    */
   async send(
     records: readonly SentRecord[],

@@ -1,6 +1,6 @@
 /**
- * Changes to logs with the admin client of @skarab/client: moves to another log directory, and deletion of records.
- * They may fail.
+ * Moves replicas to other log directories and deletes records, using the admin client of @skarab/client. These
+ * operations are allowed to fail.
  */
 import { type Admin, ClientError } from '@skarab/client';
 import type { Simulation } from '../cluster/simulation.ts';
@@ -30,8 +30,8 @@ export class LogAdmin {
    * unknown.
    */
   async deleteRecords(topic: string, partition: number, before: number): Promise<boolean> {
-    // Check for a leader first. Without one, no DeleteRecords request would be sent, and an unsent request must not
-    // explain missing records.
+    // Check for a leader first. Without a leader, no DeleteRecords request is sent, so the deletion must not be
+    // recorded as a valid reason for missing records.
     if (!(await succeeds(this.#admin.listOffsets({ topic, partition })))) return false;
     const { deletions } = this.#simulation;
     deletions.onWanted(topic, before);

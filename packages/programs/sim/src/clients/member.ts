@@ -46,7 +46,9 @@ export abstract class Member extends RunningClient implements Owner {
     return this.partitions.indexes;
   }
 
-  /** Commits and stops. Leaves the group unless a static member will return. */
+  /**
+   * Commits the positions and stops. The member also leaves the group, unless it is a static member that will return.
+   */
   leave(isForGood: boolean): Promise<void> {
     this.isLeavingForGood = isForGood || this.instanceId === null;
     return this.stop();

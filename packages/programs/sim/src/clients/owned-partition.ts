@@ -1,6 +1,5 @@
 /**
- * A partition that a group member owns: fetches the committed position, reads on from there and commits from time to
- * time.
+ * A partition that a group member owns. It reads from the committed offset, and commits its position from time to time.
  */
 import { toBytes } from '@skarab/base';
 import { EMPTY_BYTES, ErrorCode, errorName } from '@skarab/protocol';
@@ -15,7 +14,10 @@ const BACKOFF_MS = 200;
 const COMMIT_SHARE = 0.3;
 const FINAL_COMMITS = 3;
 
-/** Errors for a member that is outdated or removed. The next heartbeat reports the same. */
+/**
+ * Errors that mean that the member is outdated or was removed from the group. Its next heartbeat gets such an error
+ * too.
+ */
 const OUTDATED: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_MEMBER_ID,
   ErrorCode.STALE_MEMBER_EPOCH,

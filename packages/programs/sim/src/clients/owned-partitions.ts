@@ -36,7 +36,7 @@ export class OwnedPartitions {
     }
   }
 
-  /** Gives up all other partitions, after trying to commit their positions. */
+  /** Gives up all partitions except `kept`, after trying to commit their positions. */
   async keepOnly(kept: readonly number[]): Promise<void> {
     const { owner, owners } = this.#options;
     const revoked = [...this.#owned].filter(([partition]) => !kept.includes(partition));

@@ -29,7 +29,7 @@ interface OwnedPartition {
   deliveredEnd: number;
   /** The highest offset that a coordinator has acknowledged or returned. */
   committed: number;
-  /** Commits without a response. They may take effect at any time, even after a later commit. */
+  /** The offsets of commits that got no response. They may take effect at any time, even after a later commit. */
   readonly unanswered: Set<number>;
 }
 
@@ -37,7 +37,7 @@ export class Owners {
   readonly #topic: string;
   readonly #partitions: readonly OwnedPartition[];
   readonly #nowMs: () => number;
-  /** The latest member with each instance ID. */
+  /** Maps each instance ID to the member that joined with it most recently. */
   readonly #replacements = new Map<string, Owner>();
 
   constructor(topic: string, partitions: number, nowMs: () => number) {
@@ -66,7 +66,10 @@ export class Owners {
     if (at.owner === owner) at.owner = undefined;
   }
 
-  /** From now on, `owner` may have replaced the previous member with the same instance ID. */
+  /**
+   * Records `owner` as the latest member with its instance ID. The previous member with that ID counts as replaced from
+   * now on.
+   */
   replaceBy(owner: Owner): void {
     const { instanceId } = owner;
     if (instanceId === null) return;

@@ -24,7 +24,7 @@ export class PipelinedProducer extends RunningClient implements Writer {
     this.topic = topic;
     this.partition = partition;
     const timeouts = { deliveryTimeoutMs: DELIVERY_TIMEOUT_MS, maxBlockMs: DELIVERY_TIMEOUT_MS };
-    // Small batches, so that several are in flight.
+    // Use small batches, so that several are in flight.
     this.#producer = this.client.kafka().producer({ ...timeouts, batchSize: 200, lingerMs: simulation.random.int(10) });
   }
 

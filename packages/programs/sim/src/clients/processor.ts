@@ -1,8 +1,8 @@
 /**
- * A process that reads the committed records of one partition, derives new records from them, and writes these and its
- * position in one transaction. So each input record is processed exactly once, even if the process dies.
+ * A consume-transform-produce process for one partition. It writes its output records and its input position in one
+ * transaction, so each input record is processed exactly once, even if the process dies.
  *
- * Its successor has the same transactional ID, which fences it.
+ * Its successor uses the same transactional ID, and so fences it.
  */
 import { CoordinatorType } from '@skarab/connections';
 import { ErrorCode, errorName } from '@skarab/protocol';
@@ -36,7 +36,7 @@ export interface ProcessorOptions {
   readonly usesClient: boolean;
 }
 
-/** The coordinator aborts a transaction that takes longer. */
+/** The coordinator aborts a transaction that takes longer than this. */
 const TRANSACTION_TIMEOUT_MS = 5000;
 const ABORT_SHARE = 0.2;
 const MAX_PAUSE_MS = 100;
@@ -73,7 +73,10 @@ export class Processor extends RunningClient {
     this.#offsets = new GroupOffsets(coordinator, inputTopic);
   }
 
-  /** Starts again after the coordinator has aborted a transaction; ends when a successor has fenced it. */
+  /**
+   * Processes records, and starts over if the coordinator aborts a transaction. Ends when a successor has fenced this
+   * processor.
+   */
   protected async run(): Promise<void> {
     while (!this.isStopped) {
       try {
@@ -113,8 +116,8 @@ export class Processor extends RunningClient {
   }
 
   /**
-   * Finds the current coordinator by committing. A replaced coordinator may still return old positions until it learns
-   * of its successor, but it cannot accept a commit.
+   * Finds the current group coordinator by sending it a commit. A replaced coordinator may still return old positions
+   * until it learns of its successor, but it cannot accept a commit.
    */
   async #findCoordinatorThatWrites(): Promise<void> {
     const errorCode = await this.#offsets.commit(this.#task.inputPartition === 0 ? 1 : 0, 0);

@@ -1,6 +1,4 @@
-/**
- * A process that writes to one partition until it is stopped, and remembers what was acknowledged and where.
- */
+/** A process that writes to one partition until it is stopped. It remembers each acknowledged record and its offset. */
 import type { AcknowledgedRecord } from '../cluster/acknowledged-record.ts';
 import type { Simulation } from '../cluster/simulation.ts';
 import { IdempotentProducer, type SentRecord } from './idempotent-producer.ts';
@@ -28,8 +26,8 @@ export interface ProducerOptions {
    */
   readonly survivesLosses?: boolean;
   /**
-   * Returns the record with a sequence number. By default it has no key, and its value names topic, partition and
-   * sequence number.
+   * Builds the record for a sequence number. By default, the record has no key, and its value contains the topic, the
+   * partition and the sequence number.
    */
   readonly recordOf?: (sequence: number) => SentRecord;
 }

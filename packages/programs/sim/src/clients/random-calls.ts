@@ -10,7 +10,7 @@ const SETTLE_LIMIT_MS = 120_000;
 /** The errors with which the client and the kafkajs adapter reject a call in the wrong state. */
 const STATE_ERRORS = ['StateError', 'KafkaJSError', 'KafkaJSNonRetriableError'];
 
-/** What handlers throw on purpose. */
+/** The error that handlers throw on purpose. */
 export const HANDLER_ERROR: Error = new Error('the handler has failed');
 
 export class RandomCalls {
@@ -27,7 +27,7 @@ export class RandomCalls {
     return items.at(random.next() < 0.7 ? -1 : -1 - random.int(Math.min(3, items.length)));
   }
 
-  /** Makes `count` calls. Each action has a weight, and a function. */
+  /** Makes `count` calls to randomly chosen actions. Each action consists of a weight and a function. */
   async run(
     count: number,
     actions: Readonly<Record<string, readonly [weight: number, call: () => unknown]>>,

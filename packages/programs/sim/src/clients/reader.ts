@@ -1,6 +1,6 @@
 /**
- * A process that reads one partition and remembers every record: a record never changes its offset, and none is
- * missing.
+ * A process that reads one partition and remembers every record. It checks that no record changes its offset and that
+ * no record is missing.
  */
 import { toBytes } from '@skarab/base';
 import { EMPTY_BYTES } from '@skarab/protocol';

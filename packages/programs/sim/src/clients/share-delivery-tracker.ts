@@ -1,12 +1,13 @@
 /**
- * Tracks the records of a topic in a share group. Each must be delivered until it is accepted, and not again.
+ * Tracks the records of a topic in a share group. Each record must be redelivered until it is accepted, and never after
+ * that.
  */
 import assert from 'node:assert/strict';
 
 interface RecordOffsets {
-  /** Time at which the acceptance was acknowledged, by offset. */
+  /** Maps an offset to the time at which the broker confirmed its acceptance. */
   readonly acceptedMs: Map<number, number>;
-  /** Number of acceptances that may or may not have been persisted, by offset. */
+  /** Maps an offset to the number of its acceptances whose outcome is unknown. */
   readonly open: Map<number, number>;
 }
 
@@ -52,7 +53,10 @@ export class ShareDeliveryTracker {
     if (!acceptedMs.has(offset)) acceptedMs.set(offset, nowMs);
   }
 
-  /** Returns the first offset before `end` that is neither accepted nor open; undefined if there is none. */
+  /**
+   * Returns the first offset before `end` that has neither a confirmed acceptance nor one with an unknown outcome.
+   * Returns undefined if there is no such offset.
+   */
   firstLeft(partition: number, end: number): number | undefined {
     const { acceptedMs, open } = this.#partitions[partition]!;
     for (let offset = 0; offset < end; offset++) if (!acceptedMs.has(offset) && !open.has(offset)) return offset;

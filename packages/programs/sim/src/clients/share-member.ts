@@ -1,8 +1,8 @@
 /**
- * A member of a share group. It acquires records, accepts most of them, releases some, and does nothing about others
- * until their locks expire.
+ * A member of a share group. It accepts most of the records that it acquires, releases some, and lets the locks of the
+ * rest expire.
  *
- * One fetch or acknowledgement is in flight, besides heartbeats.
+ * Apart from heartbeats, it has at most one fetch or acknowledgement in flight.
  */
 import { getOrInsert, randomUuid, toBytes } from '@skarab/base';
 import { CoordinatorType, type PartitionLeader } from '@skarab/connections';
@@ -28,8 +28,8 @@ const LEAVE_ATTEMPTS = 3;
 const RELEASE_SHARE = 0.15;
 const FORGET_SHARE = 0.05;
 /**
- * A record that has been delivered this many times is always accepted, because `share.delivery.count.limit` would
- * otherwise end its delivery.
+ * A record that has been delivered this many times is always accepted. Otherwise it could reach
+ * `share.delivery.count.limit` and never be delivered again.
  */
 const MANY_DELIVERIES = 4;
 /** Acknowledgement types of KIP-932. */
@@ -150,7 +150,7 @@ export class ShareMember extends RunningClient {
     }
   }
 
-  /** Returns the sessions with the leaders of its partitions. */
+  /** Returns the share sessions with the brokers that lead this member's partitions. */
   async #currentSessions(): Promise<ShareSession[]> {
     const { groupId, topic } = this.#options;
     const { cluster } = this.client;

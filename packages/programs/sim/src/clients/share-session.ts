@@ -22,7 +22,7 @@ const MAX_BYTES = 10_000;
 const MAX_RECORDS = 20;
 const FINAL_EPOCH = -1;
 
-/** Errors that a new session resolves. */
+/** The errors after which the member must start a new share session. */
 const SESSION_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.SHARE_SESSION_NOT_FOUND,
   ErrorCode.INVALID_SHARE_SESSION_EPOCH,
@@ -122,7 +122,7 @@ export class ShareSession {
     };
   }
 
-  /** After an error the broker may no longer lead these partitions. */
+  /** Marks the leaders as stale if a partition has an error, because the broker may no longer lead it. */
   #markStale(partitions: readonly { readonly errorCode: number }[]): void {
     if (partitions.some(({ errorCode }) => errorCode !== ErrorCode.NONE))
       this.#cluster.metadata.markUnavailable(this.#nodeId);
@@ -144,7 +144,7 @@ export class ShareSession {
   }
 }
 
-/** Returns one batch per record, by offset. */
+/** Returns one acknowledgement batch per record, sorted by offset. */
 function batchesOf(types: Acknowledgements = new Map()) {
   return [...types]
     .toSorted(([a], [b]) => a - b)

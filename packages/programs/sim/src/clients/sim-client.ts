@@ -18,7 +18,7 @@ const SETUP_TIMEOUT_MS = 1000;
 /** The backoff is short, because simulated runs are short. */
 const BACKOFF = { initialMs: 50, maxMs: 400 };
 
-/** The timeouts and back-offs of all clients for applications. */
+/** The timeouts and backoffs of all @skarab/client instances in the simulation. */
 export const CLIENT_TIMES = {
   requestTimeoutMs: REQUEST_TIMEOUT_MS,
   connectionSetupTimeoutMs: SETUP_TIMEOUT_MS,
@@ -67,13 +67,16 @@ export class SimClient {
     return { dialer: network.createDialer(this.#process), clock: this.#clock, random };
   }
 
-  /** Returns the client for applications, in this process. */
+  /** Returns a client of @skarab/client that runs in this simulated process. */
   kafka(): Kafka {
     const { bootstrapServers } = this;
     return new Kafka({ ...this.environment, ...CLIENT_TIMES, bootstrapServers, clientId: `client-${this.#process}` });
   }
 
-  /** Kills the process. Its pending timers and responses never arrive, but what it has already sent does. */
+  /**
+   * Kills the process. Its timers never fire and it receives no more responses, but the requests that it has already
+   * sent still arrive.
+   */
   kill(): void {
     this.#clock.kill();
     this.simulation.network.kill(this.#process);

@@ -35,7 +35,7 @@ import { TRANSIENT_PRODUCE_ERRORS } from './idempotent-producer.ts';
 
 // Later versions of AddPartitionsToTxn are only for requests between brokers.
 const addPartitionsApi = withVersions(addPartitionsToTxnApi, { max: 3 });
-/** The last versions before transaction version 2. */
+/** The last API versions that predate transaction version 2. */
 const oldApis = {
   produce: withVersions(produceApi, { max: 11 }),
   commit: withVersions(txnOffsetCommitApi, { max: 4 }),
@@ -194,9 +194,9 @@ export class TransactionalProducer implements Transactor {
   }
 
   /**
-   * Commits or aborts.
+   * Commits or aborts the transaction.
    *
-   * @throws ProducerFencedError, after which the transaction may have been committed.
+   * @throws ProducerFencedError if the producer is fenced. The transaction may still have been committed.
    */
   async end(committed: boolean): Promise<void> {
     const request = newEndTxnRequest({ ...this.#identity, committed });
@@ -243,9 +243,9 @@ export class TransactionalProducer implements Transactor {
   }
 
   /**
-   * Resolves with the error of one attempt.
+   * Sends one Produce request, and resolves with its error code.
    *
-   * @throws ApiError for a transient one.
+   * @throws ApiError if the error is transient.
    */
   async #produce(name: string, index: number, records: Uint8Array): Promise<ErrorCode> {
     const leader = await this.#cluster.leaderOf(name, index);

@@ -1,8 +1,8 @@
 /**
- * Tracks all transactions, and checks what consumers of committed records see of them.
+ * Tracks all transactions, and checks what read_committed consumers see of them.
  *
- * A transaction moves a processor from one input position to another. The committed ones must form a chain from the
- * start, so that every input record is processed exactly once.
+ * Each transaction advances a processor from one input position to another. The committed transactions must cover the
+ * input without gaps or overlaps, so that every input record is processed exactly once.
  */
 import assert from 'node:assert/strict';
 
@@ -50,7 +50,8 @@ export class TransferTracker {
   /**
    * Called when a new processor has fetched its position.
    *
-   * @throws AssertionError if it is before `atLeast` or not the end of a transaction.
+   * @throws AssertionError if the position is before `atLeast`.
+   * @throws AssertionError if no transaction ends at the position.
    */
   foundPosition(input: string, position: number, atLeast: number): void {
     assert.ok(position >= atLeast, `${input}: ${atLeast} was committed, but the position is ${position}`);
@@ -63,7 +64,7 @@ export class TransferTracker {
   /**
    * Called when a consumer has seen a record.
    *
-   * @throws AssertionError if it must not be visible.
+   * @throws AssertionError if the record must not be visible.
    */
   show(where: string, value: string): void {
     const text = `${where}: ${value}`;

@@ -3,6 +3,6 @@ import type { SentRecord } from '../clients/idempotent-producer.ts';
 
 export interface AcknowledgedRecord extends SentRecord {
   readonly offset: number;
-  /** Time of the first attempt. */
+  /** The time of the first attempt to send the record. */
   readonly sentMs: number;
 }

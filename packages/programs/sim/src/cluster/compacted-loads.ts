@@ -10,7 +10,7 @@ import type { RecordBatch } from '@skarab/records';
 
 const COMPACTED_TOPICS = ['__consumer_offsets', '__transaction_state'];
 
-/** Applies to all nodes in this process, until the result is disposed. */
+/** Turns the random compaction on for all nodes in this process, until the returned object is disposed of. */
 export function compactBeforeLoads(random: Random): Disposable {
   const { prototype } = ReplicaCoordinatorLog;
   const { readAll } = prototype;

@@ -1,8 +1,8 @@
 /**
  * Records when and why log start offsets have moved, and checks that missing records were deleted legitimately.
  *
- * A record may only be deleted by its topic's retention, as its broker knew it at that moment, or by a DeleteRecords
- * request. Records that such a request has deleted must never come back.
+ * Only retention or a DeleteRecords request may delete a record. Retention is judged by the topic configuration that
+ * the broker had at that moment. Records that a DeleteRecords request has deleted must never come back.
  */
 import assert from 'node:assert/strict';
 import { ConfigResourceType } from '@skarab/config';
@@ -34,7 +34,10 @@ export class Deletions {
   readonly #nowMs: () => number;
   readonly #deletions = new Map<string, Deletion[]>();
   readonly #retentions = new Map<string, KnownRetention>();
-  /** Offsets of DeleteRecords requests, and those that were acknowledged. */
+  /**
+   * For each topic, `#wanted` has the highest offset of any DeleteRecords request, and `#done` the highest offset of an
+   * acknowledged one.
+   */
   readonly #wanted = new Map<string, number>();
   readonly #done = new Map<string, number>();
   readonly #leaderEpochs = new Map<string, number>();
@@ -92,7 +95,7 @@ export class Deletions {
     const floor = this.#done.get(topic) ?? 0;
     const leaderEpoch = Math.max(partition.leaderEpoch, this.#leaderEpochs.get(topic) ?? 0);
     this.#leaderEpochs.set(topic, leaderEpoch);
-    // A leader that was replaced while it was paused has missed the deletion.
+    // Check only the current leader. A leader that was replaced while it was paused may have missed the deletion.
     if (partition.isLeader && partition.leaderEpoch === leaderEpoch && logStartOffset < floor)
       assert.fail(`${topic} starts at ${logStartOffset} on node ${node.id}, although it was deleted before ${floor}`);
     if (logStartOffset <= (deletions.at(-1)?.startOffset ?? 0)) return;
@@ -119,7 +122,8 @@ export class Deletions {
 }
 
 /**
- * Returns Infinity if nothing is ever deleted, and a negative number if the size limit may delete records of any age.
+ * Returns a topic's retention time in milliseconds. The result is Infinity if nothing is ever deleted, and negative if
+ * the size limit may delete records of any age.
  */
 function retentionOf({ configs }: MetadataImage, topic: string): number {
   const values = configs.get(ConfigResourceType.TOPIC, topic);

@@ -20,7 +20,10 @@ const MAX_FENCED_MS = 6000;
 export class Invariants {
   readonly #nodes: readonly SimNode[];
   readonly #network: SimNetwork;
-  /** Nodes that are fenced without a reason, with the controller and the start time. */
+  /**
+   * Maps the ID of each node that is fenced without a reason to the controller that has fenced it and the time at which
+   * that began.
+   */
   readonly #fenced = new Map<number, { readonly by: number; readonly sinceMs: number }>();
   /**
    * The last high watermark and epoch of each leadership. After a restart, a leader's high watermark starts at its
@@ -47,8 +50,8 @@ export class Invariants {
   }
 
   /**
-   * Returns the offset below which the cluster may have acknowledged records so far. Acknowledgements by a leader that
-   * is now dead count too.
+   * Returns the highest high watermark that the partition has ever had, even under a leader that is now dead. Only
+   * records below this offset can have been acknowledged.
    */
   highWatermarkOf(topic: string, partition: number): number {
     return this.#highWatermarks.get(`${topic}-${partition}`) ?? 0;

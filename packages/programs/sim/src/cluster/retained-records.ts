@@ -1,10 +1,11 @@
 /**
- * The invariant that no record within retention disappears, checked after every event for every partition of a topic.
+ * Checks after every event that no partition of a topic loses a record that is within retention. It checks two rules:
  *
- * A record disappears if a log start offset passes it, or if the current leader's log ends before it. A log start
- * offset may pass a record only once the record is older than `retention.ms`, or the records after it fill
- * `retention.bytes`. The leader's log must never end before an acknowledged record. The check uses only what the
- * producers know, so it does not share the mistakes of the broker.
+ * - A log start offset may pass a record only if the record is older than `retention.ms`, or if the records after it
+ *   fill `retention.bytes`.
+ * - The current leader's log must never end before an acknowledged record.
+ *
+ * The check uses only what the producers know, so it does not share the mistakes of the broker.
  */
 import assert from 'node:assert/strict';
 import type { Writer } from '../clients/producer.ts';

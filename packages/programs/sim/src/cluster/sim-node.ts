@@ -22,7 +22,7 @@ export interface SimNodeOptions {
   /** The initial voters. */
   readonly controllers: readonly InitialController[];
   readonly properties: Readonly<Record<string, string>>;
-  /** Feature levels that are not the latest ones. */
+  /** The levels of the features that should not be at their latest level. */
   readonly features: Readonly<Record<string, number>>;
   readonly network: SimNetwork;
   readonly bucket: SimBucket;
@@ -36,9 +36,9 @@ export interface DiskSpeed {
   readonly maxLatencyMs: number;
 }
 
-/** Disks with a higher latency also throttle writes. */
+/** A disk whose latency exceeds this value also throttles writes. */
 const MAX_NORMAL_LATENCY_MS = 50;
-/** How long a write takes compared with a sync. */
+/** The duration of a write, as a fraction of the duration of a sync. */
 const WRITE_SHARE = 0.1;
 
 export class SimNode {
@@ -146,7 +146,7 @@ export class SimNode {
     }, fail);
   }
 
-  /** As in a real node, each of several directories has its own writer. */
+  /** Opens the storage. As in a real node with several log directories, each directory gets its own writer. */
   #openStorage(clock: ProcessClock): Storage {
     const latencyMs = (): number => this.#diskRandom.next() * this.disk.maxLatencyMs;
     const isThrottling = (): boolean => this.disk.maxLatencyMs > MAX_NORMAL_LATENCY_MS;

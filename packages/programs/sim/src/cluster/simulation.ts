@@ -25,11 +25,14 @@ export interface SimulationOptions {
   readonly racks?: number | undefined;
   /** Feature levels; default: the latest ones. */
   readonly features?: Readonly<Record<string, number>>;
-  /** Simulates long turns of the event loop: sometimes, further events happen before the callbacks of `soon`. */
+  /**
+   * Simulates long event loop iterations, in which further events sometimes run before the callbacks that were
+   * scheduled with `soon`.
+   */
   readonly hasLongTurns?: boolean;
   /**
-   * Gives the nodes names, and a new address at each restart. DNS returns the old address for this long. Default: fixed
-   * addresses.
+   * If set, the nodes have host names and get a new address at each restart. DNS keeps returning the old address for
+   * this long. By default, addresses are fixed.
    */
   readonly dnsCacheMs?: number;
   /** Prints the logs of the nodes. */
@@ -38,7 +41,7 @@ export interface SimulationOptions {
 
 const FIRST_REMOTE_NODE = 11;
 const START_MS = 1_700_000_000_000;
-/** Probability that a long turn includes another event. */
+/** The probability that a long event loop iteration includes one more event. */
 const LONG_TURN_SHARE = 0.2;
 
 const PROPERTIES: Readonly<Record<string, string>> = {
@@ -133,9 +136,9 @@ export class Simulation {
   }
 
   /**
-   * Runs the next timer, or several in a long turn, and checks the invariants.
+   * Runs the next timer, and checks the invariants. With `hasLongTurns`, it may run several timers.
    *
-   * @throws Error with a violation.
+   * @throws Error if there is a violation.
    */
   async step(): Promise<void> {
     this.clock.runNext();
@@ -175,7 +178,8 @@ export class Simulation {
   /**
    * Lets time pass until `work` has settled.
    *
-   * @throws Error with the error of `work`, or after `limitMs`.
+   * @throws the error of `work` if it rejects.
+   * @throws Error if `work` has not settled after `limitMs`.
    */
   async run<T>(what: string, work: Promise<T>, limitMs: number): Promise<T> {
     let outcome: { readonly value: T } | { readonly error: unknown } | undefined;

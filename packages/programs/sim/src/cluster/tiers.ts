@@ -1,8 +1,9 @@
 /**
- * The invariants of tiered storage, checked against the bytes in the bucket.
+ * Checks the invariants of tiered storage against the bytes in the bucket:
  *
- * Every batch below a replica's local start offset is in a complete remote segment, with the epoch that the replica
- * knows for it. At the end, the bucket has exactly the objects that the metadata names.
+ * - Every batch below a replica's local log start offset is in a complete remote segment. There, it has the leader
+ *   epoch that the replica expects.
+ * - At the end, the bucket has exactly the objects that the metadata names.
  */
 import assert from 'node:assert/strict';
 import type { PartitionLog } from '@skarab/log';
@@ -66,7 +67,7 @@ export class Tiers {
     const isComplete = (key: string): boolean =>
       ['indexes', 'rsm-manifest'].every((suffix) => objects.has(`${segmentOf(key)}.${suffix}`));
     let offset = startOffset;
-    // Keys are sorted by start offset.
+    // Sorting the keys also sorts the objects by start offset.
     for (const key of [...keys].sort()) {
       const batches = this.#batchesOf(key);
       if ((batches.at(-1)?.nextOffset ?? 0) <= offset || !isComplete(key)) continue;
@@ -95,8 +96,8 @@ export function epochAt(log: PartitionLog, offset: number): number | undefined {
 }
 
 /**
- * Describes a difference between the bucket and the metadata of the leaders, or unfinished work. Returns undefined if
- * there is none.
+ * Returns a description of the first problem: a mismatch between the bucket and the leaders' metadata, or unfinished
+ * tiering work. Returns undefined if there is no problem.
  */
 export function findViolation({ nodes, bucket }: Simulation): string | undefined {
   const stored = new Set([...bucket.memory.objects.keys(), ...bucket.memory.unfinishedUploads]);

@@ -49,7 +49,7 @@ export const connectSweeps = BOUNDARIES.map(
   (boundary): Sweep => ({
     name: nameOf(boundary),
     workload: (simulation, admin) => new Pipeline(simulation, admin, { workers: 2, boundary, isVaried: false }),
-    // The workers' own changes do not depend on the transaction boundary, so some sweeps omit them.
+    // Omit the workers' own writes in some sweeps, because those writes do not depend on the transaction boundary.
     omits: boundary === 'interval' || boundary === 'connector' ? / of skarab$/ : undefined,
   }),
 );

@@ -1,6 +1,6 @@
 /**
- * Damages the files of a dead node, but only in ways that the node can repair from its records. The damage hits
- * indexes, producer snapshots, checkpoints, and the bytes after the last record.
+ * Damages the files of a dead node, but only in ways that the node can repair from its records. This affects indexes,
+ * producer snapshots, checkpoints, and the bytes after the last record.
  */
 import type { Random } from '@skarab/base';
 import type { Storage } from '@skarab/storage';

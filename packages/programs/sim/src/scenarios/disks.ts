@@ -34,8 +34,8 @@ export const fullDisk: Scenario = {
 };
 
 /**
- * The log directory without the metadata fails. The node keeps running with the other one until it is restarted with a
- * working disk.
+ * A node has two log directories, and the one without the metadata log fails. The node keeps running on the other
+ * directory until it is restarted with a working disk.
  */
 export const logDirFailure: Scenario = {
   name: 'log-dir-failure',
@@ -56,8 +56,8 @@ export const logDirFailure: Scenario = {
 };
 
 /**
- * One of two log directories hangs, with or without the metadata. The node is sometimes killed meanwhile, which loses
- * its pending changes.
+ * One of a node's two log directories hangs, which may or may not be the one with the metadata log. Sometimes the node
+ * is killed during the hang, and loses its pending writes.
  */
 export const hangingDisk: Scenario = {
   name: 'hanging-disk',

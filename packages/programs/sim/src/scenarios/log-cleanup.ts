@@ -44,7 +44,10 @@ async function startAlone(simulation: Simulation, node: SimNode): Promise<void> 
   network.heal();
 }
 
-/** Configurations with which `brief` keeps its records forever, for a moment, or only until they are replicated. */
+/**
+ * The retention configurations of the topic `brief`. It keeps its records forever, briefly, or only until they are
+ * replicated.
+ */
 const RETENTIONS: readonly Readonly<Record<string, string>>[] = [
   { 'retention.ms': '-1', 'retention.bytes': '-1' },
   { 'retention.ms': String(BRIEF_RETENTION_MS), 'retention.bytes': '-1' },
@@ -66,7 +69,8 @@ export const logCleanup: Scenario = {
       await changeRetention(stage);
       const one = someNode(simulation);
       const victims = one === undefined || simulation.random.int(3) === 0 ? simulation.nodes : [one];
-      // The next leader may not have synced its latest records yet.
+      // Sometimes shut the node down cleanly, so that its partitions move to a leader that may not have synced its
+      // latest records yet.
       if (victims.length === 1 && simulation.random.int(2) === 0)
         await simulation.run('a node shuts down cleanly', one!.stop(), 60_000);
       for (const node of victims) node.kill();
@@ -86,7 +90,7 @@ async function moveSome({ random }: Simulation, operator: LogAdmin, { id, kafka 
   }
 }
 
-/** Deletes all visible records of `brief`. */
+/** Deletes all records below the high watermark of the topic `brief`. */
 async function deleteSome(simulation: Simulation, operator: LogAdmin): Promise<void> {
   const marks = [...logsOf(simulation, 'brief', 0).values()].map(({ highWatermark }) => highWatermark);
   if (marks.length > 0) await operator.deleteRecords('brief', 0, Math.min(...marks));

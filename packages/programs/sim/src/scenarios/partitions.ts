@@ -32,7 +32,7 @@ export const partitionedController: Scenario = {
   },
 };
 
-/** Blocks one direction. */
+/** Blocks network traffic in one direction only. */
 export const oneWayPartition: Scenario = {
   name: 'one-way-partition',
   async disrupt({ simulation }) {

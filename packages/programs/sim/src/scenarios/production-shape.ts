@@ -1,6 +1,4 @@
-/**
- * Draws the configuration of a cluster and its topics at random, from the features that production combines.
- */
+/** Chooses a random configuration for a cluster and its topics, combining features as production clusters do. */
 import type { Random } from '@skarab/base';
 import { ARCHIVE_PROPERTIES } from '../workloads/archive.ts';
 import { BATCH_BYTES, Retained, type RetainedTopic } from '../workloads/retained.ts';

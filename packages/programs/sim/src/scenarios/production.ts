@@ -38,7 +38,10 @@ const damagedFiles: Fault = async ({ simulation, node }) => {
   for (const directory of node.config.logDirs) mislead(node, directory, simulation.random);
 };
 
-/** The node starts without the other nodes, and with a slow disk, so that it learns the state of the cluster late. */
+/**
+ * The node starts with a slow disk and without a connection to the other nodes, so that it learns the state of the
+ * cluster late.
+ */
 const lateMetadata: Fault = async ({ simulation, node }) => {
   const others = simulation.nodes.filter((other) => other !== node).map(({ id }) => id);
   simulation.network.split([node.id], others);
@@ -48,7 +51,10 @@ const lateMetadata: Fault = async ({ simulation, node }) => {
   simulation.network.heal();
 };
 
-/** The mount point is empty. The operator may get the node to start anyway, and mounts the disk later. */
+/**
+ * The node's disk is not mounted, so its mount point is empty. The operator may make the node start anyway, and mounts
+ * the disk later.
+ */
 const missingDisk: Fault = async ({ simulation, node, directory }) => {
   const { storage } = node;
   storage.rename(directory, '/unmounted');
@@ -77,7 +83,7 @@ const deadDisk: Fault = async ({ simulation, node, directory }) => {
   node.storage.heal();
 };
 
-/** The disk comes back restored from a backup, with old data. Other replicas must therefore have the newer records. */
+/** The disk is restored from a backup and so has old data. The newer records must survive on other replicas. */
 const restoredDisk: Fault = async ({ node, directory, backup }) => {
   node.storage.delete(directory);
   copyDirectory(backup, node.storage, directory);
@@ -92,7 +98,7 @@ function copyDirectory(from: Storage, to: Storage, directory: string): void {
   }
 }
 
-/** Starts a node that may refuse to start, and stops it again. */
+/** Starts a node and stops it again. The node is allowed to fail during this time. */
 async function runForAWhile(simulation: Simulation, node: SimNode): Promise<void> {
   simulation.mayFail = true;
   node.start();

@@ -6,7 +6,7 @@ import type { SimNode } from '../cluster/sim-node.ts';
 import { PARTITIONS, type Scenario, TOPIC } from './scenario.ts';
 import { between, registrations, someNode } from './victims.ts';
 
-/** Adds an observer to the voters and removes a voter, while the active controller dies now and then. */
+/** Promotes an observer to a voter and removes another voter. Meanwhile, the active controller dies now and then. */
 export const votersChanged: Scenario = {
   name: 'voters-changed',
   nodes: 4,
@@ -58,11 +58,11 @@ function directoryOf({ storage }: SimNode): string {
   return decodeMetaProperties(storage.readFile(path)!, path).directoryId!;
 }
 
-/** High latencies cause concurrent candidates, while the leader of the quorum dies repeatedly. */
+/** The quorum leader dies repeatedly, and high latencies cause several candidates to compete in each election. */
 export const contestedElections: Scenario = {
   name: 'contested-elections',
-  // Use five voters, so that the majorities of two candidates overlap. If a voter votes twice, there are then two
-  // leaders, and the bug is detected.
+  // Use five voters. If a bug lets a voter vote twice, two candidates can then each win a majority, and the run detects
+  // the two leaders.
   nodes: 5,
   voters: 5,
   properties: { 'controller.quorum.election.timeout.ms': '400', 'controller.quorum.fetch.timeout.ms': '1500' },

@@ -1,6 +1,6 @@
 /**
- * Replicators copy from one cluster into another, while they and the brokers of both clusters fail, and the topic gets
- * more partitions.
+ * Replicators copy a topic from one cluster to another. Meanwhile, replicators and the brokers of both clusters fail,
+ * and the topic gets more partitions.
  */
 import { COPY, Replication } from '../workloads/replication.ts';
 import { SERVICE_RECOVERY_MS, SESSION_MS } from '../workloads/service-workload.ts';

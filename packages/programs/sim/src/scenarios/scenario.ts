@@ -30,12 +30,12 @@ export interface Scenario<Load extends Workload = Workload> {
   readonly racks?: number;
   /** Feature levels; default: the latest ones. */
   readonly features?: Readonly<Record<string, number>>;
-  /** Simulates long turns of the event loop; see `SimulationOptions`. */
+  /** Simulates long event loop iterations; see `SimulationOptions`. */
   readonly hasLongTurns?: boolean;
   readonly topicConfigs?: TopicConfigs;
   /** Default: `Ledger`, with one producer and one consumer per partition. */
   readonly workload?: (simulation: Simulation, admin: Admin, topicConfigs: TopicConfigs) => Load;
-  /** Draws the configuration of a run from its seed. The result replaces the fields above. */
+  /** Chooses the configuration of a run at random, from the run's seed. The result overrides the fields above. */
   readonly draw?: (random: Random) => Omit<Scenario<Load>, 'name' | 'draw' | 'disrupt'>;
   /** Causes faults for a while. They are repaired after the returned promise has resolved. */
   disrupt(stage: ScenarioContext<Load>): Promise<void>;

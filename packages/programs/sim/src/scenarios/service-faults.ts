@@ -15,7 +15,7 @@ interface Stage {
 /** Injects one fault. `process` is the service process that is taking the step at which the fault strikes. */
 type ServiceFault = (stage: Stage, process: SimProcess, durationMs: number) => void;
 
-/** The brokers of all scenarios with services. */
+/** The broker properties for all scenarios with services. */
 export const SERVICE_BROKERS = {
   'group.min.session.timeout.ms': '1000',
   'group.initial.rebalance.delay.ms': '0',
@@ -30,7 +30,8 @@ export const SERVICE_BROKERS = {
 };
 
 /**
- * A cluster with one broker simulates three times as fast, and the death of that broker is the worst case for a client.
+ * The properties of a single-broker cluster. Such a cluster is simulated three times as fast, and the death of its
+ * broker is the worst case for a client.
  */
 export const ONE_BROKER = {
   ...SERVICE_BROKERS,
@@ -79,7 +80,8 @@ export const serviceFaults = {
 } satisfies Record<string, ServiceFault>;
 
 /**
- * Blocks the links to some brokers and some other machines, so that a worker may lose its coordinator and still write.
+ * Blocks the links from a worker to some brokers and some other machines. The worker may then lose its coordinator but
+ * still be able to write.
  */
 const cutOff: ServiceFault = ({ simulation, workload: { fleet } }, { id }, durationMs) => {
   const { allNodes, network, random, clock } = simulation;
@@ -103,8 +105,8 @@ const randomFaults: readonly ServiceFault[] = [
 ];
 
 /**
- * In each round, random faults hit the service and operators change it, for as long as `meanwhile` takes. Then the
- * service must recover by itself, because the next change could hide what went wrong.
+ * Runs rounds in which random faults hit the service and operators change it. A round lasts until `meanwhile` resolves.
+ * After each round, the service must recover by itself, because a further change could hide a bug.
  */
 export async function disturbService(
   stage: Stage,

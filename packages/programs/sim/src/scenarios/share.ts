@@ -29,7 +29,7 @@ export const share: Scenario = {
     'group.share.record.lock.duration.ms': String(LOCK_DURATION_MS),
     'group.share.delivery.count.limit': '10',
     'share.coordinator.state.topic.num.partitions': String(COORDINATOR_PARTITIONS),
-    // Writes both snapshots and updates.
+    // Use a small value, so that the coordinator writes both snapshot records and update records.
     'share.coordinator.snapshot.update.records.per.snapshot': '20',
   },
   workload: (...world) => new Shared(...world),

@@ -1,6 +1,6 @@
 /**
- * A sweep repeats one short run of a service for each of its steps, and lets one fault strike at that step. Until then,
- * all these runs are equal.
+ * A sweep repeats one short run of a service once for each step of that run. Each repetition injects one fault at a
+ * different step. Up to the fault, all repetitions are identical.
  */
 import assert from 'node:assert/strict';
 import { run } from '../run.ts';
@@ -14,7 +14,7 @@ export type SweepFault = keyof typeof serviceFaults;
 
 export interface Sweep extends Pick<Scenario<ServiceWorkload>, 'name' | 'remoteNodes'> {
   readonly workload: NonNullable<Scenario<ServiceWorkload>['workload']>;
-  /** The changes that are left to another sweep. */
+  /** Matches the changes at which this sweep injects no fault, because another sweep covers them. */
   readonly omits?: RegExp | undefined;
   /** False if the service uses only its own cluster, so that `kill-database` has no steps. */
   readonly hasOtherSystems?: false;
@@ -55,7 +55,7 @@ async function takeSteps(workload: ServiceWorkload): Promise<void> {
   await workload.redivide();
 }
 
-/** Returns at how many steps each fault can strike, counted in a run without faults. */
+/** Does a run without faults, and returns for each fault the number of steps at which it can be injected. */
 export async function countSteps(sweep: Sweep, seed: number): Promise<Record<string, number>> {
   let steps: Step[] = [];
   const disrupt: Scenario<ServiceWorkload>['disrupt'] = async ({ workload }) => {

@@ -1,9 +1,9 @@
 /**
- * Repeats one short run of tiered storage for each of its steps, and strikes the broker that takes the step. Until
- * then, all these runs are equal.
+ * Repeats one short run of tiered storage once for each step of that run. Each repetition injects a fault into the
+ * broker that takes the step. Up to the fault, all repetitions are identical.
  *
- * The run copies segments, deletes some by DeleteRecords and the rest with their topic. A step is a moment just before
- * or after a change of the bucket, or an append to the metadata topic.
+ * The run copies segments, deletes some of them with DeleteRecords, and deletes the rest by deleting their topic. A
+ * step is the moment just before or after a change to the bucket or an append to the metadata topic.
  */
 import assert from 'node:assert/strict';
 import { LogAdmin } from '../clients/log-admin.ts';
@@ -20,12 +20,14 @@ export const TIERED_FAULTS = ['kill', 'freeze', 'power-loss'] as const;
 export type TieredFault = (typeof TIERED_FAULTS)[number];
 
 /**
- * How long the struck broker stays unavailable. This is longer than a broker session, so that another broker takes
- * over.
+ * How long the broker stays unavailable after the fault. This is longer than a broker session, so that another broker
+ * takes over.
  */
 const ABSENCE_MS = 5000;
 
-/** Injects the fault. Resolves when the process may continue, and never if it was killed. */
+/**
+ * Injects the fault. The promise resolves when the process may continue. It never resolves if the process was killed.
+ */
 function strike({ clock }: Simulation, node: SimNode, fault: TieredFault): Promise<void> {
   return new Promise((resolve) => {
     clock.after(0, () => node[({ kill: 'kill', freeze: 'pause', 'power-loss': 'crash' } as const)[fault]]());
@@ -38,8 +40,8 @@ function strike({ clock }: Simulation, node: SimNode, fault: TieredFault): Promi
 }
 
 /**
- * `isStruck` is called at each step. A power loss hits a cluster with one broker; a kill or a freeze hits one of three
- * brokers.
+ * Returns one run of the sweep. `isStruck` is called at each step, and returns true to inject the fault there. The
+ * cluster has one broker for a power loss, and three brokers for a kill or a freeze.
  */
 function sweepRun(name: string, fault: TieredFault, isStruck: () => boolean): Scenario<Archive> {
   const isAlone = fault === 'power-loss';

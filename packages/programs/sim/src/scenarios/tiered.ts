@@ -91,7 +91,10 @@ const createAgain: Change = async ({ simulation, admin, workload }) => {
   await simulation.run('tiering begins', admin.configureTopic('switched', ENABLED), CHANGE_MS);
 };
 
-/** Each round chooses a state of the object store, some changes by operators, and a node fault. */
+/**
+ * Returns a tiered storage scenario. Each of its rounds randomly chooses how the object store behaves, what operators
+ * change, and which node fault happens.
+ */
 function tiered(
   name: string,
   options: Omit<ArchiveOptions, 'duringDeletion'>,
@@ -129,7 +132,7 @@ function tiered(
 
 const strikeOne = (simulation: Simulation): Promise<void> => causeFaults(simulation, victims, 1);
 
-/** Every write is flushed, so that all machines may lose power. */
+/** Cuts the power of all machines. This loses no acknowledged records, because every write is flushed. */
 async function strikeAll(simulation: Simulation): Promise<void> {
   for (const node of simulation.nodes) node.crash();
   for (const node of simulation.nodes) node.start();
@@ -137,8 +140,8 @@ async function strikeAll(simulation: Simulation): Promise<void> {
 }
 
 /**
- * Forces an unclean election: lets the leader write alone, and then replaces it with the replica that has missed those
- * records.
+ * Forces an unclean election. The leader first accepts records that its follower does not receive. Then that follower
+ * replaces the leader.
  */
 async function flipBranch(simulation: Simulation): Promise<void> {
   const { leader = -1, replicas = [] } = registrations(simulation, 'forever')[0] ?? {};

@@ -1,6 +1,6 @@
 /**
- * A database with a few tables of numbered rows, and its source connector. Like a replication slot, it forgets the rows
- * that a task has confirmed.
+ * A simulated database with a few tables of numbered rows, and its source connector. Like a replication slot, the
+ * database forgets the rows that a task has confirmed.
  */
 import { sleep } from '@skarab/base';
 import {
@@ -27,11 +27,11 @@ const MAX_BATCH_LENGTH = 8;
 
 export interface Table {
   readonly id: number;
-  /** The partition of the topic that gets its rows, as `TABLE:ROW`. */
+  /** The topic partition that receives this table's rows. Each record has the form `TABLE:ROW`. */
   readonly partition: number;
   /** Rows are numbered from 1. */
   rows: number;
-  /** For each forgotten row, the high watermark of the partition at the moment of its confirmation. */
+  /** For each confirmed row, the high watermark that the partition had when the row was confirmed. */
   readonly confirmed: number[];
 }
 
@@ -117,7 +117,8 @@ export class Database {
 }
 
 /**
- * If the connector defines the transactions, they span several batches, and some of them are aborted and read again.
+ * Reads the rows of the tables. If the connector defines the transaction boundaries, a transaction spans several
+ * batches. Some transactions are aborted, and their rows are read again.
  */
 async function* read(context: Context, positions: Map<Table, number>, check: () => void): AsyncIterable<SourceItem[]> {
   const { clock, random, signal, properties, isExactlyOnce } = context;

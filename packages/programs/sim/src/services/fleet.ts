@@ -76,12 +76,14 @@ export class Fleet<Running extends Service = Service> {
     );
   }
 
-  /** Calls `strike` after `count` more events, with the process in which the last of them happens. */
+  /** Calls `strike` after `count` more events, and passes it the process in which the last of these events happens. */
   afterEvents(count: number, strike: FaultAction): void {
     this.#traps.set(this.#events + count, strike);
   }
 
-  /** Calls `strike` once, with the process that takes the first step that is due. */
+  /**
+   * Calls `strike` once, at the first step for which `isDue` returns true. It passes the process that takes this step.
+   */
   atStep(isDue: (step: Step) => boolean, strike: FaultAction): void {
     this.#atStep = (process, step) => {
       if (!isDue(step)) return;
@@ -91,7 +93,7 @@ export class Fleet<Running extends Service = Service> {
     };
   }
 
-  /** Call this when a process is frozen or cut off. */
+  /** Extends `lateUntilMs`. Call this when a process is frozen or disconnected for `durationMs`. */
   expectLateRequests(durationMs: number): void {
     this.lateUntilMs = Math.max(this.lateUntilMs, this.#simulation.clock.monotonicMs() + durationMs + LATE_MS);
   }
@@ -103,7 +105,7 @@ export class Fleet<Running extends Service = Service> {
     for (const machine of this.machines) this.revive(machine);
   }
 
-  /** Thaws the process of a machine, or starts one. */
+  /** Resumes the machine's process if it is frozen, or starts a new process if it is dead. */
   revive(machine: number): SimProcess {
     const known = this.#incarnations.get(machine);
     known?.process.thaw();
@@ -157,7 +159,8 @@ export class Fleet<Running extends Service = Service> {
   /**
    * Sends a request. A frozen process serves it when it wakes up, even if the caller has given up.
    *
-   * @throws the errors of `serve`; a retriable one.
+   * @throws any error of `serve`.
+   * @throws a retriable error if the request gets no response.
    */
   call<Result>(caller: Caller, url: string, serve: (service: Running) => Promise<Result>): Promise<Result> {
     const { network, random } = this.#simulation;

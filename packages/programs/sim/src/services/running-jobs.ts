@@ -12,7 +12,7 @@ interface Run {
   readonly connector: string;
   /** The task ID; undefined for the connector itself. */
   readonly task: number | undefined;
-  /** Each configuration that a user sends has a label of its own. */
+  /** Identifies the connector configuration. Each configuration that a user sends has a unique label. */
   readonly label: string | undefined;
 }
 
@@ -21,7 +21,7 @@ type Context = ConnectorContext<PluginSettings> & { readonly taskId?: number };
 export class RunningJobs {
   readonly #runs = new Set<Run>();
 
-  /** Returns the function that ends the run. */
+  /** Registers a running connector or task. Returns a function that unregisters it. */
   add(process: SimProcess, { name, taskId, properties }: Context): () => void {
     const run = { process, connector: name, task: taskId, label: properties['label'] };
     this.#runs.add(run);
@@ -52,7 +52,8 @@ export class RunningJobs {
       const shown = [{ id: 'connector', ...connector }, ...tasks];
       const expected = shown.map(({ id, worker_id }) => `${id} on ${worker_id} as ${config['label']}`);
 
-      // A task that was running when its connector was paused keeps its plugin.
+      // A paused task may still count as running here, because pausing a connector does not stop the plugins of its
+      // tasks.
       const isRight =
         state === 'RUNNING'
           ? String(found.toSorted()) === String(expected.toSorted())

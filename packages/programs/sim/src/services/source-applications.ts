@@ -19,9 +19,13 @@ const RETRY_MS = 100;
 const PATIENCE_MS = 600_000;
 
 export class SourceApplications {
-  /** For each partition, the offset before which the group has read all records. It commits no other offsets. */
+  /**
+   * For each partition, the offset before which the group has read all records. The group commits only these offsets.
+   */
   readonly positions: number[] = [];
-  /** Whether the group keeps reading. Even if not, it reads everything when the run ends. */
+  /**
+   * Whether the group is currently reading. Even if this is false, the group reads everything at the end of the run.
+   */
   isReading = true;
   readonly #simulation: Simulation;
   readonly #client: SimClient;
@@ -41,7 +45,7 @@ export class SourceApplications {
     this.#admin = this.#client.kafka().admin();
   }
 
-  /** The partitions that have a producer. */
+  /** The number of partitions that have a producer. */
   get partitions(): number {
     return this.#ends.length;
   }
@@ -59,7 +63,7 @@ export class SourceApplications {
     while (this.partitions < total && !this.#isStopped) this.#addProducer();
   }
 
-  /** Each producer writes once more, and the group then reads and commits everything. */
+  /** Stops the applications. Each producer writes once more, and the group then reads and commits everything. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     await Promise.all(this.#loops);
@@ -96,14 +100,17 @@ export class SourceApplications {
     }
   }
 
-  /** Returns the offset after the records. */
+  /** Sends a random number of records, and returns the offset after the last one. */
   async #sendBurst(producer: Producer, partition: number): Promise<number> {
     const length = 1 + this.#simulation.random.int(MAX_BURST);
     const send = () => producer.send({ topic: EVENTS_TOPIC, partition, value: `event-${this.#values++}` });
     return (await Promise.all(Array.from({ length }, send))).at(-1)!.offset + 1;
   }
 
-  /** The group lags at random, so that it also stops in the middle of batches and at markers. */
+  /**
+   * Runs the consumer group. It lags by a random amount, so that its position is sometimes inside a batch or at a
+   * transaction marker.
+   */
   async #consume(): Promise<void> {
     const { random } = this.#simulation;
     while (!this.#isStopped) {
@@ -120,8 +127,8 @@ export class SourceApplications {
   }
 
   /**
-   * Repeats `attempt` until it succeeds. The error `doneCode` also counts as success, because it says that an earlier
-   * attempt has succeeded.
+   * Repeats `attempt` until it succeeds. The error code `doneCode` also counts as success, because it means that an
+   * earlier attempt has already made the change.
    */
   async #insist(attempt: () => Promise<void>, doneCode?: string): Promise<void> {
     for (; ; await this.#client.pause(RETRY_MS))

@@ -1,8 +1,8 @@
 /**
- * A system that a sink connector writes to. It loses the records that were not flushed, when a task ends or the system
- * crashes.
+ * A simulated external system that a sink connector writes to. It loses unflushed records when a task ends or the
+ * system crashes.
  *
- * To take each record exactly once, it stores the offsets with the records, and fences the former writer of a
+ * To store each record exactly once, it keeps the offsets together with the records, and fences the former writer of a
  * partition.
  */
 import { sleep } from '@skarab/base';
@@ -25,7 +25,10 @@ export const SINK_CLASS = 'sim.TargetSink';
 
 const MAX_LATENCY_MS = 20;
 
-/** What a task has written to one partition since its last flush. It is lost if the partition has another epoch now. */
+/**
+ * The records that a task has written to one partition since its last flush. They are lost if the partition's epoch
+ * changes.
+ */
 interface Session {
   readonly epoch: number;
   readonly records: CommittedRecord[];
@@ -59,7 +62,10 @@ export class Target {
     });
   }
 
-  /** Each call waits for a timer first, so that a dead process changes nothing. */
+  /**
+   * Returns a sink task. Each of its methods first waits for a timer, which never fires in a dead process. So a dead
+   * process changes nothing.
+   */
   #connect(process: SimProcess, { clock, random }: SinkTaskContext<PluginSettings>): SinkTask {
     const sessions = new Map<number, Session>();
     const travel = (): Promise<void> => sleep(clock, random.int(MAX_LATENCY_MS));

@@ -1,6 +1,6 @@
 /**
- * Watches the offsets that a replicator commits for a group in the target. They must not pass a record that the group
- * has not read, and must not go back.
+ * Watches the group offsets that a replicator commits in the target cluster. They must never skip a record that the
+ * group has not read, and must never decrease.
  */
 import assert from 'node:assert/strict';
 import { ClientError } from '@skarab/client';
@@ -22,7 +22,7 @@ interface Translation {
 }
 
 export class Translations extends RunningClient {
-  /** The last offset of each partition in the target. */
+  /** The latest committed offset of each partition in the target cluster. */
   readonly latest = new Map<number, number>();
   readonly #seen: Translation[] = [];
   readonly #applications: SourceApplications;
@@ -35,7 +35,8 @@ export class Translations extends RunningClient {
   }
 
   /**
-   * Takes the committed records of each partition.
+   * Checks all offsets that were seen. `sources` and `copies` hold the committed records of each partition in the two
+   * clusters.
    *
    * @throws AssertionError
    */
@@ -61,7 +62,8 @@ export class Translations extends RunningClient {
         if (!(error instanceof ClientError)) throw error;
       });
       if (listed === undefined) continue;
-      // Kafka cannot reject the commit of a superseded process. Such a commit only makes the group read records again.
+      // Allow the offset to decrease while a superseded process may still commit, because Kafka cannot reject such a
+      // commit. It only makes the group read records again.
       const mayGoBack = lastMs < this.#fleet.lateUntilMs;
       for (const { partition, offset } of listed.offsets) this.#see(partition, offset, mayGoBack);
       lastMs = sentMs;

@@ -21,7 +21,7 @@ export class Users {
   readonly #configs: Readonly<Record<string, Properties>>;
   #labels = 0;
 
-  /** `configs` has the connectors by their names, without `tasks.max`. */
+  /** `configs` maps each connector name to its configuration, without `tasks.max`. */
   constructor(simulation: Simulation, fleet: Fleet<ConnectWorker>, configs: Readonly<Record<string, Properties>>) {
     this.#simulation = simulation;
     this.#fleet = fleet;

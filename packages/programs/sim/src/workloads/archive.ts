@@ -1,8 +1,9 @@
 /**
- * Tiered topics with very short local retention, and readers of their old offsets.
+ * Tiered topics with very short local retention, and readers of their old offsets. There are three topics:
  *
- * `forever` keeps all records and has transactions. `brief` keeps its records for seconds. `switched` has tiering
- * switched on and off, and may be deleted.
+ * - `forever` keeps all records and has transactions.
+ * - `brief` keeps its records for seconds.
+ * - `switched` has tiering switched on and off, and may be deleted.
  */
 import assert from 'node:assert/strict';
 import type { Admin } from '../clients/admin.ts';
@@ -51,7 +52,9 @@ export const ARCHIVE_PROPERTIES = {
 export interface ArchiveOptions {
   readonly topics: readonly ArchiveTopic[];
   readonly replicationFactor: number;
-  /** Unclean elections may lose acknowledged records. There are no transactions then. */
+  /**
+   * Whether unclean elections happen, which may lose acknowledged records. If so, the workload uses no transactions.
+   */
   readonly isUnclean?: boolean;
   /** Runs just after the deletion of the topics was requested. */
   readonly duringDeletion?: () => Promise<void>;
@@ -129,7 +132,10 @@ export class Archive extends WritingWorkload implements Workload {
     return topic === 'switched' || this.options.isUnclean === true;
   }
 
-  /** Describes a replica that still has records on its disk. */
+  /**
+   * Returns a description of a replica that still has records on its local disk, or undefined if there is no such
+   * replica.
+   */
   #lag(): string | undefined {
     for (const topic of this.options.topics)
       for (const [id, log] of logsOf(this.simulation, topic, 0))

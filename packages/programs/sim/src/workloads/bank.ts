@@ -1,8 +1,9 @@
 /**
- * A bank with two stages of transactional processors that die at random. The first turns orders into transfers between
- * accounts, the second turns transfers into statements.
+ * A bank with two stages of transactional processors, which die at random. The first stage turns orders into transfers
+ * between accounts. The second stage turns transfers into statements.
  *
- * Accounts are partitions. A transaction contains both entries of a transfer and the position in the orders.
+ * Each account is a partition. One transaction contains the debit and the credit of a transfer, and the processor's
+ * position in the orders.
  */
 import assert from 'node:assert/strict';
 import type { Admin } from '../clients/admin.ts';
@@ -136,7 +137,10 @@ export class Bank extends WritingWorkload implements Workload {
     ];
   }
 
-  /** Runs successive processors for a task. Each is killed, or replaced without its knowledge. */
+  /**
+   * Runs one processor after another for a task. Each processor is either killed, or keeps running while its successor
+   * starts.
+   */
   #employ(task: number): void {
     if (this.#isClosing) return;
     const { clock, random } = this.simulation;

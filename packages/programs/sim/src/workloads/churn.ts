@@ -19,8 +19,8 @@ import { WritingWorkload } from './writing-workload.ts';
 /** `group.consumer.session.timeout.ms` of the brokers. */
 export const SESSION_TIMEOUT_MS = 6000;
 /**
- * The time limit for the group to become stable. It must allow for a member that has missed the response which revoked
- * its partitions, and has to be fenced first.
+ * The time limit for the group to become stable. It is long because a member may miss the response that revokes its
+ * partitions. The coordinator must then fence that member first.
  */
 const STABLE_MS = 60_000;
 const GROUP = 'churning';
@@ -28,7 +28,7 @@ const PARTITIONS = 4;
 const MAX_MEMBERS = 6;
 const MAX_PAUSE_MS = 4000;
 const MAX_CHANGE_MS = 10_000;
-/** Share of members with the classic protocol. */
+/** The fraction of the members that use the classic protocol. */
 const CLASSIC_SHARE = 0.3;
 /**
  * The instance IDs of static members. Each protocol has its own IDs. The reason is that a static member of the consumer

@@ -1,6 +1,6 @@
 /**
- * Members of a streams application count the words of a topic, through a repartition topic and a store. They also copy
- * the topic.
+ * Members of a streams application count the words in a topic, using a repartition topic and a state store. They also
+ * copy the input topic.
  */
 import assert from 'node:assert/strict';
 import type { Logger } from '@skarab/base';
@@ -19,7 +19,9 @@ import { FIRST_CLIENT, RECOVERY_MS } from './workload.ts';
 export interface CountingOptions {
   readonly members: number;
   readonly guarantee: NonNullable<StreamsOptions['guarantee']>;
-  /** Whether the seed chooses the caches and the standbys, and members sometimes lose their disks. */
+  /**
+   * If true, the settings for caches and standby replicas are chosen at random, and members sometimes lose their disks.
+   */
   readonly isVaried: boolean;
 }
 
@@ -162,8 +164,8 @@ export class Counting implements ServiceWorkload {
   }
 
   /**
-   * Waits until queries find all words. With at-least-once, a count may be high enough before all is processed, so the
-   * members must also be idle.
+   * Waits until interactive queries return the expected count for every word. With at-least-once, duplicates can make a
+   * count high enough too early, so this also waits until the members are idle.
    */
   async #untilStored(expected: ReadonlyMap<string, number>): Promise<void> {
     const { store } = counting();

@@ -30,7 +30,7 @@ export interface PipelineOptions {
   readonly workers: number;
   /** The source's `transaction.boundary`. Without it, records arrive at least once. */
   readonly boundary: 'poll' | 'interval' | 'connector' | undefined;
-  /** Whether the seed chooses the group's protocol, the delay of rebalances and the topic of the offsets. */
+  /** If true, the group protocol, the rebalance delay and the offsets topic are chosen at random. */
   readonly isVaried: boolean;
 }
 

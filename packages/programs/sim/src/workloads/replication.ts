@@ -3,7 +3,8 @@
  */
 import type { Logger } from '@skarab/base';
 import { ConnectError, type Herder } from '@skarab/connect';
-// The connectors load this when they first run, which would take real time in the middle of a run.
+// Load this module in advance. The connectors would load it when they first run, which takes real time in the middle of
+// a simulation.
 import '@skarab/connect-mirror/tasks';
 import type { Properties } from '@skarab/connector';
 import { Replicator } from '@skarab/replicator';
@@ -29,8 +30,8 @@ export interface ReplicationOptions {
   readonly processes: number;
   readonly isExactlyOnce: boolean;
   /**
-   * Whether the seed chooses the cluster that stores the offset runs, whether batches are merged, and whether there are
-   * heartbeats.
+   * If true, three things are chosen at random: which cluster stores the offset runs, whether batches are merged, and
+   * whether there are heartbeats.
    */
   readonly isVaried: boolean;
   /** The longest pause of a producer. Default: 400. */
@@ -199,8 +200,8 @@ export class Replication implements ServiceWorkload {
   }
 
   /**
-   * Describes an offset that is translated wrongly. The last records were copied without a fault, so their translation
-   * must be exact.
+   * Returns a description of a wrongly translated offset, or undefined if all offsets are right. The last records were
+   * copied without a fault, so their translation must be exact.
    */
   #untranslated(sources: readonly CommittedRecord[][], copies: readonly CommittedRecord[][]): string | undefined {
     const { latest } = this.#translations;

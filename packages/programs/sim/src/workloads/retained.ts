@@ -20,7 +20,7 @@ export interface RetainedTopic {
   readonly configs: Readonly<Record<string, string>>;
 }
 
-/** All records have the same size, so that the offsets of a log give its size. */
+/** All records have the same size, so that a log's size can be computed from its offsets. */
 const recordOf = (sequence: number) => ({ key: null, value: String(sequence).padStart(40, '0') });
 
 export const BATCH_BYTES = buildBatch({

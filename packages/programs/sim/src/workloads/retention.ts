@@ -1,7 +1,10 @@
 /**
- * Topics with different retention and compaction, on brokers whose defaults are wrong for all of them.
+ * Topics with different retention and compaction settings. Each topic overrides the brokers' defaults, which would be
+ * wrong for it:
  *
- * `forever` keeps all records, `brief` keeps them for a moment, and `latest` keeps the last record of each key.
+ * - `forever` keeps all records.
+ * - `brief` keeps its records only briefly.
+ * - `latest` keeps the last record of each key.
  */
 import assert from 'node:assert/strict';
 import type { Admin } from '../clients/admin.ts';

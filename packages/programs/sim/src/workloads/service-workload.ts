@@ -1,6 +1,4 @@
-/**
- * A workload whose records pass through the processes of a service, and the check of their order.
- */
+/** The interface of workloads whose records pass through a service, and helpers that check the records' order. */
 import assert from 'node:assert/strict';
 import { CommittedReader } from '../clients/committed-reader.ts';
 import type { CommittedRecord } from '../clients/committed-records.ts';
@@ -37,9 +35,9 @@ const READER = 198;
 export const SERVICE_RECOVERY_MS = 120_000;
 
 /**
- * Lets time pass until `mismatch` has returned nothing for `calmMs`.
+ * Lets time pass until `mismatch` has reported no problem for `calmMs`.
  *
- * @throws Error with its last result.
+ * @throws Error with the last reported problem if the wait times out.
  */
 export async function untilRight(
   simulation: Simulation,
@@ -57,8 +55,8 @@ export async function untilRight(
 }
 
 /**
- * Returns the committed records of each partition, once no transaction is open. Nothing may write to the topic any
- * more.
+ * Waits until no transaction is open, and returns the committed records of each partition. Call this only after all
+ * writers have stopped.
  */
 export async function readCommitted(
   simulation: Simulation,

@@ -71,7 +71,7 @@ export class Shared extends WritingWorkload implements Workload {
       .catch((error: unknown) => {
         throw new Error(`${error}: ${this.#left} are not accepted`, { cause: error });
       });
-    // Acceptances that were not persisted lead to another delivery now.
+    // Wait for the record locks to expire, so that any record whose acceptance was not persisted is delivered again.
     await simulation.pass(3 * LOCK_DURATION_MS);
     await simulation.until('all records are still accepted', () => this.#isDone, RECOVERY_MS);
     const leaving = [...this.#turnover.members].map((member) => member.stop());
@@ -90,7 +90,7 @@ export class Shared extends WritingWorkload implements Workload {
     return this.#left.every((offset) => offset === undefined);
   }
 
-  /** The first offset of each partition that is neither accepted nor open. */
+  /** For each partition, the first offset that has neither a confirmed acceptance nor one with an unknown outcome. */
   get #left(): (number | undefined)[] {
     return this.producers.map(({ acknowledged }, i) =>
       this.#tracker.firstLeft(i, (acknowledged.at(-1)?.offset ?? -1) + 1),

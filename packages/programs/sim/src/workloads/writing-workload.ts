@@ -22,7 +22,7 @@ export abstract class WritingWorkload {
     return this.producers.reduce((sum, producer) => sum + producer.acknowledged.length, 0);
   }
 
-  /** The configurations of the scenario replace those in `own`. */
+  /** Creates a topic. The scenario's topic configurations override those in `own`. */
   protected createTopic(name: string, partitions: number, own: TopicConfigs = {}): Promise<void> {
     const shape = { partitions, replicationFactor: REPLICATION_FACTOR };
     const made = this.admin.createTopic(name, shape, { 'min.insync.replicas': '2', ...own, ...this.#configs });

@@ -1,6 +1,4 @@
-/**
- * Finds the requests of a connection that change something in a cluster, and their responses.
- */
+/** Watches the bytes of a connection for requests that change the cluster's state, and for their responses. */
 import { Buffer } from 'node:buffer';
 import { apiInfo } from '@skarab/protocol';
 
@@ -17,7 +15,10 @@ export class Changes {
   /** The bytes of a response that is still incomplete. */
   #received = Buffer.alloc(0);
 
-  /** Takes whole requests, and returns the changes among them, such as `Produce of CLIENT_ID`. */
+  /**
+   * Parses complete requests that are being sent. Returns a name for each request that changes state, such as
+   * `Produce of CLIENT_ID`.
+   */
   *inRequests(chunks: readonly Uint8Array[]): Generator<string> {
     for (let rest = Buffer.concat(chunks); rest.length > 0; rest = rest.subarray(SIZE_BYTES + rest.readInt32BE(0))) {
       const { name } = apiInfo(rest.readInt16BE(4))!;
@@ -31,7 +32,7 @@ export class Changes {
     }
   }
 
-  /** Takes the next bytes, and returns the changes whose responses they complete. */
+  /** Parses the next received bytes. Returns the names of the changes whose responses are now complete. */
   *inResponses(bytes: Uint8Array): Generator<string> {
     let rest = Buffer.concat([this.#received, bytes]);
     while (rest.length >= SIZE_BYTES && rest.length >= SIZE_BYTES + rest.readInt32BE(0)) {

@@ -1,5 +1,5 @@
 /**
- * Names as on Kubernetes: a restarted node has a new address, and a cache returns the old one for a while.
+ * Simulates DNS as on Kubernetes: a restarted node gets a new address, and a cache returns the old address for a while.
  *
  * A node resolves its own name without the cache, as a pod does with /etc/hosts.
  */

@@ -1,5 +1,6 @@
 /**
- * The bucket of tiered storage. Each process has its own client, whose requests are paused and killed with it.
+ * The simulated bucket for tiered storage. Each process has its own client. Pausing or killing a process also pauses or
+ * kills its requests.
  */
 import type { Clock, Random } from '@skarab/base';
 import type { Dialer } from '@skarab/connections';
@@ -63,8 +64,8 @@ export class SimBucket {
   }
 
   /**
-   * Call this when the deletion of the topics is lost. This happens if only one broker has seen the deletion, and that
-   * broker dies before recording it.
+   * Marks all current objects as abandoned, so that no broker is expected to delete them. Call this when the only
+   * broker that has seen the topics' deletion dies before recording it.
    */
   abandonObjects(): void {
     this.#abandoned = new Set(this.memory.objects.keys());

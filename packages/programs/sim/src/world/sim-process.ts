@@ -1,8 +1,9 @@
 /**
  * One run of a service's process, with its clock and its connections. It can be frozen and killed, even in the middle
- * of a turn of the event loop.
+ * of an event loop iteration.
  *
- * An event is a timer that fires, a write of the process, or an arrival on one of its connections.
+ * An event is one of three things: a timer fires, the process writes to a connection, or something arrives on a
+ * connection.
  */
 import type { Clock } from '@skarab/base';
 import { ProcessClock } from '@skarab/broker/testing';
@@ -62,8 +63,8 @@ export class SimProcess {
   }
 
   /**
-   * Whether the process is alive. The promises of a dead process still settle until the end of the turn, so code with
-   * external effects must check this first.
+   * Whether the process is alive. The promises of a dead process still settle until the end of the event loop
+   * iteration, so code with external effects must check this first.
    */
   get isAlive(): boolean {
     return this.#isAlive;
@@ -81,7 +82,10 @@ export class SimProcess {
     this.#network.kill(this.id);
   }
 
-  /** Suspends the process like SIGSTOP. What it writes in the rest of the turn leaves only after `thaw`. */
+  /**
+   * Suspends the process like SIGSTOP. Anything that it writes in the rest of this event loop iteration is sent only
+   * after `thaw`.
+   */
   freeze(): void {
     this.#isFrozen = true;
     this.#held ??= [];
@@ -131,7 +135,8 @@ export class SimProcess {
       onBytes: (bytes, length) => {
         const listener = this.#network.listenerAt(port);
         for (const change of changes.inResponses(bytes)) this.takeStep({ change, isDone: true, port });
-        // A broker that dies at this step has made the change, but its response is lost.
+        // Drop the response if the broker has died at this step. The broker has then made the change, but its response
+        // is lost.
         if (this.#network.listenerAt(port) !== listener) return;
         this.#event(() => isClosed || events.onBytes(bytes, length));
       },

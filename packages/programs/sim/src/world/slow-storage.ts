@@ -1,7 +1,8 @@
 /**
  * A storage with latency: each asynchronous operation, such as a sync or a removal, takes `latencyMs`.
  *
- * A sync covers only the writes before the middle of its duration. While the latency is high, writes are throttled too.
+ * A sync persists only the writes that were made before it was half done. While the latency is high, writes are
+ * throttled too.
  */
 import { type Clock, sleep } from '@skarab/base';
 import { ForwardingStorage, type Storage, type StorageFile } from '@skarab/storage';

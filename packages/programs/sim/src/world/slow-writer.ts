@@ -1,6 +1,6 @@
 /**
- * The writer of one directory of a node that has several. Each change reaches the disk at its own time, so a kill can
- * fall between any two.
+ * Simulates the writer of one log directory on a node with several log directories. Changes reach the disk one by one,
+ * so the node can be killed between any two of them.
  */
 import { type Clock, sleep } from '@skarab/base';
 import { type Change, ChangeApplier, type ChangeWriter, type Storage } from '@skarab/storage';

@@ -1,6 +1,6 @@
 /**
- * Moves the timestamps of clients forward while the brokers' time is ahead: otherwise retention would delete their new
- * messages as old ones.
+ * Moves the timestamps of produced messages forward while the brokers' clock is ahead of the clients' clock. Otherwise,
+ * retention would treat new messages as old and delete them.
  */
 import { CorruptDataError } from '@skarab/base';
 import type { RequestInterceptor } from '@skarab/broker';
@@ -23,7 +23,7 @@ export function timestampInterceptor(aheadMs: () => number): RequestInterceptor 
   };
 }
 
-/** Leaves damaged batches to the validation of the broker. */
+/** Shifts the timestamps of record batches. A damaged batch is left for the broker to reject. */
 function moveTimestamps(records: Uint8Array, byMs: number): void {
   try {
     for (const batch of iterateBatches(records))

@@ -17,7 +17,7 @@ interface ConnectedMember {
   readonly sendHeartbeat: (client: LocalClient) => Promise<unknown>;
 }
 
-/** A request of a classic member after it has joined. */
+/** The fields that identify a classic member in its requests after it has joined. */
 interface ClassicMember {
   readonly groupId: string;
   readonly memberId: string;
@@ -31,7 +31,7 @@ interface ModernMember {
   readonly memberEpoch: number;
 }
 
-/** For each heartbeat API, a function that builds a heartbeat which changes nothing. */
+/** Maps each heartbeat API to a function that builds a heartbeat that only keeps the session alive. */
 const MODERN_HEARTBEATS = new Map<number, (member: ModernMember) => object>([
   [ApiKey.CONSUMER_GROUP_HEARTBEAT, newConsumerGroupHeartbeatRequest],
   [ApiKey.SHARE_GROUP_HEARTBEAT, newShareGroupHeartbeatRequest],

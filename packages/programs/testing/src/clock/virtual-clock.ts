@@ -1,8 +1,8 @@
 /**
- * A clock that runs like the system's, and can jump forward.
+ * A clock that runs like the system clock, but can jump forward.
  *
- * After a jump, each timer that is overdue fires once, in the order of the deadlines. Timers that they set start at the
- * new time, so the cost of a jump does not depend on its length.
+ * After a jump, each overdue timer fires once, in the order of the deadlines. If a callback sets a new timer, that
+ * timer starts at the new time. So the cost of a jump does not depend on its length.
  */
 import { type Clock, systemClock, type Timer } from '@skarab/base';
 
@@ -46,7 +46,7 @@ export class VirtualClock implements Clock {
     systemClock.soon(callback);
   }
 
-  /** Moves the time forward by an integer. Call `fireOverdue` afterwards. */
+  /** Moves the time forward by a whole number of milliseconds. Call `fireOverdue` afterwards. */
   skip(byMs: number): void {
     this.#aheadMs += byMs;
   }

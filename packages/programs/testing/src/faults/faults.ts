@@ -9,25 +9,27 @@ export type ErrorName = keyof typeof ErrorCode;
 
 /** The requests to which a fault applies. */
 export interface FaultOptions<Api extends ApiName = ApiName> extends RequestFilter<Api> {
-  /** Number of requests; `Infinity` for all until `clear()`. Default: 1. */
+  /** How many requests the fault applies to. With `Infinity`, it applies until `clear()` is called. Default: 1. */
   readonly times?: number;
 }
 
 /** Each request uses up at most one fault: the first one that matches, in the order in which they were added. */
 export interface Faults {
   /**
-   * Responds to the next request of `api` with `error` instead of handling it. A number as the third argument is the
-   * number of requests.
+   * Responds to the next request of `api` with `error` instead of handling it. If the third argument is a number, that
+   * many requests fail.
    *
-   * With `topic` or `partition`, only these fail, and the rest of the request is handled. If the API has no errors for
-   * single topics, as ShareFetch, the whole request fails.
+   * With the option `topic` or `partition`, only that topic or partition fails, and the rest of the request is handled.
+   * If the API has no per-topic errors, as with ShareFetch, the whole request fails.
    */
   fail<Api extends ApiName>(api: Api, error: ErrorName, options?: number | FaultOptions<Api>): this;
-  /** Delays the next request of `api` by `delayMs`. A number as the third argument is the number of requests. */
+  /**
+   * Delays the next request of `api` by `delayMs`. If the third argument is a number, that many requests are delayed.
+   */
   delay<Api extends ApiName>(api: Api, delayMs: number, options?: number | FaultOptions<Api>): this;
   /**
-   * Closes the connection of the next request of `api`, which is not handled. A number as the second argument is the
-   * number of requests.
+   * Closes the connection when the next request of `api` arrives, without handling the request. If the second argument
+   * is a number, this happens for that many requests.
    */
   dropConnection<Api extends ApiName>(api: Api, options?: number | FaultOptions<Api>): this;
   /** Removes all faults. */

@@ -6,9 +6,7 @@ import type { AnyApiHandler, RequestContext } from '@skarab/broker';
 import type { ErrorCode } from '@skarab/protocol';
 import { mergeResponses, respondsPerTopic } from './partial-response.ts';
 
-/**
- * A request that is split in two: one part without the selected topics and partitions, and one part with only those.
- */
+/** A request that is split in two. `failing` has the selected topics and partitions, and `others` has the rest. */
 export interface RequestSelection {
   readonly failing: object;
   readonly others: object;

@@ -1,8 +1,8 @@
 /**
  * Finds and selects the topics in requests of any API.
  *
- * Kafka's requests name topics in arrays whose names contain "topic", by name or ID, mostly with an array of
- * partitions. Configurations and ACLs name them as resources.
+ * Kafka's requests list topics in arrays whose field names contain "topic". Each element identifies a topic by name or
+ * ID, and usually has an array of partitions. Configuration and ACL requests list topics as resources instead.
  */
 import { ZERO_UUID } from '@skarab/base';
 
@@ -29,7 +29,7 @@ interface Selection<T> {
 /** `ResourceType.TOPIC` in Kafka. */
 const TOPIC_RESOURCE = 2;
 
-/** Copies a request without the topics and partitions that are not selected. */
+/** Returns a copy of a request that has only the selected topics and partitions. */
 export function selectTopics<T extends object>(request: T, selector: TopicSelector): Selection<T> {
   let found = 0;
   let selected = 0;

@@ -2,7 +2,10 @@
 import { ZERO_UUID } from '@skarab/base';
 import { isFields } from './message-topics.ts';
 
-/** Fields that identify an element of an array that contains partitions, or other elements with partitions. */
+/**
+ * The fields that identify an array element in a response, for elements that contain partitions directly or at a deeper
+ * level.
+ */
 const KEYS = ['groupId', 'transactionalId', 'producerId', 'topicId', 'name', 'topic', 'topicName', 'resourceName'];
 
 /** Returns true if the response has an element for each topic, which can carry an error. */

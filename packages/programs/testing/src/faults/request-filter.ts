@@ -16,8 +16,8 @@ export interface RequestFilter<Api extends keyof ApiRequests = keyof ApiRequests
   /** Only requests that name this consumer group, alone or among others. */
   readonly groupId?: string;
   /**
-   * Only requests of clients with this `client.id`. Without it, followers that replicate from a leader are not
-   * affected.
+   * Only requests of clients with this `client.id`. If this is not set, the fault matches all clients except followers
+   * that replicate from a leader.
    */
   readonly clientId?: string;
   /** Only requests that this broker of a cluster receives. */
@@ -45,17 +45,21 @@ export function matches(
   return filter.when?.(request as ApiRequests[keyof ApiRequests]) ?? true;
 }
 
-/** Returns the selected topics and partitions apart from all others; undefined if the filter selects whole requests. */
+/**
+ * Splits a request into the selected topics and partitions and the rest. Returns undefined if the filter selects the
+ * whole request.
+ */
 export function partsOf(filter: RequestFilter, request: object, nameOf: TopicNames): RequestSelection | undefined {
   const isSelected = topicPredicate(filter);
-  // A request of an incremental fetch session does not name all partitions of its response.
+  // Do not split a request of an incremental fetch session, because it does not list all partitions that its response
+  // may contain.
   if (isSelected === undefined || ('sessionEpoch' in request && Number(request.sessionEpoch) > 0)) return undefined;
   const isOther: TopicPredicate = (topic, partition) => !isSelected(topic, partition);
   const others = selectTopics(request, { isSelected: isOther, keepsOthers: true, nameOf }).value;
   return {
     failing: selectTopics(request, { isSelected, keepsOthers: false, nameOf }).value,
-    // As in Kafka, a Fetch responds immediately if a partition has an error. It must not open a fetch session, which
-    // would lack the failed partition.
+    // Make the rest of a Fetch respond immediately, as Kafka does if a partition has an error. Also keep it from
+    // opening a fetch session, because that session would lack the failed partition.
     others: { ...others, ...('maxWaitMs' in others && { maxWaitMs: 0 }), ...('sessionEpoch' in others && NO_SESSION) },
   };
 }

@@ -88,7 +88,7 @@ class LagMeter {
     return new Map(
       response!.groups[0]!.topics.flatMap(({ topicId, partitions }) => {
         const topic = byId.get(topicId);
-        // kafkajs commits negative offsets for its default positions.
+        // Treat a negative offset as not committed. kafkajs commits negative offsets for its default positions.
         const offsets = partitions.map(({ partitionIndex, committedOffset }) => {
           return [partitionIndex, committedOffset < 0n ? undefined : Number(committedOffset)] as const;
         });

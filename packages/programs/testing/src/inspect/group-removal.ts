@@ -19,7 +19,10 @@ import type { Group } from './group.ts';
 
 /** The epoch with which a member leaves its group. */
 const LEAVE = -1;
-/** A group without committed offsets disappears with its last member. */
+/**
+ * The error codes that mean that the group is gone. A group without committed offsets already disappears when its last
+ * member leaves.
+ */
 const DELETED: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.NONE,
   ErrorCode.GROUP_ID_NOT_FOUND,

@@ -1,8 +1,8 @@
 /**
  * Waits until a group has finished its rebalance and its consumers have begun to fetch.
  *
- * A consumer without a committed offset may start at the end of a partition. It determines that position only after it
- * has its assignment, and would miss messages that a test produces before.
+ * A consumer without a committed offset may start at the end of a partition. It looks up that position only after it
+ * has received its assignment, so it would miss any message that a test produces earlier.
  */
 import { systemClock } from '@skarab/base';
 import { describeGroup, describeMissingGroup, type Group, readGroups } from './group.ts';
@@ -57,8 +57,8 @@ export class ObservedFetches {
   }
 
   /**
-   * Returns whether the group's consumers have fetched from all their partitions. Fetches don't name a group, so a
-   * partition needs as many fetching consumers as it has groups.
+   * Returns whether the group's consumers have fetched from all their partitions. A Fetch request does not name a
+   * group. So if N groups have a partition assigned, N consumers must have fetched from it.
    */
   include(group: Group, groups: ReadonlyMap<string, Group>): boolean {
     const replicas = [...this.#brokers.servers().values()].map((server) => server.replicas);

@@ -53,7 +53,7 @@ export async function readGroups({ servers }: LocalBrokers): Promise<Map<string,
   return groups;
 }
 
-/** Says that a group does not exist, which groups do, and which of them was probably meant. */
+/** Returns the error message for a missing group. It lists the existing groups and suggests a similar name. */
 export function describeMissingGroup(groups: ReadonlyMap<string, Group>, groupId: string): string {
   const ids = [...groups.keys()].sort();
   const near = nearest(groupId, ids);

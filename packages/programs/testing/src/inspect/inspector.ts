@@ -1,6 +1,6 @@
 /**
- * Looks inside running brokers for a test, without a client. So it never backs off, needs no authorization, and does
- * not use up a scripted fault.
+ * Lets a test inspect running brokers directly, without a client. Its calls therefore never back off, need no
+ * authorization, and do not use up scripted faults.
  */
 import { keepingAlive } from '@skarab/base';
 import { untilConsumed } from './group-lag.ts';
@@ -34,13 +34,12 @@ export interface Inspection {
    * Appends messages to a topic and resolves with their positions. Creates the topic if `auto.create.topics.enable` is
    * true.
    *
-   * A string stands for a message with this value, and a value that is neither text nor bytes becomes JSON. Messages
-   * without a key or partition go to the same partition if they are produced together, and to the next one in the next
-   * call.
+   * A string stands for a message with this value, and a value that is neither text nor bytes becomes JSON. Within one
+   * call, all messages without a key or partition go to the same partition. The next call uses the next partition.
    */
   produce(topic: string, messages: GivenMessages, options?: WaitOptions): Promise<MessagePosition[]>;
   /**
-   * Returns all committed messages of a topic by partition and offset.
+   * Returns all committed messages of a topic, sorted by partition and offset.
    *
    * @throws Error if the topic does not exist.
    */
@@ -60,8 +59,9 @@ export interface Inspection {
    */
   untilGroupStable(groupId: string, options?: GroupStableOptions): Promise<void>;
   /**
-   * Waits until a group has committed offsets after the last message of every partition that is assigned to it or has a
-   * committed offset. If that takes too long, the error shows the lag of each partition.
+   * Waits until a group has consumed and committed all messages. This covers every partition that is assigned to the
+   * group or for which the group has a committed offset. If the wait takes too long, the error shows the lag of each
+   * partition.
    */
   untilConsumed(groupId: string, options?: WaitOptions): Promise<void>;
 }

@@ -27,7 +27,7 @@ export function leaderOf({ servers }: LocalBrokers, topic: TopicImage, partition
   return servers().get(topic.partitions[partition]?.leader ?? -1)?.localClient;
 }
 
-/** Says that a topic does not exist, which topics do, and which of them was probably meant. */
+/** Returns the error message for a missing topic. It lists the existing topics and suggests a similar name. */
 export function describeMissingTopic({ image }: LocalBrokers, topic: string): string {
   const names = [...image().topics.byName.keys()].filter((name) => !name.startsWith('__')).sort();
   const near = nearest(topic, names);

@@ -12,7 +12,8 @@ export type ExpectedMessages = number | ((message: StoredMessage) => boolean);
 const MAX_SHOWN = 10;
 
 /**
- * Resolves with all messages of the topic once there are as many as expected, or with those that satisfy the condition.
+ * If `expected` is a number, resolves with all messages of the topic once there are at least that many. If it is a
+ * function, resolves with the matching messages once there is one.
  */
 export function waitForMessages(
   brokers: LocalBrokers,

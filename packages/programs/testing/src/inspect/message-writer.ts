@@ -55,7 +55,7 @@ export class MessageWriter {
   }
 
   /**
-   * Returns the positions in the sequence of the messages.
+   * Returns the position of each message, in the order of the messages.
    *
    * @throws ApiError
    * @throws RangeError

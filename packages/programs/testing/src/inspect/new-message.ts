@@ -1,6 +1,4 @@
-/**
- * Messages that a test produces, in the forms that are short to write.
- */
+/** The short forms in which a test can write the messages that it produces. */
 import type { SimpleRecord } from '@skarab/records';
 
 /** Strings and bytes are stored as they are; `null` is a tombstone; everything else becomes JSON. */

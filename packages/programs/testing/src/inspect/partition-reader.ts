@@ -39,9 +39,9 @@ export class PartitionReader {
   }
 
   /**
-   * Returns the next messages. An empty array means that there are none now.
+   * Returns the next messages. An empty array means that there are no new messages yet.
    *
-   * @throws ApiError, which is retriable while the leader changes.
+   * @throws ApiError if the fetch fails. The error is retriable during a leader change.
    */
   async read(leader: LocalClient, isolationLevel: IsolationLevel): Promise<StoredMessage[]> {
     for (;;) {
@@ -96,7 +96,7 @@ export class PartitionReader {
   }
 }
 
-/** Tracks which producers have an aborted transaction while the batches of a response are read in sequence. */
+/** Tracks the producers that are inside an aborted transaction, as the batches of a response are read in order. */
 class AbortedProducers {
   readonly #transactions: { readonly producerId: bigint; readonly firstOffset: bigint }[];
   readonly #producerIds = new Set<number>();

@@ -15,7 +15,7 @@ export class StoredMessage {
   readonly partition: number;
   /** The message's place in its partition. Transactions and compaction leave gaps. */
   readonly offset: number;
-  /** The time that the producer has set, or the broker if the topic uses LogAppendTime. */
+  /** The timestamp that the producer has set. If the topic uses LogAppendTime, the broker has set it. */
   readonly timestamp: Date;
   /** The key as a string if it is UTF-8 text, and otherwise as bytes. It is null if the message has no key. */
   readonly key: StoredField;
@@ -56,9 +56,9 @@ export class StoredMessage {
   }
 
   /**
-   * Parses the value as JSON; null for a tombstone.
+   * Parses the value as JSON. Returns null for a tombstone.
    *
-   * @throws SyntaxError that names the message.
+   * @throws SyntaxError if the value is not JSON. The error identifies the message.
    */
   json<T = unknown>(): T {
     if (this.#value === null) return null as T;

@@ -1,6 +1,4 @@
-/**
- * Creates a missing topic for the first message, as a broker does for other producers.
- */
+/** Creates a missing topic when a test first produces to it, as a broker does for real producers. */
 import type { LocalClient } from '@skarab/broker';
 import { ConfigResourceType } from '@skarab/config';
 import {
@@ -20,7 +18,10 @@ const TIMEOUT_MS = 30_000;
 /** The partition count or replication factor that selects the broker's default. */
 const DEFAULT = -1;
 
-/** @throws ApiError for an invalid name, and if the brokers don't create topics automatically. */
+/**
+ * @throws ApiError if the name is invalid.
+ * @throws ApiError if the brokers don't create topics automatically.
+ */
 export async function createMissingTopic(brokers: LocalBrokers, name: string): Promise<void> {
   const [id, { localClient: client }] = [...brokers.servers()][0]!;
   if (!(await createsTopics(client, id)))

@@ -20,7 +20,7 @@ export class TopicReader {
     this.#topic = topic;
   }
 
-  /** All messages so far, by partition and offset. */
+  /** All messages that have been read so far, sorted by partition and offset. */
   get messages(): StoredMessage[] {
     return this.#messages.flat();
   }

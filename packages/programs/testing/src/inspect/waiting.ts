@@ -1,4 +1,4 @@
-/** Bounded waits on the real clock, which work while a test mocks the global timers. */
+/** Waits with a timeout. The waits use the real clock, so they work even while a test mocks the global timers. */
 import { keepingAlive, sleep, systemClock } from '@skarab/base';
 import { checkFields } from '../options/known-fields.ts';
 
@@ -12,9 +12,10 @@ const DEFAULT_TIMEOUT_MS = 10_000;
 const INTERVAL_MS = 5;
 
 /**
- * Repeats `attempt` every few milliseconds until it returns a value other than undefined, at least once.
+ * Calls `attempt` every few milliseconds until it returns a value other than undefined. It is called at least once.
  *
- * @throws the errors of `attempt`; after `timeoutMs` an error with the text that `explain` returns.
+ * @throws any error of `attempt`.
+ * @throws Error with the text that `explain` returns if `timeoutMs` has passed.
  */
 export function waitFor<T>(
   attempt: () => Promise<T | undefined>,

@@ -18,7 +18,7 @@ interface ActiveFault {
 
 export class ClientNetwork implements NetworkFaults, Dialer {
   readonly #faults = new Set<ActiveFault>();
-  /** The broker of each open connection. */
+  /** Maps each open connection to the ID of its broker. */
   readonly #connections = new Map<ClientTransport, number>();
   readonly #events = {
     onIdentified: (connection: ClientTransport): void => this.#apply(connection),
@@ -48,7 +48,7 @@ export class ClientNetwork implements NetworkFaults, Dialer {
     this.#update();
   }
 
-  /** Returns false if a fault keeps the client from the broker. */
+  /** Returns false if a network fault prevents the client from reaching the broker. */
   reaches(clientId: string, brokerId: number): boolean {
     return !this.#faultsOf(clientId, brokerId).some(({ isCut, conditions }) => isCut || conditions.isSilent === true);
   }

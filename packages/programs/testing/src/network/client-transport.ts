@@ -22,7 +22,7 @@ export class ClientTransport implements Transport {
   #clientId: string | undefined;
   #firstBytes = NOTHING;
   #isClosing = false;
-  /** Reports the end of the connection to the broker; undefined while the connection is open. */
+  /** The function that tells the broker that the connection has ended. It is undefined while the connection is open. */
   #end: (() => void) | undefined;
 
   constructor(transport: Transport, events: ClientTransportEvents) {
@@ -86,8 +86,7 @@ export class ClientTransport implements Transport {
           this.#events.onClosed(this);
           events.onClosed(error);
         };
-        // Report to the broker that the client has closed the connection only after the client's last bytes have been
-        // delivered.
+        // Tell the broker about the closed connection only after the client's last bytes have been delivered.
         if (this.#isClosing) this.#end();
         else this.#toBroker.send(0, this.#end);
       },

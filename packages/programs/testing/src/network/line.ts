@@ -37,7 +37,7 @@ export class Line {
     return this.#conditions === GOOD_CONDITIONS && this.#inFlight.length === 0;
   }
 
-  /** Calls `deliver` when `bytes` have arrived. */
+  /** Sends this number of bytes, and calls `deliver` when they have arrived. */
   send(bytes: number, deliver: () => void): void {
     if (this.isClear) {
       deliver();
@@ -49,7 +49,10 @@ export class Line {
     this.#deliver();
   }
 
-  /** Changes the conditions for later bytes. `GOOD_CONDITIONS` also deliver everything in flight. */
+  /**
+   * Changes the conditions for the bytes that are sent from now on. Passing `GOOD_CONDITIONS` also delivers all bytes
+   * in flight.
+   */
   change(conditions: LineConditions): void {
     this.#conditions = conditions;
     if (conditions === GOOD_CONDITIONS) this.#inFlight = this.#inFlight.map(({ deliver }) => ({ atMs: 0, deliver }));

@@ -1,6 +1,6 @@
 /** The faults of the network between clients and brokers. Connections between brokers are not affected. */
 
-/** Selects connections. All conditions must hold; without any, a fault affects all clients of all brokers. */
+/** Selects connections. All conditions must hold. An empty filter selects all clients of all brokers. */
 export interface ClientFilter {
   /** The `client.id`, which the broker learns from the first request of a connection. */
   readonly clientId?: string;
@@ -19,7 +19,7 @@ export interface NetworkFault extends Disposable {
  * until it is healed.
  */
 export interface NetworkFaults {
-  /** Closes connections, and closes new ones at their first request. */
+  /** Closes the open connections. A new connection is closed when it sends its first request. */
   cut(clients?: ClientFilter): NetworkFault;
   /**
    * Keeps connections open, but nothing arrives in either direction, as if a cable were unplugged. After healing,

@@ -1,4 +1,4 @@
-/** Rejects misspelled names of configurations, which a broker would only log. */
+/** Rejects misspelled configuration names. A broker would ignore them and only log a message. */
 import { nearest } from '@skarab/base';
 import { brokerConfigDef, isBrokerConfig, topicConfigDef } from '@skarab/config';
 
@@ -7,7 +7,7 @@ type Configs = Readonly<Record<string, unknown>>;
 /** Matches the configurations of the tiered storage plugins, which the broker validates itself. */
 const OF_TIERED_STORAGE = /^(rsm|rlmm)\.config\./;
 
-/** @throws TypeError for the first name that no broker configuration has. */
+/** @throws TypeError if a name is not a broker configuration. */
 export function checkBrokerConfigs(configs: Configs): void {
   const unknown = Object.keys(configs).find((name) => !isBrokerConfig(name) && !OF_TIERED_STORAGE.test(name));
   if (unknown === undefined) return;
@@ -15,7 +15,7 @@ export function checkBrokerConfigs(configs: Configs): void {
   throw unknownConfig('broker', unknown, ofTopics ?? nearest(unknown, namesOf(brokerConfigDef)));
 }
 
-/** @throws TypeError for the first name that no topic configuration has. */
+/** @throws TypeError if a name is not a topic configuration. */
 export function checkTopicConfigs(configs: Configs): void {
   const unknown = Object.keys(configs).find((name) => !topicConfigDef.has(name));
   if (unknown === undefined) return;

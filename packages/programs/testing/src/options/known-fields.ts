@@ -1,9 +1,10 @@
 import { nearest } from '@skarab/base';
 
 /**
- * Rejects misspelled options, which would have no effect.
+ * Rejects misspelled options, which would otherwise have no effect. `what` describes the object `given` in the error
+ * message.
  *
- * @throws TypeError names the first unknown field of `given`, which `what` describes.
+ * @throws TypeError if `given` has an unknown field.
  */
 export function checkFields(what: string, given: unknown, known: readonly string[]): void {
   if (typeof given !== 'object' || given === null || Array.isArray(given))

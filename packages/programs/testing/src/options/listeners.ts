@@ -5,8 +5,8 @@ export interface TestListener {
   /** The address to bind; `0.0.0.0` accepts connections from containers and other machines. Default: 127.0.0.1. */
   readonly host?: string;
   /**
-   * The host name that clients connect to, such as `host.docker.internal`. Default: `host`, or 127.0.0.1 if that
-   * accepts all connections.
+   * The host name that clients connect to, such as `host.docker.internal`. Default: `host`, or 127.0.0.1 if `host` is a
+   * wildcard address.
    */
   readonly advertisedHost?: string;
   /** The TCP port to bind. Default: 0, which selects a free port. */
@@ -43,7 +43,7 @@ export class TestListeners {
   /**
    * Returns the address that clients of a listener connect to.
    *
-   * @throws RangeError if there is none of this name.
+   * @throws RangeError if no listener has this name.
    */
   addressOf(listener: string): string {
     const name = listener.toUpperCase();
@@ -53,7 +53,7 @@ export class TestListeners {
     return address(advertisedHostOf(found), this.portOf(name));
   }
 
-  /** Returns Kafka's configurations for these listeners and one for the controller. */
+  /** Returns the Kafka configurations that define these listeners and a controller listener. */
   configs(): Readonly<Record<string, string>> {
     const urls = (hostOf: (listener: TestListener) => string): string[] =>
       [...this.#listeners].map(([name, listener]) => `${name}://${address(hostOf(listener), this.portOf(name))}`);

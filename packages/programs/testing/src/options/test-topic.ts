@@ -13,9 +13,9 @@ export interface TestTopic {
 }
 
 /**
- * Returns topics in their long form.
+ * Converts each topic that is given as a name into a `TestTopic` object.
  *
- * @throws TypeError for a value that is no array.
+ * @throws TypeError if `topics` is not an array.
  */
 export function inLongForm<Topic extends TestTopic>(topics: readonly (string | Topic)[]): (Topic | TestTopic)[] {
   if (!Array.isArray(topics)) throw new TypeError(`topics must be an array, not ${JSON.stringify(topics)}`);
@@ -23,9 +23,10 @@ export function inLongForm<Topic extends TestTopic>(topics: readonly (string | T
 }
 
 /**
- * Returns a topic with its defaults.
+ * Validates a topic, and fills in its defaults.
  *
- * @throws TypeError for a wrong type, and for unknown fields and configurations.
+ * @throws TypeError if a field has the wrong type.
+ * @throws TypeError if a field or a configuration is unknown.
  */
 export function checkedTopic(
   given: TestTopic,
