@@ -132,8 +132,8 @@ class Bench {
 }
 
 /**
- * Returns the program of the selected benchmark if that program is outside this package. Such benchmarks use the test
- * harnesses, which a package cannot import.
+ * Returns the program that runs the selected benchmark, if that program is outside this package. Benchmarks that use
+ * the test harnesses live outside, because a package cannot import the harnesses.
  */
 function externalProgram(options: BenchOptions): string | undefined {
   const { measuresConnect, measuresStreams, measuresTiering, measuresImages } = options;

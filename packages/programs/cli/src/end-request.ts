@@ -1,4 +1,4 @@
-/** What SIGINT and SIGTERM do to the process. */
+/** Handles SIGINT and SIGTERM, which ask the process to stop. */
 import { constants } from 'node:os';
 
 /** A promise that records whether anything has awaited it. */
@@ -16,8 +16,8 @@ class WatchedPromise<Value> extends Promise<Value> {
 }
 
 /**
- * Resolves with the first SIGINT or SIGTERM. If the program does not await this promise and `isService` is false, that
- * signal exits the process at once. A second signal always does.
+ * Resolves with the name of the first SIGINT or SIGTERM. If the program does not await this promise and `isService` is
+ * false, the first signal exits the process at once. A second signal always exits it.
  *
  * The process must exit explicitly. In a container, it may be the first process (PID 1), for which signals have no
  * default action.

@@ -5,7 +5,7 @@
  */
 import { errorPlace, errorText, type Output } from '@skarab/command-line';
 
-/** Writes the error, with its location unless the output is a terminal. */
+/** Prints the error. Unless the output is a terminal, it also prints where in the code the error occurred. */
 export function reportFault(error: unknown, output: Output): void {
   const place = output.isTTY === true ? undefined : errorPlace(error);
   const tail = place === undefined ? '' : `\n  ${place}`;

@@ -1,10 +1,10 @@
 /**
- * The process: chooses the program, handles signals and sets the exit code. Everything else is in functions that tests
- * can call.
+ * The entry point of the process. It chooses the program, handles signals and sets the exit code. Everything else is in
+ * functions that tests can call.
  *
  * The scripts in bin/ run `main.ts kafka-storage …`, `main.ts kafka-topics …` and so on; any other arguments are for
- * `skarab`. bin/skarab and, in a published package, launch.ts start it with the same Node flags.
- * Commands load the server's packages on demand, and Node caches the compiled code between starts.
+ * `skarab`. bin/skarab and, in a published package, launch.ts start this file with the same Node flags. Commands load
+ * the server's packages on demand, and Node caches the compiled code between starts.
  */
 
 import type { Dialog, Program } from '@skarab/command-line';

@@ -17,8 +17,8 @@ export function errorText(error: unknown): string {
 }
 
 /**
- * Returns a stack trace as one line: `in read (skarab.mjs:3:71) < load (skarab.mjs:3:99) < …`. `error` is an error or
- * the text of a stack trace. Returns undefined for an expected error.
+ * Returns a stack trace as one line: `in read (skarab.mjs:3:71) < load (skarab.mjs:3:99) < …`. The argument is an
+ * `Error` or the text of a stack trace. Returns undefined for an expected error.
  */
 export function errorPlace(error: unknown): string | undefined {
   if (error instanceof Error && isExpected(error)) return undefined;

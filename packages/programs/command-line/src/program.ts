@@ -22,7 +22,7 @@ export interface ProgramContext {
   readonly onHangup: (listener: () => void) => void;
 }
 
-/** How a program asks for lines. */
+/** The prompt and the tab completion that a program uses when it reads lines from a terminal. */
 export interface Dialog {
   readonly prompt: string;
   /** Returns the possible completions of a line, and the part of the line that they replace. */

@@ -2,7 +2,7 @@
 import { type Clock, systemClock } from '@skarab/base';
 import type { Output } from './program.ts';
 
-/** Work that ends sooner shows no progress. */
+/** Progress is first shown after this delay, so shorter work shows none. */
 const FIRST_UPDATE_MS = 1000;
 const TERMINAL_UPDATE_MS = 100;
 const LOG_UPDATE_MS = 10_000;
@@ -65,7 +65,7 @@ export class Progress {
     } else this.print(text);
   }
 
-  /** Removes the redrawn line. Call this before other output, and when the work has ended. */
+  /** Erases the progress line. Call this before printing anything else, and when the work has ended. */
   clear(): void {
     if (this.#isDrawn) this.#output.write(CLEAR_LINE);
     this.#isDrawn = false;

@@ -1,4 +1,7 @@
-/** Formats lines in columns, separated by spaces. Longer values shift the rest of their line. */
+/**
+ * Formats rows as columns that are separated by spaces. A value that is wider than its column pushes the rest of its
+ * line to the right.
+ */
 export function columns(values: readonly (string | number | bigint)[], widths: readonly number[]): string {
   return values.map((value, at) => String(value).padEnd(widths[at] ?? 0)).join(' ');
 }
@@ -16,7 +19,7 @@ export interface Column<Row> {
   readonly title: string;
   /** Null and undefined are printed as `-`. */
   readonly cell: (row: Row) => string | number | boolean | null | undefined;
-  /** The fixed width of the column. A longer value shifts the rest of its line. */
+  /** The fixed width of the column. A wider value pushes the rest of its line to the right. */
   readonly width?: number;
   /** Instead of `width`: the column is as wide as its longest value, but at least this wide. */
   readonly minWidth?: number;

@@ -1,6 +1,6 @@
 /**
- * The command line of Kafka's tools with subcommands, with the same error texts and similar usage lines. This file does
- * no I/O.
+ * Parses the command line of those Kafka tools that have subcommands. The error texts equal Kafka's, and the usage
+ * lines are similar. This file does no I/O.
  *
  * Accepts `--name value`, `--name=value`, `-x value`, `-x=value`, `-xvalue`, and unambiguous prefixes of long
  * names. Source: argparse4j.
@@ -73,7 +73,7 @@ export function parseCommandLine({ options, commands, words }: CommandLine, args
   return new ToolArguments(new Map([...values, ...own]), { command: name, words: given });
 }
 
-/** Finds a subcommand by its name or the beginning of it. */
+/** Finds a subcommand by its full name or by a prefix of its name. */
 function findCommand(names: readonly string[], word: string): string {
   if (names.includes(word)) return word;
   if (word.startsWith('-')) throw unrecognized(word);

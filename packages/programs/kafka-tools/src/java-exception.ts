@@ -1,4 +1,4 @@
-/** Names errors as Kafka's logs do, because those are the messages that people search for. */
+/** Formats errors with the Java exception names that Kafka logs, because people search for those names. */
 import { ConfigError } from '@skarab/base';
 
 /** Returns `class: message` if the JVM has an exception for this error, else undefined. */

@@ -61,7 +61,7 @@ export interface KafkaTool<Name extends string = string> {
   /** What the script prints above its options. */
   readonly intro: string;
   readonly options: ToolOptions<Name>;
-  /** The subcommands, if the tool has any. Its options then stand before the subcommand. */
+  /** The subcommands, if the tool has any. In that case, the tool's own options precede the subcommand. */
   readonly commands?: Readonly<Record<string, ToolCommand>>;
   /** The positional arguments of the tool, if it has no subcommands. */
   readonly words?: PositionalArguments;
@@ -81,11 +81,14 @@ export interface KafkaTool<Name extends string = string> {
    * If this returns undefined, the error's message is printed. After a `UsageError`, the options are printed too.
    */
   failure?(error: unknown, words: readonly string[]): ToolFailure | undefined;
-  /** Describes an invalid command line, if Kafka's script does not print the options. */
+  /**
+   * Describes an invalid command line. A tool defines this only if Kafka's script does not print the options in that
+   * case.
+   */
   usageFailure?(message: string): ToolFailure;
 }
 
-/** Options of all tools without subcommands. */
+/** The connection options for all tools that have no subcommands. */
 export const CONNECTION_OPTIONS = {
   'bootstrap-server': { value: 'HOST:PORT', help: 'Brokers to connect to, separated by commas.' },
   'command-config': {
@@ -101,7 +104,7 @@ export const CONTROLLER_OPTION = {
   'bootstrap-controller': { value: 'HOST:PORT', help: 'Controllers to connect to instead of brokers.' },
 } as const;
 
-/** The options of tools with subcommands that connect either to brokers or to controllers. */
+/** The connection options for tools that have subcommands and can connect to either brokers or controllers. */
 export const NODE_OPTIONS = {
   'bootstrap-server': { ...CONNECTION_OPTIONS['bootstrap-server'], group: 'connection', required: true },
   'bootstrap-controller': { ...CONTROLLER_OPTION['bootstrap-controller'], group: 'connection', required: true },

@@ -12,7 +12,7 @@ import {
 
 export class SegmentFile implements Disposable {
   readonly #descriptor: number;
-  /** Size of the file, or the limit if that is less. */
+  /** The number of bytes to read: the size of the file, but at most `maxBytes`. */
   readonly size: number;
 
   /** @throws StateError */

@@ -41,7 +41,7 @@ export class ToolArguments<Name extends string = string> {
   readonly #values: ReadonlyMap<string, readonly string[]>;
   /** The subcommand; undefined if the tool has none. */
   readonly command: string | undefined;
-  /** The names of the options in the order of the command line; empty for a tool with subcommands. */
+  /** The option names in the order in which they appear on the command line. Empty for a tool with subcommands. */
   readonly sequence: readonly string[];
   /** The positional arguments. Most tools have none. */
   readonly words: readonly string[];

@@ -1,4 +1,4 @@
-/** Kafka's tools by the names of their scripts, loaded on demand. */
+/** Maps script names to Kafka's tools. Each tool is loaded on demand. */
 
 import type { KafkaTool } from './kafka-tool.ts';
 import { loadFormatter } from './storage/load-formatter.ts';

@@ -1,4 +1,4 @@
-/** IDs as users type them. Source: org.apache.kafka.common.Uuid. */
+/** Validates UUIDs that users enter. Source: org.apache.kafka.common.Uuid. */
 import { StateError } from '@skarab/base';
 
 /** @throws StateError with Kafka's messages. */

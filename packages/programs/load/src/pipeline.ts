@@ -22,7 +22,7 @@ export interface Slot {
   readonly pieces: readonly Uint8Array[];
   readonly correlationId: number;
   readonly expected: ExpectedResponse;
-  /** Called before the request is sent, each time. */
+  /** Called each time before the request is sent. */
   readonly prepare?: () => void;
 }
 

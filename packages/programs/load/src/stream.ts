@@ -10,7 +10,7 @@ import { connect, PLAINTEXT, type Security } from './connect.ts';
 
 const RECEIVE_BUFFER_BYTES = 256 * 1024;
 
-/** The part of a socket that a load uses. Every `write` is between `cork` and `uncork`. */
+/** The socket methods that a load calls. Every `write` is between `cork` and `uncork`. */
 export interface Stream {
   cork(): void;
   write(piece: Uint8Array): void;

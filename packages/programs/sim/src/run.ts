@@ -21,7 +21,7 @@ export interface RunResult {
 
 const ledger: NonNullable<Scenario['workload']> = (...world) => new Ledger(...world);
 
-/** @throws Error with a violation. */
+/** @throws Error if the run violates an invariant or fails a check. */
 export async function run(template: Scenario, seed: number, isVerbose = false): Promise<RunResult> {
   const scenario = { ...template, ...template.draw?.(seededRandom(seed * 7907)) };
   const { nodes = 3, voters = nodes, remoteNodes = 0, properties = {}, features = {}, hasLongTurns = false } = scenario;

@@ -1,6 +1,4 @@
-/**
- * The conditions under which brokers run in a test: faults, the network to their clients, and the time.
- */
+/** Bundles what a test controls in the brokers' environment: injected faults, the client network, and the clock. */
 import type { RequestInterceptor } from '@skarab/broker';
 import type { MetadataImage } from '@skarab/metadata';
 import { timestampInterceptor } from './clock/client-timestamps.ts';
@@ -20,7 +18,7 @@ export class Conditions {
   readonly faults: FaultScript;
   readonly network = new ClientNetwork();
   readonly clock: ClockControl;
-  /** The time of the brokers' records, groups and transactions. */
+  /** The clock that the brokers use for records, groups and transactions. */
   readonly dataClock = new VirtualClock();
   readonly #members = new GroupMembers((clientId, brokerId) => this.network.reaches(clientId, brokerId));
 

@@ -86,7 +86,7 @@ export class StartedKafkaContainer implements AsyncDisposable {
   }
 
   /**
-   * Returns the port of this machine that stands for the container's port 9093.
+   * Returns the host port to which the container's port 9093 is mapped.
    *
    * @throws RangeError for other ports.
    */

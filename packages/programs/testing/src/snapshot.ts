@@ -1,6 +1,6 @@
 /**
- * The content of a broker's storage at one moment. Other brokers can start from it, and recover its files as they would
- * after a crash.
+ * A copy of a broker's storage at one moment. Other brokers can start from this copy. They recover its files as they
+ * would after a crash.
  */
 import type { MemoryStorage } from '@skarab/storage';
 

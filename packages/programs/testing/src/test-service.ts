@@ -16,7 +16,8 @@ export function startTestService(
   bootstrapServers: string,
   port: number,
 ): Promise<Service> {
-  // Pass a copy of the clock, because clients that use `systemClock` itself keep the process alive.
+  // Pass a copy of `systemClock`, because a client keeps the process alive if it is given the `systemClock` object
+  // itself.
   const clock = { ...systemClock };
   const clients = { dialer: backgroundTcpDialer, clock };
   return startService(definition, {

@@ -19,7 +19,7 @@ export function createAdmin(context: MirrorContext, side: Side, role: string): A
   return kafka.admin({ defaultApiTimeoutMs: context.settings['admin.timeout.ms'] });
 }
 
-/** Returns the definition of a compacted, single-partition topic, for `Admin.ensureTopic`. */
+/** Returns the definition of a compacted, single-partition topic, in the form that `Admin.ensureTopic` takes. */
 export function internalTopic(name: string, replicas: number | null, configs: NewTopic['configs'] = {}): NewTopic {
   const factor = replicas === null ? {} : { replicationFactor: replicas > 0 ? replicas : undefined };
   return { name, partitions: 1, ...factor, configs: { 'cleanup.policy': 'compact', ...configs } };

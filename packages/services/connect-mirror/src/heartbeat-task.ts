@@ -1,6 +1,6 @@
 /**
- * The task of MirrorHeartbeatConnector. It writes heartbeats to the target cluster. Other flows replicate them, which
- * shows which clusters are connected.
+ * The task of MirrorHeartbeatConnector. It writes heartbeats to the target cluster. Other flows replicate the
+ * heartbeats, so the heartbeats in a cluster show which clusters are connected to it.
  */
 import { sleep } from '@skarab/base';
 import { type SourceTask, type SourceTaskContext, schemaOf } from '@skarab/connector';

@@ -1,4 +1,4 @@
-/** Helpers with which other plugins format and parse values as the standard converters do. */
+/** Helpers that let other plugins format and parse values exactly as the standard converters do. */
 
 export { dateFormat, dateParser } from '@skarab/base/dates';
 export { javaText } from './core/data/java-text.ts';

@@ -6,7 +6,10 @@ import type { Logger } from '@skarab/connector';
 import type { OnDefault } from './core/json/json-writer.ts';
 
 const MAX_WARNINGS = 100;
-/** No warning for this field: every streamed Debezium record deliberately leaves `source.snapshot` to its default. */
+/**
+ * The field for which no warning is logged. Every streamed Debezium record deliberately relies on the default of
+ * `source.snapshot`.
+ */
 const SILENT_FIELD = 'snapshot';
 
 /** Returns a function that warns once for each field. `advice` says how to keep the nulls. */

@@ -1,4 +1,4 @@
-/** Keeps the plan of one partition in the bucket. */
+/** Reads and writes one partition's upload plan (see core/plan.ts), which is stored in the bucket. */
 import { ConcurrencyLimit } from '@skarab/base';
 import { PermanentError, type TopicPartition } from '@skarab/connector';
 import { type ObjectStore, ObjectStoreError } from '@skarab/object-store';

@@ -1,4 +1,4 @@
-/** The settings of the S3 sink, with the names of Confluent's. */
+/** The settings of the S3 sink. They have the same names as in Confluent's S3 sink. */
 import { type Problem, type SettingsOf, setting } from '@skarab/connector';
 
 const FORMATS = [

@@ -87,7 +87,7 @@ const STOP_TIMEOUT_MS = 5000;
 const COORDINATOR_LOST =
   'Worker was unable to handle this request and may be unable to handle other requests. It cannot reach its group in Kafka.';
 const STARTING = 'Worker is still starting up.';
-/** The JVM's messages for errors that occur before a handler runs, by status. */
+/** Maps an HTTP status to the message that a JVM worker sends when a request fails before it reaches a handler. */
 const STATUS_MESSAGES: Readonly<Record<number, string>> = {
   404: 'HTTP 404 Not Found',
   405: 'HTTP 405 Method Not Allowed',
@@ -131,8 +131,8 @@ const isOnLoopback = ({ host = 'localhost' }: Pick<ServiceOptions, 'host'>): boo
 const schemeOf = ({ certificates }: HttpSecurity = {}): string => (certificates === undefined ? 'http' : 'https');
 
 /**
- * Extends the allowlists with the files and URLs of the connectors given on the command line. Those come from the
- * operator, and so are trusted.
+ * Extends the allowlists with the files and URLs of the connectors given on the command line. Such connectors are
+ * trusted, because the worker's operator has configured them.
  */
 function allowlistsFor({ connectors = [], ...options }: ConnectServerOptions): WorkerOptions {
   // Check the ownership of each allowed directory. In a shared location, another local user could otherwise replace the

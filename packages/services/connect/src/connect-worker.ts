@@ -195,7 +195,7 @@ export class ConnectWorker implements AsyncDisposable {
     this.#membership.heartbeatNow();
   }
 
-  /** Stops all connectors and tasks, which store their offsets, and then leaves the group. */
+  /** Stops all connectors and tasks, lets the tasks store their offsets, and then leaves the group. */
   close(): Promise<void> {
     this.#closing ??= (async () => {
       await this.#supervisor.close();

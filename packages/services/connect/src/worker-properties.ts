@@ -1,6 +1,6 @@
 /**
- * Reads the property file of Kafka's worker, so that a Skarab worker can replace a JVM worker with the same
- * configuration.
+ * Reads the properties file of a Kafka Connect worker, so that a Skarab worker can replace a JVM worker without
+ * configuration changes.
  */
 import { ConfigError } from '@skarab/base';
 import { Kafka } from '@skarab/client';
@@ -185,7 +185,7 @@ function parseServerOptions(
   };
 }
 
-/** How programs start this service from properties. @internal */
+/** Tells `skarab` how to start this service from its properties. @internal */
 export const serviceCode: ServiceCode<ConnectServerOptions> = {
   catalogue,
   optionsOf: parseServerOptions,

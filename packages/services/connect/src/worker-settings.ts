@@ -21,7 +21,7 @@ const policy: typeof policies = {
   parse: (name) => policies.parse(name.trim().replace(POLICY_CLASS, '$1')),
 };
 
-// An explicitly empty list is rejected. It looks like "allow nothing", but would act like the default, which allows all
+// Reject an explicitly empty list. It looks like "allow nothing", but would act like the default, which allows all
 // addresses.
 const anyUrls = list('connector.allowed.urls', []);
 const urls: typeof anyUrls = {

@@ -1,6 +1,6 @@
 /**
- * Waits until a cluster is reachable, and reports each failed attempt. Without this, workers and connectors would log
- * nothing for a minute, and the worker would then give up.
+ * Waits until a cluster is reachable, and reports each failed attempt. Without this wait, an unreachable cluster would
+ * cause a minute without any log message, after which the worker would give up.
  */
 import { type Clock, KafkaError, sleep } from '@skarab/base';
 import type { Admin, Kafka } from '@skarab/client';

@@ -1,6 +1,6 @@
 /**
- * Applies restrictions such as `topics.confined` from the local properties file. After a restart, tasks run with their
- * stored configuration until the leader replaces it, but these restrictions must apply immediately.
+ * Enforces restrictions such as `topics.confined` from the local properties file. After a restart, tasks run with their
+ * stored configuration until the leader replaces it. A new restriction must not wait that long.
  */
 import { plugins } from '@skarab/connect-mirror';
 import type { sourceSettings } from '@skarab/connect-mirror/flow';

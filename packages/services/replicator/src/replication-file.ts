@@ -28,8 +28,8 @@ export function withResolvedFile<Result>(options: FileOptions, use: (file: Prope
 }
 
 /**
- * Calls `use` for each flow. It passes the file twice: with its placeholders resolved by that flow's config providers,
- * and unresolved.
+ * Calls `use` for each flow. `use` gets two versions of the file: one with the placeholders resolved by that flow's
+ * config providers, and one unresolved.
  *
  * @throws the errors of `withResolvedFile`.
  */

@@ -153,8 +153,8 @@ async function fetchOffsetRanges(side: Sides['source'], topics: readonly string[
 async function verifyPair(pair: Pair, clock: Clock, onRead: OnRead): Promise<VerifiedPartition> {
   const { flow, source, target, hasCopy } = pair;
   let report = await compare(pair, clock, onRead);
-  // A record may be missing only because it was compacted, since the two sides compact at different times. Compare
-  // again with just the records that compaction must keep.
+  // The two sides compact at different times, so a record may be missing only because compaction removed it. Compare
+  // again, using just the records that compaction must keep.
   const survivors = hasCopy && report.firstMissingOffset !== null ? await findSurvivors(pair, clock) : undefined;
   if (survivors !== undefined) report = await compare(pair, clock, () => {}, survivors);
   const verdict = hasCopy ? report.verdict : 'missing';

@@ -39,7 +39,7 @@ export interface GroupWorkerOptions extends Omit<MembershipSettings, 'groupInsta
 }
 
 const LEAVE_TIMEOUT_MS = 2000;
-/** Maps the codes of errors that retrying cannot fix to a hint, which is appended to the error message. */
+/** Hints for errors that retrying cannot fix, by error code. The hint is appended to the error message. */
 const ADVICE: Readonly<Record<string, string>> = {
   INCONSISTENT_GROUP_PROTOCOL: ' (consumers or another kind of service use this group: choose another ID)',
   INVALID_SESSION_TIMEOUT:
@@ -194,8 +194,8 @@ export class GroupWorker {
   }
 
   /**
-   * Backs off after a role method has failed. The membership's own backoff is reset by every assignment, so it would
-   * not slow down a role that fails after each one.
+   * Backs off after a role method has failed. The backoff of `ClassicMembership` is not enough. Every assignment resets
+   * it, so it would not slow down a role that fails after each assignment.
    */
   async #recover(error: KafkaError): Promise<void> {
     if (this.#isClosed) return;

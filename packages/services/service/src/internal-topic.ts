@@ -1,4 +1,7 @@
-/** Creates and checks a topic in which a service keeps its state or passes messages between its nodes. */
+/**
+ * Creates and checks an internal topic. A service uses such a topic to keep its state, or to pass messages between its
+ * nodes.
+ */
 import { type KafkaError, StateError } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 

@@ -41,8 +41,8 @@ export class KafkaHealth {
       await admin().describeCluster({ timeoutMs: TIMEOUT_MS });
       return undefined;
     } catch (error) {
-      // The response is public, so it has only the error's code. The message, which may name addresses, goes to the
-      // log.
+      // Anyone can read the `/readyz` response, so it includes only the error's code. The message may name addresses,
+      // so it goes only to the log.
       logger.warn({ error: String(error) }, 'Kafka cannot be reached');
       return `Kafka cannot be reached: ${(error as { readonly code?: string }).code}`;
     }

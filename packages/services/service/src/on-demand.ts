@@ -7,7 +7,7 @@ interface Resource {
 }
 
 /**
- * Opens a resource such as a `TopicLog` on first use, so that a node without the feature does not pay for it. A failed
+ * Opens a resource such as a `TopicLog` on first use, so that it costs nothing on a node that never needs it. A failed
  * resource is replaced at its next use.
  */
 export class OnDemand<Opened extends Resource> {

@@ -71,7 +71,8 @@ export class PropertyCatalogue {
   }
 
   /**
-   * Returns the options that all services take from their properties, and reads the files that those name.
+   * Returns the options that all services take from their properties. It also reads the files that these properties
+   * name.
    *
    * @throws ConfigError for an invalid value, and for a property that is meant to restrict access but has no effect.
    */

@@ -98,7 +98,7 @@ export interface ServiceLogic {
   close(): Promise<void>;
 }
 
-/** What `Service` must know about one kind of service. */
+/** The facts about one kind of service that the `Service` class needs. */
 export interface ServiceKind {
   /** The service's name in messages, in lower case, such as `schema registry`. */
   readonly title: string;

@@ -11,8 +11,8 @@ import type { Service, ServiceKind, ServiceOptions } from './service.ts';
 type Properties = ReadonlyMap<string, string>;
 
 /**
- * What programs know about a service before they load its code. A definition's file must import only types, so that
- * loading it is cheap.
+ * Describes a service to the programs that can run it, without loading the service's code. A definition's file must
+ * import only types, so that loading it is cheap.
  */
 export interface ServiceDefinition extends ServiceKind {
   /** The `skarab` subcommand, and the option of `skarab dev`, such as `schema-registry`. */

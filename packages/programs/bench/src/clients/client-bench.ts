@@ -37,7 +37,7 @@ export class ClientBench {
     this.#kafka = new Kafka({ bootstrapServers: server.bootstrap });
   }
 
-  /** Runs the cases and returns the report. `workDirectory` is removed by the caller. */
+  /** Runs the cases and returns the report. The caller must remove `workDirectory`. */
   static async run(
     cases: readonly ClientCase[],
     options: BenchOptions,

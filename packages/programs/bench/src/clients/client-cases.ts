@@ -1,7 +1,7 @@
 /**
- * The loads that the client libraries run, each in a process of its own, and the results that they return.
+ * Defines the loads that the client libraries run, and their results. Each run has its own process.
  *
- * Each load first runs for a while without being measured. CPU time is that of all threads of the process.
+ * Each load first runs for a while without being measured. The CPU time covers all threads of the process.
  */
 import { randomBytes } from 'node:crypto';
 import { now, pause, Samples } from '@skarab/load';

@@ -1,7 +1,4 @@
-/**
- * The directory of @confluentinc/kafka-javascript, which needs install scripts and therefore stays outside the
- * workspace.
- */
+/** Installs @confluentinc/kafka-javascript outside the workspace, because the package needs install scripts. */
 import { runCommand } from '../systems/program.ts';
 import { confluentInstaller } from '../systems/repository.ts';
 

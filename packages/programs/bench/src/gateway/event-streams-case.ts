@@ -1,6 +1,6 @@
 /**
- * Measures what open event streams cost a gateway: memory, CPU time while idle, and CPU time for each record that all
- * of them receive.
+ * Measures what open event streams cost a gateway: memory, CPU time while idle, and the CPU time to deliver one record
+ * to all streams.
  */
 import { Kafka } from '@skarab/client';
 import { now, pause, Samples } from '@skarab/load';

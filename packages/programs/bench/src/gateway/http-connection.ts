@@ -53,7 +53,7 @@ export class HttpConnection {
   }
 
   /**
-   * Sends a part of a streamed request, and resolves when the response has a line for it.
+   * Sends one part of a streamed request, and resolves when the response line for that part arrives.
    *
    * @throws Error unless the line reports a success.
    */

@@ -84,7 +84,7 @@ async function run(load: string, options: Options): Promise<RawLoadResult> {
     : rawFetch(rawOptions, options.number('batches', 1), marks);
 }
 
-/** Adds the topic's ID and the API version, which it requests from the broker. */
+/** Completes the options with the topic ID and the API version. It requests both from the broker. */
 async function resolveOptions(options: Options, api: ApiInfo): Promise<RawLoadOptions> {
   const address = parseAddress(options.text('bootstrap'));
   const partitions = options.number('partitions', 12);

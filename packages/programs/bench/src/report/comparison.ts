@@ -1,4 +1,4 @@
-/** Renders tables for the benchmarks whose runs label their own results. */
+/** Renders tables for the benchmarks whose runs return labelled results instead of predefined metrics. */
 import { summarize } from '../stats/summary.ts';
 import { renderGrid } from './grid.ts';
 import { formatValue } from './metrics.ts';

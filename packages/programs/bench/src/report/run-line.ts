@@ -3,7 +3,7 @@ import { formatValue, metrics } from './metrics.ts';
 import type { Run, ScenarioInfo } from './report.ts';
 
 const SHOWN_METRICS = 3;
-/** If other processes keep more cores than this busy, a run's results are unreliable. */
+/** A run's results are unreliable if other processes use more than this many cores. */
 const DISTURBED_CORES = 0.3;
 
 /** Returns a line with the first few metrics of a run, or with its error. */

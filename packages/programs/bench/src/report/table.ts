@@ -9,7 +9,7 @@ import { renderGrid } from './grid.ts';
 import { formatValue, type Metric, metrics } from './metrics.ts';
 import { OURS, type Report, type Run, type ScenarioInfo, summaryOf, type WarmupState, warmupStates } from './report.ts';
 
-/** Smaller differences count as equal. */
+/** Two results count as equal if they differ by less than this fraction. */
 const NOISE = 0.03;
 
 /** Returns the systems that Skarab is compared with: all other systems except the null broker. */

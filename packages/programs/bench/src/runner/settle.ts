@@ -1,4 +1,4 @@
-/** Separates two runs, so that the data of one run is not written to the disk during the next run. */
+/** Waits between two runs, so that the data of one run is not written to the disk during the next run. */
 import { pause } from '@skarab/load';
 import { runCommand } from '../systems/program.ts';
 

@@ -1,6 +1,4 @@
-/**
- * Runs some of the loads against three nodes, with a replication factor of 3 and two in-sync replicas required.
- */
+/** Runs some of the loads against three nodes, with a replication factor of 3 and `min.insync.replicas=2`. */
 import { THREE_NODES } from '../systems/server-kind.ts';
 import type { LoadScenario } from './scenario.ts';
 import { variantOf } from './variant.ts';

@@ -1,5 +1,6 @@
 /**
- * Consumer throughput with the official client: reading a filled topic, and following producers.
+ * Measures consumer throughput with the official client, both when reading a filled topic and when reading records as
+ * they are produced.
  */
 import { measure } from './measure.ts';
 import { sizeName, sizeText } from './names.ts';

@@ -1,6 +1,4 @@
-/**
- * The latency of a small client while another client uses the same broker as hard as it can, without quotas.
- */
+/** Measures the latency of a small client while another client saturates the same broker. No quotas are set. */
 import type { Options } from '../process/line-process.ts';
 import type { Measurement } from '../report/metrics.ts';
 import { measure } from './measure.ts';

@@ -68,7 +68,7 @@ export interface LoadScenario extends Common {
   readonly partitions: number;
   /** Default: one node. The replication factor is the number of nodes. */
   readonly server?: ServerKind;
-  /** Fills the topic, which all runs then share. Without it, every run has a new topic. */
+  /** Fills the topic, which all runs then share. If `fill` is undefined, every run has a new topic. */
   readonly fill?: (target: Target) => Promise<void>;
   readonly run: (target: Target) => Promise<Measurement>;
 }

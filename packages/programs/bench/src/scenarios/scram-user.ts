@@ -1,4 +1,4 @@
-/** The SCRAM user as which loads authenticate. */
+/** Creates the SCRAM user that the load generators use to authenticate. */
 import { randomBytes } from 'node:crypto';
 import type { ClientConnection } from '@skarab/connections';
 import {

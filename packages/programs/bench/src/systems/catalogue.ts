@@ -21,7 +21,7 @@ const formatArgs = ({ propertiesFile, formatOptions }: NodeFiles): string[] => [
   ...formatOptions,
 ];
 
-/** Starts Skarab with its replacements for Kafka's scripts, as users do. */
+/** Starts Skarab the way users do: through Skarab's versions of Kafka's scripts. */
 export const skarabSystem: SystemUnderTest = {
   name: 'skarab',
   storesRecords: true,

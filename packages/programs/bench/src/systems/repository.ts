@@ -7,7 +7,7 @@ import { join, relative } from 'node:path';
 const root = join(import.meta.dirname, '../../../../..');
 
 /**
- * The replacements of Kafka's scripts. They run the bundle if it is newer than all sources, and otherwise the sources.
+ * Skarab's versions of Kafka's scripts. They run the bundle if it is newer than all sources, and otherwise the sources.
  */
 export const skarabScripts = {
   storage: join(root, 'bin/kafka-storage.sh'),
@@ -17,7 +17,7 @@ export const skarabScripts = {
 /** The `skarab` command. Like the scripts, it runs the bundle or the sources. */
 export const skarabProgram = join(root, 'bin/skarab');
 
-/** Describes what the scripts run, with the build time of the bundle. */
+/** Describes whether the scripts run the bundle or the sources. The description includes the bundle's build time. */
 export function describeSkarab(): string {
   const bundle = join(root, 'dist/skarab.mjs');
   if (!existsSync(bundle)) return 'the sources';

@@ -17,7 +17,7 @@ export interface SystemUnderTest {
   /** Returns the command that formats a new data directory; undefined if none is needed. */
   formatCommand(files: NodeFiles): Command | undefined;
   startCommand(files: NodeFiles): Command;
-  /** Returns the same system set up to use a whole host, on which Skarab runs `nodes` nodes. */
+  /** Returns a variant of this system that uses all cores of a host. Skarab does so by running `nodes` nodes. */
   onHost?(nodes: number): SystemUnderTest;
   /** The number of brokers that `startCommand` runs. Default: 1. */
   readonly brokers?: number;

@@ -3,7 +3,7 @@ import type { Command } from '@skarab/command-line';
 import { KAFKA_TOOLS, loadFormatter, scriptOf } from '@skarab/kafka-tools';
 import { loadStartNode } from '../node/load-on-demand.ts';
 
-/** The commands that are neither services nor tools of Kafka, in the order of the help. */
+/** The commands that are neither services nor Kafka tools, in the order in which the help lists them. */
 const OWN_COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   dev: async () => (await import('./dev-command.ts')).devCommand(loadFormatter, loadStartNode),
   broker: async () => (await import('./broker-command.ts')).brokerCommand(loadFormatter, loadStartNode),
@@ -36,7 +36,7 @@ export async function loadCommands(name: string | undefined): Promise<readonly C
   return [toolCommand(tool)];
 }
 
-/** Resolves with all commands, in the order of the help. */
+/** Resolves with all commands, in the order in which the help lists them. */
 async function loadAllCommands(): Promise<readonly Command[]> {
   const { toolCommand } = await import('@skarab/kafka-tools/kafka-tool');
   const tools = await Promise.all(Object.values(KAFKA_TOOLS).map((load) => load()));

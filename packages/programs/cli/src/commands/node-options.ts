@@ -117,8 +117,8 @@ export interface Address {
 const DEFAULT_LOG_DIR = './data';
 
 /**
- * Applies options to the properties of a file. If the file has no `process.roles`, the node is both broker and
- * controller.
+ * Returns the properties of a configuration file, overridden by the command-line options. If the file has no
+ * `process.roles`, the node is both broker and controller.
  *
  * @throws UsageError
  */

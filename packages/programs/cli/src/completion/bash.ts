@@ -1,4 +1,4 @@
-/** Completion for bash, also for the scripts of Kafka's tools. This file does no I/O. */
+/** Generates bash completion for `skarab` and for the Kafka tool scripts. This file does no I/O. */
 import type { CompletedCommand, CompletedOption } from './completion-words.ts';
 
 export function bashCompletion(commands: readonly CompletedCommand[]): string {

@@ -18,7 +18,7 @@ export interface CompletedCommand {
   readonly options: readonly CompletedOption[];
   /** The subcommands; empty for most commands. */
   readonly commands: readonly CompletedCommand[];
-  /** Name of the file in bin/ with the same options, if the command is one of Kafka's tools. */
+  /** If the command is one of Kafka's tools, the name of its script in bin/. The script takes the same options. */
   readonly script?: string;
 }
 

@@ -1,4 +1,4 @@
-/** Completion for fish, also for the scripts of Kafka's tools. This file does no I/O. */
+/** Generates fish completion for `skarab` and for the Kafka tool scripts. This file does no I/O. */
 import type { CompletedCommand, CompletedOption } from './completion-words.ts';
 
 export function fishCompletion(commands: readonly CompletedCommand[]): string {

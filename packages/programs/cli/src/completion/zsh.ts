@@ -1,4 +1,4 @@
-/** Completion for zsh, also for the scripts of Kafka's tools. This file does no I/O. */
+/** Generates zsh completion for `skarab` and for the Kafka tool scripts. This file does no I/O. */
 import type { CompletedCommand, CompletedOption } from './completion-words.ts';
 
 export function zshCompletion(commands: readonly CompletedCommand[]): string {

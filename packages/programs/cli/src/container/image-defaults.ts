@@ -4,8 +4,8 @@ import { IMAGE_VOLUME, writeProblem } from './volume.ts';
 const LOG_DIRECTORY = '/tmp/kraft-combined-logs';
 
 /**
- * The configuration of a container that sets none: one node that is both broker and controller, reachable at
- * localhost:9092.
+ * The configuration that a container uses if the user provides none: one node that is both broker and controller,
+ * reachable at localhost:9092.
  *
  * Source: docker/server.properties of Apache Kafka.
  */

@@ -1,4 +1,4 @@
-/** Explains the common mistakes with the volume of a container. */
+/** Detects common mistakes in the setup of a container's volume, and explains them to the user. */
 import { accessSync, constants, existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { StateError } from '@skarab/base';
@@ -10,7 +10,8 @@ export const IMAGE_VOLUME = '/var/lib/kafka/data';
 const nearestExisting = (path: string): string => (existsSync(path) ? path : nearestExisting(dirname(path)));
 
 /**
- * Says why this process can neither write to a directory nor create it, and what to do. Returns undefined if it can.
+ * Explains why this process can neither write to a directory nor create it, and how to fix that. Returns undefined if
+ * the directory is usable.
  */
 export function writeProblem(directory: string): string | undefined {
   const existing = nearestExisting(resolve(directory));

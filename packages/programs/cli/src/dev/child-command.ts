@@ -1,4 +1,4 @@
-/** Runs the command of `skarab dev -- COMMAND`, which finds the node through its environment. */
+/** Runs the command of `skarab dev -- COMMAND`. The command gets the node's address from environment variables. */
 
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';

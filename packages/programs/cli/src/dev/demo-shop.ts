@@ -34,7 +34,7 @@ function newOrder(id: number, timestamp: number) {
   return { topic: orders, key: `order-${id}`, value, timestamp, headers: { source: pick(['web', 'web', 'app']) } };
 }
 
-/** With a registry, the customers have a schema in two versions. */
+/** Writes the customer records. If there is a schema registry, they use two versions of a schema. */
 async function writeCustomers(kafka: Kafka, registryUrl: string | undefined): Promise<void> {
   const registry = registryUrl === undefined ? undefined : new SchemaRegistry({ url: registryUrl });
   const loyalty = { name: 'points', type: 'int', default: 0 };

@@ -1,8 +1,8 @@
 /**
- * Registers the nodes that `skarab dev` runs on this machine. If a second node wants the same port or directory, its
- * error message can then name the first node.
+ * Keeps a list of the nodes that `skarab dev` runs on this machine. If a second node wants the same port or directory,
+ * its error message can then name the first node.
  *
- * While its process runs, each node has a file in a private directory of its user.
+ * Each running node is listed as a file in a directory that only the current user can access.
  */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -28,7 +28,7 @@ function directoryOfNodes(): string | undefined {
   }
 }
 
-/** Adds a node of this process. Returns a function that removes it. */
+/** Adds a node that this process runs to the list. Returns a function that removes the node again. */
 export function addDevNode({ bootstrapServers, logDir }: DevNode): () => void {
   const directory = directoryOfNodes();
   if (directory === undefined) return () => {};

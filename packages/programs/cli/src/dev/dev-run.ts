@@ -25,7 +25,10 @@ export interface DevRunOptions extends Omit<RunNodeOptions, 'endRequested' | 'on
 /** The exit code if a signal arrives before the command has started. */
 const INTERRUPTED = 130;
 
-/** Resolves with the exit code: that of the command, or 1 after a failure, which is reported in one sentence. */
+/**
+ * Resolves with the command's exit code. If the run itself fails, this prints the reason in one sentence and resolves
+ * with 1.
+ */
 export async function runDev(options: DevRunOptions, context: ProgramContext): Promise<number> {
   const { config, command } = options;
   const report = (text: string): number => {

@@ -9,7 +9,7 @@ import { startOnFirstConnection } from './lazy-start.ts';
 export interface WantedService {
   readonly definition: LoadableService;
   readonly port: number;
-  /** The properties that options of `skarab dev` set. */
+  /** The service properties that come from the options of `skarab dev`. */
   readonly properties?: Readonly<Record<string, string>>;
 }
 
@@ -19,8 +19,8 @@ export interface DevService {
 }
 
 /**
- * Starts the services in order, and passes each service the URLs of the earlier services that it uses. If one service
- * fails to start, the others are closed.
+ * Starts the services in order. A service that depends on earlier services is given their URLs. If one service fails to
+ * start, the others are closed.
  */
 export async function startDevServices(
   wanted: readonly WantedService[],

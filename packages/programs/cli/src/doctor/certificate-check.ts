@@ -14,7 +14,10 @@ const PLAIN_ADVICE = 'Set security.protocol to PLAINTEXT or SASL_PLAINTEXT, or u
 const TLS_ADVICE =
   'Check ssl.enabled.protocols and ssl.cipher.suites on both sides, and whether the broker wants a client certificate.';
 
-/** Runs a handshake that does not reject the certificate, in order to describe it. */
+/**
+ * Connects with TLS and describes the server's certificate. The handshake accepts any certificate, so that an invalid
+ * one can be described too.
+ */
 export function checkCertificate({ host, port }: Address, tls: ClientTls, timeoutMs: number): Promise<Finding[]> {
   const { connect, checkServerIdentity } = process.getBuiltinModule('node:tls');
 

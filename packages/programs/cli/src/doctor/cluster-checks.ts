@@ -54,8 +54,8 @@ function findSharedAddress({ nodeId, host, port }: Broker, brokers: readonly Bro
 }
 
 /**
- * Checks that an advertised address is reachable and has a valid certificate, because clients use the bootstrap server
- * only to learn the addresses.
+ * Checks that an advertised address is reachable and has a valid certificate. Reaching the bootstrap server is not
+ * enough, because clients then connect to the advertised addresses.
  */
 async function checkAdvertised(
   { nodeId, host, port }: Broker,

@@ -1,4 +1,7 @@
-/** Stands in for the package `@node-rs/crc32` in the single executable, and loads its embedded addon. */
+/**
+ * Replaces the package `@node-rs/crc32` in the single executable. It loads the native addon that is embedded in the
+ * executable.
+ */
 import { closeSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,8 +19,8 @@ function open(path: string): { crc32c?: unknown } {
 }
 
 /**
- * Returns the path of an in-memory file with the addon, which needs no writable directory. All threads use the same
- * file, so that the process maps the addon only once.
+ * Returns the path of an in-memory file that contains the addon. Such a file needs no writable directory. All threads
+ * use the same file, so that the process maps the addon only once.
  */
 function memoryFile(): string | undefined {
   const shared = new Int32Array(getEnvironmentData('skarab:addon') as SharedArrayBuffer);

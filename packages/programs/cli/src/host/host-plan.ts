@@ -12,7 +12,7 @@ import type { Address, HostShape } from '../commands/node-options.ts';
 
 export interface Host extends HostShape {
   readonly config: BrokerConfig;
-  /** The host's name, which becomes `broker.rack` unless the configuration sets that. */
+  /** The host's name. It is used as `broker.rack` if the configuration sets no rack. */
   readonly name: string;
   /** Where the first node serves its metrics. */
   readonly observability?: Address | undefined;

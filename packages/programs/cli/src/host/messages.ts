@@ -1,6 +1,6 @@
 /**
- * The IPC messages between the launcher and a node. The configuration is sent this way because it has secrets, which
- * must not be in an argument or a file.
+ * The IPC messages between the launcher and a node. The configuration is sent over IPC because it contains secrets,
+ * which must not appear in an argument or a file.
  */
 import type { LoggerLevel } from '@skarab/base';
 import type { Address } from '../commands/node-options.ts';
@@ -10,7 +10,7 @@ export const HOST_NODE_COMMAND = 'host-node';
 
 export interface NodeSetup {
   readonly properties: readonly [string, string][];
-  /** The cluster ID for which the node's directories are to be formatted, or undefined to leave them alone. */
+  /** The cluster ID with which to format the node's directories. If undefined, they are not formatted. */
   readonly formatFor: string | undefined;
   readonly observability: Address | undefined;
   readonly clientMetricsUrl: string | undefined;

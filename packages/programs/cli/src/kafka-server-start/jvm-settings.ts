@@ -1,6 +1,4 @@
-/**
- * Settings in the environment that only a JVM understands, and what to use instead.
- */
+/** Warns about environment settings that only a JVM understands, and suggests what to use instead. */
 import type { Environment } from '@skarab/command-line';
 
 const heap = 'the heap needs no size here; queued.max.request.bytes limits the memory for requests';
@@ -16,7 +14,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   KAFKA_JMX_PORT: jmx,
 };
 
-/** The options in `KAFKA_OPTS` that take effect. */
+/** Matches the JVM options in `KAFKA_OPTS` that Skarab honours. */
 const EFFECTIVE =
   /^-D(?:java\.security\.(?:auth\.login\.config|krb5\.(?:conf|realm|kdc))|org\.apache\.kafka\.(?:sasl\.oauthbearer\.allowed\.(?:urls|files)|automatic\.config\.providers))$/;
 
@@ -38,7 +36,7 @@ export function jvmSettings(env: Environment): string[] {
   return [...variables, ...ignoredOptions(env['KAFKA_OPTS'] ?? '')];
 }
 
-/** Returns a warning for each ignored JVM option, without its value, which may be secret. */
+/** Returns a warning for each ignored JVM option. The warning omits the option's value, which may be secret. */
 function ignoredOptions(options: string): string[] {
   const names = new Set(options.match(/(?<!\S)-(?:XX:)?[^\s=:]+/g));
   return [...names]

@@ -28,8 +28,8 @@ export interface RunNodeOptions extends Omit<StartNodeOptions, 'signal'> {
   /** Reports a failed start. Default: an error in the log. */
   readonly onStartFailed?: (error: unknown) => void;
   /**
-   * Work to do while the node runs. The node stops when the task resolves with the exit code. The task must not reject.
-   * By default, the node runs until `endRequested` resolves.
+   * Work to do while the node runs. When the task resolves, the node stops, and the task's result becomes the exit
+   * code. The task must not reject. By default, the node runs until `endRequested` resolves.
    */
   readonly task?: (node: RunningNode) => Promise<number>;
 }

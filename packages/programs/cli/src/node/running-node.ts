@@ -8,7 +8,9 @@ import type { NewMessage } from '@skarab/testing/new-message';
 
 /** A started broker, controller, or both. */
 export interface RunningNode {
-  /** `HOST:PORT` for clients, with the port that was bound if the configuration has port 0. */
+  /**
+   * The `HOST:PORT` that clients connect to. If the configured port is 0, this has the port that was actually bound.
+   */
   readonly bootstrapServers: string;
   readonly clusterId: string;
   /**

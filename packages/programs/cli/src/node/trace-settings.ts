@@ -37,7 +37,7 @@ export function traceSettings(env: Environment, logger: Logger, service = 'kafka
   const headers = pairsIn(forTraces(env, 'HEADERS'));
   const invalid = Object.entries(headers).find((header) => !isValid(header));
   if (invalid !== undefined) {
-    // Name only the header, because its value may be a secret.
+    // Log only the header's name, because its value may be a secret.
     const reason = `the HTTP header ${JSON.stringify(invalid[0])} has an invalid name or value`;
     logger.warn({ reason }, `not exporting traces: set ${PREFIX}_HEADERS to NAME=VALUE,NAME=VALUE`);
     return undefined;

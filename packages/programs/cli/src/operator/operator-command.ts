@@ -1,6 +1,6 @@
 /**
- * `skarab operator`: runs the operator, or one of its commands. Its code and the client of Kubernetes are only loaded
- * here.
+ * `skarab operator`: runs the operator, or one of its subcommands. No other command loads the operator's code or the
+ * Kubernetes client.
  */
 import { hostname } from 'node:os';
 import { PassThrough } from 'node:stream';

@@ -116,7 +116,7 @@ function diskName(text: string): { brokerId: number; path: string } {
 }
 
 /**
- * Returns the properties that options set.
+ * Returns the rebalancer properties that `--set` and `--throttle` override.
  *
  * @throws UsageError
  */

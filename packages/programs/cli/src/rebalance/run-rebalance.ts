@@ -122,7 +122,7 @@ async function control(
   return 0;
 }
 
-/** Shows the progress until the end. A signal stops the execution. */
+/** Shows the progress of an execution until it ends. A signal to the process stops the execution. */
 async function follow(
   running: RunningExecution,
   { executions }: Rebalancer,

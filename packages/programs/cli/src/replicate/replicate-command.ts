@@ -1,4 +1,7 @@
-/** `skarab replicate`: runs the flows of an `mm2.properties` file, or compares their topics with the copies. */
+/**
+ * `skarab replicate`: runs the replication flows of an `mm2.properties` file, or compares the source topics with their
+ * copies.
+ */
 import { systemClock } from '@skarab/base';
 import { type Command, type ProgramContext, parseOptions, UsageError } from '@skarab/command-line';
 import { parseAddress } from '../commands/node-options.ts';

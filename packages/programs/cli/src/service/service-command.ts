@@ -1,5 +1,5 @@
 /**
- * The command of any service, such as `skarab gateway`. It runs the service until a signal arrives or the service
+ * Implements the command that runs a service, such as `skarab gateway`. The service runs until a signal arrives or it
  * fails.
  */
 

@@ -34,7 +34,8 @@ function direct(address: string): SendNotification | undefined {
     sendto: { arguments: ['i32', 'pointer', 'u64', 'i32', 'pointer', 'u32'], return: 'i64' },
   });
   if (libc === null) return undefined;
-  // One allocation for the address and the message, because its pointer must stay valid.
+  // Keep the address and the message in one buffer that is allocated once, because the pointer to that buffer must stay
+  // valid.
   const memory = Buffer.from(new ArrayBuffer(ADDRESS_BYTES + MAX_MESSAGE_BYTES));
   const pointer = libc.pointerTo(memory.buffer);
   new Uint16Array(memory.buffer, 0, 1)[0] = AF_UNIX;

@@ -1,4 +1,4 @@
-/** The options that name a store and a cluster. */
+/** The command-line options that select the object store and the cluster to inspect. */
 import { UsageError } from '@skarab/command-line';
 
 export interface InspectionRequest {

@@ -65,7 +65,10 @@ export class MetadataReader {
   }
 }
 
-/** Replaces the error for a missing topic. The client would advise creating the topic, which only brokers may do. */
+/**
+ * Replaces the client's error for a missing topic. That error advises creating the topic, but only brokers may create
+ * this one.
+ */
 function explainAbsence(error: ClientError): never {
   if (error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
   throw new StateError(

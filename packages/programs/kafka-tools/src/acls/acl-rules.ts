@@ -1,4 +1,4 @@
-/** The ACLs that the options of `skarab acls` describe. This file does no I/O. */
+/** Builds ACLs from the options of `skarab acls`. This file does no I/O. */
 
 import { StateError } from '@skarab/base';
 import { UsageError } from '@skarab/command-line';
@@ -7,7 +7,7 @@ import type { AclsContext } from './acls-options.ts';
 
 type Arguments = AclsContext['args'];
 
-/** A resource pattern, with the type names of `aclNames`. */
+/** A resource pattern. Its types are spelled as in `aclNames`. */
 export interface AclResource {
   readonly resourceType: string;
   readonly name: string;
@@ -37,7 +37,7 @@ const RESOURCE_OPTIONS = [
   ['user-principal', 'USER'],
 ] as const;
 
-/** The operations that each type of resource has. Source: org.apache.kafka.security.authorizer.AclEntry. */
+/** The ACL operations that are valid for each resource type. Source: org.apache.kafka.security.authorizer.AclEntry. */
 const OPERATIONS: Readonly<Record<string, readonly string[]>> = {
   TOPIC: ['READ', 'WRITE', 'CREATE', 'DESCRIBE', 'DELETE', 'ALTER', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS'],
   GROUP: ['READ', 'DESCRIBE', 'DELETE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS'],

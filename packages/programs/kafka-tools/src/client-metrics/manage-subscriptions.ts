@@ -1,4 +1,4 @@
-/** The actions of `skarab client-metrics`. A subscription is a resource with configurations. */
+/** The actions of `skarab client-metrics`. Kafka stores a metrics subscription as a configuration resource. */
 import { randomUuid, systemRandom } from '@skarab/base';
 import type { ConfigResource } from '@skarab/client';
 import { allResults, alterConfigs, describeConfigs, listConfigResources, onlyResult } from '@skarab/client/admin';

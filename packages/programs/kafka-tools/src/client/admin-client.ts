@@ -47,7 +47,7 @@ export function parseBootstrapServers(text: string): Address[] {
   });
 }
 
-/** Sends the requests of a tool, and tells the user the reason if a request has to wait. */
+/** Sends the requests of a tool. If a request has to wait, it tells the user why. */
 export class AdminClient extends AdminCluster {
   constructor(
     bootstrap: readonly Address[],

@@ -1,10 +1,13 @@
-/** Names the errors of responses as Kafka's tools do, which print the exception's class before its message. */
+/** Formats response errors as Kafka's tools do: the Java exception class, followed by the message. */
 
 import type { KafkaError } from '@skarab/base';
 import { errorText } from '@skarab/command-line';
 import { ApiError } from '@skarab/protocol';
 
-/** Classes that cannot be derived from the name of the error. Source: org.apache.kafka.common.protocol.Errors. */
+/**
+ * The Java exception classes whose names cannot be derived from the name of the error code. Source:
+ * org.apache.kafka.common.protocol.Errors.
+ */
 const IRREGULAR: Readonly<Record<string, string>> = {
   UNKNOWN_SERVER_ERROR: 'UnknownServerException',
   CORRUPT_MESSAGE: 'CorruptRecordException',

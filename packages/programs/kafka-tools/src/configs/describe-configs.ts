@@ -118,7 +118,7 @@ async function printQuotas(
   }
 }
 
-/** Returns the parts in the order of `QUOTA_ENTITIES`. */
+/** Returns the components of a quota entity (user, client ID, IP), in the order of `QUOTA_ENTITIES`. */
 function entityParts({ entity }: DescribedQuota): [keyof QuotaEntity, string | null][] {
   return Object.values(QUOTA_ENTITIES).flatMap((part) => (entity[part] === undefined ? [] : [[part, entity[part]]]));
 }

@@ -23,8 +23,8 @@ const ENTITY_TYPES = [
 ] as const;
 
 /**
- * Shorthand options, mapped to their entity type. Those of the first table take an entity name, and those of the second
- * select the type's default entity.
+ * Maps shorthand options to their entity type. The options in this table take an entity name. The options in the next
+ * table select the type's default entity.
  */
 const NAME_OPTIONS = {
   topic: 'topics',

@@ -1,4 +1,4 @@
-/** The entities of `skarab configs` in the terms of the protocol. */
+/** Maps the entity types of `skarab configs` to their equivalents in the Kafka protocol. */
 import type { ConfigType, QuotaEntity } from '@skarab/client';
 
 /** The DescribeConfigs resource type of each entity type that has one. */
@@ -10,7 +10,7 @@ export const RESOURCE_TYPES: Readonly<Record<string, ConfigType>> = {
   groups: 'GROUP',
 };
 
-/** Parts of quota entities, in the order in which descriptions name them. */
+/** The components of a quota entity, in the order in which `--describe` prints them. */
 export const QUOTA_ENTITIES: Readonly<Record<string, keyof QuotaEntity>> = {
   users: 'user',
   clients: 'clientId',

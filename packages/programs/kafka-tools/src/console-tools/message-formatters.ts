@@ -11,7 +11,10 @@ import { renamedValues } from './renamed-options.ts';
 const PACKAGE = 'org.apache.kafka.tools.consumer.';
 type CreateFormatter = (properties: ReadonlyMap<string, string>) => MessageFormatter | Promise<MessageFormatter>;
 
-/** Loads the formatter for a coordinator's records on demand, because that takes a quarter of the startup time. */
+/**
+ * Returns a factory that loads the formatter for coordinator records on demand. Loading it eagerly would take a quarter
+ * of the startup time.
+ */
 const ofCoordinator =
   (selection: CoordinatorRecords): CreateFormatter =>
   async () =>

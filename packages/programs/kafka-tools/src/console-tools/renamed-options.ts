@@ -1,4 +1,4 @@
-/** Options with an older name, which is deprecated. */
+/** Handles options that have been renamed. Their old names still work, but are deprecated. */
 import { type Output, UsageError } from '@skarab/command-line';
 import type { ToolArguments } from '../tool-arguments.ts';
 
@@ -13,7 +13,7 @@ export function renamedValues<Name extends string>(
 }
 
 /**
- * Prints a warning for each older name.
+ * Prints a warning for each deprecated option name that was used.
  *
  * @throws UsageError if an option is present under both names.
  */

@@ -1,4 +1,4 @@
-/** Deletes records before the offsets in a file. */
+/** Deletes the records of each partition up to the offset that a JSON file specifies. */
 import { KafkaError, StateError } from '@skarab/base';
 import type { DeletionPoint } from '@skarab/client';
 import { deleteRecords as deleteThem } from '@skarab/client/admin';

@@ -1,4 +1,4 @@
-/** Dumps each file according to its type, and lists the problems that it has found at the end. */
+/** Dumps each file according to its type. Afterwards it lists the problems that it has found. */
 
 import { basename, normalize } from 'node:path';
 import { CorruptDataError } from '@skarab/base';

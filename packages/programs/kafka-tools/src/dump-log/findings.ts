@@ -1,4 +1,4 @@
-/** What the dumps of all file types share: the collected problems, and the formatting of entries. */
+/** Helpers for dumping any type of file: they collect problems and format entries. */
 
 import { resolve } from 'node:path';
 import { getOrInsert } from '@skarab/base';

@@ -1,4 +1,4 @@
-/** How keys and values are printed: as text or numbers, or as the JSON of Kafka's own records. */
+/** Formats keys and values for printing: as text, as numbers, or as JSON for Kafka's internal records. */
 import { KafkaError, StateError } from '@skarab/base';
 import {
   type CoordinatorRecordCodec,

@@ -12,7 +12,7 @@ import type { GetOffsetsContext } from './get-offsets-options.ts';
 const NAMED_TIMES = [
   ...(['latest', 'earliest', 'max-timestamp', 'earliest-local', 'latest-tiered', 'earliest-pending-upload'] as const),
 ];
-/** The last time that a `Date` can have. */
+/** The latest time that a `Date` can represent. */
 const MAX_TIME_MS = 8.64e15;
 
 export async function getOffsets({ args, stdout, stderr, connect }: GetOffsetsContext): Promise<void> {

@@ -70,7 +70,8 @@ export async function deleteGroupOffsets(
 const sortKey = ({ topic, partition }: TopicPartition): string => `${topic}${partition}`;
 
 /**
- * Returns the partitions of `orders` or `orders:0,1`. For a topic that does not exist, it adds an error to the results.
+ * Returns the partitions that an argument such as `orders` or `orders:0,1` selects. For a topic that does not exist, it
+ * adds an error to the results.
  */
 async function partitionsOfTopic(client: AdminClient, text: string, results: Results): Promise<TopicPartition[]> {
   if (text.includes(':')) return parseTopicPartitions(text);

@@ -1,4 +1,4 @@
-/** Options of the tools for groups, and the rules that they have in common. */
+/** The options and validation rules that the group tools share. */
 import { UsageError } from '@skarab/command-line';
 import type { ToolArguments } from '../tool-arguments.ts';
 import { RESET_SCENARIOS } from './reset-scenarios.ts';
@@ -34,7 +34,8 @@ export const OFFSET_OPTIONS = {
 type Names = ToolArguments<keyof typeof GROUP_OPTIONS | 'group' | 'all-groups'>;
 
 /**
- * Requires --group or --all-groups. `choices` lists these two options in the order of Kafka's error message.
+ * Requires --group or --all-groups. `choices` names these two options in the order in which Kafka's error message lists
+ * them.
  *
  * @throws UsageError if neither option is present.
  */

@@ -1,4 +1,4 @@
-/** The topics that Kafka Streams creates for an application: changelogs of its state, and repartitioned records. */
+/** The internal topics that Kafka Streams creates for an application: changelog topics and repartition topics. */
 
 import { KafkaError } from '@skarab/base';
 import { allResults, deleteTopics as deleteThem, describeStreamsGroups, onlyResult } from '@skarab/client/admin';

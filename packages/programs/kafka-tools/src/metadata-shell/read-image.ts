@@ -1,5 +1,5 @@
 /**
- * Builds the metadata of a snapshot, or of a segment of the metadata log. Source:
+ * Builds a metadata image from a snapshot, or from a segment of the metadata log. Source:
  * org.apache.kafka.metadata.util.SnapshotFileReader.
  */
 import { decodeMetadataRecord, type MetadataImage, MetadataStateMachine } from '@skarab/metadata';

@@ -6,8 +6,8 @@ import type { ClientMetric } from '@skarab/client';
 
 const PREFIX = 'org.apache.kafka.';
 /**
- * The metric groups of Java's clients, without their suffix `-metrics`. A metric belongs to the longest group that its
- * name starts with.
+ * The metric groups of Java's clients, without their suffix `-metrics`. A metric belongs to the group whose name is the
+ * longest prefix of the metric's name.
  */
 const GROUPS = [
   'producer-node',

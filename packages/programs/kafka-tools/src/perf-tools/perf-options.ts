@@ -1,4 +1,4 @@
-/** Options of the tools that measure how fast records are read. */
+/** The options that the consumer performance tools share. */
 import { type Output, UsageError } from '@skarab/command-line';
 import { JSON_RESULT_OPTION } from '../json-output.ts';
 import { CONNECTION_OPTIONS } from '../kafka-tool.ts';

@@ -40,7 +40,7 @@ export function movesOf(
 }
 
 /**
- * Limits the replication between the brokers of these moves.
+ * Throttles replication between the source and destination brokers of the given moves.
  *
  * @throws ApiError
  */
@@ -63,7 +63,7 @@ export async function throttleReplication(
 }
 
 /**
- * Limits the replication between log directories.
+ * Throttles the copying of replicas between log directories.
  *
  * @throws ApiError
  */

@@ -1,4 +1,4 @@
-/** Compares what the replicas of a partition contain from the same offset on. This file does no I/O. */
+/** Compares the contents of a partition's replicas, starting at the same offset in each. This file does no I/O. */
 
 export interface ReplicaBatch {
   readonly lastOffset: number;

@@ -6,7 +6,7 @@ import { options, type TopicsArguments } from './topics-options.ts';
 const ACTIONS = ['create', 'list', 'alter', 'describe', 'delete'] as const;
 type Action = (typeof ACTIONS)[number];
 
-/** Pairs of an option and the actions with which it may be used. */
+/** Each entry holds an option and the actions that accept that option. */
 const ACTIONS_OF: readonly (readonly [keyof typeof options, readonly Action[]])[] = [
   ['config', ['alter', 'create']],
   ['partitions', ['alter', 'create']],

@@ -1,4 +1,4 @@
-/** Subcommands of `skarab transactions` about transactional IDs. */
+/** The subcommands of `skarab transactions` that operate on transactional IDs. */
 import { describeTransactions, fenceProducers, listTransactions, onlyResult } from '@skarab/client/admin';
 import { partitionName } from '../client/leader-requests.ts';
 import type { ToolContext } from '../kafka-tool.ts';

@@ -1,4 +1,4 @@
-/** Subcommands of `skarab transactions` about the producers of a partition. */
+/** The subcommands of `skarab transactions` that operate on the producers of a partition. */
 import { StateError } from '@skarab/base';
 import type { HangingTransaction, TopicPartition } from '@skarab/client';
 import { abortTransaction, describeProducers, onlyResult, transactionText } from '@skarab/client/admin';

@@ -70,7 +70,8 @@ export async function shareVerifiably(context: VerifiableShareConsumerContext): 
 
     if (limit !== 0)
       for await (const record of consumer) {
-        // Records that arrive together are reported together, before a broker can respond to their acknowledgement.
+        // Report records that arrive together in one event. The event is printed before a broker can respond to their
+        // acknowledgements.
         if (received.length === 0) setImmediate(report);
         received.push(record);
       }

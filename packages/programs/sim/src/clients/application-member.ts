@@ -1,6 +1,4 @@
-/**
- * A member of a group with the consumer of @skarab/client.
- */
+/** A group member that uses the consumer of @skarab/client. */
 import { type Consumer, text } from '@skarab/client';
 import type { Simulation } from '../cluster/simulation.ts';
 import type { MemberOptions } from './member.ts';
@@ -58,8 +56,8 @@ export class ApplicationMember extends RunningClient implements Owner {
   }
 
   /**
-   * Ownership needs no time limit here, because the client itself reports its partitions as lost after a session
-   * timeout without a response.
+   * Unlike the other members, this one needs no session deadline. The client itself reports its partitions as lost if
+   * it gets no response for a session timeout.
    */
   isOwnerAt(): boolean {
     return !this.#isDead && !this.#consumer.stalls().some(({ what }) => what === 'heartbeat');

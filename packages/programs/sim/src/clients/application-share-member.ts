@@ -1,6 +1,4 @@
-/**
- * A member of a share group with the share consumer of @skarab/client. It accepts most records and releases some.
- */
+/** A share group member that uses the share consumer of @skarab/client. It accepts most records and releases some. */
 import { type ShareConsumer, text } from '@skarab/client';
 import type { Simulation } from '../cluster/simulation.ts';
 import { RunningClient } from './running-client.ts';

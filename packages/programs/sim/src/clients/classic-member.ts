@@ -232,7 +232,8 @@ export class ClassicMember extends Member {
   }
 
   /**
-   * Starts over with this member ID. Drops all partitions, because the group may have assigned them to other members.
+   * Resets the member so that it rejoins under `memberId`. Drops all partitions, because the group may have assigned
+   * them to other members.
    */
   #begin(memberId: string): void {
     this.partitions.drop();

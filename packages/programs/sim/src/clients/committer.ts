@@ -1,6 +1,6 @@
 /**
- * A process that commits increasing offsets to a group without members. At the end, it checks that the group has the
- * last committed offset.
+ * A process that commits increasing offsets for a group that has no members. At the end, it checks that the coordinator
+ * returns the last offset that it committed.
  *
  * A commit that got no response may take effect late, so the check also accepts the offset of such a commit.
  */

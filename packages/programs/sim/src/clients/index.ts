@@ -1,6 +1,4 @@
-/**
- * Clients that need no simulation, only a `ClusterClient`: for tests that bring their own cluster.
- */
+/** The clients that need only a `ClusterClient` and no simulation. Tests that run their own cluster can use them. */
 export { committedRecords } from './committed-records.ts';
 export { CoordinatorClient } from './coordinator-client.ts';
 export { GroupOffsets } from './group-offsets.ts';

@@ -1,5 +1,6 @@
 /**
- * A member of a consumer group, common to both protocols: it owns partitions, reads them and commits offsets.
+ * The base class of consumer group members for the classic and the consumer protocol. A member owns partitions, reads
+ * them and commits offsets.
  */
 import { CoordinatorType } from '@skarab/connections';
 import type { Simulation } from '../cluster/simulation.ts';

@@ -1,5 +1,6 @@
 /**
- * A partition that a group member owns. It reads from the committed offset, and commits its position from time to time.
+ * Consumes one partition for the group member that owns it. Reading starts at the committed offset, and the position is
+ * committed from time to time.
  */
 import { toBytes } from '@skarab/base';
 import { EMPTY_BYTES, ErrorCode, errorName } from '@skarab/protocol';

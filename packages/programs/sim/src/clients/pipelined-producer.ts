@@ -1,6 +1,4 @@
-/**
- * A process that writes to one partition with the producer of @skarab/client, which keeps several requests in flight.
- */
+/** A process that writes to one partition with several requests in flight. It uses the producer of @skarab/client. */
 import type { Producer as KafkaProducer } from '@skarab/client';
 import type { AcknowledgedRecord } from '../cluster/acknowledged-record.ts';
 import type { Simulation } from '../cluster/simulation.ts';

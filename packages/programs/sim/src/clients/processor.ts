@@ -32,7 +32,7 @@ export interface Task {
 export interface ProcessorOptions {
   readonly tracker: TransferTracker;
   readonly transactionVersion: number;
-  /** Whether the producer is that of @skarab/client. */
+  /** Whether the processor uses the producer of @skarab/client instead of the simulation's own producer. */
   readonly usesClient: boolean;
 }
 

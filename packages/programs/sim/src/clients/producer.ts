@@ -21,8 +21,8 @@ export interface ProducerOptions {
   /** Whether some requests have a timeout that is too short for the leader to wait for its followers. */
   readonly hasShortTimeouts?: boolean;
   /**
-   * Whether the producer drops a rejected batch and continues with a new producer ID. A log that loses records also
-   * forgets their sequence numbers.
+   * Whether the producer drops a rejected batch and continues with a new producer ID. This is needed if the log may
+   * lose records, because the broker then also forgets their sequence numbers.
    */
   readonly survivesLosses?: boolean;
   /**

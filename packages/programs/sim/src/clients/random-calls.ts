@@ -21,7 +21,9 @@ export class RandomCalls {
     this.simulation = simulation;
   }
 
-  /** Returns one of the last three items, so that both the newest handle and its predecessors are used. */
+  /**
+   * Returns one of the last three items at random, so that calls go to older client objects as well as to the newest.
+   */
   recent<Item>(items: readonly Item[]): Item | undefined {
     const { random } = this.simulation;
     return items.at(random.next() < 0.7 ? -1 : -1 - random.int(Math.min(3, items.length)));

@@ -10,7 +10,7 @@ export abstract class RunningClient {
   #isStopped = false;
   #running: Promise<void> | undefined;
 
-  /** `process` identifies the client on the network, and `nodes` are its cluster. */
+  /** `process` identifies the client on the network. `nodes` are the nodes of the cluster that it connects to. */
   constructor(simulation: Simulation, process: number, nodes = simulation.nodes) {
     this.simulation = simulation;
     this.client = new SimClient(simulation, process, nodes);

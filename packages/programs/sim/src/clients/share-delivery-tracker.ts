@@ -1,6 +1,6 @@
 /**
- * Tracks the records of a topic in a share group. Each record must be redelivered until it is accepted, and never after
- * that.
+ * Tracks the deliveries of a topic's records to a share group. Each record must be redelivered until it is accepted,
+ * and must never be delivered after it is accepted.
  */
 import assert from 'node:assert/strict';
 

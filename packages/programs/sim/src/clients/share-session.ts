@@ -1,7 +1,8 @@
 /**
- * A share session of a group member with one broker: fetches that acquire records, and their acknowledgements.
+ * The share session between a group member and one broker. The member uses it to acquire records and to acknowledge
+ * them.
  *
- * Starts again after a request without a response. Source:
+ * If a request gets no response, a new session is started. Source:
  * org.apache.kafka.clients.consumer.internals.ShareSessionHandler (KIP-932).
  */
 import type { ClusterClient, PartitionLeader } from '@skarab/connections';
@@ -57,7 +58,7 @@ export class ShareSession {
     this.partitions = partitions;
   }
 
-  /** True if the session can take acknowledgements. */
+  /** True once the session is established. Only then can its requests carry acknowledgements. */
   get hasBegun(): boolean {
     return this.#epoch > 0;
   }

@@ -38,7 +38,7 @@ export class SimClient {
   readonly #process: number;
   readonly #clock: ProcessClock;
 
-  /** `process` identifies the client on the network, and `nodes` are its cluster. */
+  /** `process` identifies the client on the network. `nodes` are the nodes of the cluster that it connects to. */
   constructor(simulation: Simulation, process: number, nodes = simulation.nodes) {
     this.bootstrapServers = addressesOf(nodes);
     this.simulation = simulation;

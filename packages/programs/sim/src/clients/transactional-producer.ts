@@ -175,7 +175,7 @@ export class TransactionalProducer implements Transactor {
   }
 
   /**
-   * Commits an offset of a group with the transaction.
+   * Commits a group's offset as part of the transaction.
    *
    * @throws ProducerFencedError
    */

@@ -21,8 +21,8 @@ export class Invariants {
   readonly #nodes: readonly SimNode[];
   readonly #network: SimNetwork;
   /**
-   * Maps the ID of each node that is fenced without a reason to the controller that has fenced it and the time at which
-   * that began.
+   * The nodes that are fenced without a reason, by ID. Each entry says which controller fenced the node, and since
+   * when.
    */
   readonly #fenced = new Map<number, { readonly by: number; readonly sinceMs: number }>();
   /**

@@ -1,5 +1,5 @@
 /**
- * A machine of a simulated cluster, with a disk and at most one process, which runs a real node.
+ * A machine of a simulated cluster. It has a disk and at most one process. The process runs the real node code.
  *
  * The process can be killed, paused and shut down cleanly. The machine can lose power, so that unflushed writes are
  * lost or incomplete.
@@ -22,7 +22,7 @@ export interface SimNodeOptions {
   /** The initial voters. */
   readonly controllers: readonly InitialController[];
   readonly properties: Readonly<Record<string, string>>;
-  /** The levels of the features that should not be at their latest level. */
+  /** Overrides feature levels. Features that are not listed are at their latest level. */
   readonly features: Readonly<Record<string, number>>;
   readonly network: SimNetwork;
   readonly bucket: SimBucket;

@@ -1,5 +1,5 @@
 /**
- * A cluster with its clients, network and disks on a virtual clock, determined by one seed.
+ * Simulates a cluster, its clients, the network and the disks on a virtual clock. One seed determines the whole run.
  *
  * Each step runs the next timer, waits until all promises have settled, and then checks the invariants.
  */
@@ -245,7 +245,7 @@ export class Simulation {
   }
 }
 
-/** Resolves after all promises that can settle. */
+/** Resolves once all pending promise callbacks have run. */
 function settled(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

@@ -34,7 +34,7 @@ export class Tiers {
   readonly #startOffsets = new Map<string, number>();
   readonly #checked = new WeakMap<PartitionLog, { readonly localStartOffset: number; readonly deletions: number }>();
 
-  /** Each topic has one partition, and its tiering is never disabled. */
+  /** Each of `topics` must have exactly one partition, and must keep tiering enabled. */
   constructor(simulation: Simulation, topics: readonly string[]) {
     this.#simulation = simulation;
     this.#topics = topics;

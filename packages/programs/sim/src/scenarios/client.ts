@@ -1,4 +1,4 @@
-/** Tests the client for applications while brokers are killed, are paused, are disconnected or lose power. */
+/** Tests @skarab/client while brokers are killed, are paused, are disconnected or lose power. */
 import { PipelinedProducer } from '../clients/pipelined-producer.ts';
 import { Ledger } from '../workloads/ledger.ts';
 import { causeFaults } from './faults.ts';

@@ -49,7 +49,8 @@ export const connectSweeps = BOUNDARIES.map(
   (boundary): Sweep => ({
     name: nameOf(boundary),
     workload: (simulation, admin) => new Pipeline(simulation, admin, { workers: 2, boundary, isVaried: false }),
-    // Omit the workers' own writes in some sweeps, because those writes do not depend on the transaction boundary.
+    // Some sweeps inject no faults at the workers' own writes, because those writes are the same for every transaction
+    // boundary.
     omits: boundary === 'interval' || boundary === 'connector' ? / of skarab$/ : undefined,
   }),
 );

@@ -1,6 +1,6 @@
 /**
- * Damages the files of a dead node, but only in ways that the node can repair from its records. This affects indexes,
- * producer snapshots, checkpoints, and the bytes after the last record.
+ * Damages the files of a dead node, but only in ways that the node can repair from its records. The damage affects
+ * indexes, producer snapshots, checkpoints, and the bytes after the last record.
  */
 import type { Random } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
@@ -36,8 +36,7 @@ export function damage({ storage }: SimNode, directory: string, random: Random):
 }
 
 /**
- * Damages the files of a log directory that decide what retention deletes: time indexes and the checkpoint of log start
- * offsets.
+ * Damages the files on which retention bases its decisions: the time indexes and the checkpoint of log start offsets.
  */
 export function mislead({ storage }: SimNode, directory: string, random: Random): void {
   for (const log of storage.list(directory)) {

@@ -20,7 +20,10 @@ const OPERATOR = FIRST_CLIENT + 50;
 const TOPICS = Object.keys(RETENTION_TOPICS);
 const MAX_SYNC_MS = 150;
 const DIRECTORIES = ['/data', '/more'];
-/** Slow enough for a move to take about a second, during which producers, retention and compaction continue. */
+/**
+ * At this throttle rate, a replica move takes about a second. Producers, retention and compaction keep running during
+ * that second.
+ */
 const MOVED_BYTES_PER_SECOND = 50_000;
 
 const shared = {
@@ -140,7 +143,7 @@ export const unsyncedDirectoryMoves: Scenario = {
   properties: { ...RETENTION_PROPERTIES, 'log.dirs': DIRECTORIES.join(',') },
 };
 
-/** Damages those files of dead nodes that a node can rebuild from its records. */
+/** Damages files while their node is dead. It touches only files that the node can rebuild from its records. */
 export const damagedFiles: Scenario = {
   ...shared,
   name: 'damaged-files',

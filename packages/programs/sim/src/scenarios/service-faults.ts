@@ -1,6 +1,4 @@
-/**
- * The faults that strike a service at one of its steps. Each of them ends by itself.
- */
+/** The faults that can be injected into a service at one of its steps. Each fault ends by itself. */
 import type { Timer } from '@skarab/base';
 import type { Simulation } from '../cluster/simulation.ts';
 import { HEARTBEAT_MS, SESSION_MS, type ServiceWorkload } from '../workloads/service-workload.ts';
@@ -47,8 +45,8 @@ const ROUND_MS = 4000;
 const MAX_FAULT_MS = 6000;
 const MAX_PAUSE_MS = 1200;
 /**
- * A fault strikes within this many events after an operator's request, so that it usually finds the requested change
- * half done.
+ * A fault is injected within this many events after an operator's request, so that it usually interrupts the requested
+ * change.
  */
 const MAX_FAULT_EVENTS = 120;
 

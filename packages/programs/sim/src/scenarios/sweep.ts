@@ -14,7 +14,7 @@ export type SweepFault = keyof typeof serviceFaults;
 
 export interface Sweep extends Pick<Scenario<ServiceWorkload>, 'name' | 'remoteNodes'> {
   readonly workload: NonNullable<Scenario<ServiceWorkload>['workload']>;
-  /** Matches the changes at which this sweep injects no fault, because another sweep covers them. */
+  /** Matches the names of changes that this sweep skips, because another sweep already injects faults there. */
   readonly omits?: RegExp | undefined;
   /** False if the service uses only its own cluster, so that `kill-database` has no steps. */
   readonly hasOtherSystems?: false;
@@ -55,7 +55,9 @@ async function takeSteps(workload: ServiceWorkload): Promise<void> {
   await workload.redivide();
 }
 
-/** Does a run without faults, and returns for each fault the number of steps at which it can be injected. */
+/**
+ * Runs the sweep once without faults. Returns, for each kind of fault, the number of steps at which it can be injected.
+ */
 export async function countSteps(sweep: Sweep, seed: number): Promise<Record<string, number>> {
   let steps: Step[] = [];
   const disrupt: Scenario<ServiceWorkload>['disrupt'] = async ({ workload }) => {

@@ -79,7 +79,7 @@ function sweepRun(name: string, fault: TieredFault, isStruck: () => boolean): Sc
   };
 }
 
-/** Returns the number of steps, from a run without a fault. */
+/** Counts the steps by running the sweep once without a fault. */
 export async function countTieredSteps(fault: TieredFault, seed: number): Promise<number> {
   let count = 0;
   await run(

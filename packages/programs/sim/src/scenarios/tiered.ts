@@ -1,6 +1,6 @@
 /**
- * Tiered storage with a store that fails, while nodes fail and operators move replicas, delete records and switch
- * tiering on and off.
+ * Tests tiered storage while the object store and the nodes fail. Meanwhile, operators move replicas, delete records
+ * and switch tiering on and off.
  */
 import { LogAdmin } from '../clients/log-admin.ts';
 import type { Simulation } from '../cluster/simulation.ts';

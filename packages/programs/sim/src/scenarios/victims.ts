@@ -1,12 +1,10 @@
-/**
- * Chooses the nodes for faults.
- */
+/** Chooses the nodes into which faults are injected. */
 import type { MetadataImage, PartitionRegistration } from '@skarab/metadata';
 import type { SimNode } from '../cluster/sim-node.ts';
 import type { Simulation } from '../cluster/simulation.ts';
 import { PARTITIONS, TOPIC } from './scenario.ts';
 
-/** Returns a topic's partitions from the latest metadata of any node. */
+/** Returns a topic's partitions, from the node that has the newest metadata. */
 export function registrations(simulation: Simulation, topic = TOPIC): readonly PartitionRegistration[] {
   return Object.values(newestImage(simulation)?.topics.byName.get(topic)?.partitions ?? {});
 }
@@ -22,7 +20,7 @@ export function someNode({ nodes, random }: Simulation): SimNode | undefined {
   return serving[random.int(serving.length)];
 }
 
-/** Returns the leader of a random partition if it is running. */
+/** Picks a random partition and returns its leader, or undefined if that leader is not running. */
 export function someLeader(simulation: Simulation, topic = TOPIC, partitions = PARTITIONS): SimNode | undefined {
   const leader = registrations(simulation, topic)[simulation.random.int(partitions)]?.leader ?? -1;
   const node = leader > 0 ? simulation.node(leader) : undefined;

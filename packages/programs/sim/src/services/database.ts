@@ -1,6 +1,6 @@
 /**
- * A simulated database with a few tables of numbered rows, and its source connector. Like a replication slot, the
- * database forgets the rows that a task has confirmed.
+ * A simulated database with a few tables of numbered rows, and a source connector that reads it. Like a PostgreSQL
+ * replication slot, the database discards rows once a task has confirmed them.
  */
 import { sleep } from '@skarab/base';
 import {

@@ -1,7 +1,8 @@
 /**
- * The machines that run a service, such as the workers of Kafka Connect, and the HTTP requests to them.
+ * Simulates the machines that run a service, such as Kafka Connect workers, and the HTTP requests that they receive.
  *
- * A process that cannot start is started again, as an init system would do. A process that fails later is a violation.
+ * A process that cannot start is started again, as an init system would do. If a process fails after it has started,
+ * the run fails.
  */
 import { type Clock, KafkaError, type Logger, withDeadline } from '@skarab/base';
 import type { Simulation } from '../cluster/simulation.ts';
@@ -32,7 +33,7 @@ const FIRST_MACHINE = 200;
 const RESTART_MS = 500;
 const REQUEST_TIMEOUT_MS = 4000;
 const MAX_LATENCY_MS = 5;
-/** How long a process that has resumed takes to notice that it has been superseded. */
+/** After a frozen process resumes, it takes this long to notice that another process has replaced it. */
 const LATE_MS = 2000;
 const MAX_SHUTDOWN_MS = 60_000;
 

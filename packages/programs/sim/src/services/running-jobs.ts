@@ -1,6 +1,6 @@
 /**
- * Tracks the connectors and tasks that are running, as their plugins report it, and compares that with the status that
- * the workers report.
+ * Tracks which connectors and tasks are really running, according to their plugins. It compares that with the status
+ * that the workers report.
  */
 import { ConnectError, type Herder } from '@skarab/connect';
 import type { ConnectorContext, PluginSettings, Properties } from '@skarab/connector';

@@ -1,6 +1,6 @@
 /**
- * The applications on the cluster that a replicator reads. There is a producer for each partition, and a consumer group
- * that follows the producers.
+ * Simulates the applications on a replicator's source cluster: one producer for each partition, and a consumer group
+ * that reads what they write.
  *
  * Each producer uses a different codec. The producers of odd partitions write in transactions, and abort some of them.
  */
@@ -37,7 +37,7 @@ export class SourceApplications {
   #values = 0;
   #isStopped = false;
 
-  /** `maxPauseMs` is the longest time between two bursts of a producer. */
+  /** `maxPauseMs` is the longest time that a producer waits between two bursts of records. */
   constructor(simulation: Simulation, maxPauseMs: number) {
     this.#maxPauseMs = maxPauseMs;
     this.#simulation = simulation;

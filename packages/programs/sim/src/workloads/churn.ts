@@ -36,7 +36,7 @@ const CLASSIC_SHARE = 0.3;
  */
 const INSTANCE_IDS: readonly string[] = ['a', 'b', 'c'];
 const CLASSIC_INSTANCE_IDS: readonly string[] = ['d', 'e'];
-/** What the workload needs to know of its members. */
+/** The properties and methods of a group member that this workload uses. */
 type ChurnMember = Pick<Member, 'start' | 'kill' | 'leave' | 'owned' | 'memberEpoch' | 'instanceId'>;
 
 const ASSIGNORS: readonly (string | null)[] = ['uniform', 'range', null];

@@ -28,7 +28,9 @@ import { RECOVERY_MS } from './workload.ts';
 
 export interface PipelineOptions {
   readonly workers: number;
-  /** The source's `transaction.boundary`. Without it, records arrive at least once. */
+  /**
+   * The source connector's `transaction.boundary`. If undefined, exactly-once is off and records arrive at least once.
+   */
   readonly boundary: 'poll' | 'interval' | 'connector' | undefined;
   /** If true, the group protocol, the rebalance delay and the offsets topic are chosen at random. */
   readonly isVaried: boolean;

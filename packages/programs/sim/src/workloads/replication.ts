@@ -44,7 +44,7 @@ const FLOW = { source: 'A', target: 'B' };
 export const COPY = `A.${EVENTS_TOPIC}`;
 const CONNECTORS = ['MirrorSourceConnector', 'MirrorCheckpointConnector'];
 const MAX_PARTITIONS = 4;
-/** The time in which a replicator finds a new partition, and begins to act on it. */
+/** How long a replicator may take to discover a new partition and start handling it. */
 const DISCOVERY_MS = 1500;
 
 const FILE = {

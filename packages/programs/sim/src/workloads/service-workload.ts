@@ -1,4 +1,7 @@
-/** The interface of workloads whose records pass through a service, and helpers that check the records' order. */
+/**
+ * Defines the interface for workloads that pass records through a service. It also has helpers that check the order of
+ * the records.
+ */
 import assert from 'node:assert/strict';
 import { CommittedReader } from '../clients/committed-reader.ts';
 import type { CommittedRecord } from '../clients/committed-records.ts';
@@ -11,7 +14,7 @@ export interface ServiceWorkload extends Workload {
   readonly fleet: Omit<Fleet, 'call'>;
   /** Starts the processes, and resolves when records flow. Faults may already happen meanwhile. */
   begin(): Promise<void>;
-  /** Changes how the work is divided, while records flow. */
+  /** Changes how the service divides its work among tasks or processes, while records keep flowing. */
   redivide(): Promise<void>;
   /** Performs a random action that an operator may perform at any time. */
   meddle(): void;

@@ -5,7 +5,7 @@ import type { Simulation } from '../cluster/simulation.ts';
 import { REPLICATION_FACTOR } from '../scenarios/scenario.ts';
 import { RECOVERY_MS, type TopicConfigs } from './workload.ts';
 
-/** What all workloads have in common: they create topics, and producers write to them. */
+/** The base class of workloads that create topics and write to them with producers. */
 export abstract class WritingWorkload {
   protected readonly simulation: Simulation;
   protected readonly admin: Admin;

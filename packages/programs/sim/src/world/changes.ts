@@ -10,7 +10,7 @@ const SIZE_BYTES = 4;
 const CLIENT_ID = 14;
 
 export class Changes {
-  /** The changes in flight, by their correlation IDs. */
+  /** The names of the state-changing requests that await a response, by correlation ID. */
   readonly #inFlight = new Map<number, string>();
   /** The bytes of a response that is still incomplete. */
   #received = Buffer.alloc(0);

@@ -131,7 +131,7 @@ export class SimNetwork {
   }
 }
 
-/** Returns the port of a process's listener. The process number can be derived from it. */
+/** Returns the port of a process's listener. The port encodes the process number. */
 export function portOf(process: number, index: number): number {
   return (2000 + process) * 10 + index;
 }

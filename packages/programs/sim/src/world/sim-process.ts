@@ -16,7 +16,7 @@ export interface Step {
   /** Names the change, such as `Produce of CLIENT_ID`. */
   readonly change: string;
   readonly isDone: boolean;
-  /** The port of the broker, if the change is made by one. */
+  /** The broker's port, if the change is a request to a broker. */
   readonly port?: number;
 }
 

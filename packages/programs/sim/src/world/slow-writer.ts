@@ -1,6 +1,6 @@
 /**
- * Simulates the writer of one log directory on a node with several log directories. Changes reach the disk one by one,
- * so the node can be killed between any two of them.
+ * Simulates the writer that each log directory has when a node has several of them. Changes reach the disk one by one,
+ * so the node can be killed between any two changes.
  */
 import { type Clock, sleep } from '@skarab/base';
 import { type Change, ChangeApplier, type ChangeWriter, type Storage } from '@skarab/storage';

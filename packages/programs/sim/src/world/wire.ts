@@ -12,7 +12,7 @@ import type { Trace } from './trace.ts';
 /** Probability that bytes arrive in two parts. */
 const SPLIT_SHARE = 0.1;
 
-/** What a connection needs of the `SimNetwork`. */
+/** The members of `SimNetwork` that a connection uses. */
 interface Network {
   readonly clock: Clock;
   readonly random: Random;

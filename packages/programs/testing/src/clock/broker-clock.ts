@@ -9,7 +9,7 @@ export interface AdvanceOptions {
   readonly keepMembers?: boolean;
 }
 
-/** The time of brokers. */
+/** The clock of the test brokers. A test can read it and move it forward. */
 export interface BrokerClock {
   /** Returns the time of the brokers, in milliseconds like `Date.now()`. */
   now(): number;

@@ -1,8 +1,8 @@
 /**
- * Lets the time of brokers jump, so that tests need not wait for retention, sessions or transactions.
+ * Moves the brokers' clock forward, so that tests need not wait for retention or for session and transaction timeouts.
  *
- * Only records, groups, transactions and delayed requests use this time. Connections, broker heartbeats and replication
- * use real time, so that a jump does not disconnect anything.
+ * Only records, groups, transactions and delayed requests use this clock. Connections, broker heartbeats and
+ * replication use real time, so that a jump does not disconnect anything.
  */
 import { type Duration, durationMs, keepingAlive, sleep, systemClock } from '@skarab/base';
 import type { LocalClient } from '@skarab/broker';

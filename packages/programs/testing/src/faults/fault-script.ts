@@ -23,7 +23,7 @@ export class FaultScript implements Faults {
   readonly #nameOf: TopicNames;
   readonly #faults: Fault[] = [];
 
-  /** `nameOf` finds the topics of requests that use topic IDs. */
+  /** `nameOf` resolves a topic ID to its name, for requests that identify topics by ID. */
   constructor(nameOf: TopicNames) {
     this.#nameOf = nameOf;
   }

@@ -11,7 +11,7 @@ export type TopicPredicate = (topic: string, partition: number | undefined) => b
 
 interface TopicSelector {
   readonly isSelected: TopicPredicate;
-  /** Whether array elements without topics stay in the message. */
+  /** Whether to keep array elements that do not refer to a topic. */
   readonly keepsOthers: boolean;
   /** Returns the name of a topic, or undefined if the ID is unknown. */
   readonly nameOf: (topicId: string) => string | undefined;

@@ -3,8 +3,8 @@ import { ZERO_UUID } from '@skarab/base';
 import { isFields } from './message-topics.ts';
 
 /**
- * The fields that identify an array element in a response, for elements that contain partitions directly or at a deeper
- * level.
+ * The fields by which array elements of two responses are matched. They apply to elements that contain partitions,
+ * directly or at a deeper level.
  */
 const KEYS = ['groupId', 'transactionalId', 'producerId', 'topicId', 'name', 'topic', 'topicName', 'resourceName'];
 

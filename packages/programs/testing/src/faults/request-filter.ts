@@ -1,6 +1,4 @@
-/**
- * Selects the requests that a fault applies to, and the part of them that fails.
- */
+/** Selects the requests that a fault applies to and, within each request, the topics and partitions that fail. */
 import type { RequestContext } from '@skarab/broker';
 import type { ApiRequests } from '@skarab/protocol';
 import type { RequestSelection } from './faulty-handlers.ts';

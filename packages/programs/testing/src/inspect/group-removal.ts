@@ -20,8 +20,8 @@ import type { Group } from './group.ts';
 /** The epoch with which a member leaves its group. */
 const LEAVE = -1;
 /**
- * The error codes that mean that the group is gone. A group without committed offsets already disappears when its last
- * member leaves.
+ * The DeleteGroups results that are not failures. The group may be gone already, because a group without committed
+ * offsets disappears when its last member leaves. Or a running consumer may have joined it again.
  */
 const DELETED: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.NONE,

@@ -28,7 +28,7 @@ type GivenMessage = string | Uint8Array | NewMessage;
 /** What `produce()` takes: one message or a list. A string or bytes stand for a message with this value. */
 export type GivenMessages = GivenMessage | readonly GivenMessage[];
 
-/** What a test can see and do in a broker or cluster without a client. */
+/** The methods with which a test inspects and changes a broker or cluster, without needing a Kafka client. */
 export interface Inspection {
   /**
    * Appends messages to a topic and resolves with their positions. Creates the topic if `auto.create.topics.enable` is

@@ -1,12 +1,10 @@
-/**
- * Waits for messages in a topic. The error after a timeout shows what is there instead.
- */
+/** Waits for messages in a topic. After a timeout, the error lists the messages that the topic does contain. */
 import { describeMissingTopic, type LocalBrokers, topicOf } from './local-brokers.ts';
 import type { StoredMessage } from './stored-message.ts';
 import { TopicReader } from './topic-reader.ts';
 import { type WaitOptions, waitFor } from './waiting.ts';
 
-/** A number of messages, or the condition for one message. */
+/** What to wait for: a number of messages, or a predicate that at least one message must satisfy. */
 export type ExpectedMessages = number | ((message: StoredMessage) => boolean);
 
 const MAX_SHOWN = 10;

@@ -27,7 +27,7 @@ export interface MessagePosition {
   readonly offset: number;
 }
 
-/** A message with its index in the call. */
+/** A message, and its index in the list that was passed to `produce`. */
 interface Placed {
   readonly index: number;
   readonly record: SimpleRecord;
@@ -47,7 +47,7 @@ const RETRIED: ReadonlySet<ErrorCode> = new Set([
 
 export class MessageWriter {
   readonly #brokers: LocalBrokers;
-  /** Counts the calls, to select the partition of messages without a key. */
+  /** Counts the `produce` calls. The count selects the partition for messages without a key. */
   #calls = 0;
 
   constructor(brokers: LocalBrokers) {

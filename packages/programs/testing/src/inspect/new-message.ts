@@ -1,4 +1,4 @@
-/** The short forms in which a test can write the messages that it produces. */
+/** The shorthand forms that `produce()` accepts for a message. */
 import type { SimpleRecord } from '@skarab/records';
 
 /** Strings and bytes are stored as they are; `null` is a tombstone; everything else becomes JSON. */

@@ -87,8 +87,8 @@ function copyOf(bytes: Uint8Array | null): Uint8Array | null {
 }
 
 /**
- * Returns a string only for UTF-8 without a zero byte. Binary formats such as Avro can be valid UTF-8 by chance, but
- * they almost always contain a zero.
+ * Returns a string if the bytes are valid UTF-8 and contain no zero byte, and otherwise the bytes. Binary formats such
+ * as Avro can be valid UTF-8 by chance, but they almost always contain a zero byte.
  */
 function decode(bytes: Uint8Array | null): StoredField {
   return bytes === null || !isUtf8(bytes) || bytes.includes(0) ? bytes : Buffer.from(bytes).toString();

@@ -67,7 +67,7 @@ export class TestListeners {
   }
 }
 
-/** Returns the name in upper case, as Kafka compares it. */
+/** Validates a listener name and returns it in upper case, because Kafka compares listener names in upper case. */
 function checkedName(name: string): string {
   if (!/^\w+$/.test(name)) throw new TypeError(`invalid listener name '${name}'; use letters, digits and '_'`);
   const upper = name.toUpperCase();

@@ -9,7 +9,10 @@ import { isCopyable } from '@skarab/client/batches';
 import type { RecordBatch } from '@skarab/records';
 
 export interface MergeSizes {
-  /** Compressed batches below this size are merged. `uncompressedBytes` is the same limit for uncompressed batches. */
+  /**
+   * Compressed batches below this size are merged. `uncompressedBytes` is the corresponding threshold for uncompressed
+   * batches.
+   */
   readonly compressedBytes: number;
   readonly uncompressedBytes: number;
   /** The largest batch that the target topic accepts. */

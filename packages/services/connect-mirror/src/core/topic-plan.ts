@@ -1,6 +1,6 @@
 /**
- * Computes the changes that give remote topics the configurations and ACLs of their source topics. Once they are
- * applied, a second run finds no changes.
+ * Computes the changes that copy the configurations and ACLs of source topics to their remote topics. Once the changes
+ * are applied, a second run finds none.
  */
 import type { AclBinding, ConfigEntry } from '@skarab/client';
 import type { Filter } from './selection.ts';
@@ -8,8 +8,8 @@ import type { Filter } from './selection.ts';
 export interface ConfigRules {
   readonly isExcluded: Filter;
   /**
-   * Which default the remote topic gets for a configuration that the source topic does not set: the source cluster's if
-   * true, and the target cluster's if false.
+   * Decides what happens to a configuration that the source topic does not set. If true, the remote topic gets the
+   * source cluster's default. If false, it gets the target cluster's default.
    */
   readonly usesSourceDefaults: boolean;
 }

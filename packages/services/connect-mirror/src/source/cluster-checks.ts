@@ -1,5 +1,5 @@
 /**
- * Detects two misconfigurations with which a flow would run, but write to the wrong cluster:
+ * Detects two misconfigurations that would let a flow run without errors while it writes to the wrong cluster:
  *
  * - The source and the target are the same cluster.
  * - The worker does not belong to the target cluster.

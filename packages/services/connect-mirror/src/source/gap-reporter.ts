@@ -1,6 +1,6 @@
 /**
- * Reports offsets that are no longer available in the source: in the log, in metrics, and as a record in the target's
- * gaps topic.
+ * Reports gaps, which are source offsets that are no longer available. Each gap is logged, counted in the metrics, and
+ * written to the gaps topic in the target cluster.
  */
 import { Buffer } from 'node:buffer';
 import { getOrInsert } from '@skarab/base';
@@ -48,7 +48,7 @@ export class GapReporter {
   /**
    * Reports one gap.
    *
-   * @throws PermanentError afterwards, if `gap.policy=fail`.
+   * @throws PermanentError after the gap is reported, if `gap.policy=fail`.
    */
   async report(gap: Gap): Promise<void> {
     const { settings, logger, clock } = this.#context;

@@ -15,7 +15,10 @@ export class InternalTopicWriter {
   readonly #topic: NewTopic;
   #producer: Producer | undefined;
   #retryAtMs = 0;
-  /** Separate from the task's signal, because a stopping task still writes its remaining records. */
+  /**
+   * Aborts writes. It is separate from the task's signal, because a stopping task must still write its remaining
+   * records.
+   */
   readonly #closed = new AbortController();
 
   constructor(context: MirrorContext, side: Side, topic: NewTopic) {

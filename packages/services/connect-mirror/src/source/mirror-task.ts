@@ -171,8 +171,8 @@ export class MirrorTask implements SourceTask {
       partition.topicId = typeof topicId === 'string' && isUuid(topicId) ? topicId : undefined;
       if (typeof copyOffset === 'number') {
         partition.withheldRuns.baseOffset = copyOffset;
-        // Assume that the remote partition has at least one record. `copyOffset` is stored only after a fetch. It may
-        // still be 0, because its value is from before the fetched records were written.
+        // Assume that the remote partition has at least one record, because `copyOffset` is stored only after a fetch.
+        // `copyOffset` itself may still be 0, because it was computed before the fetched records were written.
         partition.downstreamEndOffset = Math.max(1, copyOffset);
       }
       this.#seek(partition, Math.max(0, offset + 1));

@@ -1,6 +1,6 @@
 /**
  * Publishes the mapping from upstream to downstream offsets, both as offset runs and as MirrorMaker 2's offset syncs.
- * Losing either only makes offset translation less exact.
+ * If some runs or syncs are lost, offset translation merely becomes less exact.
  */
 import { getOrInsert, sleep, withDeadline } from '@skarab/base';
 import type { ConnectorContext, TopicPartition } from '@skarab/connector';
@@ -29,7 +29,7 @@ const RUNS_CONFIGS = {
 
 interface Progress {
   readonly partition: TopicPartition;
-  /** The runs to publish next, starting with the last published one, which may have grown. */
+  /** The runs to publish next. The first is the run that was published last, because it may have grown since. */
   runs: OffsetRuns;
   hasNewRuns: boolean;
   /**

@@ -1,4 +1,4 @@
-/** Declares and loads Kafka's `ssl.*` settings with a prefix, such as `http.ssl.*`. */
+/** Declares and loads a prefixed variant of Kafka's `ssl.*` settings, such as `http.ssl.*`. */
 import { type PluginSettings, setting } from '@skarab/connector';
 import type { TlsFiles } from '@skarab/http-client';
 

@@ -10,8 +10,8 @@ import type { PayloadReader, PayloadWriter } from '@skarab/serde/format';
 export interface ConnectFormat {
   readonly type: SchemaType;
   /**
-   * Converts a Connect schema to the schema to register. Returns undefined if the format cannot describe schemaless
-   * values.
+   * Converts a Connect schema to the schema text that is registered. For a schemaless value, it returns undefined if
+   * the format cannot describe such values.
    */
   schemaText(schema: Schema | undefined): string | undefined;
   /**

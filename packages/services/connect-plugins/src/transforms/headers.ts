@@ -1,4 +1,4 @@
-/** The transforms of headers: InsertHeader, DropHeaders and HeaderFrom. */
+/** The transforms that change headers: InsertHeader, DropHeaders and HeaderFrom. */
 import { ConfigError, DataError, defineTransform, perSchema, type StructSchema, setting } from '@skarab/connector';
 import { parseHeaderText } from '../core/data/header-text.ts';
 import { fieldOf } from '../core/data/values.ts';

@@ -1,4 +1,4 @@
-/** Helpers with which transforms rebuild structs and schemaless objects. */
+/** Helpers that transforms use to rebuild structs and schemaless objects. */
 import {
   type ConnectRecord,
   type Data,

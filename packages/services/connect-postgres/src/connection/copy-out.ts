@@ -12,7 +12,7 @@ import type { Connection } from './connection.ts';
 const MAX_QUEUED_BYTES = 64 * 1024;
 
 export interface CopyListener<Item> {
-  /** Decodes one message. The result must not share memory with `bytes`, which are reused. */
+  /** Decodes one message. The result must not share memory with `bytes`, because that buffer is reused. */
   decode(bytes: Buffer): Item;
   /** Called when an item is added to an empty queue, and when the command ends. */
   onChange(): void;

@@ -1,4 +1,7 @@
-/** TLS options, with the `sslmode` values and file formats of PostgreSQL's JDBC driver. */
+/**
+ * Builds TLS options for a database connection. It accepts the same `sslmode` values and file formats as PostgreSQL's
+ * JDBC driver.
+ */
 import type { ConnectionOptions } from 'node:tls';
 import { crypto } from '@skarab/base';
 import { readNamedFile } from '@skarab/config';

@@ -41,7 +41,10 @@ export interface StreamStart {
   /** Whether `lsn` comes from a stored source offset. */
   readonly isStored: boolean;
   readonly resume: ResumePoint | undefined;
-  /** The end of the WAL when the task started. The transaction in `resume` committed before this LSN. */
+  /**
+   * The end of the WAL when the task started. The partly delivered transaction that `resume` refers to committed before
+   * this LSN.
+   */
   readonly walEnd: Lsn;
   /**
    * Whether a Kafka transaction is committed at the end of each database transaction
@@ -105,8 +108,8 @@ export class ChangeStream {
   }
 
   /**
-   * Whether all transactions that committed before `lsn` have been emitted. The `next` message is inspected too,
-   * because it may show that the stream is past `lsn`.
+   * Whether all transactions that committed before `lsn` have been emitted. `next` is the message that comes next in
+   * the stream. It is inspected too, because it may show that the stream is already past `lsn`.
    */
   hasPassed(lsn: Lsn, next: Message | undefined): boolean {
     if (!this.isBetweenTransactions) return false;

@@ -1,6 +1,6 @@
 /**
- * The settings that mask, hash or truncate a column, or propagate its source type. Their arguments are part of their
- * names, as in `column.mask.with.12.chars`.
+ * Implements the settings that mask, hash or truncate a column, or propagate its source type. Each such setting has its
+ * arguments in its name, as in `column.mask.with.12.chars`.
  */
 import { Buffer } from 'node:buffer';
 import { crypto } from '@skarab/base';

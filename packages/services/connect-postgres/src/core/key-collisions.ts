@@ -19,7 +19,7 @@ import type { Table } from './table.ts';
 const MAX_TAKEN = 100_000;
 /**
  * The maximum length of a snapshot's SQL filter. Filters are stored in every source offset, so they must stay small. If
- * a filter would be longer, or if `MAX_PENDING` requests are queued, the whole table is read instead.
+ * a filter would exceed this length, or if `MAX_PENDING` requests are already queued, the whole table is read instead.
  */
 const MAX_FILTER_LENGTH = 2000;
 const MAX_PENDING = 20;

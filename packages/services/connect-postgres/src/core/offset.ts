@@ -37,7 +37,7 @@ export interface StoredOffset {
   readonly lsn: Lsn;
   /**
    * Whether `lsn` is exactly the end of a transaction. It is false for an offset that Debezium wrote before it saw its
-   * first commit, which has only an earlier LSN.
+   * first commit. Such an offset has no `lsn_commit`, only an earlier LSN.
    */
   readonly isExact: boolean;
   readonly resume: ResumePoint | undefined;
@@ -97,7 +97,8 @@ function parseResumePoint(offset: SourceKey): ResumePoint | undefined {
 }
 
 /**
- * Converts a bigint to a number if that loses no precision, which is how offsets look after a round trip through JSON.
+ * Converts a bigint to a number if that loses no precision. The result then has the same type as an offset field that
+ * was stored as JSON and read back.
  */
 export function compact(value: bigint): number | bigint {
   return value <= 9_007_199_254_740_991n ? Number(value) : value;

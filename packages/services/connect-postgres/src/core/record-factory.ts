@@ -42,7 +42,7 @@ export const timeOf = (us: bigint): Time => ({ ms: us / 1000n, us, ns: us * 1000
 export interface SourceInfo {
   readonly time: Time;
   readonly txId: bigint | null;
-  /** The first half of the `source.sequence` JSON string, which holds the previous transaction's commit LSN. */
+  /** The first half of the JSON string `source.sequence`. This half holds the previous transaction's commit LSN. */
   readonly sequenceStart: string;
   readonly origin?: string;
   readonly originLsn?: Lsn;

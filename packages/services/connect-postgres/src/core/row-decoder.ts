@@ -19,7 +19,7 @@ interface ColumnDecoder extends Field {
   /** The field value for SQL NULL. It is null unless the column is masked. */
   readonly nullValue: unknown;
   /**
-   * The field value to use when the old row omits this column, which happens if the column is not in the replica
+   * The field value to use when the old row omits this column. The old row omits columns that are not in the replica
    * identity.
    */
   readonly omittedValue: unknown;

@@ -61,7 +61,10 @@ export class SnapshotQueue {
    */
   afterKey: PageKey | undefined;
   lastKey: PageKey | undefined;
-  /** The offset of the next record in the signal topic. It is kept here until the signal consumer has committed it. */
+  /**
+   * The offset of the next record to read from the signal topic. It is kept here until the signal consumer has
+   * committed it.
+   */
   signalOffset: number | undefined;
   #incremental: readonly SnapshotRequest[] = [];
   #incrementalText = '';

@@ -78,7 +78,8 @@ export class SnapshotWindow {
     const isDelivered = !next.includes(undefined) && !this.#skipped.includes(change.kind === 'INSERT' ? 'c' : 'u');
     if (isDelivered) this.#rows.delete(key!);
     else if (row !== undefined && this.#rows.get(key!) !== row) this.isStale = true;
-    // The stream's record is skipped or lacks a TOAST value, so keep the row in the snapshot, updated to its new state.
+    // The stream either emits no record for this change, or emits one that lacks a TOAST value. So keep the row in the
+    // snapshot, and update it to its new state.
     else if (row !== undefined) row.tuple = next.map((text, index) => (text === undefined ? row.tuple[index] : text));
   }
 

@@ -1,4 +1,4 @@
-/** What is known about a table: from the stream's Relation message, and from the catalog. */
+/** Describes a table, by combining the stream's Relation message with PostgreSQL's catalog. */
 
 import type { TableName } from './capture-filters.ts';
 import type { Relation } from './pgoutput.ts';

@@ -1,11 +1,11 @@
 /**
- * The rows that an interrupted initial snapshot has not delivered yet.
+ * Tracks the rows that an interrupted initial snapshot has not delivered yet.
  *
  * The resumed snapshot sees a newer state of the database, and the stream first catches up to that state. Meanwhile,
- * the stream skips inserts and updates of these rows, because the snapshot will deliver their latest version.
+ * the stream skips inserts and updates of the undelivered rows, because the snapshot will deliver their latest version.
  *
- * Deletes are never skipped. They cannot cause a duplicate, and the row may be in the topic from before an offset
- * reset.
+ * Deletes are never skipped, for two reasons. They cannot cause a duplicate. And the topic may already contain the row,
+ * from a run before an offset reset.
  */
 import { getOrInsert } from '@skarab/base';
 import type { RowChange, Tuple } from './pgoutput.ts';

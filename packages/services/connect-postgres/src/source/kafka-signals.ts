@@ -11,7 +11,7 @@ import { Wakeup } from './wakeup.ts';
 const COMMIT_TIMEOUT_MS = 5000;
 
 export class KafkaSignals {
-  /** The signal that is waiting to be handled, with the offset of the record after it. */
+  /** The signal that is waiting to be handled, and the offset that follows its record in the signal topic. */
   next: { readonly row: Tuple; readonly offset: number } | undefined;
   readonly #dependencies: TaskDependencies;
   readonly #partition: { readonly topic: string; readonly partition: number };

@@ -1,4 +1,4 @@
-/** Prepares the publication and the replica identities of the captured tables. */
+/** Sets up the PostgreSQL publication, and sets the replica identity of each captured table. */
 import { JavaPattern, type Logger, PermanentError } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { quoteIdentifier, quoteTable } from '../connection/sql.ts';

@@ -1,6 +1,6 @@
 /**
- * Warns before the WAL retained by the slot fills the database's disk. It runs in the connector and not the task,
- * because the risk is greatest when the task has failed.
+ * Warns before the WAL that the replication slot retains fills the database's disk. This check runs in the connector
+ * rather than in the task, because the risk is greatest when the task has failed.
  */
 import { sleep } from '@skarab/connector';
 import { inSession, type SourceContext } from './connections.ts';

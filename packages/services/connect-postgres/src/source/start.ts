@@ -23,8 +23,8 @@ import type { TaskDependencies } from './task-dependencies.ts';
 import { Wakeup } from './wakeup.ts';
 
 /**
- * The cap on a batch. Transforms and converters take a few milliseconds for this many records, and block the event loop
- * meanwhile.
+ * The maximum number of records in a batch. Transforms and converters take a few milliseconds for this many records,
+ * and block the event loop meanwhile.
  */
 const MAX_BATCH_LENGTH = 256;
 const DROP_TIMEOUT_MS = 10_000;
@@ -74,8 +74,8 @@ export async function startTask(context: TaskDependencies['context']): Promise<S
   const { streams, takesSnapshot } = snapshotPolicy(settings, offset);
   if (!streams) return { batches: () => snapshotOnly(dependencies, takesSnapshot), close: () => closing.abort() };
 
-  // The context's signal aborts the replication connection only during startup. Afterwards, it must stay open to
-  // confirm the final offsets.
+  // Let the context's signal abort the replication connection only during startup. Afterwards, the connection must stay
+  // open, so that a stopping task can confirm its final offsets.
   const stopStart = (): void => closing.abort();
   context.signal.addEventListener('abort', stopStart);
 

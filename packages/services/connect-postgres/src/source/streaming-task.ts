@@ -251,8 +251,8 @@ export class StreamingTask implements SourceTask {
   }
 
   /**
-   * Does the work that is allowed only between transactions. It handles Kafka signals and starts snapshots. It also
-   * emits heartbeats, and offsets while there are no changes.
+   * Does the work that is allowed only between transactions. It handles Kafka signals, starts snapshots and emits
+   * heartbeats. While there are no changes, it also emits the current offset.
    */
   async *#runMaintenance(): AsyncGenerator<SourceItem[]> {
     const { context, records, queue } = this.#dependencies;

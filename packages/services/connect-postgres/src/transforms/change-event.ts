@@ -1,4 +1,4 @@
-/** Helpers with which Debezium's single message transforms (SMTs) read change events. */
+/** Helpers that Debezium's single message transforms (SMTs) use to read change events. */
 import { type ConnectRecord, DataError, type Schema, type StructSchema } from '@skarab/connector';
 
 export type Struct = Readonly<Record<string, unknown>>;

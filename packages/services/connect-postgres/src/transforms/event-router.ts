@@ -1,4 +1,7 @@
-/** Debezium's outbox event router. It turns each insert into an outbox table into the event that the row describes. */
+/**
+ * Debezium's outbox event router. For each row that is inserted into an outbox table, it emits the event that the row
+ * describes.
+ */
 
 import { getOrInsert } from '@skarab/base';
 import {

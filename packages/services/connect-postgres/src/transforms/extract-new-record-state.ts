@@ -44,7 +44,9 @@ const settings = {
 };
 type Settings = SettingsOf<typeof settings>;
 
-/** An envelope field that `add.fields` or `add.headers` copies to the output. */
+/**
+ * A field of the change event that is listed in `add.fields` or `add.headers`, and so is copied to the output record.
+ */
 interface Reference extends Field {
   readonly read: (event: Struct) => unknown;
 }

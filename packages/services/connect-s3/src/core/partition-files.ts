@@ -1,9 +1,10 @@
 /**
- * Distributes the records of one partition to files, one per directory. All open files are closed together, so each set
- * of files covers one contiguous offset range. core/plan.ts explains how this gives exactly-once delivery.
+ * Distributes the records of one partition among files, with one file per directory. All open files are closed
+ * together, so each set of files covers one contiguous offset range. core/plan.ts explains how this gives exactly-once
+ * delivery.
  *
- * This class does no I/O, and gets the time as an argument. The caller uploads the sets in `closed` in order, and
- * removes them from that list.
+ * This class does no I/O, and gets the time as an argument. Closed sets are appended to the list `closed`. The caller
+ * uploads them in order, and removes them from that list.
  */
 import { Buffer } from 'node:buffer';
 import { DataError, type SinkRecord } from '@skarab/connector';
@@ -23,7 +24,8 @@ export interface FileLayout {
 export interface ClosedFiles {
   readonly fromOffset: number;
   /**
-   * The plan to store before uploading the files. It is undefined if the files complete a plan that is already stored.
+   * The plan to store before uploading the files. It is undefined if these are the missing files of a plan that is
+   * already stored.
    */
   readonly plan: Plan | undefined;
   readonly files: readonly RecordFile[];
@@ -118,7 +120,10 @@ export class PartitionFiles {
     if (nowMs >= this.dueMs) this.close();
   }
 
-  /** Closes the open files and creates their plan. It does nothing unless `canClose` is true. */
+  /**
+   * Closes the open files, and creates the `Plan` that lists their names and their offset range. It does nothing unless
+   * `canClose` is true.
+   */
   close(): void {
     if (!this.canClose) return;
     const { fromOffset, byDirectory } = this.#open!;

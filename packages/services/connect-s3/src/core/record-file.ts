@@ -1,4 +1,7 @@
-/** Buffers the records of one directory. Their values, keys and headers each become a separate object. */
+/**
+ * Buffers the records of one directory. They are uploaded as up to three objects: one for the values, one for the keys
+ * and one for the headers.
+ */
 import { javaText } from '@skarab/connect-plugins/data';
 import { type Data, type Schema, type SinkRecord, schemaOf } from '@skarab/connector';
 import type { FileWriter, Format } from '../formats/format.ts';
@@ -7,8 +10,8 @@ import type { S3Settings } from '../s3-settings.ts';
 import type { PlannedFile } from './plan.ts';
 
 /**
- * The formats for values, keys and headers. The last two are undefined unless `store.kafka.keys` or
- * `store.kafka.headers` is set.
+ * The formats for values, keys and headers. The key format is undefined unless `store.kafka.keys` is set, and the
+ * header format unless `store.kafka.headers` is set.
  */
 export interface Formats {
   readonly value: Format;

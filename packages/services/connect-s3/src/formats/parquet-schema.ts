@@ -29,7 +29,10 @@ export interface Table {
   readonly rowOf: (value: unknown) => unknown[];
 }
 
-/** The precision for a decimal whose schema declares none. It is the highest that common Parquet readers keep exact. */
+/**
+ * The precision for a decimal whose schema declares none. It is the highest precision that common Parquet readers
+ * handle without rounding.
+ */
 const USUAL_PRECISION = 38;
 
 const PRIMITIVES: Readonly<Record<string, Leaf>> = {

@@ -25,8 +25,8 @@ export interface MemberAssignment {
 export interface Plan {
   readonly assignments: readonly MemberAssignment[];
   /**
-   * Maps each job's key to the URL of its owner. It includes jobs that are reserved for a worker that has left the
-   * group.
+   * Maps each job's key to the URL of the worker that owns the job. Jobs that are reserved for a worker that has left
+   * the group are included.
    */
   readonly owners: ReadonlyMap<string, string>;
   /**

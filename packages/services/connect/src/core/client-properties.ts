@@ -29,7 +29,7 @@ export const MAX_INT = 0x7fffffff;
 export const isClientProperty = (name: string): boolean => !name.startsWith('config.providers') && Kafka.knows(name);
 
 /**
- * Drops the properties that clients do not know, as Java's clients ignore them. It also caps durations at 2^31 - 1 ms,
+ * Drops unknown client properties, because Java's clients ignore them too. It also caps durations at 2^31 - 1 ms,
  * because Java users often write Long.MAX_VALUE for "no limit".
  */
 export function knownToClients(properties: Properties): Properties {

@@ -1,7 +1,4 @@
-/**
- * The connectors and tasks of a cluster, as the records of the config topic describe them. Source:
- * KafkaConfigBackingStore.
- */
+/** The connectors and tasks of a cluster, as replayed from the config topic. Source: KafkaConfigBackingStore. */
 import { CorruptDataError, getOrInsert } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
 import type { RestartScope, SessionKey, TargetState } from './config-records.ts';
@@ -39,7 +36,10 @@ const TARGETS: readonly unknown[] = ['STARTED', 'PAUSED', 'STOPPED'];
 const WITHOUT_TASKS = { tasks: [], tasksRevision: -1, appliedConfig: undefined, needsFencing: false };
 
 export class ConfigState {
-  /** The offset after the last applied record, or -1. Workers compare it during a rebalance. */
+  /**
+   * The offset after the last applied record, or -1. During a rebalance, workers compare these offsets to find out who
+   * is behind.
+   */
   offset = -1;
   /** The offset after the last record that requires a rebalance. */
   jobsOffset = -1;
@@ -53,8 +53,8 @@ export class ConfigState {
   /** Task configurations that have been read, and are waiting for their commit record. */
   readonly #uncommitted = new Map<string, Map<number, Properties>>();
   /**
-   * The task count from each connector's last fencing record. It is kept after the connector is deleted, because zombie
-   * tasks may still be running.
+   * The task count from each connector's last fencing record. The count is kept after the connector is deleted, because
+   * zombie tasks may still be running.
    */
   readonly #fencedCounts = new Map<string, number>();
 

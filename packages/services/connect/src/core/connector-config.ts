@@ -1,6 +1,6 @@
 /**
- * The settings that the worker reads from the configuration of every connector. Source: ConnectorConfig,
- * SourceConnectorConfig, SinkConnectorConfig.
+ * The common connector settings, which the worker itself reads from each connector's configuration. Source:
+ * ConnectorConfig, SourceConnectorConfig, SinkConnectorConfig.
  */
 import { ConfigError, reasonInvalidTopicName } from '@skarab/base';
 import { JavaPattern, type Properties, setting, withoutPrefix } from '@skarab/connector';
@@ -183,7 +183,10 @@ export const ownConfig = {
   ),
 };
 
-/** The predicate settings that every transform has in addition to its own. */
+/**
+ * The settings that make a transform conditional on a predicate. Every transform accepts them in addition to its own
+ * settings.
+ */
 export const conditionConfig = {
   predicate: setting.string('The name of the predicate that decides whether the transform applies.', { default: null }),
   negate: setting.boolean('Whether the transform applies where the predicate is false.', { default: false }),

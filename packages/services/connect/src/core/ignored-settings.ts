@@ -6,8 +6,8 @@ import { CONVERTER_ROLES } from './connector-config.ts';
 
 const FILTER = /(black|white)list$|(^|\.)(exclude|include)d?([._]lists?)?$/i;
 /**
- * Matches settings that configure a connector's transforms, converters or clients, or the worker, instead of the
- * connector plugin.
+ * Matches settings that are not meant for the connector plugin. They configure the connector's transforms, converters
+ * or clients, or they are read by the worker.
  */
 const NON_CONNECTOR_SETTING =
   /^(transforms|predicates|topic\.creation|(key|value|header)\.converter)\.|(^|\.)(producer|consumer|admin|cluster)\./;

@@ -5,8 +5,8 @@ const BARE_ADDRESS = /^([\w.-]+|\[[\da-f:.]+\])(:\d+)?$/i;
 const ENCODED_TRAVERSAL = /(\.|%2e){2}(%2f|%5c|;)|(%2f|%5c)(\.|%2e){2}/i;
 
 /**
- * Whether an allowlist entry explicitly covers the address. The entry `*` does not count, so that it cannot let the
- * worker's credentials be sent to any address.
+ * Whether an allowlist entry explicitly covers the address. The wildcard entry `*` does not count, because it would
+ * allow the worker's credentials to be sent to any address.
  */
 export const isListed = (address: string, entries: readonly string[]): boolean =>
   entries.some((entry) => entry === address || isBelow(urlOf(address), entry));

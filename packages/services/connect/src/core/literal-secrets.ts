@@ -42,8 +42,8 @@ export class LiteralSecrets {
   }
 
   /**
-   * Returns the names of the settings that hold literal secrets. With `task`, it also finds secrets that the connector
-   * has copied to other settings of that task.
+   * Returns the names of the settings that hold literal secrets. If `task` is given, it searches that task
+   * configuration instead, where the connector may have copied a secret into a setting with another name.
    */
   namesIn(config: Properties, task = config): string[] {
     const isSecret = this.secretPredicate(config);

@@ -1,8 +1,8 @@
-/** The worker's plugins, looked up by the names that configurations use. */
+/** The catalogue of the worker's plugins. It finds a plugin by any name that a configuration may use for it. */
 import { ConfigError } from '@skarab/base';
 import type { Plugin, PluginSetting } from '@skarab/connector';
 
-/** The plugin types, as the REST API names and orders them. */
+/** The plugin types, with the names and in the order that the REST API uses. */
 export const PLUGIN_TYPES = ['sink', 'source', 'transformation', 'predicate', 'converter', 'header_converter'] as const;
 export type PluginType = (typeof PLUGIN_TYPES)[number];
 export const CONNECTOR_TYPES: readonly PluginType[] = ['sink', 'source'];

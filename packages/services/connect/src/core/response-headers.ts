@@ -3,8 +3,8 @@ import { ConfigError } from '@skarab/base';
 
 const RULE = /^(set|add)(Date)?\s+([!#$%&'*+.^`|~\w-]+)\s*:\s*([\t -~]+)$/i;
 /**
- * Headers that may not be configured, because the server sets them to control the connection and the encoding of the
- * body.
+ * Headers that users may not configure, because the server itself sets them to control the connection and the body's
+ * encoding.
  */
 const RESERVED = /^(connection|content-(length|encoding)|keep-alive|proxy-connection|te|transfer-encoding|upgrade)$/;
 

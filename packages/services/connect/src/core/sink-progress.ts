@@ -5,7 +5,7 @@
 import type { PartitionOffset, TopicPartition } from '@skarab/connector';
 
 interface Progress extends TopicPartition {
-  /** The offset after the last record passed to `put`, or undefined before the first one. */
+  /** The offset after the last record passed to `put`, or undefined if no record has been passed yet. */
   position: number | undefined;
   /** The first offset that may not be durable in the target system. A rewind seeks here. */
   safe: number | undefined;
@@ -57,7 +57,7 @@ export class SinkProgress {
     return this.#offsets('position', partitions);
   }
 
-  /** Returns the offsets to seek to if the task has lost its records that were not yet durable. */
+  /** Returns the offsets to rewind to if the task loses the records that it has not made durable yet. */
   safeOffsets(): PartitionOffset[] {
     return this.#offsets('safe', undefined);
   }

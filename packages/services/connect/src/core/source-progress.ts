@@ -41,7 +41,10 @@ export class SourceProgress {
    */
   #recent: PartitionQueue | undefined;
 
-  /** Registers a record of a source partition, in the order of the source. */
+  /**
+   * Adds a record to the queue of its source partition. Records must be added in the order in which the source produced
+   * them.
+   */
   add(partition: SourceKey, offset: SourceKey | undefined): SubmittedRecord {
     const queue = this.#queueOf(partition);
     const submitted: SubmittedRecord = { queue, offset, isDone: false, next: undefined };
@@ -67,7 +70,10 @@ export class SourceProgress {
     );
   }
 
-  /** Marks offsets that `ready` returned as stored, and forgets source partitions with nothing pending. */
+  /**
+   * Call this after storing the offsets that `ready` returned. It marks them as stored, and forgets source partitions
+   * that have no pending records.
+   */
   onStored(positions: readonly SourcePosition[]): void {
     this.#recent = undefined;
     for (const { sourcePartition, sourceOffset } of positions) {

@@ -52,8 +52,8 @@ export function lookUp(
 }
 
 /**
- * Builds the records for a user's offset changes. It reuses existing keys, and otherwise orders the key's fields as the
- * JVM would.
+ * Builds the offset records for the changes that a user has requested. If a source partition already has a stored key,
+ * that key is reused. A new key gets the field order that the JVM would use.
  */
 export function changeRecords(
   connector: string,

@@ -40,7 +40,7 @@ export interface Validation {
   readonly configs: readonly Entry[];
 }
 
-/** The form order, width and display name of each setting that the worker defines for all connectors. */
+/** For each common connector setting, its position, width and display name in a UI form. */
 const FORM: Readonly<Record<string, readonly [order: number, width: string, title: string]>> = {
   name: [1, 'MEDIUM', 'Connector name'],
   'connector.class': [2, 'LONG', 'Connector class'],
@@ -108,7 +108,7 @@ function describeSetting(name: string, described: SettingDescription): Definitio
   };
 }
 
-/** Returns the form order, width and display name of one of the common connector settings. */
+/** Returns the position, width and display name that a common connector setting has in a UI form. */
 export function formOf(name: string): Partial<Definition> {
   const [order_in_group, width, display_name] = FORM[name]!;
   return { order_in_group, width, display_name };

@@ -23,11 +23,12 @@ export interface Assignment {
   /** The config topic offset on which the assignment is based. */
   readonly offset: number;
   /**
-   * With the eager protocol, all of the worker's jobs. With the cooperative protocols, only the newly assigned ones.
+   * The assigned jobs. With the eager protocol, these are all of the worker's jobs. With the cooperative protocols,
+   * they are only the newly assigned ones.
    */
   readonly jobs: readonly Job[];
   readonly revoked: readonly Job[];
-  /** The scheduled rebalance delay, after which the workers must rejoin, or 0. */
+  /** The time after which the workers must rejoin for a scheduled rebalance, or 0 if none is scheduled. */
   readonly delayMs: number;
 }
 

@@ -1,4 +1,4 @@
-/** The herder: all operations on the connectors of a cluster. The REST API is a thin layer over it. */
+/** The herder, which implements all operations on a cluster's connectors. The REST API is a thin layer over it. */
 import { ConfigError } from '@skarab/base';
 import { HIDDEN } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
@@ -29,7 +29,10 @@ export interface PutOptions {
   readonly target?: TargetState | undefined;
 }
 
-/** The maximum length of a connector name. A limit is needed because the group protocol sends names as strings. */
+/**
+ * The maximum length of a connector name. A limit is needed because the group protocol encodes names as strings of
+ * limited length.
+ */
 const MAX_NAME_LENGTH = 1000;
 
 /**

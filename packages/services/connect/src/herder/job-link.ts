@@ -1,4 +1,7 @@
-/** Implements the `WorkerLink` through which one run of a connector or task calls its worker. */
+/**
+ * Implements `WorkerLink`, the interface that a running connector or task uses to call its worker. Each run has its own
+ * link.
+ */
 import { backoffMs, ConcurrencyLimit, StateError, sleep, withDeadline } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
 import { type ConnectorState, needsTasks, stringProperties } from '../core/config-state.ts';
@@ -90,8 +93,8 @@ export function createJobLink(dependencies: LinkDependencies, run: LinkedRun): J
 }
 
 /**
- * Keeps the task configurations in the config topic equal to those that the connector last generated. They can differ
- * or be missing if a leader dies or stalls in the middle of a write.
+ * Keeps the task configurations in the config topic equal to the ones that the connector last generated. The stored
+ * configurations can be wrong or missing if a leader dies or stalls in the middle of a write.
  */
 class PublishedTasks {
   readonly #dependencies: LinkDependencies;

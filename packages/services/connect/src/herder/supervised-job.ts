@@ -1,6 +1,6 @@
 /**
- * Runs one revision of a connector or task on this worker, and reports its status. It restarts the job after failures,
- * and enforces the shutdown timeout.
+ * Runs a connector or task on this worker for one revision of its configuration, and reports its status. It restarts
+ * the job after failures, and enforces the shutdown timeout.
  */
 import { type Timer, withDeadline } from '@skarab/base';
 import type { TargetState } from '../core/config-records.ts';
@@ -18,7 +18,9 @@ export class SupervisedJob {
   readonly ended: Promise<void>;
   /** The last reported state, or undefined until the job has started or failed. */
   state: JobState | undefined;
-  /** The most recent group generation in which this worker owned the job. It is written into each status. */
+  /**
+   * The most recent group generation in which this worker owned the job. This number is included in each status record.
+   */
   generation: number;
   failures = 0;
   readonly #dependencies: LinkDependencies;
@@ -180,6 +182,9 @@ export class SupervisedJob {
   }
 }
 
-/** Returns the config topic offset that identifies a job's current configuration. The job restarts when it changes. */
+/**
+ * Returns the config topic offset that identifies a job's current configuration. The job restarts when this offset
+ * changes.
+ */
 export const revisionOf = (job: Job, connector: ConnectorState): number =>
   isTask(job) ? connector.tasksRevision : connector.revision;

@@ -45,8 +45,8 @@ export class WorkerGroup implements Membership {
   /** The last assignment plan that this worker computed as leader, with its generation. */
   #led: { readonly plan: Plan; readonly generation: number } | undefined;
   /**
-   * The assignment plan of the current generation, once its rebalance has completed. Undefined if this worker did not
-   * lead the generation.
+   * The assignment plan of the current generation. It is set once the rebalance has completed, and only if this worker
+   * is the leader.
    */
   #plan: Plan | undefined;
   #delay: Timer | undefined;

@@ -6,8 +6,8 @@ import type { Properties } from '@skarab/connector';
 import { type ClientKind, knownToClients } from '../core/client-properties.ts';
 
 /**
- * Matches the security properties. Each is validated on its own and not in combination, because the connector may
- * supply some of them and the worker the rest.
+ * Matches the security properties. They are validated one by one, not as a set, because the connector may supply some
+ * of them and the worker the rest.
  */
 const SECURITY_PROPERTY = /^(ssl|sasl|security)\./;
 const PROTOCOL = /^\s*(SASL_)?(PLAINTEXT|SSL)\s*$/i;

@@ -1,6 +1,6 @@
 /**
- * The interface between a worker and the code that runs a plugin. They may be in different threads, so everything that
- * crosses it is plain data.
+ * The interface between a worker and the code that runs a plugin. The two sides may be in different threads, so all
+ * arguments and results are plain data.
  */
 import type { Properties, SinkOffsetChange, SourceOffsetChange } from '@skarab/connector';
 import type { StringRecord } from '../core/config-records.ts';

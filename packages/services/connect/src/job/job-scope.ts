@@ -29,7 +29,7 @@ interface Client {
   close(options: { timeoutMs: number }): Promise<void>;
 }
 
-/** The fraction of the graceful shutdown timeout during which a sink may still flush. */
+/** A stopping sink may use this fraction of the graceful shutdown timeout to flush. */
 const FLUSH_FRACTION = 0.8;
 const METRIC_NAME = /^[a-zA-Z_]\w*$/;
 
@@ -47,7 +47,8 @@ export class JobScope {
   isPaused = false;
   onPauseChanged: (() => void) | undefined;
   /**
-   * Whether the plugin's abort signal is delayed during a stop, so that it can flush first. It is set for sink tasks.
+   * Whether a stop aborts the plugin's signal only after a delay, so that the plugin can flush first. It is set for
+   * sink tasks.
    */
   flushesOnStop = false;
   readonly #workerContext: WorkerContext;
@@ -192,7 +193,7 @@ export class JobScope {
     });
   }
 
-  /** Registers a cleanup function for the end of the job. They run in reverse order of registration. */
+  /** Registers a cleanup function for the end of the job. Cleanup functions run in reverse order of registration. */
   defer(release: () => unknown): void {
     this.#releases.push(release);
   }

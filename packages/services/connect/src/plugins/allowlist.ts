@@ -15,7 +15,7 @@ import { type TaskSettings, taskSettings } from '../worker-settings.ts';
 
 type Allowlist = keyof Pick<TaskSettings, 'allowedPaths' | 'fileDirectories' | 'allowedUrls' | 'allowedOauthUrls'>;
 
-/** A file or address from a connector setting, with the name of the allowlist that must permit it. */
+/** A file or address that a connector setting names. `list` is the allowlist that must contain it. */
 interface Resource {
   readonly setting: string;
   readonly list: Allowlist;
@@ -104,8 +104,8 @@ function isAllowed({ list, value }: Resource, settings: TaskSettings): boolean {
 }
 
 /**
- * Builds the error for a file or address that is not allowed. It omits the value, which a placeholder may have filled
- * with a secret.
+ * Builds the error for a file or address that is not allowed. The message omits the value, because the value may
+ * contain a secret that came from a placeholder.
  */
 function notAllowedError({ setting, list }: Pick<Resource, 'setting' | 'list'>): ConfigError {
   const what = list.endsWith('Urls') ? 'an address' : 'a file';
@@ -121,8 +121,8 @@ export function checkAllowlist(config: Properties, isFileConnector: boolean, set
 }
 
 /**
- * Checks that an S3 sink without its own access key targets an allowlisted store. Such a sink signs with the worker's
- * AWS credentials, and sends their session token.
+ * Checks that an S3 sink without its own access key connects to an allowlisted store. Such a sink signs its requests
+ * with the worker's AWS credentials, and sends the worker's session token to the store.
  */
 function checkAwsCredentials(config: Properties, { allowedUrls }: TaskSettings): void {
   if (config['s3.bucket.name'] === undefined || config['aws.access.key.id']?.trim()) return;

@@ -13,10 +13,14 @@ import type { JobSpec, MetricSample, OffsetChanges, PluginHost, WorkerLink } fro
 import type { WorkerContext } from '../job/worker-context.ts';
 import { pluginErrors, type ThreadSide, type WorkerSide } from './thread-contract.ts';
 
-/** Starts a plugin thread. Pending calls reject when it ends, including after an uncaught error or `process.exit`. */
+/**
+ * Starts a plugin thread. Pending calls reject when the thread ends, even if it ends through an uncaught error or
+ * `process.exit`.
+ */
 export function startPluginThread(served: Partial<WorkerSide>): { calls: ThreadCalls<ThreadSide>; end(): void } {
   const thread = startThread('plugin-thread', import.meta.url);
-  // Register these listeners first, so that `close` reports their errors, which say that the plugin is the cause.
+  // Register these listeners before any others. Pending calls then fail with the errors below, which name the plugin as
+  // the cause.
   thread.on('error', (cause) =>
     calls.close(new Error(`The plugin has not caught an error: ${messageOf(cause)}`, { cause })),
   );

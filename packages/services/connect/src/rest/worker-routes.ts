@@ -1,4 +1,4 @@
-/** The requests between workers over HTTP, as the JVM's workers send and serve them. */
+/** Sends and serves the HTTP requests between workers, in the same format as JVM workers. */
 import { type HttpRequest, type HttpResponse, type HttpSecurity, json, type Route } from '@skarab/http';
 import { sendToNode } from '@skarab/service';
 import { ConnectError } from '../core/connect-error.ts';

@@ -21,12 +21,12 @@ export class ConfigCipher {
   readonly #keys: readonly Buffer[];
   readonly #secrets: LiteralSecrets;
   readonly #random: Random;
-  /** The record keys whose latest value was encrypted. */
+  /** The keys of the config topic records whose latest value was encrypted. */
   readonly #encrypted = new Set<string>();
   /** The record keys for which the cleartext warning has already been logged. */
   readonly #warned = new Set<string>();
 
-  /** The first key is used to encrypt. All keys are tried to decrypt, which allows key rotation. */
+  /** `keys[0]` is used for encryption. Decryption tries all of `keys`, which allows key rotation. */
   constructor(keys: readonly string[], secrets: LiteralSecrets, random: Random) {
     this.#keys = keys.map((key) => crypto().createHash('sha256').update(key).digest());
     this.#secrets = secrets;

@@ -1,4 +1,7 @@
-/** The log behind the config, status and offset stores: a compacted topic, or memory for a standalone worker. */
+/**
+ * The log that backs the config, status and offset stores. It is a compacted topic. A standalone worker keeps it in
+ * memory instead.
+ */
 import { type Clock, type Logger, StateError } from '@skarab/base';
 import type { Admin, Kafka } from '@skarab/client';
 import { type InternalTopic, prepareTopic, TopicLog } from '@skarab/service';

@@ -45,7 +45,8 @@ const SLOW_START_MS = 3000;
 export class WorkerStores {
   readonly config = new ConfigState();
   /**
-   * The listener is set only after the existing records are read, so that old restart requests are not executed again.
+   * Receives new records. It is set only after the existing records have been read, so that old restart requests are
+   * not executed again.
    */
   listener: StoreListener | undefined;
   configLog!: RecordLog;

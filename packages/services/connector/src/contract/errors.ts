@@ -1,6 +1,6 @@
 /**
- * The errors by which a plugin tells the worker what to do. Any other error fails the task, which a restart policy may
- * then restart.
+ * The errors that a plugin throws to tell the worker how to react. Any other error fails the task. The restart policy
+ * may then restart the task.
  */
 import { KafkaError } from '@skarab/base';
 

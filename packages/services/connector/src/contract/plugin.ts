@@ -6,13 +6,13 @@ import type { PluginSettings, Properties, SettingsOf } from '../settings/setting
 /** The names and settings of a plugin. */
 export interface PluginIdentity<Table extends PluginSettings> {
   /**
-   * The name that configurations use, such as `org.apache.kafka.connect.file.FileStreamSourceConnector`. Its last part
-   * also works alone.
+   * The name that configurations use, such as `org.apache.kafka.connect.file.FileStreamSourceConnector`. A
+   * configuration may also use just the part after the last dot.
    */
   readonly className: string;
   /** Additional names that select the plugin. */
   readonly aliases?: readonly string[];
-  /** The version that the REST API shows. Default: that of the plugin's package. */
+  /** The version that the REST API shows. Default: the version of the plugin's package. */
   readonly version?: string;
   /** The plugin's settings, keyed by property name. */
   readonly settings: Table;
@@ -23,7 +23,7 @@ export type Sample = readonly [labels: Readonly<Record<string, string>>, value: 
 
 /**
  * Adds metrics to the worker's `/metrics`. The worker adds the labels `connector` and `task`, and removes the metrics
- * when their owner stops.
+ * when that connector or task stops.
  */
 export interface PluginMetrics {
   /** Registers a gauge. `read` is called on each scrape. */
@@ -32,7 +32,7 @@ export interface PluginMetrics {
   counter(name: string, help: string, read: () => number | Iterable<Sample>): void;
 }
 
-/** What every plugin receives. */
+/** The context that every plugin receives. */
 export interface PluginContext<Table extends PluginSettings> {
   /** The parsed and checked settings, with defaults. */
   readonly settings: SettingsOf<Table>;
@@ -48,8 +48,8 @@ export interface PluginContext<Table extends PluginSettings> {
 }
 
 /**
- * What a connector and each of its tasks receive. They may run in different threads and on different machines, so they
- * share no state.
+ * The context that a connector and each of its tasks receive. The connector and its tasks may run in different threads
+ * and on different machines, so they share no state.
  */
 export interface ConnectorContext<Table extends PluginSettings> extends PluginContext<Table> {
   /** The name of the connector. */

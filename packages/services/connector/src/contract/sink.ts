@@ -3,7 +3,7 @@ import type { PartitionOffset, SinkRecord, TopicPartition } from '../data/record
 import type { PluginSettings } from '../settings/setting.ts';
 import type { Connector, ConnectorContext } from './plugin.ts';
 
-/** What a sink task receives. */
+/** The context that a sink task receives. */
 export interface SinkTaskContext<Table extends PluginSettings> extends ConnectorContext<Table> {
   /** The number of the task within its connector, from 0. */
   readonly taskId: number;

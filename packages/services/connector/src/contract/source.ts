@@ -12,9 +12,9 @@ export interface TransactionEnd {
 }
 
 /**
- * A whole record batch in Kafka's v2 format, which the worker produces without decoding it. A task may yield one only
- * if its context has `acceptsBatches`. The worker treats it as one record: `onWritten` is called once, with the offset
- * of its first record.
+ * A whole record batch in Kafka's v2 format, which the worker produces without decoding it. A task may yield batches
+ * only if `acceptsBatches` is true in its context. The worker treats a batch as one record: `onWritten` is called once,
+ * with the offset of the batch's first record.
  */
 export interface SourceBatch extends SourceRecord {
   /** The partition that the batch goes to. */
@@ -26,12 +26,12 @@ export interface SourceBatch extends SourceRecord {
 }
 
 /**
- * What a source task yields. A position without a record advances the stored offset, once all earlier records are in
- * Kafka.
+ * What a source task yields. A task may yield a position without a record. The stored offset then advances to that
+ * position once all earlier records are in Kafka.
  */
 export type SourceItem = SourceRecord | SourceBatch | SourcePosition | TransactionEnd;
 
-/** What a source task receives. */
+/** The context that a source task receives. */
 export interface SourceTaskContext<Table extends PluginSettings> extends ConnectorContext<Table> {
   /** The number of the task within its connector, from 0. */
   readonly taskId: number;

@@ -50,8 +50,8 @@ export interface Converter {
   /** Converts a value to bytes. */
   encode(topic: string, data: Data): Encoded | Promise<Encoded>;
   /**
-   * Converts bytes to a value. It should return the same schema object for equal schemas. `header` looks up the last
-   * value of one of the record's headers.
+   * Converts bytes to a value. It should return the same schema object for equal schemas. `header` returns the value of
+   * the record's last header with a given name.
    */
   decode(
     topic: string,

@@ -24,7 +24,10 @@ const BRAND = Symbol.for('skarab.Decimal');
 export class Decimal {
   /** The unscaled value: all digits, without the decimal point. */
   readonly unscaled: bigint;
-  /** How many digits follow the point. It is negative for multiples of ten that are stored without their zeros. */
+  /**
+   * How many digits follow the decimal point. A negative scale stands for that many trailing zeros, which `unscaled`
+   * omits.
+   */
   readonly scale: number;
 
   /** Creates a decimal from its unscaled value and scale, without normalizing. */

@@ -1,4 +1,4 @@
-/** JSON that keeps integers beyond 2^53, as bigints. */
+/** Parses and writes JSON without rounding integers beyond 2^53. They are represented as bigints. */
 import { parseLongNumbers, rawJSON, toBigintOrDouble } from '@skarab/base/json';
 
 /**

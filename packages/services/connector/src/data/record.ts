@@ -54,11 +54,17 @@ export interface SourcePosition {
    * property order.
    */
   readonly sourcePartition: SourceKey;
-  /** The source offset from which to resume once everything up to here is in Kafka, such as `{ position: 120 }`. */
+  /**
+   * The source offset, such as `{ position: 120 }`. Once this record and all earlier ones are in Kafka, a restarted
+   * task resumes from this offset.
+   */
   readonly sourceOffset: SourceKey;
 }
 
-/** A record that a source task has read. Without a position, no offset is stored for it. */
+/**
+ * A record that a source task has read. If it has no source partition and source offset, the worker stores no offset
+ * for it.
+ */
 export interface SourceRecord extends ConnectRecord, Partial<SourcePosition> {}
 
 /** A partition of a topic. */
@@ -82,6 +88,6 @@ export interface SinkRecord extends ConnectRecord {
    * partition.
    */
   readonly origin: PartitionOffset;
-  /** Whether the producer or the broker has set the timestamp. */
+  /** Who set the timestamp: the producer (CreateTime) or the broker (LogAppendTime). */
   readonly timestampType: 'CreateTime' | 'LogAppendTime';
 }

@@ -1,6 +1,6 @@
 /**
- * The settings of plugins, which document and validate themselves. Types, rules and error messages are those of Kafka's
- * ConfigDef.
+ * Declares plugin settings, each with its documentation and validation. The types, rules and error messages are the
+ * same as in Kafka's ConfigDef.
  */
 
 import { ConfigError, reasonInvalidTopicName } from '@skarab/base';
@@ -47,7 +47,7 @@ export interface PluginSetting<Value = unknown> {
   readonly importance: 'HIGH' | 'MEDIUM' | 'LOW';
   /** The heading under which a form or a page shows the setting. */
   readonly group: string | undefined;
-  /** All valid values, if there are only a few. */
+  /** The valid values, if the setting accepts only a fixed set of them. */
   readonly choices: readonly string[] | undefined;
   /**
    * Parses and validates the value of the setting `name`, or its default if `text` is undefined.

@@ -1,4 +1,4 @@
-/** The contexts that a worker would give to plugins. */
+/** Creates plugin contexts for tests, like the contexts that a worker would provide. */
 import {
   type Clock,
   ConfigError,

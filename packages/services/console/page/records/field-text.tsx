@@ -4,8 +4,8 @@ import type { Field } from '../../src/api/records.ts';
 const PREVIEW_LENGTH = 240;
 
 /**
- * Returns the placeholder (`null`, `hidden` or `empty`) for a field without text, or undefined. It is styled so that
- * record content cannot be mistaken for it.
+ * Returns the placeholder (`null`, `hidden` or `empty`) for a field that has no text to show, and undefined for any
+ * other field. The placeholder is styled so that it cannot be confused with record content.
  */
 export function placeholderFor({ format, text }: Field) {
   const word = format === 'null' || format === 'hidden' ? format : text === '' ? 'empty' : undefined;

@@ -16,8 +16,8 @@ const fieldOf = (values: Values, name: string): NewField => ({
 });
 
 /**
- * Tracks the format of the key or value to produce. It defaults to `schema` if the subject exists, because the topic's
- * consumers could not read plain JSON then.
+ * Tracks the format of the key or value to produce. The default is `schema` if the subject exists, because consumers
+ * that expect a schema could not read plain JSON.
  */
 function useFormat(subject: string) {
   const [chosen, choose] = useState<string>();

@@ -1,6 +1,6 @@
 /**
- * A button that opens a confirmation dialog, which describes the action's effect. Every change that the page makes goes
- * through it.
+ * A button that opens a confirmation dialog. The dialog describes the action's effect. The page makes all its changes
+ * through this button.
  */
 import type { ComponentChildren } from 'preact';
 import { useContext, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';

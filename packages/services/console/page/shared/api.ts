@@ -78,7 +78,7 @@ export async function* streamEvents<Progress extends { readonly type: 'progress'
     for (const line of lines) {
       const event: Progress | ({ readonly type: 'failure' } & Failure) = JSON.parse(line);
       if ('message' in event) {
-        // The stream may have failed because the session has ended, so have the app check it.
+        // The stream may have failed because the session has ended. Fire `login`, so that the app checks the session.
         events.dispatchEvent(new Event('login'));
         throw new RequestError(event);
       }

@@ -1,4 +1,7 @@
-/** Pretty-prints JSON from its tokens. Parsing it would round long numbers and drop duplicate keys. */
+/**
+ * Pretty-prints JSON by rearranging its tokens. It does not parse the JSON, because that would round long numbers and
+ * drop duplicate keys.
+ */
 
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s{}[\],:"]+/g;
 const MAX_DEPTH = 40;

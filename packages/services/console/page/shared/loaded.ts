@@ -13,8 +13,8 @@ export interface Loaded<Data> {
 export const ONCE = Number.POSITIVE_INFINITY;
 
 /**
- * Loads a URL, and reloads it every `pauseMs` and after each change by the user. Requests never overlap, and polling
- * pauses while the browser tab is hidden.
+ * Loads a URL. It reloads the URL every `pauseMs`, and whenever the user has changed something in the cluster. Requests
+ * never overlap, and polling pauses while the browser tab is hidden.
  */
 export function useLoaded<Data>(
   url: string | undefined,

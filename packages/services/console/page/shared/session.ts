@@ -11,7 +11,7 @@ export const SessionContext = createContext<Session>(undefined as never);
 export const useCluster = (): ClusterSummary =>
   useContext(SessionContext).clusters.find(({ name }) => name === currentRoute().cluster)!;
 
-/** Returns whether the ACLs allow the user an operation on the cluster. */
+/** Returns whether the ACLs allow the user to perform an operation on the cluster. */
 export function useClusterPermission(operation: string): boolean {
   const { isReadOnly } = useContext(SessionContext);
   return (

@@ -32,15 +32,15 @@ export interface Session {
   readonly login: 'none' | 'kafka' | 'oidc';
   readonly user: string | undefined;
   readonly isReadOnly: boolean;
-  /** Empty until the user has logged in. */
+  /** The clusters that the console offers. The list is empty until the user has logged in. */
   readonly clusters: readonly ClusterSummary[];
 }
 
 /** The response to `DELETE session`. */
 export interface Logout {
   /**
-   * The identity provider's logout URL, if it has one. The browser must go there, or the next login would need no
-   * password.
+   * The identity provider's logout URL, if it has one. The browser must visit it. Otherwise the provider's session
+   * stays open, and the next login needs no password.
    */
   readonly location: string | undefined;
 }

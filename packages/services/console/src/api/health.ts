@@ -16,7 +16,7 @@ export interface Problem {
 export interface CheckResult {
   /** What was checked, such as "120 partitions of 14 topics". */
   readonly scope: string;
-  /** Sorted by severity, worst first. If there are too many, a final entry says how many were left out. */
+  /** The problems, worst first. If there are too many, a final entry says how many were left out. */
   readonly problems: readonly Problem[];
 }
 

@@ -70,16 +70,16 @@ export interface SearchProgress {
   /** The last event of a completed search has the type `end`. */
   readonly type: 'progress' | 'end';
   /**
-   * In a live view, these are the newest matches since the last event, oldest first. In other searches, they are the
-   * whole page so far, or undefined if the page has not changed.
+   * In a live view, the newest matches since the last event, oldest first. In other searches, all records of the page
+   * so far, or undefined if the page has not changed.
    */
   readonly records: readonly ShownRecord[] | undefined;
   /** The number of offsets scanned so far, out of at most `total`. A live view has no total. */
   readonly scanned: number;
   readonly total: number | undefined;
   /**
-   * The number of offsets after the partitions' last stable offsets. A search of committed records cannot read them
-   * yet.
+   * The number of offsets that lie beyond the partitions' last stable offsets. A search that reads only committed
+   * records cannot see them yet.
    */
   readonly withheld?: number;
   /** The number of matches so far, including those that do not fit on the page or in the live view. */

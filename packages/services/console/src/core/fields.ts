@@ -11,8 +11,8 @@ const SHORT_LENGTH = 2000;
 const CONTROL = /[\0-\x08\x0e-\x1a\x1c-\x1f]/;
 
 /**
- * Larger fields are not decoded. A compressed batch of a few kilobytes can hold a huge record, whose parsed form would
- * exhaust the memory.
+ * The maximum size of a field that is decoded. A compressed batch of a few kilobytes can hold a huge record, and
+ * parsing that record would exhaust the memory.
  */
 export const MAX_DECODED_SIZE = 16 << 20;
 

@@ -12,7 +12,10 @@ export type MaskedNames = ReadonlySet<string>;
  * mistake, such as a wrong separator, than part of a field name.
  */
 const RULE = /^([\w.*-]+)\s*:\s*([\p{L}\p{N}_.*$@-]*[\p{L}\p{N}*]_*)$/u;
-/** A longer field name always counts as masked, so that a crafted record cannot make the pattern matching slow. */
+/**
+ * A field name above this length always counts as masked, so that a crafted record cannot make the pattern matching
+ * slow.
+ */
 const MAX_NAME_LENGTH = 500;
 /** Matches a field name inside a string, as in `{"email":…}` or `Struct{email=…}`. */
 const NAME_IN_TEXT = /(?<![\p{L}\p{N}_.-])([\p{L}\p{N}_.-]+)\\*["']?\s*[:=]/gu;

@@ -26,7 +26,7 @@ export function mergeByTimestamp<Item extends Placed>(
   return result;
 }
 
-/** The offset of the last record shown so far, by partition. */
+/** For each partition, the offset of the last record that has been shown so far. */
 export type Cursor = ReadonlyMap<number, number>;
 
 export const CURSOR = /^\d{1,9}:\d{1,16}(,\d{1,9}:\d{1,16})*$/;

@@ -1,4 +1,4 @@
-/** The main thread's handle on the CEL filter of one search. The evaluation runs in worker threads. */
+/** Represents the CEL filter of one search in the main thread. The filter itself is evaluated in worker threads. */
 import type { Buffer } from 'node:buffer';
 import { ConcurrencyLimit } from '@skarab/base';
 import { ConsoleError } from '../host/console-error.ts';

@@ -1,6 +1,6 @@
 /**
- * Interprets a filter in the Common Expression Language (CEL). An expression can access only the record. But it can run
- * for hours, so only a worker thread may use this file.
+ * Interprets a filter in the Common Expression Language (CEL). An expression can access only the record. But an
+ * expression can run for hours, so only a worker thread may use this file.
  */
 import { type CelInput, CelScalar, celEnv, celFunc, isCelError, parse, plan } from '@bufbuild/cel';
 import { VARIABLES } from './cel-values.ts';

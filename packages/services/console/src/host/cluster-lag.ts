@@ -1,6 +1,6 @@
 /**
- * Scans all topics and groups of a cluster for throughput and lag. The number of requests hardly grows with the number
- * of topics and groups.
+ * Measures throughput and lag across all topics and groups of a cluster. The number of requests hardly grows with the
+ * number of topics and groups.
  */
 import { mapSliced, ZERO_UUID } from '@skarab/base';
 import type { TopicDescription } from '@skarab/client';

@@ -1,6 +1,5 @@
 /**
- * A cluster as one Kafka principal sees it, with a short-lived cache. Cached results are never shared with another
- * principal.
+ * A cluster as one Kafka principal sees it. Results are cached briefly, and are never shared with another principal.
  */
 import type { Clock } from '@skarab/base';
 import type { Admin, Kafka, OffsetSpec, Producer, TopicDescription, TopicPartition } from '@skarab/client';

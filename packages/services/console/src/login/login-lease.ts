@@ -1,6 +1,6 @@
 /**
- * Rechecks a session's password periodically, so that the session ends when the password is changed or deleted. This
- * matters also for clusters to which the console does not pass the password.
+ * Rechecks a session's password periodically, so that the session ends when the password is changed or deleted. Without
+ * the recheck, the user would keep access to any cluster to which the console does not pass the password.
  */
 import type { Clock } from '@skarab/base';
 import { ConsoleError } from '../host/console-error.ts';
@@ -33,7 +33,8 @@ export class LoginLease {
     const nowMs = this.#clock.monotonicMs();
     const isInGrace = (): boolean => nowMs - this.#confirmedMs < GRACE_MS;
     if (this.#state !== 'ended' && nowMs - this.#checkedMs >= RECHECK_MS) this.#checking ??= this.#recheck();
-    // Once an outage is known, requests within the grace period don't wait for each recheck to time out.
+    // If Kafka is already known to be unavailable, a request within the grace period does not wait for the recheck,
+    // which would only time out.
     if (this.#state === 'valid' || !isInGrace()) await this.#checking;
     if (this.#state === 'unknown' && !isInGrace())
       throw new ConsoleError(503, 'The first cluster cannot confirm the login.', 'Check that its brokers run.');

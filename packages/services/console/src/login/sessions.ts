@@ -8,7 +8,9 @@ import type { ServiceContext } from '@skarab/service';
 
 const COOKIE = 'skarab-session';
 const MAX_SESSIONS = 10_000;
-/** A per-user limit, so that one user cannot evict the sessions of others. */
+/**
+ * The maximum number of sessions per user. The limit is per user, so that one user cannot evict the sessions of others.
+ */
 const MAX_SESSIONS_PER_USER = 20;
 
 export interface Login {

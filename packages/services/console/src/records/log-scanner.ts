@@ -16,8 +16,8 @@ const STALL_MS = 15_000;
 export interface Step {
   readonly records: readonly ConsumerRecord[];
   /**
-   * The number of offsets that this step has advanced. Transaction markers, aborted records and compacted records count
-   * too. A range therefore ends even if its last offset has no record.
+   * The number of offsets that this step has moved past, including transaction markers, aborted records and compacted
+   * records. So a range ends even if its last offset has no record.
    */
   readonly passed: number;
 }

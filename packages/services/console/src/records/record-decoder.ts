@@ -134,8 +134,8 @@ export class RecordDecoder {
   }
 
   /**
-   * Masks a field. A field that is not JSON is hidden completely if it might contain a masked field. With
-   * `mayHaveFields`, every field that is not JSON is assumed to contain one.
+   * Masks the sensitive parts of a key, value or header. If it is not JSON, it is hidden completely whenever it might
+   * contain a masked field. With `mayHaveFields`, anything that is not JSON is assumed to contain one.
    */
   #masked(field: Field, mayHaveFields: boolean): Field {
     if (this.#masks.size === 0) return field;
@@ -153,8 +153,8 @@ export class RecordDecoder {
 
   async #withSchema(bytes: Buffer, header: Buffer | null | undefined, subject: string): Promise<Field> {
     const id = header == null ? schemaIdOf(bytes) : undefined;
-    // An 8-byte long usually starts with a zero byte too, like the wire format. Treat it as having a schema only if the
-    // subject exists.
+    // Like the schema registry's wire format, an 8-byte long usually starts with a zero byte. So assume a schema only
+    // if the subject exists.
     if (header == null && bytes.length === 8 && !(await this.#exists(subject))) return guessField(bytes);
     if (this.#registry === undefined)
       return { ...guessField(bytes), note: 'It seems to name a schema. Set schema.registry.url to decode it.' };

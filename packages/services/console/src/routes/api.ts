@@ -1,6 +1,6 @@
 /**
- * The only way to declare an API route. It checks the login, the read-only mode and the confirmation header first, so
- * that no route can forget them.
+ * Declares the API routes. Every route must be declared through this file, which first checks the login, the read-only
+ * mode and the confirmation header. So no route can forget these checks.
  */
 import { stackOf } from '@skarab/base';
 import type { SettingsOf } from '@skarab/config/settings';

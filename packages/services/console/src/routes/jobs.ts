@@ -15,7 +15,7 @@ export interface Job {
   progress(hasEnded: boolean): Promise<object> | object;
 }
 
-/** The parts of `Api` and `RequestContext` that jobs need. They are repeated here to avoid an import cycle. */
+/** The members of `Api` and `RequestContext` that jobs use. They are repeated here to avoid an import cycle. */
 interface Api {
   readonly dependencies: {
     readonly settings: { readonly maxSearches: number };

@@ -1,4 +1,4 @@
-/** The topic routes. A list asks Kafka for details only of the topics on the current page. */
+/** The topic routes. The topic list fetches details from Kafka only for the topics on the current page. */
 import type { ConfigEntry, TopicDescription } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
 import type { Route } from '@skarab/http';

@@ -21,8 +21,8 @@ const CLIENT_DEFAULTS = {
 };
 
 /**
- * The settings that add restrictions to a single additional cluster. They cannot lift a restriction that applies to the
- * whole console.
+ * The settings with which an additional cluster can be restricted further. They cannot lift a restriction that applies
+ * to the whole console.
  */
 const CLUSTER_RESTRICTIONS = {
   isReadOnly: { ...consoleSettings.isReadOnly, fallback: false },

@@ -27,8 +27,8 @@ import { WritePermission } from '../requests/write-permission.ts';
 
 const HEADER_PREFIX = 'header.';
 /**
- * How long a request waits before it checks that its topic exists. The producer alone would wait a minute for a topic
- * that is never created.
+ * How long a request waits for the producer before it checks that its topic exists. Without that check, the producer
+ * would wait a minute for a topic that is never created.
  */
 const CREATION_MS = 5000;
 const JSON_TYPE = /^application\/([\w.-]+\+)?json\s*(;|$)/i;

@@ -1,6 +1,6 @@
 /**
- * Stores the results of requests with an idempotency key in a topic that every gateway node reads. The topic's
- * retention determines when a key expires.
+ * Stores the result of each request that has an idempotency key. The results go to a topic that every gateway node
+ * reads. The topic's retention determines when a key expires.
  */
 import type { Clock, Logger } from '@skarab/base';
 import type { ConsumerRecord, Kafka, ProducerRecord } from '@skarab/client';
@@ -31,13 +31,13 @@ interface StoredResult extends Omit<KeyResult, 'records'> {
 export const KEY_TOPIC = '_skarab_idempotency_keys';
 const PARTITIONS = 8;
 /**
- * The retention with which the key topic is created. A node reads the topic's actual retention only when it opens the
- * log.
+ * The retention time that the key topic gets when it is created. A node reads the topic's actual retention only when it
+ * opens the log.
  */
 const DEFAULT_WINDOW_MS = 3_600_000;
 /**
- * The approximate memory of a key with few records. A key with many records counts as several keys towards the limit:
- * one for every `KEY_BYTES` of its `positions`.
+ * The approximate memory that an idempotency key takes if its request had few records. If the request had many records,
+ * the key counts as several keys towards the limit: one for every `KEY_BYTES` of its `positions`.
  */
 const KEY_BYTES = 300;
 const MAX_KEYS = 1_000_000;

@@ -1,6 +1,6 @@
 /**
- * Produces the records of a request with an idempotency key. They share a transaction with the record that stores the
- * request's result.
+ * Produces the records of a request that has an idempotency key. The request's result is stored in the same transaction
+ * as its records.
  *
  * A client that gets no response retries, perhaps at another gateway node. The first attempt may still be running then.
  * Checking for the key is not enough, because both nodes could find nothing and both produce.
@@ -51,7 +51,8 @@ interface PendingRequest extends KeyedRequest {
   readonly resolve: (response: KeyedResponse) => void;
   readonly reject: (error: unknown) => void;
   /**
-   * True if the request must be retried in a transaction of its own, because a transaction that it shared has failed.
+   * True if the request must be retried in a transaction of its own, because it was part of a shared transaction that
+   * failed.
    */
   needsOwnTransaction: boolean;
 }
@@ -77,7 +78,7 @@ const INTERRUPTIONS = new Set([
   'STATE',
 ]);
 
-/** These options override the configured producer options, which might not allow transactions. */
+/** The producer options that transactions require. They override the configured options. */
 const NEEDED_FOR_TRANSACTIONS = {
   acks: 'all',
   idempotence: true,

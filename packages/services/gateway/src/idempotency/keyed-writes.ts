@@ -1,6 +1,6 @@
 /**
- * Produces the records of a request with an `Idempotency-Key` only once, even if the client retries at another node of
- * the gateway.
+ * Ensures that the records of a request that has an `Idempotency-Key` are produced only once, even if the client
+ * retries at another gateway node.
  */
 
 import { createHash } from 'node:crypto';
@@ -62,7 +62,7 @@ const NO_RESPONSE = 504;
 
 export class KeyedWrites {
   readonly #context: GatewayContext;
-  /** The key log and its slots, which are opened by the first request with a key. */
+  /** The key log and its slots. They are opened when the first request with an idempotency key arrives. */
   readonly #slots = new OnDemand(() => this.#open());
   #log: KeyLog | undefined;
   /** The last node that did not respond, and until when requests are not forwarded to it. */

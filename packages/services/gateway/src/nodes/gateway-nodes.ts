@@ -1,6 +1,6 @@
 /**
- * Sends requests between the nodes of a gateway, which are all gateway processes that use the same Kafka cluster. The
- * link is opened on first use.
+ * Sends requests between gateway nodes. All gateway processes that use the same Kafka cluster are nodes of one gateway.
+ * The link between them is opened on first use.
  */
 import { OnDemand } from '@skarab/service';
 import { type NodeHandler, NodeLink, type NodeLinkOptions } from './node-link.ts';

@@ -1,6 +1,6 @@
 /**
- * The request and response schemas for records in the `/v1` API. A record to produce has the form that `recordToJson`
- * writes, without `offset`.
+ * The request and response schemas for records in the `/v1` API. A record to produce looks like the output of
+ * `recordToJson`, but has no `offset`.
  */
 import { Buffer } from 'node:buffer';
 import type { HeaderValue } from '@skarab/client';

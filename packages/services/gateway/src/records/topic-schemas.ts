@@ -32,7 +32,8 @@ interface Lookup {
 }
 
 /**
- * How long a lookup is cached. After a topic gets its first schema, records may be produced unchecked for this long.
+ * How long a lookup is cached. So after a topic gets its first schema, records may still be produced without validation
+ * for this long.
  */
 const LOOKUP_MS = 1000;
 /** How long a request waits for the registry before it falls back on an earlier result. */

@@ -48,8 +48,8 @@ export function reasonOf(error: KafkaError): string {
 }
 
 /**
- * Returns the JSON that reports an error where no HTTP status is available, such as in a stream or for one record of a
- * list.
+ * Returns an error as JSON, for places where it cannot be reported as the HTTP status. Examples are a stream, and a
+ * single record of a list.
  */
 export function toErrorBody(error: unknown): object {
   const { status, message } = toRestError(error) ?? new HttpError(500, 'internal error');

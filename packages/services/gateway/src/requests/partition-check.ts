@@ -8,8 +8,8 @@ interface PlacedRecord {
 const ERRORS_LEFT_TO_PRODUCER = ['UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'];
 
 /**
- * Rejects records for partitions that the topic does not have. The producer alone would wait a minute for such a
- * partition to appear.
+ * Rejects records for partitions that the topic does not have. Without this check, the producer would wait a minute for
+ * such a partition to appear.
  */
 export class PartitionCheck {
   readonly #admin: Admin;
@@ -22,7 +22,8 @@ export class PartitionCheck {
   }
 
   /**
-   * A missing or forbidden topic passes the check, because producing then creates the topic or fails.
+   * Checks that the records' partitions exist. If the topic is missing or forbidden, the check passes, because
+   * producing will then either create the topic or fail.
    *
    * @throws RestError 40402.
    * @throws AdminError

@@ -1,5 +1,6 @@
 /**
- * Errors in the format of Confluent's REST Proxy: an HTTP status, and an error code whose first digits are that status.
+ * Errors in the format of Confluent's REST Proxy. Each has an HTTP status and an error code. The code begins with the
+ * digits of the status.
  */
 
 import { HttpError, type HttpResponse, json } from '@skarab/http';

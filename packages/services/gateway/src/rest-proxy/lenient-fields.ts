@@ -13,7 +13,7 @@ export const TEXT: Schema<string> = v.pipe(v.unknown(), v.transform(scalarText),
 
 /**
  * Like `TEXT`, but the OpenAPI document also lists the types number and boolean. Use it for fields in which clients
- * often send these types.
+ * often send numbers or booleans.
  */
 export const SCALAR = describedAs(v.union([v.string(), v.number(), v.boolean()]), TEXT);
 

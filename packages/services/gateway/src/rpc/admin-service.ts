@@ -11,7 +11,7 @@ import {
   ResourceType,
 } from './generated/skarab/v1/skarab_pb.ts';
 
-/** The group type for older brokers, which report no type because they have only classic groups. */
+/** The group type to assume for older brokers. They report no type, because they have only classic groups. */
 const CLASSIC = 'Classic';
 
 export function adminService({ clients }: GatewayContext): ServiceImpl<typeof AdminService> {

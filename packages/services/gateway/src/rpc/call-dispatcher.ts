@@ -44,7 +44,8 @@ export class CallDispatcher {
     values: ContextValues,
     reserve: NodeRequestDetails['reserve'],
   ): Promise<void> {
-    // Stop if the client has already disconnected, because the ConnectRPC library would not notice that.
+    // Stop if the client has already disconnected. The ConnectRPC library would not notice a disconnect that happened
+    // before the call.
     if (isClosed(outgoing)) return;
     if (outgoing.hasHeader('access-control-allow-origin'))
       outgoing.setHeader('access-control-expose-headers', cors.exposedHeaders.join(', '));

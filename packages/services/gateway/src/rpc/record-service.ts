@@ -118,8 +118,8 @@ async function validateRecords(context: RpcContext, caller: Caller, request: Pro
 }
 
 /**
- * Produces the records. Without an idempotency key, it queues them before its first await, which preserves the order of
- * a stream's requests.
+ * Produces the records. If the request has no idempotency key, this function queues them before its first await, so
+ * that the requests of a stream keep their order.
  *
  * @throws ConnectError
  * @throws HttpError

@@ -1,5 +1,6 @@
 /**
- * Describes the services to tools such as grpcurl, which then need no .proto files.
+ * Implements gRPC server reflection. It describes the services to tools such as grpcurl, so that these tools need no
+ * .proto files.
  *
  * Source: https://github.com/grpc/grpc/blob/master/doc/server-reflection.md
  */

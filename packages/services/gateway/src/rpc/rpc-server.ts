@@ -16,8 +16,8 @@ import type { RpcContext } from './rpc-context.ts';
 import { toRpcError } from './rpc-error.ts';
 
 /**
- * The largest message, both before and after decompression. It is limited because a message in JSON is parsed without
- * yielding.
+ * The maximum message size, both before and after decompression. The limit exists because a JSON message is parsed
+ * without yielding to the event loop.
  */
 const MAX_MESSAGE_BYTES = 4 << 20;
 
@@ -29,7 +29,8 @@ export class RpcServer {
     const { handlers } = createConnectRouter({
       acceptCompression: [compressionGzip],
       readMaxBytes: MAX_MESSAGE_BYTES,
-      // Otherwise, JSON would omit fields with default values, such as partition 0 and offset 0.
+      // Always write fields that have their default value, such as partition 0 and offset 0. JSON would otherwise omit
+      // them.
       jsonOptions: { alwaysEmitImplicit: true },
       interceptors: [describeErrors(context.logger)],
     })

@@ -1,4 +1,4 @@
-/** The routes with which the gateway describes itself. */
+/** The routes that describe the gateway's own API. */
 import type { Clock } from '@skarab/base';
 import { COUNT, type DeclaredRoute, openApiRoute, templateOf } from '@skarab/http/api';
 import * as v from 'valibot';

@@ -33,8 +33,8 @@ type Settings = SettingsOf<typeof gatewaySettings>;
 
 const REGISTRY_TLS = /^schema\.registry\.(ssl\.(?:keystore\..+|truststore\..+|key\.password))$/;
 /**
- * Settings of Confluent's proxy that the gateway ignores. They have the prefix of client properties, but must not be
- * passed to Kafka clients.
+ * Settings of Confluent's proxy that the gateway ignores. Their prefixes make them look like client properties, but
+ * they must not be passed to Kafka clients.
  */
 const WITHOUT_EFFECT =
   /^(consumer\.(threads|iterator\..*)|client\.(init\.timeout\.ms|timeout\.ms|zk\..*)|producer\.threads)$/;
@@ -139,8 +139,8 @@ function buildRegistryOptions(
 }
 
 /**
- * Returns the options for passing on callers' credentials. They use the same SASL mechanism as the gateway's own Kafka
- * clients.
+ * Returns the options for passing callers' credentials on to Kafka. Callers authenticate with the same SASL mechanism
+ * as the gateway's own Kafka clients.
  */
 function resolveCredentialPropagation(
   { propagation }: Settings,

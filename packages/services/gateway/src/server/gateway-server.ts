@@ -39,11 +39,11 @@ export interface GatewayOptions extends ServiceOptions {
   /** Passes the bearer tokens of callers on to Kafka with OAUTHBEARER. Default: false. */
   readonly passesTokens?: boolean | undefined;
   /**
-   * The mechanism for authenticating to Kafka with delegation tokens. Tokens are used for callers whose credentials are
-   * not passed on, such as mTLS callers. The gateway needs the CreateTokens permission on their users.
+   * The SASL mechanism for authenticating to Kafka with delegation tokens. The gateway uses tokens for callers whose
+   * credentials it does not pass on, such as mTLS callers. It needs the CreateTokens permission on their users.
    *
-   * Without this option, such callers share the credentials of `kafka`. But if the gateway passes on the credentials of
-   * other callers, it rejects such callers instead.
+   * Without this option, those callers share the credentials of `kafka`. The exception is a gateway that passes on
+   * passwords or bearer tokens: it rejects those callers.
    */
   readonly tokenMechanism?: TokenMechanism | undefined;
   /** The settings of the REST Proxy's consumer instances. */
@@ -72,8 +72,8 @@ const OWN_OPTIONS: readonly (keyof GatewayOptions)[] = [
 const LATEST_SCHEMA_MS = 30_000;
 const MAX_BODY_BYTES = 16 << 20;
 /**
- * The maximum size of an incoming WebSocket message. It is small, because the gateway ignores these messages, but each
- * connection still buffers a message until it is complete.
+ * The maximum size of an incoming WebSocket message. The gateway ignores these messages, but each connection still
+ * buffers one until it is complete. So the limit is small.
  */
 const MAX_MESSAGE_BYTES = 16 << 10;
 /** The limit is high because most connections are idle event streams. */

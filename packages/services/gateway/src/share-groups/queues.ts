@@ -48,7 +48,7 @@ interface OpenQueue {
   readonly client: CallerClient;
   /** The principal of the caller that opened the queue. */
   readonly user: string;
-  /** The number of pending requests for records, plus the number of leased records. */
+  /** The number of pending acquire requests, plus the number of leased records. */
   uses: number;
   /** True once the consumer has failed and is being closed. */
   hasFailed: boolean;

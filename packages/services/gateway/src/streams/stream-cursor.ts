@@ -19,8 +19,8 @@ export class StreamCursor {
   readonly #source: StreamSource;
   readonly #positions: number[];
   /**
-   * The positions at which to continue once the records from the last log read are delivered. They may be past the last
-   * record, if offsets without records follow it.
+   * The positions at which to continue after all records from the last log read have been delivered. A position may be
+   * well past the last record, because some offsets have no record.
    */
   #next: Positions | undefined;
   /** The number of the next entry to read from `RecentRecords`. */

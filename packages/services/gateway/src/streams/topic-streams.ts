@@ -13,7 +13,7 @@ import { TopicTailer } from './topic-tailer.ts';
 
 export interface OpenStream {
   readonly cursor: StreamCursor;
-  /** Releases the stream, and wakes its cursor if that is waiting for records. Further calls have no effect. */
+  /** Releases the stream. If its cursor is waiting for records, the wait ends. Further calls have no effect. */
   close(): void;
 }
 
@@ -90,7 +90,7 @@ export class TopicStreams {
       records: this.#records,
       clock,
       onFailed,
-      // Looking the client up each time also keeps it from being closed as idle.
+      // Look the client up on each call. That also keeps the client from being closed as idle.
       admin: () => clients.of(caller).admin(),
     });
     opening.catch(onFailed);

@@ -23,8 +23,8 @@ export interface TopicTailerOptions {
 
 const MAX_BYTES = 4 << 20;
 /**
- * How many offsets before the end of each partition the consumer starts, because many streams resume shortly before the
- * end.
+ * The consumer starts this many offsets before the end of each partition, because many streams resume shortly before
+ * the end.
  */
 const HISTORY = 200;
 /** The interval at which idle streams are woken, and the topic is checked for new partitions. */

@@ -32,7 +32,10 @@ const PARALLEL = 8;
 const RETRY = { initialMs: 1000, maxMs: 300_000 };
 /** A record goes to the dead letter queue (DLQ) after the endpoint has rejected it this many times. */
 const MAX_REJECTIONS = 5;
-/** While a record waits for a retry, how often the sender checks whether the partition has moved to another node. */
+/**
+ * The interval at which the sender checks whether a partition has moved to another node, while one of its records waits
+ * for a retry.
+ */
 const CHECK_MS = 1000;
 const RESTART_MS = 5000;
 const TYPES = { json: 'application/json', cloudevents: 'application/cloudevents+json' };

@@ -1,6 +1,4 @@
-/**
- * Webhooks in both directions, as `WebhookOptions` describes them.
- */
+/** Receives incoming webhooks and sends outgoing ones, as configured in `WebhookOptions`. */
 
 import { ANONYMOUS_CALLER, HttpError } from '@skarab/http';
 import * as v from 'valibot';
@@ -13,9 +11,9 @@ import { OutgoingWebhookSender } from './outgoing-webhook.ts';
 import type { WebhookOptions } from './webhook-options.ts';
 import { checkSignature, checkSignatureHeaders } from './webhook-signatures.ts';
 
-/** Headers of a message that are kept with its record. */
+/** The HTTP headers of an incoming message that are stored as headers of its record. */
 const KEPT_HEADERS = ['content-type', 'x-github-event'];
-/** The route is public, because the signature authenticates the sender. */
+/** The route needs no HTTP authentication, because the signature authenticates the sender. */
 const RECEIVE = { isPublic: true, body: v.unknown(), bodyTypes: ['*/*'], returns: WRITTEN_RECORD };
 
 export function webhooks(context: GatewayContext, keyedWrites: KeyedWrites, options: WebhookOptions): Feature {
@@ -46,7 +44,8 @@ export function webhooks(context: GatewayContext, keyedWrites: KeyedWrites, opti
       caller: ANONYMOUS_CALLER,
       topic,
       idempotencyKey: `webhook ${params['name']} ${id}`,
-      // The ID alone identifies the request, because a sender may change details of a message when it retries.
+      // Use only the message ID as the request's fingerprint, because a sender may change details of a message when it
+      // retries.
       request: id,
       records: [{ key: id, value: encoded?.value ?? value, headers: kept as [string, string][] }],
     });

@@ -1,6 +1,6 @@
 /**
- * `skarab operator plan FILE…`: compares resources in files with what runs. It only reads, and needs no access to
- * Secrets or to Kafka.
+ * `skarab operator plan FILE…`: compares the resources in the files with what is running in the Kubernetes cluster. It
+ * only reads, and needs no access to Secrets or to Kafka.
  */
 import { readFile } from 'node:fs/promises';
 import { StateError, ZERO_UUID } from '@skarab/base';

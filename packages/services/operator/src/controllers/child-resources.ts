@@ -1,5 +1,5 @@
 /**
- * Helpers for child resources, such as a KafkaTopic, that name their parent resource in the label `strimzi.io/cluster`.
+ * Helpers for child resources such as KafkaTopic. A child resource names its parent in the label `strimzi.io/cluster`.
  */
 import { KAFKA, type KafkaResource } from '../core/cluster/resources.ts';
 import { InvalidResourceError } from '../core/conditions.ts';

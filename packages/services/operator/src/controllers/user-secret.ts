@@ -71,7 +71,7 @@ async function readPassword(
   { objects, namespace }: ReconcileContext,
 ): Promise<string> {
   const source = name === '' ? undefined : await objects.fetch(SECRET, namespace, name);
-  // The password is copied into the user's Secret, so it must not come from a Secret with the private key of a CA or a
+  // The password is copied into the user's Secret. So reject a source Secret that holds the private key of a CA or a
   // node. Check the Secret's name as well as its owner, because a CA Secret that a user or Strimzi has created has no
   // owner annotation.
   if (source !== undefined && (ownerOf(source)?.kind === 'Kafka' || /-(cluster|clients)-ca$/.test(name)))

@@ -1,4 +1,4 @@
-/** The free-form configurations of nodes, topics, workers and connectors. */
+/** Converts the free-form configuration maps of nodes, topics, workers and connectors to strings. */
 import { InvalidResourceError } from './conditions.ts';
 import { isRecord } from './objects.ts';
 

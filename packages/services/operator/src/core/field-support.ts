@@ -84,7 +84,7 @@ export class FieldValidator {
   }
 }
 
-/** The part of an OpenAPI schema that names fields. */
+/** The subset of an OpenAPI schema that is needed to list its fields. */
 export interface Schema {
   readonly properties?: Readonly<Record<string, Schema>> | undefined;
   readonly items?: Schema;

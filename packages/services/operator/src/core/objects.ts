@@ -30,7 +30,7 @@ export interface KubeObject {
   readonly metadata: ObjectMeta;
 }
 
-/** A Kubernetes object with further fields that the operator writes but does not inspect. */
+/** A Kubernetes object that has arbitrary further fields. The operator writes those fields but never reads them. */
 export type Manifest = KubeObject & Readonly<Record<string, unknown>>;
 
 /** A ConfigMap or a Secret. The values of a Secret are Base64-encoded. */

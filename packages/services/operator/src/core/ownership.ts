@@ -40,8 +40,8 @@ const REVISION = 'skarab.io/revision';
 const KEYS = 'skarab.io/keys';
 
 /**
- * Labels with these prefixes are not copied from a resource to its objects. GitOps tools would prune an object that has
- * their labels but is not in their repository.
+ * Labels with these prefixes are not copied from a resource to its objects. A GitOps tool would delete an object that
+ * carries the tool's labels but is not in its repository.
  */
 const UNINHERITED =
   /^(.+\.)?(kubernetes\.io|k8s\.io|argoproj\.io|fluxcd\.io|helm\.sh|k14s\.io|strimzi\.io|skarab\.io)\//;

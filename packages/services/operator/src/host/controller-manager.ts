@@ -82,8 +82,8 @@ export class ControllerManager {
   }
 
   /**
-   * Removes the finalizers in the operator's own namespace, if the namespace is being deleted. This pod may be stopping
-   * because of that deletion. Call this after `close`, and only on the leader.
+   * If the operator's own namespace is being deleted, removes the finalizers in it. That deletion may be the reason why
+   * this pod is stopping. Call this after `close`, and only on the leader.
    */
   leave(): Promise<void> {
     return this.#terminating.check(this.#context.installation.namespace);
@@ -158,7 +158,7 @@ export class ControllerManager {
       if (resource === undefined) return undefined;
       if (this.#terminating.released.has(resource.metadata.uid) && !resource.metadata.deletionTimestamp)
         return undefined;
-      // Check a resource that Strimzi manages again later, because this operator takes it over if Strimzi is
+      // Strimzi manages this resource. Check it again later, because this operator takes it over if Strimzi is
       // uninstalled.
       if (!this.#isServed(resource, controller)) return BACKOFF.maxMs;
 

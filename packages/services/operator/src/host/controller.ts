@@ -12,7 +12,7 @@ import type { CachedClient } from './cached-client.ts';
 import type { ClusterConnection, NodeClient } from './cluster-connection.ts';
 import type { Pki } from './pki.ts';
 
-/** What a controller can use during one reconciliation of one resource. */
+/** The context that a controller gets for one reconciliation of one resource. */
 export interface ReconcileContext {
   /** The resource's namespace. A controller must not access any other. */
   readonly namespace: string;

@@ -1,4 +1,7 @@
-/** An informer: an in-memory cache of the objects of one kind, which a list and a watch keep current. */
+/**
+ * An informer: an in-memory cache of the objects of one kind. It is filled by a list request, and kept current by a
+ * watch.
+ */
 import { backoffMs, type Clock, type Logger, sleep } from '@skarab/base';
 import type { Kind, KubeObject } from '../core/objects.ts';
 import { hasStatus, type KubernetesApi, type Selection, WATCH_SECONDS, type WatchEvent } from './kubernetes-api.ts';

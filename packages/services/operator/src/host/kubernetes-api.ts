@@ -15,7 +15,10 @@ export class ApiError extends Error {
 export const hasStatus = (error: unknown, status: number): boolean =>
   error instanceof ApiError && error.status === status;
 
-/** The API server is asked to end each watch after this time, so a longer silence means that the connection is dead. */
+/**
+ * The operator asks the API server to end each watch after this time. If a watch stays silent for longer, its
+ * connection is dead.
+ */
 export const WATCH_SECONDS = 45;
 
 export interface Selection {

@@ -10,8 +10,8 @@ import { hasStatus } from './kubernetes-api.ts';
 
 const RESYNC_MS = 120_000;
 /**
- * How soon an invalid resource is checked again. It may be invalid only because an unwatched object, such as a user's
- * Secret, does not exist yet.
+ * How soon an invalid resource is checked again. The resource may be invalid only because it refers to an object that
+ * does not exist yet and is not watched, such as a user's Secret.
  */
 const INVALID_REQUEUE_MS = 30_000;
 export const PAUSE = 'strimzi.io/pause-reconciliation';

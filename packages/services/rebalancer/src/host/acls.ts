@@ -1,6 +1,6 @@
 /**
- * Checks and explains the ACLs that the rebalancer's principal needs, because Kafka's own errors don't say which one is
- * missing.
+ * Checks that the rebalancer's principal has the ACLs that it needs, and names the missing ones. Kafka's own errors
+ * don't say which ACL is missing.
  */
 import { KafkaError } from '@skarab/base';
 import { addedBy, type Move } from '../core/proposal/proposal.ts';

@@ -51,8 +51,8 @@ export const requestStop = (store: StateStore, id: string): Promise<void> => sto
 export const saveEnd = (lease: Lease, record: ExecutionRecord): Promise<void> => lease.put(EXECUTION, record);
 
 /**
- * Stores a new execution. The proposal is written first, so that a crash never leaves an execution without its
- * proposal.
+ * Stores a new execution. The proposal is written before the execution record, so that a crash never leaves an
+ * execution without its proposal.
  *
  * @throws KafkaError
  */

@@ -90,8 +90,8 @@ export class Lease {
   }
 
   /**
-   * Confirms that the lease is still held, renewing it if necessary. Resolves with the timeout, in milliseconds, within
-   * which a request must end.
+   * Confirms that the lease is still held, and renews it if necessary. Resolves with the timeout to use for the next
+   * request, in milliseconds.
    *
    * @throws KafkaError if the lease is lost or cannot be renewed.
    */

@@ -25,7 +25,7 @@ interface Entry {
 
 export const STATE_TOPIC_CONFIGS = {
   'cleanup.policy': 'compact',
-  // The topic must stay writable with one replica, because the rebalancer is needed most when brokers are dead.
+  // Keep the topic writable with only one in-sync replica, because the rebalancer is needed most when brokers are dead.
   'min.insync.replicas': '1',
   'min.compaction.lag.ms': '3600000',
   'segment.bytes': '16777216',

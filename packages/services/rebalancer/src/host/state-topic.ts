@@ -1,4 +1,6 @@
-/** Creates the state topic. It avoids the brokers and disks that the first execution will empty. */
+/**
+ * Creates the state topic. Its replicas are not placed on the brokers and disks that the first execution will empty.
+ */
 import { KafkaError } from '@skarab/base';
 import { createTopics } from '@skarab/client/admin';
 import { alterReplicaLogDirsApi } from '@skarab/protocol';

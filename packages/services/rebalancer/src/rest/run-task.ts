@@ -1,4 +1,4 @@
-/** Serves a request for a proposal, which may also execute it. */
+/** Serves a REST request that computes a proposal and, unless it is a dry run, executes the proposal. */
 import { KafkaError, sleep, withDeadline } from '@skarab/base';
 import { HttpError, type HttpRequest, type HttpResponse, json } from '@skarab/http';
 import { type ExecutionStatus, hasEnded } from '../core/execution/status.ts';
@@ -47,8 +47,8 @@ export async function runTask(
   };
 
   const known = tasks.find(asked);
-  // Don't restart an unknown task that executes moves. The task may already have run, before a restart or on another
-  // instance. If it is an undo, running it twice would redo the moves.
+  // If the client names an unknown task that executes moves, do not start it again. The task may already have run,
+  // before a restart or on another instance. If it is an undo, running it twice would redo the moves.
   if (known === undefined && asked.id !== undefined && asked.executes)
     throw new HttpError(
       400,

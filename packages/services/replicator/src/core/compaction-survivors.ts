@@ -1,5 +1,5 @@
 /**
- * Finds the records of a partition that no compaction may remove. These are the latest record of each key, except for
+ * Finds the records of a partition that compaction must keep. These are the latest record of each key, except for
  * tombstones that may have expired.
  */
 import { Buffer } from 'node:buffer';

@@ -90,8 +90,8 @@ export class Comparison {
   #olderCount = 0;
   #unmatchedCount = 0;
   /**
-   * Whether the last remote record is newer than the source record being looked for. If so, the remote partition has
-   * skipped that record and is not merely behind.
+   * Whether the last remote record is newer than the source record that the comparison is looking for. If so, the
+   * remote partition has skipped that source record, and is not merely behind.
    */
   #endsLater = false;
   #firstMissingOffset: number | null = null;

@@ -16,7 +16,7 @@ const BYTE_ARRAYS = 'org.apache.kafka.connect.converters.ByteArrayConverter';
 const CLIENT_PROPERTY = /^(producer|consumer|admin)/;
 /**
  * Matches the unprefixed properties that are passed to workers. `CONNECTOR_PROPERTY` matches the unprefixed properties
- * that connectors get in addition to their own settings.
+ * that are passed to connectors in addition to MirrorMaker's own settings.
  */
 const WORKER_PROPERTY =
   /^((offset|config|status)\.storage|(key|value|header)\.converter|task|worker|config\.providers)/;

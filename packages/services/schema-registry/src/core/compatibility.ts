@@ -1,6 +1,4 @@
-/**
- * Compares a new schema with earlier versions, as the compatibility level of a subject demands.
- */
+/** Checks that a new schema is compatible with earlier versions, according to the subject's compatibility level. */
 import type { Steps } from '@skarab/base';
 import { type Incompatibility, SchemaError, type SchemaType, verdictOn } from '@skarab/schemas';
 import { contextOf } from './qualified-subject.ts';

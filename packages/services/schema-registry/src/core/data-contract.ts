@@ -1,5 +1,6 @@
 /**
- * Data contracts: the metadata and rules of a schema, to which its subject's settings add defaults and overrides.
+ * Handles data contracts. A data contract is the metadata and the rules of a schema. The subject's settings can supply
+ * defaults and overrides for both.
  *
  * Source: the entities Metadata, Rule and RuleSet of Confluent's Java client, which has the Apache licence.
  */

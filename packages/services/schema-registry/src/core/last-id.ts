@@ -18,7 +18,7 @@ export const isLastId = (subject: string): boolean => nameOf(subject) === SUBJEC
 
 export function lastIdRecord(context: string, id: number): SchemaRecord {
   const subject = inContext(context, SUBJECT);
-  // The text must differ from every schema in use, and from the placeholders for other IDs.
+  // The placeholder's schema text must differ from every schema in use, and from the placeholders for other IDs.
   const schema = `{"type":"fixed","name":"DeletedSchema","namespace":"skarab","size":${id}}`;
   return { keytype: 'SCHEMA', subject, version: 1, id, schemaType: 'AVRO', references: [], schema, deleted: true };
 }

@@ -16,8 +16,8 @@ export class RecordSequence {
   readonly writer: WriterEpoch;
   #next = 0;
   /**
-   * The number of sequence numbers, starting at `#next`, whose append has an unknown outcome. It starts at 1, so the
-   * leader first appends a NOOP record. That record makes the new epoch known to the broker.
+   * How many sequence numbers, starting at `#next`, belong to an append with an unknown outcome. The count starts at 1,
+   * so the leader first appends a NOOP record. That record makes the new epoch known to the broker.
    */
   #unconfirmedCount = 1;
 

@@ -1,6 +1,4 @@
-/**
- * Decides on new schemas: whether they may be registered, and with which ID and version.
- */
+/** Decides whether a new schema may be registered, and which ID and version it gets. */
 import type { Steps } from '@skarab/base';
 import { findIncompatibilities, versionsToCheck } from './compatibility.ts';
 import {
@@ -52,8 +50,8 @@ export interface RegisteredSchema {
   readonly guid: string;
   readonly content: SchemaContent;
   /**
-   * The existing version, if it was matched by its number or by ignoring its `confluent:version`. Confluent's registry
-   * then responds with its timestamp.
+   * The existing version. It is set only if the match was by version number, or ignored the property
+   * `confluent:version`. In these cases, Confluent's registry includes the version's timestamp in the response.
    */
   readonly found?: SubjectVersion | undefined;
 }
@@ -141,8 +139,8 @@ export function* register(
     stored = { ...withContract(config, inheritContract(state.latestSchema(subject), given)), schema: text };
     if (version !== undefined || hasVersionProperty(stored)) stored = withVersionProperty(stored, number);
     checkReferences(state, context, given);
-    // Check the schema as the request spells it, because the canonical text may hide a mistake, such as `required` in
-    // proto3.
+    // Check the schema text exactly as the client sent it, because the canonical text may hide a mistake, such as
+    // `required` in proto3.
     yield* checkCompatibility(dependencies, subject, { ...stored, schema: given.schema });
   } else {
     stored = { ...withContract(config, given), schema: text };

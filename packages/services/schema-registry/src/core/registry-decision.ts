@@ -1,6 +1,6 @@
 /**
- * A decision on a change: the records to append, in order, and the response to send afterwards. An empty list means
- * that nothing changes.
+ * The result of deciding on a change: the records to append, in order, and the response to send afterwards. If there
+ * are no records, nothing changes.
  */
 import type { RegistryRecord } from './registry-record.ts';
 

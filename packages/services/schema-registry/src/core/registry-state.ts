@@ -110,7 +110,7 @@ export class RegistryState {
     return this.#associations;
   }
 
-  /** The number of permanent deletions so far. The parser's cache is cleared when it changes. */
+  /** The number of permanent deletions so far. The parser clears its cache when this number changes. */
   get removals(): number {
     return this.#removals;
   }

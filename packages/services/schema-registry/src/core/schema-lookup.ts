@@ -1,6 +1,4 @@
-/**
- * Finds versions by their number and by their schema.
- */
+/** Finds a subject's versions, either by version number or by schema. */
 import type { Steps } from '@skarab/base';
 import { isSameContract, withContract } from './data-contract.ts';
 import { contextOf, inContext } from './qualified-subject.ts';

@@ -27,7 +27,10 @@ import { WRITE_TIMEOUT_MS } from './schema-log.ts';
 export interface LeaderElectionOptions {
   readonly kafka: Kafka;
   readonly groupId: string;
-  /** The topic that stores the schemas. The leader's epoch is committed with an offset of this topic. */
+  /**
+   * The topic that stores the schemas. The leader stores its epoch in the metadata of an offset that it commits for
+   * this topic.
+   */
   readonly topic: string;
   readonly identity: NodeIdentity;
   readonly logger: Logger;

@@ -2,8 +2,8 @@ import type { Route } from '@skarab/http';
 import type { Endpoint } from '../core/api/endpoint.ts';
 
 /**
- * Returns routes that respond to OPTIONS with the methods of their path, as Confluent's registry does. Some load
- * balancers probe with it.
+ * Returns routes that respond to OPTIONS by listing the methods allowed for the path, as Confluent's registry does.
+ * Some load balancers use OPTIONS for their health checks.
  */
 export function optionsRoutes(endpoints: readonly Endpoint[]): Route[] {
   return [...Map.groupBy(endpoints, ({ path }) => path)].map(([path, those]) => {

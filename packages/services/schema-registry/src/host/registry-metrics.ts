@@ -3,7 +3,7 @@ import type { Counter, MetricsRegistry } from '@skarab/telemetry';
 import type { RegistryNode } from './registry-node.ts';
 
 export class RegistryMetrics {
-  /** The node that the gauges describe. They are 0 until it has read the topic. */
+  /** The node that the gauges describe. The gauges are 0 until the node has read the topic. */
   node: RegistryNode | undefined;
   readonly changes: Counter;
   readonly forwarded: Counter;

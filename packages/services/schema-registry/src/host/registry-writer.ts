@@ -75,9 +75,11 @@ export class RegistryWriter {
   }
 
   /**
-   * Appends records, and checks that the offset has advanced. It does not advance if the topic has lost records. It
-   * also does not advance if the group has lost the latest epoch, so that the broker mistakes the records for
-   * duplicates of another leader's records.
+   * Appends records, and checks that they landed at a higher offset than the previous append. That check fails in two
+   * cases:
+   *
+   * - The topic has lost records.
+   * - The group has lost the latest epoch. The broker then mistakes the records for duplicates of another leader's.
    *
    * @throws the same errors as `SchemaLog.append`.
    * @throws ApiError INVALID_PRODUCER_EPOCH if the offset has not advanced.

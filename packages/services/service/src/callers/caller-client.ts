@@ -1,6 +1,4 @@
-/**
- * The Kafka clients of one caller, which its requests share. They are opened on first use.
- */
+/** The Kafka clients that all requests of one caller share. The clients are opened on first use. */
 import type { Admin, Kafka, Producer } from '@skarab/client';
 
 /** One Kafka cluster, with separately configured `Kafka` instances for each kind of client. */

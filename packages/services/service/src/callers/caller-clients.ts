@@ -66,7 +66,10 @@ interface Entry {
 }
 
 const MAX_CALLERS = 1000;
-/** Clients are closed after this long without use. It is longer than any call takes, so that no call is interrupted. */
+/**
+ * Clients are closed after this long without use. The time is longer than any call takes, so that no call is
+ * interrupted.
+ */
 const IDLE_MS = 180_000;
 
 export class CallerClients {
@@ -138,7 +141,7 @@ export class CallerClients {
     const entries = [...this.#entries.values()];
     this.#entries.clear();
     await Promise.all([...this.#closing, ...entries.map(close)]);
-    // Close the service's own clients last, because they expire the delegation tokens.
+    // Close the service's own clients last, because they are needed to expire the callers' delegation tokens.
     await this.#own.close();
   }
 

@@ -1,6 +1,6 @@
 /**
- * Authenticates to Kafka with a delegation token, in the name of a caller whose credentials cannot be passed on, such
- * as an mTLS certificate.
+ * Authenticates to Kafka with a delegation token, on behalf of a caller. This is for callers whose credentials cannot
+ * be passed on, such as a caller with an mTLS certificate.
  *
  * Brokers close a connection when its token expires, and clients reauthenticate before that. Once half of a token's
  * lifetime has passed, the next authentication gets a new token. So no token has to be renewed, and the previous one
@@ -10,7 +10,7 @@ import type { Clock } from '@skarab/base';
 import type { SaslClient, SaslClientExchange } from '@skarab/security';
 import type { CallerToken, CallerTokens } from './caller-tokens.ts';
 
-/** A token that brokers reject is replaced only once it is this old. */
+/** The minimum age at which a token is replaced after brokers have rejected it. */
 const MIN_AGE_MS = 10_000;
 
 export interface DelegationTokenOptions {

@@ -1,6 +1,6 @@
 /**
- * Holds a caller's newest OAuth token, for a Kafka client that outlives a single token, such as that of a consumer
- * instance.
+ * Holds a caller's newest OAuth token. This is for Kafka clients that live longer than one token, such as a REST Proxy
+ * consumer instance.
  */
 import { Buffer } from 'node:buffer';
 import type { Clock } from '@skarab/base';

@@ -1,6 +1,6 @@
 /**
- * Drives @confluentinc/kafka-javascript, which is based on librdkafka and installed outside the workspace. Its
- * interface is that of kafkajs.
+ * Drives @confluentinc/kafka-javascript, which is based on librdkafka and installed outside the workspace. It
+ * implements the kafkajs API.
  */
 import { randomUUID } from 'node:crypto';
 import { createRequire } from 'node:module';

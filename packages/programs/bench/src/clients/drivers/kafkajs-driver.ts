@@ -1,4 +1,4 @@
-/** The driver code that is shared by all libraries with the API of kafkajs. */
+/** The driver code that is shared by all libraries that implement the kafkajs API. */
 import type { Consumer, ConsumerSubscribeTopic, Producer, ProducerRecord } from 'kafkajs';
 import type { ClientDriver } from '../client-driver.ts';
 

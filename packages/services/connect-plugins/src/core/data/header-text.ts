@@ -26,8 +26,8 @@ function embeddedText(data: Data): string {
 }
 
 /**
- * Formats a time as ISO 8601. As on the JVM, the value and not the schema decides whether it prints a time of day, a
- * date or a full timestamp.
+ * Formats a time as ISO 8601. The result is a time of day, a date or a full timestamp. As on the JVM, the choice
+ * depends on the value, not on the schema.
  */
 export function temporalText(timeMs: number): string {
   const [day, time] = (new Date(timeMs).toJSON() ?? '').split('T');

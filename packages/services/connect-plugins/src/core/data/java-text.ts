@@ -36,13 +36,13 @@ export function javaText({ schema, value }: Data): string {
   return `Struct{${present.map(print).join(',')}}`;
 }
 
-/** Returns the elements of an array with their schema. */
+/** Returns the elements of an array, each paired with the array's element schema. */
 export function elementsOf(schema: Schema | undefined, array: readonly unknown[]): Data[] {
   const items = schema?.type === 'array' ? schema.items : undefined;
   return array.map((value) => ({ schema: items, value }));
 }
 
-/** Returns the keys and values of a struct, a map or an object, with their schemas. */
+/** Returns the keys and values of a struct, a map or an object. Each key and each value is paired with its schema. */
 export function entriesOf(schema: Schema | undefined, whole: Map<unknown, unknown> | Fields): [Data, Data][] {
   if (schema?.type === 'struct')
     return schema.fields.map((field) => [

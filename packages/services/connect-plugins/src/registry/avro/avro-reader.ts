@@ -1,6 +1,6 @@
 /**
- * Maps an Avro type to the Connect schema that Confluent's converter gives it, and to a function that reads its
- * values. Source: io.confluent.connect.avro.AvroData.
+ * Maps an Avro type to a Connect schema, as Confluent's converter does, and builds a function that reads values of that
+ * type. Source: io.confluent.connect.avro.AvroData.
  */
 import { addDecodedSize, decodedSizeOf } from '@skarab/base';
 import {

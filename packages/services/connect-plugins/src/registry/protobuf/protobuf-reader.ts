@@ -1,6 +1,6 @@
 /**
- * Maps a Protobuf message to the Connect schema that Confluent's converter gives it, and to a function that reads
- * it. Source: io.confluent.connect.protobuf.ProtobufData.
+ * Maps a Protobuf message type to a Connect schema, as Confluent's converter does, and builds a function that reads
+ * messages of that type. Source: io.confluent.connect.protobuf.ProtobufData.
  */
 import { Buffer } from 'node:buffer';
 import { type DescEnum, type DescField, type DescMessage, getOption, type ScalarType } from '@bufbuild/protobuf';
@@ -254,7 +254,7 @@ export class MessageMapper {
   }
 }
 
-/** A field of the Connect struct. `pick` selects its value from the message's decoded field values. */
+/** A field of the Connect struct. `pick` selects this field's value from the decoded values of the Protobuf message. */
 interface Column extends Field {
   pick(values: unknown[]): unknown;
 }

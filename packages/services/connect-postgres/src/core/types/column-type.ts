@@ -8,7 +8,7 @@ import type { SourceSettings } from '../settings.ts';
 /** A row of `pg_type`. */
 export interface CatalogType {
   readonly name: string;
-  /** For a domain, its base type with the modifier that the domain gives it. */
+  /** For a domain, the base type and the type modifier that the domain declares. */
   readonly base?: { readonly type: CatalogType; readonly modifier: number } | undefined;
   /** For an array, the type of its elements. */
   readonly element?: CatalogType | undefined;
@@ -30,11 +30,11 @@ export interface ColumnType {
    */
   readonly parse: (text: string) => unknown;
   /**
-   * The type's zero value, in text format. As in Debezium, it fills a NOT NULL column that the old row of a delete
-   * omits.
+   * The type's zero value, in text format. As in Debezium, it is used when the old row of a delete omits a NOT NULL
+   * column.
    */
   readonly zero: string;
-  /** The value of a NOT NULL column that the old row of a delete omits. Default: `parse(zero)`. */
+  /** The field value to use when the old row of a delete omits this NOT NULL column. Default: `parse(zero)`. */
   readonly absent?: unknown;
   /**
    * Converts the configured placeholder bytes to the value that marks an unchanged TOAST column. If this function is

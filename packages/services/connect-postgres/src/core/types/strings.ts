@@ -18,7 +18,7 @@ const ENCODERS = {
   hex: (bytes: Buffer) => bytes.toString('hex'),
 };
 
-/** Returns the schema and the encoder of `binary.handling.mode`. */
+/** Returns the schema and the encoder for binary values, as selected by `binary.handling.mode`. */
 export function binaryMode(settings: SourceSettings) {
   const mode = settings['binary.handling.mode'];
   return { schema: mode === 'bytes' ? schemaOf.bytes() : schemaOf.string(), encode: ENCODERS[mode] };

@@ -61,8 +61,8 @@ export class ChangeReader {
     const { kind, row, rowSchema, source } = unwrap(record);
     const { deletes, truncates, tableFormat, replacesDots } = this.#options;
     if (kind === undefined || (kind === 'delete' && !deletes) || (kind === 'truncate' && !truncates)) return undefined;
-    // A tombstone has no `source` field to build the table name from. Skipping it is safe, because it only repeats the
-    // preceding delete event.
+    // Skip a tombstone if the table name is built from `source`, because a tombstone has no such field. That is safe,
+    // because a tombstone only repeats the preceding delete event.
     if (record.value === null && tableFormat.includes('${source.')) return undefined;
 
     const table = tableFormat.replace(/\$\{(?:topic|source\.(\w+))\}/g, (_, name?: string) => {

@@ -132,8 +132,8 @@ const LOGICAL_TYPES: Readonly<Record<string, Mapping>> = {
 const SOURCE_TYPES =
   /^(jsonb|hstore|varbit|citext|inet|cidr|macaddr8?|(int4|int8|num|date|ts|tstz)range|money|oid|point|lseg|path|polygon|box)$/;
 /**
- * Maps each geometric type that Debezium encodes as WKB to the size of its header. The header holds the byte order, the
- * type and the element counts.
+ * For each geometric type that Debezium encodes as WKB, the size of the WKB header. The header holds the byte order,
+ * the type and the element counts.
  */
 const SHAPE_HEADER_SIZES: Readonly<Record<string, number>> = { lseg: 9, path: 9, polygon: 13, box: 13 };
 

@@ -1,4 +1,4 @@
-/** The sink's options, in a form that is independent of whether Debezium's or Confluent's setting names were used. */
+/** The sink's options. They have the same form whether the user wrote Debezium's or Confluent's setting names. */
 
 export type KeyMode = 'none' | 'kafka' | 'record_key' | 'record_value' | 'record_header';
 

@@ -38,8 +38,8 @@ export interface Row {
 export const INCOMPLETE = 'skarab.incomplete_row';
 
 /**
- * Creates the literal formatters for a shape. `columns` are the table's actual columns, and must include all columns of
- * the shape.
+ * Creates the functions that format each column of `shape` as an SQL literal. `columns` are the table's actual columns,
+ * and must include all columns of `shape`.
  */
 export function createTarget(shape: TableShape, columns: readonly Column[], timeZone = 'UTC'): Target {
   const literals = shape.columns.map(({ name, schema }) => {

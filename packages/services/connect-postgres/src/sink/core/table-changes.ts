@@ -1,4 +1,7 @@
-/** Schema evolution: generates the DDL that creates or alters a table to fit a shape. */
+/**
+ * Implements schema evolution: generates the DDL that creates or alters a table so that it has the columns of a
+ * `TableShape`.
+ */
 import { DataError } from '@skarab/connector';
 import { quoteIdentifier } from '../../connection/sql.ts';
 import type { TableShape } from './changes.ts';

@@ -1,5 +1,5 @@
 /**
- * Takes batches from a consumer for requests that wait only for a limited time.
+ * Takes batches from a consumer on behalf of HTTP requests, each of which waits only for a limited time.
  *
  * One call to the consumer stays pending across requests until a batch arrives. If no request is waiting by then, the
  * batch is returned to the consumer, so that it does not delay a rebalance.

@@ -13,13 +13,16 @@ import { BatchTaker, type TakenBatch } from './batch-taker.ts';
 
 export interface InstanceSettings {
   readonly format: Format;
-  /** A request waits for more records until their keys and values have this many bytes. */
+  /** A request for records keeps waiting until the collected keys and values total this many bytes. */
   readonly minBytes: number;
   /** How long a request for records may wait. */
   readonly timeoutMs: number;
 }
 
-/** What an instance reads: topics or a pattern, whose partitions the group assigns, or a fixed list of partitions. */
+/**
+ * What an instance reads. It either subscribes to topics or to a pattern, and the group then assigns its partitions. Or
+ * it has a fixed list of partitions.
+ */
 type Selection =
   | { readonly topics: readonly string[] }
   | { readonly pattern: RegExp }
@@ -33,7 +36,7 @@ export type OpenConsumer = (options: { readonly hasPattern: boolean }) => Consum
 
 export interface ReadLimits {
   readonly timeoutMs: number;
-  /** The largest total size of keys and values. The first record is returned even if it is larger. */
+  /** The maximum total size of the keys and values in a response. The first record is returned even if it is larger. */
   readonly maxBytes: number;
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal | undefined;
@@ -104,7 +107,9 @@ export class ConsumerInstance {
     await this.#reopen(false);
   }
 
-  /** Seeks back to these records, because their response did not reach the client. Never rejects. */
+  /**
+   * Seeks back to these records. Call it if the response that contained them did not reach the client. Never rejects.
+   */
   async unread(views: readonly RecordView[]): Promise<void> {
     const firsts = new Map(views.toSorted((a, b) => b.offset - a.offset).map((view) => [nameOf(view), view]));
     // Skip partitions without a position. Another member may own them now, and that member starts at the last commit.

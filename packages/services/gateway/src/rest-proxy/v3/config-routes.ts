@@ -83,8 +83,8 @@ function addOwnerRoutes(owner: ConfigOwner, routes: V3Routes): void {
     validateOnly = false,
   ): Promise<void> => {
     const resource = await resourceOf(call);
-    // For the cluster-wide broker defaults, skip checking the names to set. Kafka lists only the defaults that are
-    // already set, so any new name would seem unknown.
+    // For the cluster-wide broker defaults, do not check the names in `set`. Kafka lists only the defaults that already
+    // have a value, so any new name would seem unknown.
     const names = [...Object.keys(owner === ALL_BROKERS ? {} : (change.set ?? {})), ...(change.delete ?? [])];
     await checkKnown(call, resource, names);
     await call.admin.alterConfigs({ ...resource, ...change }, { validateOnly });

@@ -51,7 +51,7 @@ export class RecordWriter {
 
   /**
    * Starts producing a record, and resolves once the record is queued in the producer. Await this before the next call,
-   * so that records keep their order while schemas load. Neither this promise nor the promise in its result rejects.
+   * so that records keep their order while schemas load. Neither the returned promise nor its `result` ever rejects.
    */
   async start(given: NewRecord): Promise<{ readonly result: Promise<Report> }> {
     const { partition, headers, timestamp } = given;

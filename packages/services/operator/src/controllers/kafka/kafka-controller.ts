@@ -28,7 +28,7 @@ import { perform } from './perform.ts';
  * - `FAILED_MS`: a step has failed.
  */
 const [READY_MS, WAITING_MS, FAILED_MS] = [5000, 1000, 10_000];
-/** The maximum age of the Kafka state on which a decision is based. */
+/** The maximum age of the observed Kafka state. Older state is read again before a decision. */
 const LIVE_MS = 1000;
 /**
  * How often one reconciliation may take the same step. If `decide` keeps returning a step, the step has had no effect

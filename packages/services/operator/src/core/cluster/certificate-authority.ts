@@ -28,8 +28,8 @@ export interface CertificateAuthority {
   readonly certificateGeneration: number;
   readonly keyGeneration: number;
   /**
-   * The force-renew or force-replace annotation that has been acted on but not yet removed. Storing it keeps the
-   * annotation from taking effect twice.
+   * The force-renew or force-replace annotation that the operator has acted on but not yet removed. It is stored here
+   * so that it does not take effect twice.
    */
   readonly forcedBy?: string | undefined;
 }

@@ -27,7 +27,10 @@ export interface NodeState extends NodeName {
 }
 
 export interface ClusterState {
-  /** Incremented on every change, so that the newest of the copies on the PVCs can be found. */
+  /**
+   * Incremented on every change. Each PVC has a copy of this state, and the copy with the highest revision is the
+   * newest.
+   */
   readonly revision: number;
   readonly clusterId: string;
   /**

@@ -25,8 +25,8 @@ export interface NodeName {
 }
 
 /**
- * Whether this is the `external` listener on port 9094, whose objects keep the names from before Strimzi supported
- * several external listeners.
+ * Whether this is the listener named `external` on port 9094. Its Kubernetes objects keep the legacy names that Strimzi
+ * used before it supported several external listeners.
  */
 const isLegacy = ({ name, port, type }: Listener): boolean =>
   name === 'external' && port === 9094 && type !== 'internal' && type !== 'cluster-ip';

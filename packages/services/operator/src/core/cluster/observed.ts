@@ -46,7 +46,10 @@ export interface KafkaState {
   readonly config: StringMap;
   readonly defaultQuotas: Readonly<Record<string, number>>;
   readonly metadataLevel: number;
-  /** Whether a rebalance or a partition reassignment is in progress. It is only checked where scaling depends on it. */
+  /**
+   * Whether a rebalance or a partition reassignment is in progress. This is only looked up when a scaling decision
+   * depends on it.
+   */
   readonly isMoving: boolean;
 }
 

@@ -13,10 +13,7 @@ export const STARTED_WITH = 'skarab.io/started-with';
  * does not start until it is set.
  */
 export const PLACEMENT = 'skarab.io/placement';
-/**
- * A pod annotation that is set once the restarted broker is again the leader of the partitions whose preferred leader
- * it is.
- */
+/** A pod annotation that is set once the restarted broker has regained leadership of its preferred partitions. */
 export const LEADERSHIP_RESTORED = 'skarab.io/leads';
 
 export const podOf = ({ spec, observed }: PodView, node: NodeName): Pod | undefined =>

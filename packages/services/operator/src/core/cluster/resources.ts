@@ -9,7 +9,7 @@ import type { ContainerTemplate, MetadataTemplate, PodTemplate, Probe } from '..
 
 export type Role = 'broker' | 'controller';
 
-/** The settings with which a listener exposes the bootstrap service or one broker. */
+/** The settings that control how a listener is exposed, either for bootstrapping or for one broker. */
 export interface Exposure {
   readonly host?: string | undefined;
   readonly nodePort?: number;

@@ -1,6 +1,6 @@
 /**
- * The state machine of a KafkaRebalance. The state is stored as the type of its first condition, and is always written
- * before the work of that state begins.
+ * The state machine of a KafkaRebalance. The state is stored as the `type` of the resource's first status condition. A
+ * state is always written before its work begins.
  */
 import { annotationOf, isAnnotated } from '../objects.ts';
 import type { RebalanceResource } from './resource.ts';
@@ -14,8 +14,8 @@ export type State = 'PendingProposal' | 'ProposalReady' | 'Rebalancing' | 'Stopp
 export type RebalanceStep =
   | { readonly type: 'enter'; readonly state: State; readonly reason?: string }
   /**
-   * `consume` removes the annotation with the user's command. `follow` reports the execution's progress. `rest` does
-   * nothing.
+   * `consume` removes the annotation that holds the user's command. `follow` reports the execution's progress. `rest`
+   * does nothing.
    */
   | { readonly type: 'propose' | 'start' | 'follow' | 'stop' | 'consume' | 'rest' };
 

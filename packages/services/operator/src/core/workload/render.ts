@@ -86,7 +86,8 @@ export const isStrimziImage = (image = ''): boolean =>
 /** @throws InvalidResourceError if the name or a volume mount is invalid. */
 export function checkWorkload(workload: Workload): void {
   const name = nameOf(workload.resource, workload);
-  // Kubernetes appends 11 characters to a StatefulSet's name to form a label value, which may have at most 63.
+  // Kubernetes forms a label value by appending 11 characters to the StatefulSet's name. A label value may have at most
+  // 63 characters.
   if (!/^[a-z][-a-z0-9]{0,51}$/.test(name))
     throw new InvalidResourceError(
       `${name} must have at most 52 characters, have no dots, and begin with a letter. Choose another name.`,
@@ -138,8 +139,8 @@ export function renderWorkload(workload: Workload, filesRevision: string, instal
     rendered(SERVICE_ACCOUNT, buildMetadata(name, labels, serviceAccount), {}),
     service(`${name}-api`, apiService, {}),
     service(name, headlessService, { clusterIP: 'None', publishNotReadyAddresses: true }),
-    // Create no NetworkPolicy without peers. Policies are additive, so one that admits everyone would override the
-    // user's own policies.
+    // If `peers` is undefined, create no NetworkPolicy at all. Policies are additive, so a policy that admits everyone
+    // would defeat the user's own policies.
     ...(peers === undefined
       ? []
       : [
@@ -170,8 +171,9 @@ function podSpec(workload: Workload, installation: Installation): object {
 
   return {
     serviceAccountName: name,
-    // Mount the service account token only for the config providers that read Secrets and ConfigMaps. Nothing else
-    // calls the Kubernetes API. The user must grant these providers their RBAC permissions.
+    // Mount the service account token only if the configuration uses Strimzi's Kubernetes config providers, which read
+    // Secrets and ConfigMaps. Nothing else calls the Kubernetes API. The user must grant these providers their RBAC
+    // permissions.
     automountServiceAccountToken: propertiesOf(workload).some(([, value]) =>
       value.startsWith('io.strimzi.kafka.Kubernetes'),
     ),

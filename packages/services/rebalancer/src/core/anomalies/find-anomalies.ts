@@ -146,8 +146,8 @@ function slowBrokers(
 ): DetectedAnomaly[] {
   const latencies = brokers.flatMap(({ latencyMs }) => latencyMs ?? []).sort((a, b) => a - b);
   if (latencies.length === 0) return [];
-  // Round the median's index down. A slow broker is in the upper half of the sorted latencies, so this gives the median
-  // of the other brokers.
+  // Round the median's index down. A slow broker is in the upper half of the sorted latencies, so rounding down gives
+  // the median of the other brokers.
   const median = latencies[Math.max(0, Math.floor(latencies.length / 2) - 1)]!;
   return brokers.flatMap(({ id, isAlive, disks, latencyMs = 0 }): DetectedAnomaly[] => {
     const isSilent = isAlive && disks.length === 0;
@@ -161,8 +161,8 @@ function slowBrokers(
 }
 
 /**
- * Detects violated goals, with wider bounds than a proposal uses. After a rebalance, brokers may be exactly at their
- * bounds, so any small change in load would otherwise be an anomaly.
+ * Detects violated goals, using wider bounds than a proposal does. A rebalance may leave brokers exactly at a
+ * proposal's bounds. With the same bounds, any small change in load would then be an anomaly.
  */
 function* violatedGoals(
   given: ProposalInputs,

@@ -73,8 +73,8 @@ interface MoveState {
   leastMissing?: number;
   phase?: MovePhase;
   /**
-   * The failure because of which the move is being cancelled. Undefined if the move is cancelled because the execution
-   * was stopped.
+   * The failure that caused the move to be cancelled. Undefined if the move is cancelled because the execution was
+   * stopped.
    */
   failure?: string;
 }

@@ -24,8 +24,8 @@ export class MoveAdmission {
   readonly #taken = new Map<string, number>();
   readonly #reserved = new Map<string, number>();
   /**
-   * The bytes, by disk, that postponed moves will need. Later moves must not use that space, because the moves are only
-   * known to fit in the proposal's order.
+   * For each disk, the bytes that postponed moves will need. Later moves must not take that space, because the moves
+   * are only known to fit if they run in the proposal's order.
    */
   readonly #promised = new Map<string, number>();
 

@@ -57,8 +57,9 @@ export class ThrottleRate {
 }
 
 /**
- * Returns the highest rate, over all brokers, at which newly produced records use up the throttle. These records must
- * be replicated to the new replicas too. For a leader, the rate includes what it sends to all its followers.
+ * Returns how much of the throttle is used up by newly produced records, on the broker where that rate is highest.
+ * These records must be replicated to the new replicas too. For a leader, the rate includes what it sends to all its
+ * followers.
  */
 function highestProducerRate(copying: readonly Move[]): number {
   const rates = new Map<number, number>();

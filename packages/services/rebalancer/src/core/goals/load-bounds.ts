@@ -58,8 +58,8 @@ export class LoadBoundsGoal implements BrokerGoal {
   readonly movementTypes: readonly MovementType[];
   readonly advice: string;
   /**
-   * Two checks for each broker: first all brokers for a surplus, and then all for a shortage. A move that removes a
-   * surplus often fixes a shortage too.
+   * The number of checks, which is two per broker. All brokers are checked for a surplus first, and then all for a
+   * shortage, because a move that removes a surplus often fixes a shortage too.
    */
   readonly checkCount: number;
   protected readonly model: ClusterModel;

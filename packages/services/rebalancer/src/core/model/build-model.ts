@@ -1,4 +1,4 @@
-/** Builds the cluster model that the search works on from a snapshot. */
+/** Builds the cluster model from a snapshot. The search works on this model. */
 import type { Steps } from '@skarab/base';
 import {
   type ClusterSnapshot,

@@ -20,7 +20,7 @@ export const ReplicaFlag = {
   /** The replica must stay on its broker, and must neither gain nor lose leadership. */
   PINNED: 1,
   MUST_LEAVE: 2,
-  /** The model has put the replica on a broker that has no replica of its partition in the real cluster. */
+  /** The search has moved the replica to a broker that does not host its partition in the real cluster. */
   MOVED: 4,
   OUT_OF_SYNC: 8,
 } as const;

@@ -37,8 +37,8 @@ const COPY_COST = 0.15 / 0.7;
 /** The fixed CPU cost of one append, expressed as an equivalent number of produced bytes. */
 const APPEND_BYTES = 4096;
 /**
- * The lower limit of the estimated CPU capacity. A lower estimate means that the brokers are busy for reasons other
- * than their traffic, so moving partitions would not help.
+ * The lower limit of the estimated CPU capacity. If the estimate is lower, the brokers are busy for reasons other than
+ * their traffic, so moving partitions would not help.
  */
 const SLOWEST_BYTES_PER_SECOND = 20e6;
 

@@ -15,7 +15,10 @@ import type { RebalanceRequest } from './request.ts';
 export const DEMOTION = 'DemotionGoal';
 const DISK_CAPACITY = 'IntraBrokerDiskCapacityGoal';
 const DISK_DISTRIBUTION = 'IntraBrokerDiskUsageDistributionGoal';
-/** This goal is always hard: a user who names it prefers a failure to two replicas in one rack. */
+/**
+ * This goal is always treated as a hard goal. A user who requests it would rather see the proposal fail than get two
+ * replicas in one rack.
+ */
 const ALWAYS_HARD = 'RackAwareGoal';
 
 /**

@@ -66,7 +66,7 @@ function* skippedByDemotion({ topics }: ClusterSnapshot, operation: Operation): 
   for (const { partitions } of topics) {
     for (const state of partitions) {
       const { replicas, isr, leader } = state;
-      // A partition does not count as only followed if one of these brokers is its preferred leader, because Kafka
+      // The brokers do not count as mere followers of a partition if one of them is its preferred leader, because Kafka
       // would soon make that broker the leader again.
       const isFollowed = !brokers.includes(leader) && !brokers.includes(replicas[0]!);
       if ((skipsUnderReplicated && isr.length < replicas.length) || (skipsFollowers && isFollowed)) skipped.add(state);

@@ -37,7 +37,10 @@ export interface Move {
   /** The leader before the move; `leader` is the one after it. Both are -1 for an offline partition. */
   readonly oldLeader: number;
   readonly leader: number;
-  /** The disks to which the partition is copied, either on a new broker or on a broker that has it on another disk. */
+  /**
+   * The disks to which the partition is copied. Each is either on a broker that gets a new replica, or on a broker
+   * whose replica changes disks.
+   */
   readonly copies: readonly ReplicaDisk[];
   /** The disks from which a replica is deleted. Unknown disks are left out. */
   readonly drops: readonly ReplicaDisk[];
@@ -76,7 +79,7 @@ export interface GoalReport {
 export interface GoalState {
   /** The number of brokers, disks or replicas that violate the goal. */
   readonly problems: number;
-  /** The total distance from meeting the goal, in the goal's unit. */
+  /** How far the cluster is from meeting the goal, summed over all problems, in the goal's unit. */
   readonly violation: number;
   /** The largest problem. */
   readonly worst?: { readonly brokerId: number; readonly text: string };

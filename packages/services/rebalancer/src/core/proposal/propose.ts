@@ -33,8 +33,8 @@ interface Assessment {
 }
 
 /**
- * The maximum number of searches. If the resulting moves wait for each other's disk space, their partitions are pinned
- * and the search is repeated.
+ * The maximum number of search attempts. If an attempt produces moves that wait for each other's disk space, their
+ * partitions are pinned and the search is repeated.
  */
 const MAX_ATTEMPTS = 6;
 const BALANCING_OPERATIONS: readonly Operation['kind'][] = ['rebalance', 'rebalance-disks', 'add-brokers'];

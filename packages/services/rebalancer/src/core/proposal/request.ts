@@ -10,11 +10,11 @@ export interface DiskName {
 export type Operation =
   /** Makes any movements that the goals need. */
   | { readonly kind: 'rebalance' }
-  /** Moves replicas only between the disks of their brokers. */
+  /** Moves replicas only between disks of the same broker. */
   | { readonly kind: 'rebalance-disks' }
   /** Moves replicas only to these brokers, unless a hard goal needs other moves. */
   | { readonly kind: 'add-brokers'; readonly brokers: readonly number[] }
-  /** Moves only the replicas of these brokers, unless a hard goal needs other moves. */
+  /** Moves only the replicas that are on these brokers, unless a hard goal needs other moves. */
   | { readonly kind: 'remove-brokers'; readonly brokers: readonly number[] }
   /** Moves leadership off these brokers, and puts them last in each replica list. */
   | {
@@ -25,7 +25,7 @@ export type Operation =
       /** Whether partitions for which these brokers are only followers are left unchanged. Default: false. */
       readonly skipsFollowers?: boolean | undefined;
     }
-  /** Moves the replicas of these disks to the other disks of their brokers. */
+  /** Moves the replicas on these disks to other disks of the same brokers. */
   | { readonly kind: 'remove-disks'; readonly disks: readonly DiskName[] }
   /** Replaces the replicas on dead brokers and on failed disks. */
   | { readonly kind: 'fix-offline-replicas' }

@@ -18,8 +18,8 @@ interface Axis {
 }
 
 /**
- * The weight of a load's distance from the middle of its bounds. For comparison, the distance by which a load is
- * outside its bounds has the weight 1.
+ * How much a load's distance from the middle of its bounds counts in the score. For comparison, the amount by which a
+ * load exceeds its bounds counts with the weight 1.
  */
 const MIDDLE_WEIGHT = 0.1;
 /**

@@ -1,4 +1,4 @@
-/** Moves replicas between the disks of their brokers. */
+/** The search for intra-broker goals. It moves replicas between disks of the same broker. */
 import type { Steps } from '@skarab/base';
 import { type DiskGoal, distanceFromBounds, type RankedGoal } from '../goals/goal.ts';
 import { type Broker, type Disk, diskWithMostFreeSpace } from '../model/brokers.ts';

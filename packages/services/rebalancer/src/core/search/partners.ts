@@ -1,6 +1,6 @@
 /**
- * Selects the partner brokers with which a problem's broker could exchange load. The selection depends only on the
- * state of the model.
+ * Selects the partners for a broker that has a problem: the brokers with which it could exchange load. The selection
+ * depends only on the state of the model.
  */
 import type { BrokerGoal, BrokerProblem } from '../goals/goal.ts';
 import type { ClusterModel } from '../model/model.ts';

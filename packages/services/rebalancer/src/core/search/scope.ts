@@ -28,8 +28,8 @@ export function ontoBrokers(model: ClusterModel, brokerIds: readonly number[]): 
 }
 
 /**
- * A scope that copies no additional data. A replica may be redirected only if it is moving anyway. A partition may
- * change its leader only if it has such a replica.
+ * A scope that causes no additional copying. Only a replica that is moving anyway may be redirected to another broker.
+ * A partition may change its leader only if one of its replicas is moving.
  */
 export function onlyMovingReplicas(model: ClusterModel): Scope {
   const isMoving = (partition: number): boolean => {

@@ -1,4 +1,6 @@
-/** Requests that create or change the associations of a resource, and register the schemas that come with them. */
+/**
+ * Serves the requests that create or change a resource's associations. It also registers any schemas in those requests.
+ */
 
 import type { Steps } from '@skarab/base';
 import {
@@ -28,7 +30,7 @@ import { taggedSchemaToRegister } from './tagging.ts';
 
 interface Change {
   readonly association: Association;
-  /** False if the registry already has an identical association. */
+  /** Whether the association is new or changed. False if the registry already has an identical one. */
   readonly isNew: boolean;
   readonly schema: NewSchema | undefined;
   readonly normalize: boolean;

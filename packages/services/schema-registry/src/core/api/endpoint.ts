@@ -1,4 +1,4 @@
-/** The definition of a REST API endpoint, as functions of the registry's state. */
+/** Defines the type of a REST API endpoint. An endpoint's handlers are functions of the registry's state. */
 
 import type { Steps } from '@skarab/base';
 import type { RouteDetails } from '@skarab/http/api';

@@ -24,7 +24,7 @@ export type SubjectOperation = (typeof SUBJECT_OPERATIONS)[number];
 /** Returns whether the caller may perform the operation on the subject. */
 export type SubjectAccess = (operation: SubjectOperation, subject: string) => boolean;
 
-/** The part of `ApiCall` that authorization needs. */
+/** The members of `ApiCall` that the authorization checks use. */
 interface SubjectCall {
   readonly access: SubjectAccess;
   readonly subject: string;

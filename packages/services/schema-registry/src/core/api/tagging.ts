@@ -1,5 +1,6 @@
 /**
- * Registrations that change the tags in a schema. Each creates a new version, whose number is recorded in its metadata.
+ * Handles registrations that change the tags in a schema. Each creates a new version, and records the version number in
+ * the schema's metadata.
  */
 
 import { type SchemaTags, type TagChange, tagsOf, withTags } from '@skarab/schemas';

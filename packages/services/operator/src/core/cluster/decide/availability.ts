@@ -67,8 +67,8 @@ export function reasonNotToStop(view: ClusterView, node: NodeState): string | un
 }
 
 /**
- * Describes the outage that restarting this node causes no matter how long the operator waits. Returns undefined if
- * there is none.
+ * Describes the outage that a restart of this node would cause even if the operator waited for all replicas to catch
+ * up. Returns undefined if there would be none.
  */
 export function describeOutage({ observed, clusterState }: ClusterView, node: NodeState): string | undefined {
   const short =

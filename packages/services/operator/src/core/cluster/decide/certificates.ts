@@ -19,8 +19,8 @@ import { isSettled } from './restart-reasons.ts';
 import { applySteps, type Phase, step } from './step.ts';
 
 /**
- * The annotations on a node's Secret. The serial number is also put on the pod, because a change to the pod makes the
- * kubelet refresh the mounted files at once.
+ * The annotations on a node's Secret. The serial number is also put on the pod as an annotation, because any change to
+ * a pod makes the kubelet refresh its mounted files at once.
  */
 export const SERIAL = 'skarab.io/serial';
 export const NOT_AFTER = 'skarab.io/not-after';

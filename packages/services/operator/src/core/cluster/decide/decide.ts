@@ -62,8 +62,8 @@ function* phases(view: ClusterView): Phase {
   const settings = [...configure(view)];
   yield* settings;
   yield* scaleDown(view);
-  // Do not restart a pod that Strimzi started until the dynamic configurations are set in Kafka, because this operator
-  // leaves them out of the configuration files.
+  // Do not restart a pod that Strimzi started until the dynamic configurations are set in Kafka. This operator leaves
+  // those configurations out of the files, so a restarted node would lose them.
   yield* roll(view, settings.length === 0);
   if (view.observed.problem !== undefined) yield wait('Kafka', `Kafka does not respond: ${view.observed.problem}.`);
   yield* upgradeMetadata(view);

@@ -38,8 +38,8 @@ import { DELETE_POD_AND_PVC, MANUAL_ROLL, pvcsOf, reasonsToRestart } from './res
 import { type Action, applySteps, deleteAction, type Phase, type Step, step, stepWithEvent, wait } from './step.ts';
 
 /**
- * How long to wait for a restarted broker to rejoin the ISRs of the partitions whose preferred leader it is. A replica
- * that needs longer may be broken, and must not block the rolling update forever.
+ * How long to wait for a restarted broker to rejoin the ISRs. Only partitions that have this broker as their preferred
+ * leader count. A replica that needs longer may be broken, and must not block the rolling update forever.
  */
 const CATCH_UP_MS = 600_000;
 
@@ -137,7 +137,8 @@ function isRecoveringLogs(view: ClusterView, node: NodeState): boolean {
 }
 
 /**
- * Whether an outdated pod that is not ready may be restarted at once. The pending change may be what fixes the pod.
+ * Whether a pod that is outdated and not ready may be restarted at once. The restart applies the pending change, which
+ * may be what the pod needs to become ready.
  *
  * This does not apply to a pod that runs and fetches metadata. Such a pod may still serve clients, so it gets the usual
  * availability checks.

@@ -6,8 +6,8 @@ import { isSettled } from './restart-reasons.ts';
 import { type Phase, saveAction, step, stepWithEvent, warn } from './step.ts';
 
 /**
- * The cluster-wide configurations that Kafka does not allow deleting while eligible leader replicas (ELR) are enabled.
- * They are set to these default values instead.
+ * Kafka does not allow deleting these cluster-wide configurations while eligible leader replicas (ELR) are enabled.
+ * Instead of deleting one, the operator sets it to the default value given here.
  */
 const UNDELETABLE: Readonly<Record<string, string>> = { 'min.insync.replicas': '1' };
 

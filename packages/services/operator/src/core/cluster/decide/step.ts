@@ -1,6 +1,6 @@
 /**
- * The actions that the operator can take on a cluster, as plain values that the pure core returns and the controller
- * performs.
+ * Defines the actions that the operator can take on a cluster. Actions are plain values: the pure core returns them,
+ * and the controller performs them.
  */
 import type { Notice } from '../../conditions.ts';
 import { INSTALLATION_KEY } from '../../installation.ts';

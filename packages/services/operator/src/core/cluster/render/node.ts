@@ -27,8 +27,8 @@ export interface NodePodTemplate {
   /** The Kubernetes node label whose value becomes `broker.rack`. */
   readonly rackLabel?: string | undefined;
   /**
-   * Maps the placement property of each node port listener to its preferred type of Kubernetes node address. The value
-   * is '' if there is no preference.
+   * For each node port listener, maps the name of its placement property to the type of Kubernetes node address that
+   * the listener prefers. The value is '' if there is no preference.
    */
   readonly addressTypes: StringMap;
 }

@@ -42,8 +42,9 @@ export function renderPod(view: ClusterView, node: NodeState, pool: Pool): Manif
     hostname: name,
     subdomain: names.brokers,
     serviceAccountName: names.component,
-    // Mount the service account token only for the config providers that read Secrets and ConfigMaps. Nothing else
-    // calls the Kubernetes API. The user must grant these providers their RBAC permissions.
+    // Mount the service account token only if the configuration uses Strimzi's Kubernetes config providers, which read
+    // Secrets and ConfigMaps. Nothing else calls the Kubernetes API. The user must grant these providers their RBAC
+    // permissions.
     automountServiceAccountToken: Object.values(configuration.fixed).some((value) =>
       value.startsWith('io.strimzi.kafka.Kubernetes'),
     ),

@@ -1,4 +1,4 @@
-/** Builds the broker configuration that all nodes of a cluster share from the Kafka resource. */
+/** Builds the shared broker configuration of a cluster's nodes from the Kafka resource. */
 import { ConfigError } from '@skarab/base';
 import { BrokerConfig, brokerConfigDef, inertReason } from '@skarab/config';
 import { InvalidResourceError, type Notice } from '../../conditions.ts';
@@ -36,7 +36,10 @@ const RESTRICTING =
   /(^|\.)(ssl\.client\.auth|sasl\.oauthbearer\.expected\.\w+)$|^config\.providers\.strimzi.*\.param\./;
 /** Thread counts are treated as static, because Kafka only lets a dynamic update double or halve them. */
 const THREAD_COUNT = /threads|fetchers|thread\.pool/;
-/** This principal builder is dropped, because all it does is pass OAuth tokens on to Strimzi's authorizer. */
+/**
+ * Strimzi's OAuth principal builder. The operator drops it from the configuration, because its only purpose is to pass
+ * OAuth tokens on to Strimzi's authorizer.
+ */
 const OAUTH_PRINCIPALS = 'io.strimzi.kafka.oauth.server.OAuthKafkaPrincipalBuilder';
 const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 const PROVIDERS = 'org.apache.kafka.common.config.provider';
