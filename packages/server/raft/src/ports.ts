@@ -13,8 +13,8 @@ export interface RaftLog {
   /** Offset of the next batch, including staged ones. */
   readonly endOffset: number;
   /**
-   * The epoch of the last batch, or a later epoch that began at the end of the log; 0 for a log that never had an
-   * epoch.
+   * The epoch of the last batch. If a later epoch has begun at the end of the log but has no batch yet, that epoch
+   * instead. It is 0 for a log that never had an epoch.
    */
   readonly lastEpoch: number;
   /**

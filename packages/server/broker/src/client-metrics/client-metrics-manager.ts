@@ -107,7 +107,7 @@ export class ClientMetricsManager {
     return instance.lastError;
   }
 
-  /** Forgets the client whose instance was created by a request on this connection. */
+  /** Removes the client instance that a request on this connection created. */
   onConnectionClosed(connectionId: string): void {
     const instanceId = this.#byConnection.get(connectionId);
     if (instanceId === undefined) return;

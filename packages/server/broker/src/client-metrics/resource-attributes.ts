@@ -1,5 +1,5 @@
 /**
- * Adds attributes to the resources of metrics in OpenTelemetry's encoding.
+ * Adds attributes to the `Resource` messages in OpenTelemetry metrics data.
  *
  * Only the outer layers of the Protocol Buffers message are read; metrics are copied as they are.
  * Source: opentelemetry/proto/metrics/v1/metrics.proto.

@@ -23,7 +23,7 @@ export interface Alteration {
   readonly configOperation: number;
 }
 
-/** All changes of one resource. */
+/** All the configuration changes that a request makes to one resource. */
 export interface ResourceAlteration {
   readonly resourceType: number;
   readonly resourceName: string;
@@ -42,8 +42,8 @@ export interface AlterationOutcome {
 export interface AlterationCheckDependencies {
   readonly nodeId: number;
   /**
-   * True on a controller's listener. A controller accepts the BROKER resources of all brokers, because each broker
-   * validates its own resource before it forwards the request.
+   * True on a controller's listener. A controller accepts changes to the configuration of any broker, because that
+   * broker has validated the change before forwarding it.
    */
   readonly isController?: boolean;
   readonly broker: DynamicBrokerConfig;

@@ -1,4 +1,4 @@
-/** Translates the configuration of the broker to the settings of its logs. */
+/** Derives the log settings from the broker configuration. */
 import type { BrokerConfig } from '@skarab/config';
 import type { LogSettings, MaintenanceIntervals } from '@skarab/log';
 

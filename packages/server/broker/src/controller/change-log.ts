@@ -1,5 +1,5 @@
 /**
- * Logs what clients change in the cluster, and who did it, on the active controller.
+ * Logs each change that a client makes to the cluster, and who made it. Runs on the active controller.
  *
  * Values of configurations and credentials are not logged, because they may be secret. Changes that no client requested
  * are logged by cluster-events.ts.

@@ -1,6 +1,6 @@
 /**
- * Measures how long each controller operation blocks the event loop to decide, write and replay. Very slow operations
- * are logged immediately, and the average duration is logged once per sample period.
+ * Measures how long each controller operation blocks the event loop while it decides on records, writes them and
+ * replays them. Very slow operations are logged immediately, and the average duration is logged once per sample period.
  *
  * Source: org.apache.kafka.controller.EventPerformanceMonitor; `controller.performance.always.log.threshold.ms`,
  * `….sample.period.ms`.

@@ -19,7 +19,7 @@ interface OneHostWarningOptions {
   readonly logger: Logger;
 }
 
-/** Changes are collected for this long and then checked together, because a check scans all partitions. */
+/** Changes are collected for this long and then checked together, because each check scans all partitions. */
 const COLLECT_MS = 1000;
 
 export class OneHostWarning implements MetadataPublisher {

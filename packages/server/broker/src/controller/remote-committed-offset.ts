@@ -1,4 +1,4 @@
-/** Looks up the high watermark of the metadata log at the active controller, with DescribeQuorum. */
+/** Asks the active controller for the high watermark of the metadata log, using DescribeQuorum. */
 import { ApiError, describeQuorumApi, newDescribeQuorumRequest } from '@skarab/protocol';
 import { CLUSTER_METADATA_TOPIC } from '@skarab/raft';
 import type { ControllerChannel } from './controller-channel.ts';

@@ -1,6 +1,4 @@
-/**
- * Groups partitions by topic, as requests do.
- */
+/** Groups partitions by topic, which is the layout that requests use. */
 import { getOrInsert } from '@skarab/base';
 import type { TopicPartition } from '@skarab/coordinator';
 

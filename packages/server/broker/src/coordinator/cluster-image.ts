@@ -1,6 +1,6 @@
 /**
- * Adapts metadata images and deltas to the cluster images of the group coordinator: topics and the racks of their
- * replicas.
+ * Converts metadata images and deltas to the group coordinator's view of the cluster, which consists of the topics and
+ * the racks of their replicas.
  *
  * Source: org.apache.kafka.coordinator.common.runtime.KRaftCoordinatorMetadataImage, KRaftCoordinatorMetadataDelta.
  */

@@ -62,7 +62,7 @@ interface CoordinatorDriverOptions<E extends AnyEffect> {
 const MIN_JUMP_MS = 1000;
 
 export class CoordinatorDriver<E extends AnyEffect> {
-  /** Durations of loading partitions, in milliseconds. */
+  /** How long it took to load each partition, in milliseconds. */
   readonly loadMs = new Summary();
   readonly #options: CoordinatorDriverOptions<E>;
   /** Maps the token of each pending request to the function that resolves its promise. */

@@ -6,7 +6,7 @@ import type { VerificationGuard } from '@skarab/log';
 import type { ErrorCode } from '@skarab/protocol';
 import type { RecordBatch } from '@skarab/records';
 
-/** A batch, with the append options that transactional batches and markers need. */
+/** A batch to append, and the extra options that are needed if it is transactional or a marker. */
 export interface AppendedBatch {
   readonly bytes: Uint8Array;
   /** Proves to the log that the transaction coordinator has verified the batch's transaction. */

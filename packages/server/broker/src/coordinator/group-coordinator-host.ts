@@ -101,7 +101,7 @@ export class GroupCoordinatorHost {
     this.driver.apply((nowMs) => this.#groups.onShareStatesInitialized(states, true, nowMs));
   }
 
-  /** Returns the partitions for which the share coordinator stores this group's state. */
+  /** Returns the partitions that have state for this group in the share coordinator. */
   shareGroupStates(groupId: string): Promise<StatesToDelete> {
     return this.driver.request((token, nowMs) => this.#groups.shareGroupStates(groupId, token, nowMs));
   }

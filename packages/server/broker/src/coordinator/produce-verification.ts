@@ -1,6 +1,6 @@
 /**
- * Verifies the transactional batches of a produce request with the transaction coordinator, and maps its errors to
- * those of Produce (KIP-890).
+ * Verifies the transactional batches of a produce request by asking the transaction coordinator (KIP-890). Translates
+ * the coordinator's errors to Produce errors.
  *
  * Source: kafka.server.ReplicaManager.handleProduceAppend.
  */

@@ -19,7 +19,7 @@ import {
 } from '@skarab/protocol';
 import { byTopic } from './by-topic.ts';
 
-/** The markers of one transaction for one broker. */
+/** The markers that one transaction must write to the partitions of one broker. */
 interface Marker {
   readonly end: TransactionEnd;
   readonly partitions: readonly TopicPartition[];

@@ -29,8 +29,8 @@ export interface TransactionPartitions {
 }
 
 /**
- * Sends partitions to the coordinator on a broker; resolves with an error code for each partition, in order. Never
- * rejects.
+ * Asks the transaction coordinator on another broker to add or verify partitions. Resolves with an error code for each
+ * partition, in order. Never rejects.
  */
 export type AddRemotePartitions = (
   brokerId: number,

@@ -1,6 +1,4 @@
-/**
- * Implements a coordinator's log with the replicas of its internal topic on this broker.
- */
+/** Implements `CoordinatorLog` on top of this broker's replicas of the coordinator's internal topic. */
 import { type Clock, nextTurn, StateError, sleep, toBytes } from '@skarab/base';
 import type { PartitionLog } from '@skarab/log';
 import { ErrorCode } from '@skarab/protocol';

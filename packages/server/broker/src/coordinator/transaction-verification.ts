@@ -57,7 +57,7 @@ interface TransactionVerificationOptions {
   readonly isEnabled: () => boolean;
   /** `add.partitions.to.txn.retry.backoff.ms` */
   readonly retryBackoffMs: () => number;
-  /** `add.partitions.to.txn.retry.backoff.max.ms`, at most `request.timeout.ms`. */
+  /** `add.partitions.to.txn.retry.backoff.max.ms`, capped at `request.timeout.ms`. */
   readonly retryMaxMs: () => number;
   readonly clock: Clock;
 }
@@ -151,7 +151,7 @@ export class TransactionVerification {
     return partitions.map(() => error);
   }
 
-  /** Sends a request once the previous ones of the transactional ID have completed. `send` must not reject. */
+  /** Sends a request once all earlier requests for the same transactional ID have completed. `send` must not reject. */
   async #enqueue<R>(transactionalId: string, send: () => Promise<R>): Promise<R> {
     const previous = this.#lastRequest.get(transactionalId);
     const request = previous === undefined ? send() : previous.then(send);

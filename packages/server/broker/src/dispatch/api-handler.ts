@@ -32,7 +32,7 @@ export interface ApiHandler<Request extends object, Response extends object> {
   failure?(request: Request, errorCode: ErrorCode, context: RequestContext, message: string | null): Response | null;
 }
 
-/** The handler of an API, with the types of its messages: `HandlerOf<typeof fetchApi>`. */
+/** The handler type for an API's request and response types, such as `HandlerOf<typeof fetchApi>`. */
 export type HandlerOf<A> =
   A extends Api<infer Request extends object, infer Response extends object> ? ApiHandler<Request, Response> : never;
 

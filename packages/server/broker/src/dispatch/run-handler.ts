@@ -1,9 +1,9 @@
 /**
  * Calls a handler and encodes its response. This is the only place where exceptions become error responses.
  *
- * Used by the dispatcher, and for requests in envelopes. A response that cannot be encoded is a failure like any other:
- * an error message may quote a string from the client and so become too long. Source:
- * kafka.server.RequestHandlerHelper.handleError.
+ * Used by the dispatcher, and for requests in envelopes. If a response cannot be encoded, the request fails as if the
+ * handler had thrown. That can happen when an error message quotes a long string from the client.
+ * Source: kafka.server.RequestHandlerHelper.handleError.
  */
 
 import { KafkaError, type Logger, stackOf } from '@skarab/base';
@@ -74,8 +74,8 @@ export function runHandler(handled: HandledRequest, onResponse: OnResponse): voi
 }
 
 /**
- * Encodes the error response to a failed request. Returns undefined if the API has no such response, or if encoding it
- * fails.
+ * Encodes the error response for a request that has failed. Returns undefined if the API has no such response, or if
+ * encoding it fails.
  */
 function errorResponse(handled: HandledRequest, error: unknown): ResponseChunks | null | undefined {
   const { handler, context, request, encode } = handled;

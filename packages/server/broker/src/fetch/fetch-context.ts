@@ -16,7 +16,7 @@ const FINAL_EPOCH = -1;
 /** The first version with topic IDs instead of names. */
 export const FETCH_TOPIC_IDS_VERSION = 13;
 
-/** The partitions to read for one request, and the session of its response. */
+/** Says which partitions to read for one fetch request, and which session its response belongs to. */
 export interface FetchContext {
   /** The partitions to read, in the order in which they must be served. */
   readonly partitions: readonly FetchPartition[];

@@ -22,7 +22,9 @@ import type { FetchOutcome, FetchPartition } from './fetch-session.ts';
 
 interface FetchResponseOptions {
   readonly apiVersion: number;
-  /** The listener that the client is connected to. The response gives each leader's address on this listener. */
+  /**
+   * The listener that the client is connected to. Leader addresses in the response are the addresses of this listener.
+   */
   readonly listenerName: string;
   /** Which offset the client may read up to, such as the high watermark. */
   readonly upperBound: UpperBound;

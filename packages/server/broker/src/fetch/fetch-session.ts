@@ -21,7 +21,7 @@ export interface FetchPartition {
   logStartOffset: number;
 }
 
-/** A partition of a session, with the offsets that the client received last. */
+/** A partition in a fetch session, and the offsets that the broker last sent to the client for it. */
 export interface SessionPartition extends FetchPartition {
   sentHighWatermark: number;
   sentLogStartOffset: number;

@@ -1,6 +1,6 @@
 /**
- * Lets a parked fetch wait until the first of its reads from remote storage has ended. Source:
- * kafka.server.DelayedRemoteFetch.
+ * Lets a parked fetch wait until any one of its reads from remote storage has ended.
+ * Source: kafka.server.DelayedRemoteFetch.
  */
 import type { PendingRead } from '@skarab/tiered';
 import type { PartitionReadResult } from '../replica/partition-read.ts';

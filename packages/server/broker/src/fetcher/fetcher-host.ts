@@ -88,7 +88,7 @@ export class FetcherHost {
     this.#fetcher.remove(partition);
   }
 
-  /** Makes a waiting fetcher look for partitions to fetch again. */
+  /** Wakes the fetcher if it is waiting, so that it checks again for partitions to fetch. */
   wake(): void {
     this.#wake?.();
   }

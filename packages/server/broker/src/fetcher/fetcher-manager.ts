@@ -27,7 +27,7 @@ export class FetcherManager implements FollowerFetchers {
     this.#options = options;
   }
 
-  /** The largest number of offsets by which a followed partition lags behind its leader's high watermark. */
+  /** The largest lag of any followed partition behind its leader's high watermark, in offsets. */
   get maxLag(): number {
     return Math.max(0, ...[...this.#fetchers.values()].map((fetcher) => fetcher.maxLag));
   }

@@ -57,7 +57,7 @@ interface FollowedPartition {
    * first response.
    */
   lag: number | undefined;
-  /** False until records that may diverge from the leader's have been truncated. */
+  /** False until the log has been truncated to remove the records that may differ from the leader's. */
   isPrepared: boolean;
   /** True while the partition is left out of requests because `FetcherHost` is reading remote storage for it. */
   isSuspended: boolean;
@@ -71,8 +71,8 @@ interface FollowedPartition {
 /** What `FetcherHost` must do next. */
 export type FetcherStep =
   /**
-   * Send this fetch request. The request omits some partitions that become fetchable at `untilMs`. So the leader must
-   * respond by then, even if it has no records.
+   * Send this fetch request. If `untilMs` is set, the request omits partitions that will become fetchable at that time.
+   * The leader must then respond by `untilMs`, even if it has no records.
    */
   | { readonly kind: 'fetch'; readonly request: SessionRequest; readonly untilMs: number | undefined }
   /** Wait until `untilMs`. If `untilMs` is undefined, wait until a partition is added. */
@@ -137,8 +137,8 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Starts to follow a partition in the leader epoch that its metadata names. Does nothing if the fetcher already
-   * follows it in that epoch.
+   * Starts following a partition in its current leader epoch. Does nothing if the fetcher already follows the partition
+   * in that epoch.
    */
   add(partition: Partition): void {
     const key = keyOf(partition.topicId, partition.index);
@@ -448,8 +448,8 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Logs a partition error. Missing permissions are a configuration mistake; all other errors are normal during leader
-   * changes.
+   * Logs a partition error. Authorization errors indicate a configuration mistake; all other errors are normal during
+   * leader changes.
    */
   #logRejection(fields: LogFields, errorCode: ErrorCode, nowMs: number): void {
     const { logger } = this.#options;

@@ -143,8 +143,8 @@ class ProduceCall {
   }
 
   /**
-   * Verifies the transaction with its coordinator, and then starts the appends. The logs accept transactional batches
-   * only with the result of the verification.
+   * Asks the coordinator to verify the transaction, and then starts the appends. A log accepts a transactional batch
+   * only if it comes with the verification result.
    */
   async #beginVerified(): Promise<ErrorCode> {
     const context = this.#context;

@@ -64,7 +64,9 @@ interface FetchDependencies {
   readonly remoteWaitMs: () => number;
 }
 
-/** The read limits that are left for a partition, given what the earlier partitions of the request have used. */
+/**
+ * How much may still be read from a partition, after subtracting what the request has read from its earlier partitions.
+ */
 interface ReadLimits {
   readonly budget: number;
   readonly minOneMessage: boolean;
@@ -235,8 +237,8 @@ class FetchCall implements FetchWatcher {
   }
 
   /**
-   * Stops watching the partitions that are read from remote storage. Otherwise each append would complete the fetch
-   * with an empty response.
+   * Stops watching the partitions that are read from remote storage. Otherwise any append to one of them would complete
+   * the fetch before the remote read ends, and the response would be empty.
    */
   #unwatchRemote(results: readonly PartitionReadResult[]): void {
     let index = 0;
@@ -407,8 +409,8 @@ class FetchCall implements FetchWatcher {
   }
 
   /**
-   * Returns the throttle time if the response would exceed the consumer's quota. In an existing session, only
-   * partitions with records count.
+   * Returns the throttle time if the response would exceed the consumer's quota. In an existing session, only the
+   * partitions that have records count towards the response size.
    */
   #throttleMs(results: readonly PartitionReadResult[]): number {
     const { sessionId, partitions } = this.#fetch;
@@ -419,8 +421,8 @@ class FetchCall implements FetchWatcher {
   }
 
   /**
-   * Counts bytes that are sent to clients as the partition's traffic. Counts bytes that are sent to throttled followers
-   * against the replication quota.
+   * Records the bytes sent for a partition. Bytes sent to a client are added to the partition's traffic metrics. Bytes
+   * sent to a throttled follower are charged to the replication quota.
    */
   #count({ topic, partition }: FetchPartition, result: PartitionReadResult): void {
     const size = sizeOf(result);

@@ -63,7 +63,7 @@ interface ListOffsetsDependencies {
   readonly remoteTimeoutMs: () => number;
 }
 
-/** The objects with which one request looks up offsets by timestamp in local and remote storage. */
+/** The objects that a request uses to look up offsets by timestamp, in local and remote storage. */
 interface Searchers {
   readonly inspector: BatchInspector;
   readonly remote: RemoteSearches;

@@ -23,7 +23,7 @@ interface ApiVersionsSource {
   readonly finalized: () => { readonly epoch: number; readonly levels: ReadonlyMap<string, number> };
 }
 
-/** The first version whose clients accept feature ranges that begin at 0. */
+/** The first API version in which clients accept a feature whose minimum version is 0. */
 const ZERO_RANGES_VERSION = 4;
 const CLIENT_SOFTWARE = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
 

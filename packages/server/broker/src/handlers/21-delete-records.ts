@@ -63,7 +63,7 @@ export function deleteRecordsHandler({
         whenAllDeleted(pending, request.timeoutMs, purgatory),
         ...deletions.map(({ partition }) => logs.persistLogStart(partition.log.topicPartition)),
       ]).then(() => {
-        // Check the log directory itself, because a partition is notified of its failure only later.
+        // Ask whether the log directory is online, because a partition learns only later that its directory has failed.
         for (const { partition, result } of deletions)
           if (!logs.isOnline(partition.log.logDir))
             Object.assign(result, { errorCode: ErrorCode.KAFKA_STORAGE_ERROR, lowWatermark: -1n });

@@ -87,8 +87,8 @@ function describe(
 }
 
 /**
- * Returns a partition's traffic counters as a tagged field. The topic metrics maintain them anyway, so they add no
- * overhead.
+ * Returns a partition's traffic counters as a tagged field. This adds no overhead, because the counters are already
+ * kept for the topic metrics.
  */
 function loadOf(log: PartitionLog, replicas: ReplicaSet): Partial<DescribeLogDirsPartition> {
   const traffic = replicas.get(log.topicPartition.topic, log.topicPartition.partition)?.traffic;

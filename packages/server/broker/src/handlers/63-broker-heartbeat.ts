@@ -19,8 +19,8 @@ export function brokerHeartbeatHandler(
     api: brokerHeartbeatApi,
     handle: async (context, request) => {
       const response = await call(context, request);
-      // Track the connection only after an accepted heartbeat. Otherwise any peer could make a broker look failed by
-      // disconnecting.
+      // Track the connection only if the heartbeat was accepted. Otherwise any peer could send a heartbeat with a
+      // broker's ID and then disconnect, which would make that broker look failed.
       if (response.errorCode === ErrorCode.NONE)
         connections.onHeartbeat(context.connection, request.brokerId, Number(request.brokerEpoch));
       return response;

@@ -133,7 +133,7 @@ interface ShareFetchCallDependencies {
   readonly maxResponseBytes: number;
 }
 
-/** One fetch of an existing or new session. */
+/** One ShareFetch request, which either continues a share session or opens a new one. */
 class ShareFetchCall {
   readonly #consumers: ShareConsumers;
   readonly #context: RequestContext;

@@ -69,8 +69,8 @@ export function describeShareGroupOffsetsHandler(
 }
 
 /**
- * Describes the offsets of all partitions for which the group has share state. Leaves out topics for which the client
- * is not authorized.
+ * Describes the offsets of all partitions in which the group has share state. Omits topics that the client is not
+ * authorized for.
  */
 async function describeAll(
   { groups, consumers, ...deps }: ShareOffsetsDependencies,

@@ -1,6 +1,6 @@
 /**
- * A set of topic partitions from a request. The partitions are grouped by topic, so each topic name is stored once. One
- * key per partition would repeat the name, which a client can make very long.
+ * A set of topic partitions from a request. The partitions are grouped by topic, so each topic name is stored once. A
+ * separate key for each partition would repeat the topic name, and a client can send very long names.
  */
 export class PartitionNames {
   readonly #byTopic = new Map<string, Set<number>>();

@@ -24,7 +24,7 @@ export interface BrokerLifecycleOptions {
   readonly controller: ControllerPort;
   /** Returns the offset of the last metadata record that this broker has applied. */
   readonly metadataOffset: () => number;
-  /** Resolves with false if too few voters are running for a controller to be active; see `QuorumProbe`. */
+  /** Resolves with false if so few voters are running that no controller can be active; see `QuorumProbe`. */
   readonly isQuorumPossible: () => Promise<boolean>;
   /** Returns the IDs of failed log directories. */
   readonly offlineDirectories: () => Uuid[];
@@ -56,15 +56,15 @@ const URGENT_RETRY_MS = 100;
 /** Interval of the quorum checks during a controlled shutdown. */
 const QUORUM_CHECK_INTERVAL_MS = 250;
 /**
- * How long the quorum must be unavailable before a controlled shutdown gives up. Voters that merely restart are back in
- * less time.
+ * How long the quorum must be unavailable before a controlled shutdown gives up. This is longer than a voter needs to
+ * restart.
  */
 const QUORUM_LOST_MS = 1500;
 
 export class BrokerLifecycle {
   readonly #options: BrokerLifecycleOptions;
   #state: LifecycleState = 'starting';
-  /** Whether the controller has fenced this broker after the broker had reached the running state. */
+  /** Whether the controller has fenced this broker while it was running. */
   #isFenced = false;
   #brokerEpoch = -1;
   #timer: Timer | undefined;
@@ -73,7 +73,7 @@ export class BrokerLifecycle {
   #mustSendAgain = false;
   /** Whether the last heartbeat failed. */
   #hasFailed = false;
-  /** Failed log directories that the controller has acknowledged. */
+  /** The failed log directories whose failure the controller has acknowledged. */
   readonly #reported = new Set<Uuid>();
   #lastResponseMs = 0;
   readonly #waiters: { readonly state: LifecycleState; readonly resolve: () => void }[] = [];

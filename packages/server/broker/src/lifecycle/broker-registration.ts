@@ -18,7 +18,7 @@ interface BrokerIdentity {
   readonly clusterId: string;
   /** Identifies this run of the process. It is new after every restart. */
   readonly incarnationId: Uuid;
-  /** The advertised listeners, with the ports actually bound. */
+  /** The advertised listeners. Their ports are the ones that were actually bound. */
   readonly listeners: readonly RegisteredEndpoint[];
   readonly logs: Pick<LogManager, 'directories'>;
   /**

@@ -16,7 +16,7 @@ const SUPPORTED: Partial<Record<ResourceType, readonly AclOperation[]>> = {
 };
 
 /**
- * Asks the authorizer in advance, for many resources at once, for the decisions that `authorizedOperations` needs.
+ * Prefetches the authorizer decisions that `authorizedOperations` needs, for many resources at once.
  *
  * @throws DecisionPending if any decision is not known yet.
  */

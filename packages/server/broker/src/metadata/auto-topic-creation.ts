@@ -87,7 +87,7 @@ export class AutoTopicCreation {
     for (const name of missing) this.#inFlight.set(name, settled);
   }
 
-  /** Resolves once the controller has responded for all these topics. */
+  /** Resolves once the controller has responded to the pending creation requests for the named topics. */
   async whenSettled(names: readonly string[]): Promise<void> {
     await Promise.all(names.map((name) => this.#inFlight.get(name)));
   }

@@ -18,7 +18,7 @@ interface BrokerMetadataPublisherDependencies {
   readonly cache: MetadataCache;
   readonly replicas: Pick<ReplicaManager, 'stepsOf' | 'run' | 'onTopicConfigChanged' | 'onFirstMetadata'>;
   readonly config: DynamicBrokerConfig;
-  /** Called once clients see the image. */
+  /** Called once the image is visible to clients. */
   readonly onPublished: (image: MetadataImage, delta: MetadataDelta) => void;
   readonly onTopicsDeleted: (topics: readonly { readonly id: string; readonly name: string }[]) => void;
   /** Called when the active controller changes, including when the cluster is left without one. */

@@ -1,4 +1,7 @@
-/** KIP-951: responses report the current leaders of partitions that this broker does not lead. */
+/**
+ * Adds leader hints to responses (KIP-951). If this broker does not lead a partition, the hint tells the client which
+ * broker does.
+ */
 import type { PartitionRegistration } from '@skarab/metadata';
 import { ErrorCode } from '@skarab/protocol';
 import type { MetadataCache, NodeEndpoint } from './metadata-cache.ts';
@@ -22,8 +25,8 @@ export function leaderHint(
 }
 
 /**
- * Adds the current leader to the results of partitions that failed because another broker leads them, or because the
- * request had another leader epoch.
+ * Adds the current leader to each partition result that failed because another broker leads the partition, or because
+ * the request's leader epoch did not match.
  */
 export function hintLeaders(
   metadata: Pick<MetadataCache, 'topicById' | 'endpoint'>,

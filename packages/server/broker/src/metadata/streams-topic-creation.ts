@@ -61,7 +61,7 @@ export class StreamsTopicCreation {
     );
   }
 
-  /** Returns the unexpired errors by topic name. */
+  /** Returns a map from topic name to the topic's creation error. Expired errors are left out. */
   errorsOf(names: readonly string[]): Map<string, string> {
     const errors = names.map((name): [string, string | undefined] => [name, this.#errorOf(name)]);
     return new Map(errors.filter((entry): entry is [string, string] => entry[1] !== undefined));

@@ -27,7 +27,7 @@ import type { MetadataCache } from './metadata-cache.ts';
 interface TopicsOnDemandDependencies {
   readonly metadata: MetadataCache;
   readonly creation: Pick<AutoTopicCreation, 'isEnabled' | 'request' | 'whenSettled'>;
-  /** Resolves once clients see all committed metadata. */
+  /** Resolves once all committed metadata is visible to clients. */
   readonly whenVisible: () => Promise<void>;
   readonly clock: Clock;
 }

@@ -15,7 +15,7 @@ interface ConsumerLagOptions {
   readonly clock: Clock;
 }
 
-/** The position of a group in one partition. */
+/** A group's committed offset in one partition, and its lag. */
 export interface GroupPosition extends CommittedOffset {
   readonly lag: number;
   readonly lagSeconds: number;
@@ -32,7 +32,7 @@ interface End {
 
 export class ConsumerLag {
   readonly #options: ConsumerLagOptions;
-  /** The end offsets by topic and partition, only for partitions that have consumers. */
+  /** The end offset of each partition that has consumers, keyed by topic and partition. */
   #ends = new Map<string, End>();
 
   constructor(options: ConsumerLagOptions) {
@@ -68,7 +68,9 @@ export class ConsumerLag {
     await withDeadline(clock, MAX_WAIT_MS, Promise.all(lookups), () => {});
   }
 
-  /** Yields the positions of all groups, but only in partitions whose end offset is known. */
+  /**
+   * Yields the committed offset and lag of each group in each partition. Skips partitions whose end offset is unknown.
+   */
   *positions(): Generator<GroupPosition> {
     const nowMs = this.#options.clock.monotonicMs();
     for (const committed of this.#options.committedOffsets()) {

@@ -1,4 +1,4 @@
-/** The counters of a whole broker that DescribeLogDirs reports to a rebalancer. */
+/** The broker-wide load counters, which DescribeLogDirs reports to a rebalancer. */
 import type { Clock } from '@skarab/base';
 import type { MetricsRegistry } from '@skarab/telemetry';
 import { requestSeconds } from '../dispatch/request-metrics.ts';

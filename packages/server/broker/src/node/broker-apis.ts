@@ -1,6 +1,6 @@
 /**
- * Creates a broker's API handlers and their two callers: the dispatcher for network requests, and the local client for
- * requests from this process.
+ * Creates a broker's API handlers, and the two components that call them: the dispatcher for network requests, and the
+ * local client for requests from this process.
  */
 import { nodeAuthorizer } from '../config/node-authorizer.ts';
 import { whenVisible, withVisibleChanges } from '../controller/visible-changes.ts';

@@ -1,5 +1,6 @@
 /**
- * The first stage of starting a broker. It loads the broker's logs, using the metadata that is committed at that time.
+ * The first stage of starting a broker, which loads its logs. It uses the metadata that has been committed when the
+ * broker starts.
  */
 import { type Clock, ConfigError, type Random } from '@skarab/base';
 import {
@@ -41,8 +42,8 @@ export interface BrokerLogs {
   /** Returns the configuration in force for a topic. */
   readonly topicConfig: (topic: string) => TopicConfig;
   /**
-   * True if a log is missing that the controller expects this broker to have. The last shutdown then does not count as
-   * clean.
+   * True if the controller expects this broker to have a log that it does not have. The last shutdown then does not
+   * count as clean.
    */
   readonly hasLostLogs: boolean;
   readonly shortened: readonly ShortenedReplica[];
@@ -114,8 +115,8 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
 }
 
 /**
- * Checks that this broker has no replica of a tiered topic. Call this if tiered storage is disabled, because the
- * topic's remote records would then appear lost.
+ * Checks that this broker has no replica of a tiered topic. Call this if tiered storage is disabled. Without tiered
+ * storage, such a topic's remote records would appear to be lost.
  *
  * @throws ConfigError if the broker has such a replica.
  */

@@ -45,7 +45,7 @@ interface BrokerReplicationOptions {
 
 /** A fetcher's connection has at most one Fetch request and one offset lookup in flight. */
 const MAX_IN_FLIGHT = 2;
-/** The version in which proposed ISRs contain broker epochs (KIP-903). */
+/** The first AlterPartition version in which proposed ISRs contain broker epochs (KIP-903). */
 const ALTER_PARTITION_VERSION = 3;
 
 export class BrokerReplication implements LogListener {
@@ -223,7 +223,7 @@ export class BrokerReplication implements LogListener {
     });
   }
 
-  /** Returns the address of a broker, even if it is fenced: it may be restarting. */
+  /** Returns the address of a broker even if it is fenced, because a fenced broker may just be restarting. */
   #addressOf(brokerId: number): Address | undefined {
     const { config, metadata } = this.#options;
     return metadata.newestImage.cluster.brokers.get(brokerId)?.listeners.get(config.current.listeners.interBroker.name);

@@ -1,4 +1,4 @@
-/** The options of a broker, and the components that exist after each stage of its start. */
+/** Declares the options of a broker, and the components that exist after each startup stage. */
 
 import type { Clock } from '@skarab/base';
 import type { ControllerApi, MetadataImage, MetadataPublisher } from '@skarab/metadata';
@@ -33,7 +33,7 @@ export interface BrokerOptions extends Omit<NodeEnvironment, 'directoryIds' | 'd
   readonly logins?: LoginContexts;
   /** Returns the level of kraft.version, which is stored in the raft log instead of the metadata image. */
   readonly kraftVersion: () => number;
-  /** Resolves with false if too few voters are running for a controller to be active. */
+  /** Resolves with false if so few voters are running that no controller can be active. */
   readonly isQuorumPossible: () => Promise<boolean>;
   /** See `KafkaNodeOptions`. */
   readonly clientMetricsUrl?: URL;

@@ -62,7 +62,7 @@ export class ControllerServer {
     });
   }
 
-  /** Returns the listeners as other nodes and clients reach them. */
+  /** Returns the advertised listeners, which other nodes and clients connect to. */
   advertised(): RegisteredEndpoint[] {
     return this.#listeners.advertised();
   }

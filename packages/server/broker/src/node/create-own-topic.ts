@@ -3,7 +3,10 @@ import { ApiError, type CreatableTopic, ErrorCode, newCreatableTopic, newCreateT
 
 const TIMEOUT_MS = 30_000;
 
-/** Creates a topic without authorization, unless it exists. Throws `ApiError` if the controller rejects it. */
+/**
+ * Creates a topic if it does not exist yet. No permissions are checked. Throws `ApiError` if the controller rejects the
+ * topic.
+ */
 export async function createOwnTopic(
   controller: ControllerApi,
   fields: Partial<CreatableTopic>,

@@ -1,5 +1,5 @@
 /**
- * Creates a node's channels to other nodes, with the credentials, timeouts and back-offs of its configuration.
+ * Creates a node's channels to other nodes. The credentials, timeouts and backoffs come from the node's configuration.
  */
 import type { Clock, Logger, Random } from '@skarab/base';
 import type { BrokerConfig } from '@skarab/config';

@@ -184,8 +184,8 @@ export class KafkaNode {
   }
 
   /**
-   * The reason why this node is not ready, as `/readyz` reports it. Either the node does not serve requests, or it
-   * could not take over from another node yet. Undefined if the node is ready.
+   * The reason why this node is not ready, as `/readyz` reports it; undefined if the node is ready. A node is not ready
+   * if it does not serve requests, or if it cannot yet take over the work of another node.
    */
   get reasonNotReady(): string | undefined {
     return this.#lifecycle.reasonNotReady();

@@ -58,8 +58,8 @@ export async function identifyDirectories(
   const { storage } = environment;
   const found = new Map<string, MetaProperties>();
   const failedDirectories = new Map<string, StorageError>();
-  // Freshly formatted directories normally prove that a node is new. A host's additional nodes are an exception,
-  // because the launcher formats their directories whenever they are missing.
+  // Freshly formatted directories normally prove that a node is new. That does not hold for the additional nodes on a
+  // host: the launcher formats their directories whenever they are missing, even if the node has run before.
   let isNewNode = !config.metadataLogDir.endsWith(`/${FURTHER_NODES_DIRECTORY}/${config.nodeId}`);
 
   for (const directory of new Set([config.metadataLogDir, ...config.logDirs])) {
@@ -111,7 +111,7 @@ function checkDirectory(storage: Storage, directory: string, properties: MetaPro
   if (directoryId !== null && isReservedDirectory(directoryId))
     throw new StateError(`Invalid reserved directory ID ${directoryId} found in ${directory}`);
 
-  // Detect a reordered log.dirs, with which the node would start with an empty metadata log.
+  // Detect that `log.dirs` was reordered. The node would otherwise start with an empty metadata log.
   const metadataLog = raftLogDirectory(directory);
   if (directory !== config.metadataLogDir && storage.status(metadataLog) !== null) {
     throw new StateError(

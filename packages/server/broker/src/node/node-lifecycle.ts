@@ -1,5 +1,5 @@
 /**
- * Starts and stops a node. A failed start leaves nothing running, and a stop undoes the steps of the start in reverse
+ * Starts and stops a node. If startup fails, nothing is left running. Shutdown undoes the startup steps in reverse
  * order.
  */
 import { type Clock, keepingAlive, type Logger, StateError, systemClock } from '@skarab/base';
@@ -46,7 +46,7 @@ export class NodeLifecycle {
         return await starting;
       } catch (error) {
         await this.#unwind();
-        // Components that were still starting are stopped once their start has finished or failed.
+        // If components are still starting, stop them once their startup has finished or failed.
         starting.finally(() => this.#unwind()).catch(() => {});
         throw error;
       }

@@ -146,15 +146,15 @@ export class NodeListeners {
     logger.info({ listeners: addresses.join(', ') }, 'accepting connections');
   }
 
-  /** Stops the listeners once the requests in flight are complete, at the latest after `graceMs`. */
+  /** Stops the listeners. Waits up to `graceMs` for the requests in flight to complete. */
   async stop(graceMs: number): Promise<void> {
     this.#state = 'stopping';
     await Promise.all([this.#updates, ...this.#listeners.map((listener) => listener.stop(graceMs))]);
   }
 
   /**
-   * Opens the listeners that were added to the configuration, and closes those that were removed. The others keep their
-   * addresses.
+   * Opens the listeners that were added to the configuration, and closes those that were removed. The remaining
+   * listeners keep their addresses.
    * Source: kafka.server.DynamicListenerConfig.
    */
   update(): Promise<void> {
@@ -228,7 +228,7 @@ export class NodeListeners {
     }
   }
 
-  /** Returns `max.connections.per.ip.overrides` by canonical address. */
+  /** Returns `max.connections.per.ip.overrides` as a map from canonical IP address to connection limit. */
   #connectionOverrides(): ReadonlyMap<string, number> {
     const config = this.#options.config();
     const text = config.get('max.connections.per.ip.overrides');
@@ -260,8 +260,8 @@ export class NodeListeners {
   }
 
   /**
-   * Whether only brokers use the listener. Client connections on other listeners must not use up the connection limits
-   * of such a listener.
+   * Whether only brokers use the listener. Such a listener must keep accepting connections when clients on other
+   * listeners have reached the connection limits.
    */
   #isProtected(listener: string): boolean {
     const { config, endpoints } = this.#options;
@@ -323,7 +323,7 @@ export class NodeListeners {
   }
 }
 
-/** Upper limit of the default for `queued.max.request.bytes`. */
+/** The default of `queued.max.request.bytes` depends on the available memory, but is never larger than this. */
 const MAX_DEFAULT_REQUEST_BYTES = 512 << 20;
 
 /**

@@ -1,5 +1,6 @@
 /**
- * Creates the node's replica of the metadata log, as a voter or an observer, from the node's configuration.
+ * Creates the node's replica of the metadata log. The node's configuration determines whether the replica is a voter or
+ * an observer.
  */
 import type { BrokerConfig, DynamicBrokerConfig } from '@skarab/config';
 import { LogHost } from '@skarab/log';

@@ -1,6 +1,6 @@
 /**
- * The stage of a node's start that joins the metadata quorum, as a voter or an observer. It creates the node's replica
- * of the metadata log, and the means to call the active controller.
+ * The startup stage in which a node joins the metadata quorum, as a voter or an observer. It creates the node's replica
+ * of the metadata log, and the client for calling the active controller.
  */
 
 import type { Dialer } from '@skarab/connections';
@@ -29,7 +29,7 @@ import { openNodeMetadata } from './node-metadata.ts';
 export interface NodeQuorum {
   readonly metadata: MetadataNode;
   readonly controller: NodeController;
-  /** Resolves with false if too few voters accept connections for a controller to be active. */
+  /** Resolves with false if so few voters accept connections that no controller can be active. */
   readonly isQuorumPossible: () => Promise<boolean>;
 }
 
@@ -114,7 +114,10 @@ async function bindController(
   return server;
 }
 
-/** Adds the metrics and logging of the controller role. Returns the controller with its operations timed and logged. */
+/**
+ * Adds the metrics and logging of the controller role. Returns a wrapper around the controller that times and logs its
+ * operations.
+ */
 function watchController(
   { config, metrics, clock, logger }: NodeEnvironment,
   metadata: MetadataNode,

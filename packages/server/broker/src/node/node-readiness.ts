@@ -35,8 +35,8 @@ export function nodeReadiness(
 }
 
 /**
- * Describes a replica that has lost its records as an empty replica. The readiness check then treats it as lagging, and
- * so as unable to become the leader.
+ * Represents a replica that has lost its records as an empty replica. The readiness check then sees a lagging replica,
+ * which cannot become the leader.
  */
 function asLagging({ topic, partition, registration }: LocalReplica) {
   return { topic, index: partition, registration, isOffline: false, log: { logEndOffset: 0 } };

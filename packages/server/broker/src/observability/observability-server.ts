@@ -1,8 +1,8 @@
 /**
- * `/metrics`, `/healthz` and `/readyz` over HTTP, on an address of their own.
+ * Serves `/metrics`, `/healthz` and `/readyz` over HTTP, on a separate address.
  *
- * healthz: the process responds. readyz: the node serves its listeners and has rejoined its cluster (`nodeReadiness`);
- * otherwise 503 with the reason.
+ * `/healthz` succeeds whenever the process responds. `/readyz` succeeds if the node serves its listeners and has
+ * rejoined its cluster (`nodeReadiness`). Otherwise it returns 503 and the reason.
  */
 import { type Logger, systemClock } from '@skarab/base';
 import { HttpServer, healthRoutes, text } from '@skarab/http';

@@ -54,7 +54,10 @@ interface Delayed {
   readonly topic: RequestedTopic;
   readonly result: PartitionProduceResponse;
   readonly records: Uint8Array | null;
-  /** The partition whose log must inspect the batch; undefined if no append was tried yet. */
+  /**
+   * The partition for which the batch must be inspected before it is appended; undefined if no append has been tried
+   * yet.
+   */
   readonly partition: Partition | undefined;
 }
 
@@ -66,7 +69,7 @@ export class ProduceAppends {
   readonly #request: ProduceRequest;
   /** The topic entries of the response, by topic. The map is created only once the response has more than one topic. */
   #resultsByTopic: Map<string, TopicProduceResponse> | undefined;
-  /** Results of the verification of transactional batches, by partition. */
+  /** The verification result of each partition's transactional batch. */
   #verdicts: ReadonlyMap<string, ProduceVerdict> | undefined;
   readonly #delayed: Delayed[] = [];
   /** Maps each partition's `records` field in the request to its validation result from a worker thread. */
@@ -123,7 +126,7 @@ export class ProduceAppends {
     for (const topic of topicData) this.#appendTopic(topic);
   }
 
-  /** Appends delayed batches. Checks each partition again, because it may have changed since. */
+  /** Appends the delayed batches. Checks each partition again, because its state may have changed during the delay. */
   async finish(): Promise<void> {
     const { inspector } = this.#deps;
     for (const { topic, result, records, partition } of this.#delayed) {
@@ -252,8 +255,8 @@ export class ProduceAppends {
 /** Returns why the client cannot write to a topic, or NONE. `name` is empty for an unknown topic ID. */
 export function checkTopicAccess(context: RequestContext, name: string, audit: Audit = 'always'): ErrorCode {
   if (context.apiVersion >= TOPIC_IDS_VERSION && name === '') return ErrorCode.UNKNOWN_TOPIC_ID;
-  // The topic was created after the authorization decisions were requested. Return a retriable error, because running
-  // the handler again would append the other batches twice.
+  // The topic was created after the authorization decisions were requested, so there is no decision for it. Return a
+  // retriable error instead of running the handler again, which would append the other batches twice.
   if (context.isRemotelyAuthorized && context.whenDecided('WRITE', 'TOPIC', () => [name]) !== undefined)
     return ErrorCode.UNKNOWN_TOPIC_ID;
   if (!context.isAuthorized('WRITE', 'TOPIC', name, audit)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;

@@ -21,7 +21,10 @@ interface Peer {
 export class RaftChannels implements RaftTransport {
   readonly #channelTo: (nodeId: number, address: () => Address) => Channel;
   readonly #traffic: ChannelTraffic;
-  /** Called for nodes that refuse connections: their processes have probably ended. May be set after construction. */
+  /**
+   * Called when a node refuses a connection, which probably means that its process has ended. May be set after
+   * construction.
+   */
   onRefused: (nodeId: number) => void = () => {};
   /** Called for each response with a top-level error. */
   onErrorCode: (nodeId: number, errorCode: ErrorCode) => void = () => {};

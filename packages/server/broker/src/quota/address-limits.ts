@@ -1,4 +1,7 @@
-/** Converts limits that are configured by address or host name to the canonical addresses that connections report. */
+/**
+ * Takes limits that are configured for an IP address or host name, and keys them by canonical IP address, which is the
+ * form that connections report.
+ */
 import { isIP } from 'node:net';
 import { canonicalAddress } from '@skarab/security';
 

@@ -19,7 +19,7 @@ interface ClientQuotaManagerOptions {
   readonly maxThrottleMs?: number;
 }
 
-/** How much of one quota is used by all the clients that share it. */
+/** The usage of one quota, summed over all the clients that share the quota. */
 export interface QuotaUsage {
   /** Null if the quota is shared by all users. */
   readonly user: string | null;

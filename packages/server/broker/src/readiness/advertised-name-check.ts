@@ -62,8 +62,8 @@ export class AdvertisedNameCheck {
   readonly #names: readonly string[];
   readonly #startedAtMs: number;
   /**
-   * Maps each host name to what it resolved to when this node last became ready. `#now` holds the results of the latest
-   * lookups.
+   * Maps each host name to the addresses that it had when this node last became ready. `#now` holds the results of the
+   * latest lookups.
    */
   readonly #before: ReadonlyMap<string, string>;
   readonly #now = new Map<string, string>();

@@ -1,5 +1,6 @@
 /**
- * Decides whether a started broker is back in the ISR of its partitions, so that another broker can stop.
+ * Decides whether a restarted broker has rejoined the ISRs of its partitions. Once it has, another broker can safely
+ * stop.
  *
  * This class does no I/O, and gets the time as an argument.
  */
@@ -14,8 +15,8 @@ export interface LocalReplica {
 }
 
 /**
- * A replica that receives no records for this long counts as stuck. The readiness check ignores stuck replicas, because
- * an unready broker gets no clients, even for its healthy partitions.
+ * A replica that receives no records for this long counts as stuck. The readiness check ignores stuck replicas.
+ * Otherwise one of them would keep the broker unready, and clients could not reach its healthy partitions either.
  */
 const STUCK_MS = 60_000;
 

@@ -38,7 +38,7 @@ const RECOVERED = 0;
 
 export class AlterPartitionManager {
   readonly #options: AlterPartitionManagerOptions;
-  /** Proposals without a result, including those in flight. */
+  /** The proposals that have no result yet, whether they are queued or in flight. */
   readonly #pending = new Map<string, PendingProposal>();
   #isSending = false;
   #isStopped = false;

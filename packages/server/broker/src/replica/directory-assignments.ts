@@ -110,7 +110,7 @@ function keyOf({ topicId, index }: AssignedPartition): string {
   return `${topicId}:${index}`;
 }
 
-/** Groups assignments by directory and topic, as the request does. */
+/** Groups assignments by directory and topic, which is the layout of the request. */
 function directoriesOf(assignments: readonly Assignment[]): AssignReplicasToDirsRequestDirectoryData[] {
   const byDirectory = Map.groupBy(assignments, ({ directoryId }) => directoryId);
   return [...byDirectory].map(([id, inDirectory]) => ({

@@ -35,7 +35,7 @@ interface DirectoryMoverOptions {
 interface Move {
   readonly partition: Partition;
   readonly future: PartitionLog;
-  /** How far the report of the new directory to the controller has got: not sent, sent, or accepted. */
+  /** The progress of reporting the new directory to the controller: not sent, sent, or accepted. */
   assignment: 'none' | 'reported' | 'accepted';
   /** True once most of the future log has been flushed to disk. */
   isSettled: boolean;
@@ -44,7 +44,7 @@ interface Move {
    * example because each write to the new disk is slow.
    */
   chunkBytes: number;
-  /** By how many offsets the future log was behind the current log before the last chunk was copied. */
+  /** The future log's lag behind the current log, in offsets, measured before the last chunk was copied. */
   lag: number;
 }
 

@@ -50,7 +50,10 @@ export class FetchWatchers {
     this.#ofReplicated.delete(watcher);
   }
 
-  /** Called after an append of `bytes` that is replicated as soon as it is written: the leader has no followers. */
+  /**
+   * Called after `bytes` bytes were appended to a partition that has no followers. Such an append counts as replicated
+   * as soon as it is written.
+   */
   onWrittenAndReplicated(bytes: number): void {
     notify(this.#ofWritten, bytes);
     notify(this.#ofReplicated, bytes);

@@ -58,12 +58,12 @@ export function committedIsr(isr: readonly number[]): IsrState {
   return { isr, maximalIsr: isr, pending: undefined };
 }
 
-/** Returns the state for the time in which the controller decides on adding `brokerId` to the ISR. */
+/** Returns the ISR state that applies while a proposal to add `brokerId` is pending. */
 export function pendingExpansion({ isr }: IsrState, brokerId: number, proposal: IsrProposal): IsrState {
   return { isr, maximalIsr: [...isr, brokerId], pending: proposal };
 }
 
-/** Returns the state for the time in which the controller decides on removing replicas from the ISR. */
+/** Returns the ISR state that applies while a proposal to remove replicas is pending. */
 export function pendingShrink({ isr }: IsrState, proposal: IsrProposal): IsrState {
   return { isr, maximalIsr: isr, pending: proposal };
 }

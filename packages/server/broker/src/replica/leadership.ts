@@ -33,7 +33,7 @@ import {
 } from './isr-state.ts';
 import type { ReplicationEnvironment } from './replication-environment.ts';
 
-/** The part of a partition registration that its leader uses. */
+/** The fields of a partition registration that the partition's leader uses. */
 interface LedPartition {
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
@@ -47,7 +47,7 @@ interface LedPartition {
  */
 type ProposalOutcome = 'superseded' | 'committed' | 'failed' | 'retry';
 
-/** Errors after which the committed ISR is certainly unchanged. */
+/** Errors that guarantee that the controller has not changed the ISR. */
 const NOT_APPLIED: ReadonlySet<number> = new Set([ErrorCode.OPERATION_NOT_ATTEMPTED, ErrorCode.INELIGIBLE_REPLICA]);
 /**
  * Errors after which the committed ISR is unknown until newer metadata arrives. The proposal stays pending until then.
@@ -200,7 +200,10 @@ export class Leadership {
     return proposal;
   }
 
-  /** Returns a request for a leader epoch of at least `minLeaderEpoch`. The new epoch arrives with the metadata. */
+  /**
+   * Returns a proposal that asks the controller for a leader epoch of at least `minLeaderEpoch`. The new epoch arrives
+   * later, in a metadata update.
+   */
   proposeEpoch(minLeaderEpoch: number): IsrProposal {
     return { ...this.#proposal(this.#isr.isr), minLeaderEpoch };
   }

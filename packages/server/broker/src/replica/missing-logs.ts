@@ -106,8 +106,8 @@ export function isLastCopyOnMissingDisk(replica: LocalReplica, logs: Logs, nodeI
   const assigned = assignedDirectory(registration, nodeId);
   if (assigned === undefined || logs.directories.find(assigned) !== undefined || logs.get(replica) !== undefined)
     return false;
-  // An offline log directory may be the replica's assigned directory, so the disk does not count as missing. This is
-  // safe, because the broker creates no empty log in that case.
+  // If a log directory is offline, it may be the one that holds the replica, so the disk does not count as missing.
+  // This is safe, because the broker creates no empty log while that is possible.
   if (logs.directories.firstOffline() !== undefined) return false;
   return isLastCopy(registration, nodeId);
 }

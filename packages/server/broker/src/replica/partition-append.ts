@@ -38,7 +38,7 @@ export interface ReplicaName {
   readonly nodeId: number;
 }
 
-/** The result for a batch that was rejected before its validation. */
+/** Returns the result for a batch that is rejected before it is validated. */
 export function rejectedAppend(errorCode: ErrorCode, errorMessage: string | null): PartitionAppendResult {
   return { errorCode, errorMessage, recordErrors: [], logStartOffset: -1 };
 }
@@ -93,7 +93,7 @@ export function appendAsFollower(log: PartitionLog, bytes: Uint8Array, leaderEpo
   const containsEnd = errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && firstOffset < end && lastOffset >= end;
   if (!containsEnd || !log.isEmpty) return result;
   // The log is empty, and the first fetched batch begins before the fetch offset. Restart the log at the batch's base
-  // offset, so that the batch fits.
+  // offset, so that the whole batch can be appended.
   log.truncateFullyAndStartAt(firstOffset);
   return log.appendAsFollower(bytes, { leaderEpoch });
 }

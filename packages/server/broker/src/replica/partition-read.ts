@@ -15,7 +15,7 @@ interface Divergence {
   readonly endOffset: number;
 }
 
-/** The follower that reads, as described in its request. */
+/** The follower that is reading, as its fetch request describes it. */
 export interface ReadingFollower {
   readonly replicaId: number;
   /** The follower's broker epoch, or -1 if the request does not include it. */

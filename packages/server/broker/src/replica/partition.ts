@@ -57,7 +57,7 @@ export class Partition {
   #leadership: Leadership | undefined;
   readonly #written = new OffsetWaiters();
   readonly #replicated = new OffsetWaiters();
-  /** The high watermark last received from the leader; it may be above the log end offset of this replica. */
+  /** The high watermark last received from the leader. It may be above this replica's log end offset. */
   #leaderHighWatermark = 0;
   #durableLogStart: DurableLogStart;
   #isOffline = false;
@@ -445,8 +445,8 @@ export class Partition {
   #lead(isElected: boolean): void {
     const isNewLeader = this.#leadership === undefined;
     this.#leadership ??= new Leadership(this.topicId, this.index, this.#environment);
-    // The disk of a partition's only replica may have been restored with old data. Only a comparison with the object
-    // store can detect that.
+    // If this is the partition's only replica, its disk may have been restored from an old backup. That can only be
+    // detected by comparing the log with the object store.
     if (this.#history === 'unknown' && this.#registration.replicas.length === 1) this.#history = 'doubted';
     // The log is known to be complete in two cases:
     // - The leader epoch is 0, so there was no earlier leader.

@@ -49,8 +49,8 @@ export interface FollowerFetchers {
 export interface ReplicaManagerOptions {
   readonly nodeId: number;
   /**
-   * True if all directories of the node were freshly formatted for this start, so none of its earlier logs can
-   * reappear.
+   * True if all of the node's directories were freshly formatted before this start. In that case, none of its earlier
+   * logs can reappear.
    */
   readonly isReplacement: boolean;
   readonly environment: ReplicationEnvironment;
@@ -68,8 +68,8 @@ export interface ReplicaManagerOptions {
   readonly onDirectoryChosen: (partition: Pick<Partition, 'topicId' | 'index'>, directoryId: string) => void;
   readonly shortened: readonly ShortenedReplica[];
   /**
-   * Called when a future log is found at startup. That means that a restart has interrupted the replica's move to
-   * another directory.
+   * Called when a future log is found at startup. Such a log is left over from a move between log directories that a
+   * restart interrupted.
    */
   readonly onFutureFound: (partition: Partition, future: PartitionLog) => void;
   readonly clock: Clock;
@@ -98,7 +98,7 @@ export class ReplicaManager {
   readonly #listeners = new Map<string, PartitionListener>();
   /** The replicas that stay offline because their records are missing, by topic and partition. */
   readonly #missing = new Map<string, Map<number, LocalReplica>>();
-  /** The replicas that have lost committed records and have not been created yet, as `topicId:partition`. */
+  /** The replicas that have lost committed records and have no `Partition` object yet, as `topicId:partition`. */
   readonly #shortened: Set<string>;
   #isrTimer: Timer | undefined;
 

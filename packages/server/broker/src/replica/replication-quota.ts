@@ -67,7 +67,7 @@ export class ReplicationQuota {
     return this.#bytesPerSecond !== Number.POSITIVE_INFINITY && this.measuredRate(nowMs) > this.#bytesPerSecond;
   }
 
-  /** Returns the bytes per second of throttled replicas. */
+  /** Returns the current replication rate of the throttled replicas, in bytes per second. */
   measuredRate(nowMs: number): number {
     const { count, sizeMs } = this.#windows;
     while (this.#samples[0] !== undefined && nowMs - this.#samples[0].startMs >= count * sizeMs) this.#samples.shift();

@@ -13,7 +13,8 @@ const untrusted =
   "the client does not trust this node's certificate; check its trust store, and that the certificate has the name the client connects to";
 
 /**
- * Pairs of a substring of an error code, and the explanation for handshake errors whose code contains that substring.
+ * Each pair holds a substring and an explanation. The explanation applies to handshake errors whose code contains the
+ * substring.
  */
 const meanings: readonly (readonly [string, string])[] = [
   [

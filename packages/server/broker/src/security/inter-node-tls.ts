@@ -1,6 +1,6 @@
 /**
- * TLS for outgoing connections to a listener of other nodes, configured by this node's `ssl.*` settings for that
- * listener.
+ * Sets up TLS for this node's connections to other nodes. It uses this node's own `ssl.*` settings for the listener
+ * that it connects to.
  */
 import type { BrokerConfig } from '@skarab/config';
 import { type ClientTls, type Dialer, tlsDialer } from '@skarab/connections';

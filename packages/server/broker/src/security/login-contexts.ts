@@ -28,8 +28,8 @@ export class LoginContexts {
   }
 
   /**
-   * Returns the JAAS login modules that configure a listener, and also this node's connections to that listener on
-   * other nodes.
+   * Returns the JAAS login modules of a listener. The same modules configure this node's connections to that listener
+   * on other nodes.
    *
    * @throws ConfigError if no module is configured, or if the configuration is malformed.
    */
@@ -49,7 +49,8 @@ export class LoginContexts {
   }
 
   /**
-   * Returns the JAAS login module of a mechanism. A context in a JAAS file may have the modules of several mechanisms.
+   * Returns the JAAS login module of a mechanism. One context in a JAAS file may contain modules for several
+   * mechanisms.
    *
    * @throws ConfigError if the JAAS configuration is missing or malformed, or names an unknown module.
    */

@@ -1,5 +1,5 @@
 /**
- * All uses of TLS by a node: its listeners, and its connections to other nodes. Changed configurations and certificates
+ * Manages TLS for a node's listeners and for its connections to other nodes. Changed configurations and certificates
  * apply to new connections, while open connections continue unchanged.
  *
  * Certificates are read again when an `ssl.*` configuration changes, and when a keystore or truststore file changes.
@@ -234,7 +234,10 @@ export class NodeTls {
   }
 }
 
-/** Ignores the error of loading a store, because `TlsUse.prepare` fails with the same error afterwards. */
+/**
+ * Loads a keystore or truststore, and returns undefined if that fails. The error can be ignored here, because
+ * `TlsUse.prepare` reports the same error afterwards.
+ */
 function unlessInvalid<Store>(load: () => Store): Store | undefined {
   try {
     return load();

@@ -46,8 +46,8 @@ export class ScramAccounts {
   find(name: string, isToken: boolean, onFound: (account: ScramAccount | undefined) => void): void {
     if (!isToken) {
       const credential = this.#userCredential(name);
-      // Only the removal of the credential revokes a session. As in JVM Kafka, sessions outlast a password change, so
-      // that passwords can be rotated.
+      // A session is revoked only if its credential is removed. As in JVM Kafka, changing the password does not end
+      // sessions, so that passwords can be rotated.
       const isRevoked = (): boolean => this.#userCredential(name) === undefined;
       onFound(credential && { credential, principal: { type: USER_TYPE, name }, isRevoked });
       return;

@@ -1,7 +1,10 @@
 /** The interface that a node's TLS listeners and outgoing TLS connections share. */
 import type { BrokerConfig } from '@skarab/config';
 
-/** A listener, or the outgoing connections to a listener, configured by that listener's `ssl.*` settings. */
+/**
+ * One user of TLS: either a listener of this node, or this node's connections to a listener of other nodes. Both are
+ * configured by the listener's `ssl.*` settings.
+ */
 export interface TlsUse {
   readonly listener: string;
   /**

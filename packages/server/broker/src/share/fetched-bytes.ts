@@ -1,13 +1,13 @@
 /**
- * Finds the batches in the bytes read for a share fetch, and the slice that contains the acquired records.
+ * Splits the bytes that a share fetch has read into batches, and finds the slice that contains the acquired records.
  *
- * The slice consists of whole batches; the member skips records that it has not acquired. Source:
- * ShareFetchUtils.maybeSliceFetchRecords.
+ * The slice consists of whole batches; the member skips records that it has not acquired.
+ * Source: ShareFetchUtils.maybeSliceFetchRecords.
  */
 import type { AcquiredRecords, FetchedBatch } from '@skarab/coordinator';
 import { ControlRecordType, iterateBatches, parseControlRecordType, type RecordBatch } from '@skarab/records';
 
-/** A batch with its position and size in the bytes read. */
+/** A batch, and where it lies in the buffer that was read. */
 interface PlacedBatch extends FetchedBatch {
   readonly position: number;
   readonly size: number;

@@ -120,7 +120,7 @@ export class ShareFetch implements FetchWatcher {
     if (isError || isEnough || this.#hosts.size === 0) this.#complete(reads);
   }
 
-  /** Removes the share partitions that this broker no longer leads or whose state could not be read. */
+  /** Removes each share partition that this broker no longer leads, or whose state could not be read. */
   #dropFailed(): void {
     for (const [at, host] of this.#hosts) {
       const problem = host.problem;
@@ -169,8 +169,7 @@ export class ShareFetch implements FetchWatcher {
   #acquire({ at, host, fetchOffset, errorCode, bytes, abortedTransactions }: Read, maxRecords: number) {
     const nothing = { at, errorCode, records: EMPTY_BYTES, acquired: [] };
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-      // The requested records were deleted. At its next fetch, the member gets the records from the new log start
-      // offset on.
+      // The requested records were deleted. The member's next fetch starts at the new log start offset.
       host.apply((shares) => shares.onLogStart(host.replica.log.logStartOffset));
       return { result: { ...nothing, errorCode: ErrorCode.NONE }, count: 0 };
     }

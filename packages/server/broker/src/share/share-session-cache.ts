@@ -48,7 +48,8 @@ export class ShareSessionCache {
   }
 
   /**
-   * Creates, updates or looks up the session of a fetch; returns an error code if the request does not fit the session.
+   * Creates, updates or looks up the session of a fetch. Returns an error code if the request is not valid for the
+   * session.
    */
   onFetch(request: SessionRequest): SessionFetch | ErrorCode {
     const { groupId, memberId, epoch } = request;
@@ -74,7 +75,7 @@ export class ShareSessionCache {
     return { session, kind: 'first' };
   }
 
-  /** Looks up the session of an acknowledgement; returns an error code if the request does not fit the session. */
+  /** Looks up the session of an acknowledgement. Returns an error code if the request is not valid for the session. */
   onAcknowledge(groupId: string, memberId: string, epoch: number): ShareSession | ErrorCode {
     if (epoch === INITIAL_EPOCH) return ErrorCode.INVALID_SHARE_SESSION_EPOCH;
     const known = this.#sessions.get(keyOf(groupId, memberId));

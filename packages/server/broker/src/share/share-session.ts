@@ -38,7 +38,7 @@ export class ShareSession {
     return [...this.#partitions.values()].map(({ at }) => at);
   }
 
-  /** Adds and removes partitions, as an incremental fetch requests. */
+  /** Adds and removes the partitions that an incremental fetch request lists. */
   update(added: readonly TopicIdPartition[], forgotten: readonly TopicIdPartition[]): void {
     for (const at of added)
       if (!this.#partitions.has(partitionKeyOf(at)))

@@ -1,6 +1,4 @@
-/**
- * Builds requests to the share coordinator for single share partitions.
- */
+/** Builds share coordinator requests that each cover one share partition. */
 import type { Uuid } from '@skarab/base';
 import type { SharePartitionRequest, ShareStateRequest, ShareStateRequestKind } from '@skarab/coordinator';
 

@@ -31,11 +31,12 @@ export interface BrokerClusterOptions {
   readonly brokers: number;
   /** Configurations of all brokers. They override defaults that suit tests. */
   readonly properties?: Readonly<Record<string, string>>;
-  /** Configurations of single brokers. They override `properties`. */
+  /** Returns the configuration overrides for one broker. They take precedence over `properties`. */
   readonly propertiesOf?: (id: number) => Readonly<Record<string, string>>;
   readonly storageOf?: (id: number) => MemoryStorage;
   /**
-   * Replaces the configured store of tiered storage. Called at each start of a broker, with the clock of its process.
+   * Replaces the object store that is configured for tiered storage. Called each time a broker starts, and given the
+   * clock of that broker's process.
    */
   readonly objectStoreOf?: (id: number, clock: Clock) => ObjectStore;
   /** Default: loopback. */

@@ -10,7 +10,7 @@ import type { ControllerApi, MetadataImage, MetadataPublisher } from '@skarab/me
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import { DelayLine, type Latency } from './delay-line.ts';
 
-/** The part of `MetadataNode` that brokers use. */
+/** The members of `MetadataNode` that brokers use. */
 export interface MetadataSource {
   readonly highWatermark: number;
   committedImage(offset: number): Promise<MetadataImage>;
@@ -26,7 +26,10 @@ export class ControllerLink {
   readonly controller: ControllerApi;
   #state: 'up' | 'cut' | 'dead' = 'up';
   readonly #latency: Latency | undefined;
-  /** Delays metadata updates by the latency while keeping their order; undefined if the link has no latency. */
+  /**
+   * Delays each metadata update by the link's latency, and keeps the updates in order. Undefined if the link has no
+   * latency.
+   */
   readonly #metadata: DelayLine | undefined;
   /** Metadata that arrived while the link was cut. */
   #held: (() => void)[] = [];

@@ -23,8 +23,8 @@ export class DelayLine {
     const nowMs = clock.monotonicMs();
     this.#lastArrivalMs = Math.max(this.#lastArrivalMs, nowMs + latencyMs());
     this.#inFlight.push(deliver);
-    // Each timer delivers the oldest callback, because Node's timers can fire out of order when they are due in the
-    // same millisecond.
+    // Whichever timer fires delivers the oldest callback. This keeps the order, although Node's timers can fire out of
+    // order when they are due in the same millisecond.
     clock.after(this.#lastArrivalMs - nowMs, () => this.#inFlight.shift()?.());
   }
 }

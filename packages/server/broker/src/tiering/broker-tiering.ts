@@ -49,8 +49,8 @@ const RECONNECT = { initialMs: 50, maxMs: 1000 };
 const STORE_CHECK_RETRY = { initialMs: 100, maxMs: 60_000 };
 const MAX_CREATION_DELAY_MS = 5000;
 /**
- * A failure to create the metadata topic is a warning only after this time, because the other brokers of a new cluster
- * may still be starting.
+ * Failures to create the metadata topic are logged as warnings only after this delay. Before that, the other brokers of
+ * a new cluster may still be starting.
  */
 const CREATION_WARNING_MS = 30_000;
 
@@ -82,8 +82,8 @@ export class BrokerTiering {
       logger.warn({ names: settings.unused }, `these configurations have no effect: ${reason}`);
     }
     const ofStore = parseStoreSettings(current.originals, current.get('remote.log.storage.manager.impl.prefix'));
-    // The disk cache needs its own storage, because it lies outside the log directories, to which the node's storage
-    // may be limited.
+    // The disk cache needs its own `Storage`. The cache lies outside the log directories, and the node's `Storage` may
+    // be restricted to those directories.
     const storage = options.storage.isOnDisk === true ? new DiskStorage() : options.storage;
     const store = await openSegmentStore(withIndexRetention(ofStore, current), { ...options, storage, logger });
     return new BrokerTiering({ ...options, logger }, settings, store);
@@ -147,7 +147,7 @@ export class BrokerTiering {
     this.manager.onConfigChanged();
   }
 
-  /** Ends all tasks and connections, and writes nothing. */
+  /** Stops all tasks and closes all connections, without writing anything. */
   async stop(): Promise<void> {
     this.#broker = undefined;
     this.#stopping.abort();

@@ -1,5 +1,5 @@
 /**
- * Finds the trace contexts that producers have added to the headers of records, by the standard W3C Trace Context.
+ * Finds the W3C trace contexts that producers have added to record headers.
  *
  * Compressed batches are skipped, because decompressing them would cost more than everything else that a broker does
  * with them.

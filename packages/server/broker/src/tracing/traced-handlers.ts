@@ -29,7 +29,7 @@ interface TracingDependencies {
   readonly clock: Clock;
 }
 
-/** A batch of a produce request with traced records. */
+/** A produced batch that contains traced records. */
 interface TracedBatch {
   readonly topic: string;
   readonly partition: number;

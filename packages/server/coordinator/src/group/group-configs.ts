@@ -1,6 +1,6 @@
 /**
- * The interface through which the coordinator reads per-group configuration. The broker's configuration limits the
- * values.
+ * The interface through which the coordinator reads per-group configuration. Each value lies within the limits that the
+ * broker's configuration sets.
  *
  * Source: org.apache.kafka.coordinator.group.GroupConfigManager, GroupConfig.
  */

@@ -1,7 +1,8 @@
 /**
- * The configuration of the group coordinator, by Kafka's option names.
+ * The group coordinator's configuration options, under their Kafka names.
  *
- * The host handles the options of the topic (`offsets.topic.*`) and of loading it (`offsets.load.buffer.size`).
+ * The host handles the options for the offsets topic (`offsets.topic.*`) and for loading that topic
+ * (`offsets.load.buffer.size`).
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorConfig.
  */
 
@@ -58,7 +59,10 @@ export function newGroupCoordinatorConfig(fields: Partial<GroupCoordinatorConfig
   return { ...groupCoordinatorConfigFrom(() => undefined), ...fields };
 }
 
-/** How long a JoinGroup of a new dynamic member may wait. The member cannot send heartbeats before the response. */
+/**
+ * How long the JoinGroup request of a new dynamic member may stay pending. The member cannot send heartbeats until it
+ * gets the response.
+ */
 export const NEW_MEMBER_JOIN_TIMEOUT_MS = 5 * 60 * 1000;
 
 /** The delay before a member's timer runs again, if the write that the timer triggered has failed. */

@@ -197,7 +197,7 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
     else handlers[kind](this.#router, { context, request, reply, nowMs });
   }
 
-  /** Lists the partitions that have a share state; a 'shareStates' effect with this token follows. */
+  /** Lists the partitions that have a share state. The result is emitted as a 'shareStates' effect with this token. */
   shareGroupStates(groupId: string, token: number, nowMs: number): void {
     shareGroupStates(this.#router, groupId, (result) => this.#emitStates(token, result), nowMs);
   }
@@ -210,12 +210,14 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
     deleteShareGroupStates(this.#router, groupId, (result) => this.#emitStates(token, result), nowMs);
   }
 
-  /** Sets the start offsets of a share group; a 'shareStates' effect with `AlteredOffsets` follows. */
+  /** Sets the start offsets of a share group. The result, an `AlteredOffsets`, is emitted as a 'shareStates' effect. */
   alterShareOffsets(request: AlterShareGroupOffsetsRequest, token: number, nowMs: number): void {
     alterShareGroupOffsets(this.#router, request, (altered) => this.#emitStates(token, altered), nowMs);
   }
 
-  /** Starts to delete offsets of a share group; a 'shareStates' effect with `OffsetsToDelete` follows. */
+  /**
+   * Starts to delete offsets of a share group. The result, an `OffsetsToDelete`, is emitted as a 'shareStates' effect.
+   */
   beginShareOffsetsDeletion(request: DeleteShareGroupOffsetsRequest, token: number, nowMs: number): void {
     beginShareOffsetsDeletion(this.#router, request, (begun) => this.#emitStates(token, begun), nowMs);
   }
@@ -228,7 +230,7 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
     endShareOffsetsDeletion(this.#router, forgotten, (errorCode) => this.#emitStates(token, errorCode), nowMs);
   }
 
-  /** Call with the result of an 'initializeShareStates' effect. */
+  /** Reports the outcome of an 'initializeShareStates' effect to the coordinator. */
   onShareStatesInitialized(states: ShareStates, isDone: boolean, nowMs: number): void {
     statesInitialized(this.#router, states, isDone, nowMs);
   }
@@ -250,8 +252,8 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
   }
 
   /**
-   * Ends a producer's transaction in a partition of `__consumer_offsets`; a 'transactionEnded' effect with this token
-   * follows.
+   * Ends a producer's transaction in a partition of `__consumer_offsets`. The result is emitted as a 'transactionEnded'
+   * effect with this token.
    */
   endTransaction(partition: number, end: TransactionEnd, token: number, nowMs: number): void {
     const finish = (errorCode: ErrorCode): void => this.emit({ type: 'transactionEnded', token, errorCode });

@@ -10,7 +10,9 @@ export interface GroupRequestContext {
   readonly clientId: string;
   /** The address as `clientHostOf` formats it. */
   readonly clientHost: string;
-  /** Whether the client may describe a topic; regular expressions match only such topics. */
+  /**
+   * Whether the client may describe a topic. A regular expression can only match topics that the client may describe.
+   */
   readonly mayDescribe: DeferredTopicPermission;
 }
 
@@ -24,12 +26,12 @@ export interface GroupOffsetFetch {
   readonly requireStable: boolean;
 }
 
-/** A TxnOffsetCommit from `planTxnOffsetCommit`. */
+/** A TxnOffsetCommit request, as `planTxnOffsetCommit` has prepared it. */
 interface TransactionalCommit {
   readonly commit: protocol.TxnOffsetCommitRequest;
   /**
-   * The verification guard that shows the log that the group's partition was added to the transaction (KIP-890). Null
-   * if no verification is needed.
+   * The verification guard, which proves to the log that the group's partition was added to the transaction (KIP-890).
+   * Null if no verification is needed.
    */
   readonly verificationGuard: object | null;
 }

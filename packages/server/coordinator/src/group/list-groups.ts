@@ -34,8 +34,8 @@ export function listGroups(
 }
 
 /**
- * Returns the name by which a ListGroups filter refers to a state. For one state of streams groups, this name differs
- * from the name in the response.
+ * Returns the name by which a ListGroups filter refers to a state. It is the state's name in lower case, except that
+ * NotReady becomes `not_ready`.
  */
 function filterNameOf(stateName: string): string {
   return stateName === 'NotReady' ? 'not_ready' : stateName.toLowerCase();

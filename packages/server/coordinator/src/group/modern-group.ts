@@ -31,7 +31,10 @@ export abstract class ModernGroup<M> {
     return this.members.size === 0;
   }
 
-  /** Call after a check of the group's topics, with the resulting group epoch. */
+  /**
+   * Call this after the group's topics have been checked for changes. `groupEpoch` is the group's epoch after the
+   * check.
+   */
   onMetadataRefreshed(groupEpoch: number): void {
     this.#metadataEpoch = groupEpoch;
   }

@@ -1,6 +1,6 @@
 /**
- * The common part of the members of consumer and streams groups: identity, client, and progress towards their target
- * assignment.
+ * The fields that consumer group members and streams group members share: identity, client, and progress towards the
+ * target assignment.
  */
 
 export interface ReconcilingMember {

@@ -1,4 +1,4 @@
-/** The state and services of a shard that its deciders work on. Each decider declares the subset that it uses. */
+/** The state and services that a shard gives to its deciders. Each decider declares the subset that it uses. */
 import type { Logger, Random } from '@skarab/base';
 import type { ShardTimers } from '../runtime/coordinator-shard.ts';
 import type { Decision } from '../runtime/decision.ts';

@@ -1,6 +1,4 @@
-/**
- * The epoch and the time of a group's target assignment.
- */
+/** Describes when a group's target assignment was computed, and for which group epoch. */
 
 export interface TargetMetadata {
   /** The group epoch that the target assignment was computed for. */

@@ -6,7 +6,7 @@
  */
 import { ErrorCode } from '@skarab/protocol';
 
-/** Returns the error code that a response carries for an error of the log or the runtime. */
+/** Converts an error from the log or the runtime to the error code that the client receives. */
 export function writeErrorToResponse(error: ErrorCode): ErrorCode {
   switch (error) {
     case ErrorCode.NETWORK_EXCEPTION:

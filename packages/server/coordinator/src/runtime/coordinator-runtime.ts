@@ -40,8 +40,8 @@ export class CoordinatorRuntime<S extends CoordinatorShard<U>, U> {
   }
 
   /**
-   * Called when this broker has become the leader of a partition in `leaderEpoch`. The call is ignored unless the epoch
-   * is newer than the known epoch.
+   * Called when this broker has become the leader of a partition in `leaderEpoch`. The call is ignored unless
+   * `leaderEpoch` is newer than the last leader epoch seen for the partition.
    */
   onElected(partition: number, leaderEpoch: number): void {
     let context = this.#contexts.get(partition);

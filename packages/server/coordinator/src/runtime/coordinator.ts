@@ -1,6 +1,6 @@
 /**
- * The interface between a coordinator and its host: the host reports events of the coordinator's partitions and the
- * time, then executes the effects that the coordinator returns.
+ * The interface between a coordinator and its host. The host reports the current time and events on the coordinator's
+ * partitions. It then executes the effects that the coordinator returns.
  *
  * The group, transaction and share coordinators extend this class with their requests.
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorService and its siblings.
@@ -10,7 +10,10 @@ import type { CoordinatorRuntime } from './coordinator-runtime.ts';
 import type { CoordinatorShard } from './coordinator-shard.ts';
 import type { RuntimeEffect } from './effects.ts';
 
-/** A coordinator with state machine `S` and record type `U`. `E` are its effects besides those of the runtime. */
+/**
+ * A coordinator whose state machine is `S` and whose record type is `U`. `E` is the type of the effects that it emits
+ * in addition to the runtime's effects.
+ */
 export abstract class Coordinator<S extends CoordinatorShard<U>, U, E> {
   protected abstract readonly runtime: CoordinatorRuntime<S, U>;
   #effects: (E | RuntimeEffect)[] = [];
@@ -49,7 +52,10 @@ export abstract class Coordinator<S extends CoordinatorShard<U>, U, E> {
     this.runtime.onAppended(partition, appendId, nextOffset, nowMs);
   }
 
-  /** Called when the batch of an 'append' effect could not be appended. The batch must not be appended later either. */
+  /**
+   * Called when the batch of an 'append' effect could not be appended. The host must ensure that the batch is not
+   * appended later.
+   */
   onAppendFailed(partition: number, appendId: number, error: ErrorCode, nowMs: number): void {
     this.runtime.onAppendFailed(partition, appendId, error, nowMs);
   }

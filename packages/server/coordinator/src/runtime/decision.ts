@@ -34,7 +34,7 @@ export type WriteListener = (error: ErrorCode, nowMs: number) => void;
 export interface Rejection {
   readonly kind: 'rejection';
   readonly error: ErrorCode;
-  /** The error message for responses that have a field for it. */
+  /** The error message. It is sent only if the response has a field for error messages. */
   readonly message: string | null;
 }
 
@@ -50,7 +50,7 @@ export function decidedNonAtomically<U>(records: readonly U[]): Decision<null, U
   return { kind: 'decision', records, response: null, replayRecords: true, isAtomic: false, onWritten: null };
 }
 
-/** Like `decided`, with a listener for the outcome of the write. */
+/** Like `decided`, but also takes a listener that is told the outcome of the write. */
 export function decidedWith<R, U>(records: readonly U[], response: R, onWritten: WriteListener): Decision<R, U> {
   return { ...decided(records, response), onWritten };
 }

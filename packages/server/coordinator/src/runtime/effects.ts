@@ -9,7 +9,7 @@ export interface BatchProducer {
   readonly producerId: number;
   readonly producerEpoch: number;
   /**
-   * The verification guard with which the host has confirmed that the transaction coordinator knows the transaction
+   * The verification guard, which proves that the host has verified the transaction with the transaction coordinator
    * (KIP-890). Null if no verification is needed.
    */
   readonly verificationGuard: object | null;
@@ -62,5 +62,5 @@ export interface LoadEffect {
   readonly load: PartitionLoad;
 }
 
-/** Effects of the runtime itself; a coordinator adds its responses. */
+/** The effects that the runtime itself emits. Each coordinator defines additional effects for its responses. */
 export type RuntimeEffect = AppendEffect | AppendMarkerEffect | LoadEffect;

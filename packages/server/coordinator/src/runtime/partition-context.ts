@@ -236,8 +236,8 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
   }
 
   /**
-   * Discards the open batch, and reverts every decision that depends on it. This prevents a partly replayed decision
-   * from staying in the state.
+   * Discards the open batch, and reverts every decision that depends on it. Otherwise a decision whose records were
+   * only partly replayed would leave its changes in the state.
    */
   #revertOpenBatch(nowMs: number): void {
     if (this.#open === null) return;
@@ -307,9 +307,7 @@ export class PartitionContext<S extends CoordinatorShard<U>, U> {
     };
   }
 
-  /**
-   * Completes a decision once all records written so far are committed. If they already are, completes it immediately.
-   */
+  /** Completes a decision once all records written so far are committed, which may be immediately. */
   #defer<R>(decision: Decision<R, U>, complete: Completion<R>, nowMs: number): void {
     const listener = this.#listenerOf(decision, complete);
     const offset = this.#timeline.nextOffset;

@@ -7,7 +7,7 @@
  */
 import type { Timeline, TimelineChange } from './timeline.ts';
 
-/** One uncommitted change of a key, with the value before it. */
+/** One uncommitted change to a key. It stores the value that the key had before. */
 class MapChange<K, V> implements TimelineChange {
   readonly map: TimelineMap<K, V>;
   readonly key: K;

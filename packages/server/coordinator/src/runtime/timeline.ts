@@ -14,9 +14,9 @@ import { assert } from '@skarab/base';
 
 /** One reversible change of a timeline collection. */
 export interface TimelineChange {
-  /** Reverts the change; called newest first. */
+  /** Reverts the change. Changes are reverted from newest to oldest. */
   revert(): void;
-  /** Discards the undo information; called oldest first. */
+  /** Discards the information that is needed to revert the change. Changes are committed from oldest to newest. */
   commit(): void;
 }
 

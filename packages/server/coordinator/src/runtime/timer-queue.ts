@@ -28,7 +28,7 @@ export interface DueTimer<T> {
   readonly task: T;
 }
 
-/** Timers by key. `T` describes the work of a timer. */
+/** A queue of timers that are identified by key. `T` is the type of the task that a timer carries. */
 export class TimerQueue<T> {
   readonly #byKey = new Map<string, Entry<T>>();
   readonly #heap = new PriorityQueue<Entry<T>>(

@@ -1,5 +1,6 @@
 /**
- * Acquires fetched records for a member: new records, and those of in-flight batches that are available again.
+ * Acquires fetched records for a member. These can be new records, or in-flight records that have become available
+ * again.
  *
  * Source: SharePartition.acquire.
  */
@@ -31,8 +32,9 @@ export function acquire(
   const run = { ...acquisition, maxRecords, inFlightRecords, batches: fetched.batches, nowMs };
   archiveStale(inFlightRecords, acquisition.fetchOffset, first.baseOffset);
   const baseOffset = adjustedBase(inFlightRecords, first.baseOffset);
-  // Nothing can be acquired here. The limit of record locks is reached, so only records that are already in flight
-  // qualify. The fetch returned only later records, so the in-flight records are gone from the log.
+  // Nothing can be acquired. The limit of record locks is reached, so only records that are already in flight could be
+  // acquired. But the fetch returned only records after those, which means that the in-flight records are gone from the
+  // log.
   if (lastOffset < baseOffset) return nothingAcquired;
 
   const inFlight = inFlightRecords.batches.range(Math.min(first.baseOffset, baseOffset), lastOffset);
@@ -53,8 +55,8 @@ function limits(
 ): { maxRecords: number; lastOffset: number } {
   const allowed = Math.min(maxRecords, inFlightRecords.settings.maxRecordLocks - inFlightRecords.inFlightRecordCount);
   if (allowed > 0 || fetchOffset > inFlightRecords.endOffset) return { maxRecords: allowed, lastOffset };
-  // The limit of record locks is reached, so acquire only among the records already in flight, which may be available
-  // again.
+  // The limit of record locks is reached, so no new records can be acquired. Only consider records that are already in
+  // flight, because some of them may have become available again.
   const before = inFlightRecords.endOffset - fetchOffset + 1;
   return { maxRecords: Math.min(maxRecords, before), lastOffset: Math.min(lastOffset, inFlightRecords.endOffset) };
 }

@@ -39,8 +39,8 @@ export function archiveRecords(
 }
 
 /**
- * Archives available records between `fetchOffset` and `baseOffset`: a fetch found no batch there, so they are gone
- * from the log.
+ * Archives the available records between `fetchOffset` and `baseOffset`. A fetch found no batch in that range, so these
+ * records are gone from the log.
  */
 export function archiveStale(inFlightRecords: InFlightRecords, fetchOffset: number, baseOffset: number): void {
   const { batches } = inFlightRecords;

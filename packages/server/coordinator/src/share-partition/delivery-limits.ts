@@ -9,7 +9,7 @@ import type { InFlightBatch } from './in-flight-batch.ts';
 
 const MIN_THROTTLE_LIMIT = 2;
 
-/** Returns the delivery count from which records are throttled. */
+/** Returns the delivery count at which throttling of a record begins. */
 export function throttleLimit(maxDeliveryCount: number): number {
   return Math.max(MIN_THROTTLE_LIMIT, Math.ceil(maxDeliveryCount / 2));
 }

@@ -1,5 +1,6 @@
 /**
- * The batches that a fetch returned, without their records, and the ranges that belong to aborted transactions.
+ * Describes the batches that a fetch returned, without their records, and finds the offset ranges that belong to
+ * aborted transactions.
  *
  * Source: SharePartition.fetchAbortedTransactionRecordBatches.
  */

@@ -31,7 +31,7 @@ export class InFlightBatch {
     return this.#whole;
   }
 
-  /** The states by offset, in order; null before a split. */
+  /** The state of each offset, in offset order. Null until the batch has been split. */
   get byOffset(): ReadonlyMap<number, InFlightState> | null {
     return this.#byOffset;
   }
@@ -48,8 +48,8 @@ export class InFlightBatch {
   }
 
   /**
-   * Splits a newly acquired batch. Its member keeps the offsets up to `lastAcquired`, which stay locked until
-   * `expirationMs`. The later offsets become available.
+   * Splits a newly acquired batch. The member that acquired it keeps the offsets up to `lastAcquired`, and they stay
+   * locked until `expirationMs`. The later offsets become available.
    */
   splitAfter(locks: AcquisitionLocks, lastAcquired: number, expirationMs: number): void {
     const { state, deliveryCount, memberId } = this.#takeWhole();

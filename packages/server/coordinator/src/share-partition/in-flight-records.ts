@@ -26,8 +26,9 @@ export interface SharePartitionSettings {
 }
 
 /**
- * The offset range in which the persisted state may have gaps between its batches. Offsets in such a gap can still be
- * acquired, starting at `startOffset`. The window is discarded once a record after `endOffset` has been acquired.
+ * An offset range in which the persisted batches may have gaps between them. Offsets in such a gap can still be
+ * acquired, from the window's `startOffset` on. The window is discarded once a record after its `endOffset` has been
+ * acquired.
  */
 export interface GapWindow {
   readonly endOffset: number;
@@ -90,7 +91,7 @@ export class InFlightRecords {
     return lastOffset < this.startOffset ? 0 : lastOffset - Math.max(this.startOffset, firstOffset) + 1;
   }
 
-  /** Whether the range contains the start offset, but not as its first offset. */
+  /** Whether the share partition's start offset lies inside the range, and after the range's first offset. */
   startsInside(firstOffset: number, lastOffset: number): boolean {
     return firstOffset < this.startOffset && lastOffset >= this.startOffset;
   }
@@ -154,7 +155,7 @@ export class InFlightRecords {
     if (isWhole && this.isGapOpen) this.startOffset = Math.min(this.gap!.startOffset, this.startOffset);
     this.deliveryCompleteCount -= count;
 
-    // Only whole batches are removed. If a batch is completed in part, the start offset lies inside it.
+    // Only whole batches are removed. A partly completed batch stays, and the start offset then lies inside it.
     const lastGone = isWhole ? at : this.batches.lower(at.firstOffset);
     if (lastGone !== undefined) this.batches.removeTo(lastGone.firstOffset);
     return true;

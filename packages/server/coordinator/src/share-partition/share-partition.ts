@@ -64,7 +64,7 @@ export type ChangeCompletion = (problem: ShareProblem | null) => void;
 interface PendingWrite {
   readonly changes: readonly StateChange[];
   /**
-   * Called when the write has finished. Null for a write caused by expired locks, because its changes are never
+   * Called when the write has finished. Null if expired locks caused the write, because such changes are never
    * reverted.
    */
   readonly complete: ChangeCompletion | null;
@@ -111,7 +111,9 @@ export class SharePartition {
     return this.#inFlightRecords.deliveryCompleteCount;
   }
 
-  /** Whether a fetch may acquire records, if the log has any. */
+  /**
+   * Whether a fetch is allowed to acquire records now. This does not say whether the log has any records to acquire.
+   */
   get canAcquire(): boolean {
     return this.#status === 'active' && this.#inFlightRecords.canAcquire;
   }

@@ -1,5 +1,6 @@
 /**
- * Error messages of the share coordinator that have no error code of their own, as Kafka words them.
+ * The share coordinator's error messages that are not the default message of an error code. Their wording matches JVM
+ * Kafka's.
  *
  * Source: org.apache.kafka.coordinator.share.ShareCoordinatorShard.
  */

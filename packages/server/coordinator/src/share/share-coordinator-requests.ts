@@ -29,10 +29,10 @@ export type ShareStateRequest<K extends ShareStateRequestKind> = ShareStateReque
 
 export type ShareStateResponse<K extends ShareStateRequestKind> = ShareStateRequests[K]['response'];
 
-/** The request's element for one partition. */
+/** The entry for one partition in a request. */
 export type SharePartitionRequest<K extends ShareStateRequestKind> =
   ShareStateRequest<K>['topics'][number]['partitions'][number];
 
-/** The response's element for one partition. */
+/** The entry for one partition in a response. */
 export type SharePartitionResult<K extends ShareStateRequestKind> =
   ShareStateResponse<K>['results'][number]['partitions'][number];

@@ -77,8 +77,8 @@ export const shareStateOperations: { readonly [K in ShareStateRequestKind]: Shar
 
 /**
  * Splits a request into pieces of at most `size` partitions, so that a large request does not block the event loop.
- * Returns the request itself if it has no more than `size` partitions. Concatenating the responses to the pieces gives
- * the order of the original request.
+ * Returns the request itself if it has no more than `size` partitions. The pieces keep the order of the partitions, so
+ * their responses can simply be concatenated.
  */
 export function shareStatePieces<K extends ShareStateRequestKind>(
   kind: K,

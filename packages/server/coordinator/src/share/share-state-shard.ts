@@ -24,7 +24,7 @@ export interface ShareTopicsView {
 
 /** The immutable state of one key. */
 export interface SharePartitionState {
-  /** The key of the state. It stays the same object for as long as the key has a state. */
+  /** The key of this state. The same key object is used until the state is deleted. */
   readonly key: SharePartitionKey;
   readonly offset: ShareGroupOffset;
   /**
@@ -46,8 +46,8 @@ export class ShareStateShard implements CoordinatorShard<ShareRecord> {
   readonly redundantOffsets: RedundantOffsets;
   readonly #timeline: Timeline;
   /**
-   * Maps a group ID, and then the result of `partitionOf`, to the state. A single string key would be slow: a group ID
-   * may have 32,767 characters, and V8 hashes long strings by their length alone.
+   * The states, keyed first by group ID and then by the result of `partitionOf`. A single combined string key would be
+   * slow: a group ID may have 32,767 characters, and V8 hashes long strings by their length alone.
    */
   readonly #groups: TimelineMap<string, TimelineMap<string, SharePartitionState>>;
 

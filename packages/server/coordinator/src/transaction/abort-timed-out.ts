@@ -25,7 +25,7 @@ export function abortTimedOut(deps: TransactionDependencies, nowMs: number): Dec
   for (const [transactionalId, view] of deps.store.entries()) {
     if (!isTimedOut(view, nowMs)) continue;
     const verdict = fenceAndAbort(deps, transactionalId, view, null, nowMs);
-    // No producer ID is available. The abort is retried in the next round.
+    // No producer ID is available. The abort is retried at the next periodic check.
     if (verdict.kind === 'rejection') continue;
     deps.logger.info({ transactionalId, producerId: view.metadata.producerId }, 'aborting timed-out transaction');
     records.push(...verdict.records);

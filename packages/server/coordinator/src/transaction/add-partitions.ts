@@ -25,8 +25,8 @@ export function addPartitions(
   const view = deps.store.get(transactionalId);
   if (view === undefined) return rejected(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
   const { metadata, isPending } = view;
-  // Check for a pending change before the producer ID: the producer may have received its new ID before that change is
-  // committed.
+  // Check for a pending change first, and only then check the producer ID. The producer may already have received a new
+  // ID from a change that is not committed yet.
   if (isPending) return rejected(ErrorCode.CONCURRENT_TRANSACTIONS);
   if (metadata.producerId !== producerId) return rejected(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
   if (metadata.producerEpoch !== producerEpoch) return rejected(ErrorCode.PRODUCER_FENCED);
@@ -36,7 +36,7 @@ export function addPartitions(
   return decided([recordOf(deps, transactionalId, after)], ErrorCode.NONE);
 }
 
-/** Checks against the committed state whether the transaction has the partitions. */
+/** Checks whether the transaction contains the partitions, according to the committed state. */
 export function verifyPartitions({ store }: TransactionDependencies, call: VerifyPartitionsCall): PartitionErrors {
   const { transactionalId, producerId, producerEpoch, partitions } = call;
   const all = (error: ErrorCode): PartitionErrors => partitions.map(() => error);

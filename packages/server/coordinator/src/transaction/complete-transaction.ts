@@ -51,7 +51,10 @@ export function decideEnd<R>(
   };
 }
 
-/** Starts writing the markers of a transaction whose prepared state is committed, unless that has already started. */
+/**
+ * Starts writing the markers of a transaction whose prepared state is committed. Does nothing if they are already being
+ * written.
+ */
 function startMarkers(deps: TransactionDependencies, transactionalId: string, nowMs: number): void {
   const { store, markers } = deps;
   const metadata = store.getCommitted(transactionalId);

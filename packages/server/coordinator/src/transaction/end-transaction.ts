@@ -62,8 +62,8 @@ function endWithEpochBump(deps: TransactionDependencies, call: EndTransactionCal
   if (view === undefined) return rejected(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
 
   const { metadata, isPending } = view;
-  // Check for a pending change before the producer ID: the producer may have received its new ID before that change is
-  // committed.
+  // Check for a pending change first, and only then check the producer ID. The producer may already have received a new
+  // ID from a change that is not committed yet.
   if (isPending) return rejected(ErrorCode.CONCURRENT_TRANSACTIONS);
 
   const isEnded = metadata.state === 'CompleteCommit' || metadata.state === 'CompleteAbort';

@@ -1,5 +1,5 @@
 /**
- * Decides the abort of an open transaction that the coordinator itself initiates. The producer is fenced by raising its
+ * Decides an abort that the coordinator itself initiates for an open transaction. The producer is fenced by raising its
  * epoch.
  *
  * - Before transaction version 2, the epoch is raised only to fence the producer. The raised epoch stays in memory even

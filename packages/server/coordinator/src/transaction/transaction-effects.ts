@@ -7,8 +7,8 @@ import type { TopicPartition } from './partition-set.ts';
 import type { TransactionRequestKind, TransactionResponse } from './transaction-requests.ts';
 
 /**
- * Tells the host to write the markers that end a transaction to the leaders of these partitions. The host must then
- * call `onMarkersWritten` with one result per partition.
+ * Tells the host to send the markers that end a transaction to the leaders of these partitions. The host must then call
+ * `onMarkersWritten` with one result per partition.
  *
  * The decision to commit or abort is already committed. A marker may be written twice, but not after the transaction
  * has completed. Before transaction version 2, such a late marker would end the producer's next transaction.

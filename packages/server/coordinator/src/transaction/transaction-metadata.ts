@@ -17,8 +17,8 @@ export const NO_TIMEOUT_MS = 0x7fffffff;
 export interface TransactionMetadata {
   readonly producerId: number;
   /**
-   * The producer ID that was in use before the last change. If the ID has been replaced, this value still lets the
-   * coordinator recognize a repeated EndTxn.
+   * The producer ID before the last state change. After the ID has been replaced, the coordinator uses this value to
+   * recognize a repeated EndTxn.
    */
   readonly previousProducerId: number;
   /**

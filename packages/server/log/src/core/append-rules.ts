@@ -4,7 +4,7 @@
 import type { AppendOrigin, AppendOptions as RecordAppendOptions } from '@skarab/records';
 import type { LogState } from './log-state.ts';
 
-/** Returns the validation rules for the next batch, from the log's configuration and its current end. */
+/** Returns the validation rules for the next batch. They depend on the log's configuration and its end offset. */
 export function appendRules(state: LogState, leaderEpoch: number, origin: AppendOrigin): RecordAppendOptions {
   const { config } = state;
   return {

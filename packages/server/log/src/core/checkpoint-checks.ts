@@ -48,8 +48,8 @@ export function confirmedStartOffset(state: LogState, found: FoundOffsets): numb
 }
 
 /**
- * Warns if the log start offset is below the start offset of the first checkpointed leader epoch. That can happen after
- * a partition was moved to another log directory by hand.
+ * Warns if the log start offset is lower than the offset at which the first checkpointed leader epoch begins. That can
+ * happen after a partition was moved to another log directory by hand.
  */
 export function warnOfLostStartOffset(state: LogState, firstEpochOffset: number | undefined): void {
   const { epochs, environment, name, logStartOffset } = state;
@@ -61,7 +61,7 @@ export function warnOfLostStartOffset(state: LogState, firstEpochOffset: number 
 }
 
 /**
- * True if the leader epoch checkpoint has been written without entries. That happens when all records of the log have
+ * True if the leader epoch checkpoint file exists but has no entries. That happens when all records of the log have
  * been deleted.
  */
 function wereEpochsEmptied({ environment, directory }: LogState, { hasLostEpochs }: FoundOffsets): boolean {
@@ -81,8 +81,9 @@ export function areEpochsConfirmed({ segments, epochs }: LogState, logStartOffse
     if (epoch < 0 || nextOffset <= logStartOffset) return true;
     if (epochs.epochAt(nextOffset - 1) !== epoch) return false;
 
-    // The epochs need not cover the first segment's base offset: compaction may have removed the segment's first
-    // batches, and batches of the oldest formats have no epoch. So check the first actual batch too.
+    // The first segment's base offset may have no leader epoch, for two reasons: compaction may have removed the
+    // segment's first batches, and batches of the oldest formats have no epoch. So also check the first batch that the
+    // segment actually contains.
     const first = segments.first!;
     if (epochs.epochAt(Math.max(logStartOffset, first.baseOffset)) !== null) return true;
     const scan = new BatchScan(first.log, 0, first.size);

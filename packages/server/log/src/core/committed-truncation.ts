@@ -38,8 +38,8 @@ export function prepareTruncation(state: LogState, offset: number): boolean {
 }
 
 /**
- * Returns the state of the prepared truncation at `offset`. Returns undefined if no such truncation was prepared, or if
- * the log has changed since then.
+ * Returns the truncation that was prepared for `offset`. Returns undefined if there is none, or if the log has changed
+ * since it was prepared.
  */
 export function preparedFor(state: LogState, offset: number): PreparedTruncation | undefined {
   const prepared = state.preparedTruncation;

@@ -33,8 +33,8 @@ export function collectAbortedIn(
 }
 
 /**
- * Wraps index bytes in the part of the `StorageFile` interface that lookups use. Truncating such an index changes only
- * its count of entries, not the bytes.
+ * Wraps the bytes of an index in an object that has the `StorageFile` methods that lookups call. Truncating such an
+ * index changes only its number of entries, not the bytes.
  */
 function fileOf(bytes: Uint8Array): StorageFile {
   const file: Pick<StorageFile, 'path' | 'size' | 'read' | 'truncate'> = {

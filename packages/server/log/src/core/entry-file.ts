@@ -109,7 +109,7 @@ export class EntryFile {
     }
   }
 
-  /** Removes all entries and anything else in the file. */
+  /** Removes all entries, and truncates the file to zero length. */
   reset(): void {
     this.startOver();
     this.writePending();

@@ -74,7 +74,8 @@ export function transientDirectoryName(
 ): string {
   const uniqueId = Buffer.from(random.bytes(16)).toString('hex');
   const end = `-${partition}.${uniqueId}-${state}`;
-  // A future directory must keep the whole topic name, because the future log will become the partition's current log.
+  // The directory name of a future log must contain the whole topic name, because the future log will become the
+  // partition's current log.
   const kept = state === 'future' ? topic : topic.slice(0, MAX_NAME_LENGTH - end.length);
   return `${kept}${end}`;
 }
@@ -107,8 +108,8 @@ export function isIndexFileName(name: string): boolean {
 }
 
 /**
- * A marker file in a partition directory. It means that the checkpoints may describe an earlier log of the same name.
- * JVM Kafka removes the file because of its `.deleted` suffix.
+ * A marker file in a partition directory. It means that the checkpoints may describe an earlier log that had the same
+ * name. If JVM Kafka loads the directory, it removes this file because of the `.deleted` suffix.
  */
 export const STALE_CHECKPOINTS_MARKER = `stale-checkpoints${DELETED_SUFFIX}`;
 /**
@@ -116,7 +117,7 @@ export const STALE_CHECKPOINTS_MARKER = `stale-checkpoints${DELETED_SUFFIX}`;
  * A clean shutdown removes the file.
  */
 export const OPENED_FILE = '.skarab_opened';
-/** A file in a log directory with the sizes of its logs at the last clean shutdown. */
+/** A file in a log directory that records how large each log was at the last clean shutdown. */
 export const SUMMARIES_FILE = '.skarab_logs';
-/** A marker file in a partition directory: the log has lost records before its end. */
+/** A marker file in a partition directory. It means that the log has lost records somewhere before its end. */
 export const MISSING_RECORDS_MARKER = 'missing-records';

@@ -16,8 +16,8 @@ import type { PartitionLog } from './partition-log.ts';
 import { findOffset } from './reading.ts';
 
 /**
- * Returns whether two logs have the same topic ID. A log without a topic ID matches any topic: such a log has lost its
- * ID in a crash, before any of its records was durable.
+ * Returns whether two logs have the same topic ID. A log without a topic ID matches any topic. Such a log lost its ID
+ * in a crash that happened before any of its records was durable.
  */
 export function areOfSameTopic(log: PartitionLog, other: PartitionLog): boolean {
   return log.topicId === other.topicId || log.topicId === null || other.topicId === null;

@@ -16,7 +16,7 @@ interface IndexedBatch {
   readonly maxTimestamp: number;
 }
 
-/** The parts of a segment that are indexed. */
+/** The members of a segment that are needed to rebuild its indexes. */
 interface IndexedSegment {
   readonly log: StorageFile;
   readonly size: number;

@@ -54,7 +54,8 @@ export class LeaderEpochs {
   }
 
   /**
-   * Corrects the entries with a batch that recovery has read. The checkpoint can be wrong in two ways:
+   * Corrects the epoch entries so that they agree with a batch that recovery has read. The checkpoint can be wrong in
+   * two ways:
    * - It lacks the batch's epoch.
    * - It still has a later epoch that was truncated before the crash. A leader with such an entry would make its
    *   followers truncate the same records again and again.

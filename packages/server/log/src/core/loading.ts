@@ -93,8 +93,8 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   state.setEnd(nextOffset);
   checkSize(state, options, firstEpochOffset);
   state.snapshots.deleteStray(segments.all().map((segment) => segment.baseOffset));
-  // A clean shutdown leaves a producer snapshot, unless the log is empty or predates leader epochs and producer IDs.
-  // Such a log has no producers to rebuild.
+  // A clean shutdown leaves a producer snapshot, unless the log is empty or is older than leader epochs and producer
+  // IDs. In those two cases there is no producer state to rebuild.
   const isCleanReload = options.isClean && (segments.sizeInBytes === 0 || epochs.earliest === null);
   rebuildProducers(state, nextOffset, { isCleanReload, removesExpired: !options.isClean });
   state.setHighWatermark(state.logStartOffset);
@@ -272,8 +272,8 @@ function* recover(state: LogState, options: LoadOptions, damaged: Quarantine): S
 }
 
 /**
- * Truncates an incomplete batch at the end of a cleanly closed log, because appends must not follow it. Such a batch
- * remains if the files were truncated or copied incompletely.
+ * Removes an incomplete batch from the end of a cleanly closed log, so that new batches are not appended after it. Such
+ * a batch exists if the files were truncated or copied incompletely.
  *
  * @throws CorruptDataError if the end of the log is unreadable.
  */
@@ -329,7 +329,7 @@ interface SegmentOptions {
   readonly damaged: Quarantine;
 }
 
-/** Recovers one segment, starting with the producer state at its base offset. */
+/** Recovers one segment. First restores the producer state as of the segment's base offset. */
 function* recoverOne(
   state: LogState,
   segment: LogSegment,

@@ -39,7 +39,7 @@ export interface LogEnvironment {
   remove(paths: readonly string[], logDir: string): void;
   /** Runs `action` after `delayMs`, unless the process ends first. */
   later(delayMs: number, action: () => void): void;
-  /** Runs steps without blocking the event loop, then calls back with their error or null. */
+  /** Runs `steps` without blocking the event loop. Then calls `onDone` with the error, or with null on success. */
   run(steps: Steps<void>, onDone: (error: unknown) => void): void;
   /**
    * Called when records of a log have been moved to the quarantine directory `directory` instead of being deleted.

@@ -169,9 +169,9 @@ export class LogSegment {
   }
 
   /**
-   * Returns a value that `RecentWrites.total` had before the bytes at `position` were written. `RecentWrites` compares
-   * it with the current total to estimate whether those bytes are still in the page cache. Returns -Infinity if the
-   * bytes were written before this segment was opened.
+   * Returns the value that `RecentWrites.total` had at some time before the bytes at `position` were written.
+   * `RecentWrites` compares it with the current total to estimate whether those bytes are still in the page cache.
+   * Returns -Infinity if the bytes were written before this segment was opened.
    */
   writesBefore(position: number): number {
     if (position < this.#existingSize) return Number.NEGATIVE_INFINITY;
@@ -304,8 +304,8 @@ export class LogSegment {
   }
 
   /**
-   * Like `becomeInactive`, for shutdown. Does nothing and returns false if the segment has not changed since it was
-   * opened.
+   * Like `becomeInactive`, but called at shutdown. Does nothing and returns false if the segment has not changed since
+   * it was opened.
    */
   complete(): boolean {
     if (!this.#hasChanged && !this.#isPreallocated) return false;
@@ -354,8 +354,8 @@ export class LogSegment {
   }
 
   /**
-   * Sets the modification time of the files. Compaction uses it to keep the modification time of the segments that it
-   * replaces.
+   * Sets the modification time of the files. Compaction uses this to give a new segment the modification time of the
+   * segments that it replaces.
    */
   setModifiedMs(modifiedMs: number): void {
     for (const file of [this.log, this.offsetIndex.entries.file, this.timeIndex.entries.file]) {

@@ -39,7 +39,10 @@ interface LogStateOptions {
   readonly onTruncated: () => void;
 }
 
-/** A truncation below the high watermark whose records are quarantined first. See committed-truncation.ts. */
+/**
+ * A truncation below the high watermark. The records that it removes are quarantined first. See
+ * committed-truncation.ts.
+ */
 export interface PreparedTruncation {
   readonly offset: number;
   /**
@@ -101,7 +104,7 @@ export class LogState {
    * durable yet.
    */
   durableBaseOffset = 0;
-  /** The visible end of the log and its position. */
+  /** The visible log end offset, and its position in the segment file. */
   logEnd: LogOffsetMetadata = { offset: 0, segmentBaseOffset: 0, position: 0 };
   writtenEndOffset = 0;
   stagedEndOffset = 0;
@@ -123,9 +126,12 @@ export class LogState {
    * can catch up.
    */
   isPaused = false;
-  /** A cache of the file positions of the offsets at which recent reads had to stop, such as the high watermark. */
+  /** Caches the file positions of recent read limits, such as the high watermark. */
   knownBounds: readonly LogOffsetMetadata[] = [];
-  /** Number of truncations. An operation that started before a truncation must not be completed after it. */
+  /**
+   * Counts the truncations. An operation compares this count to detect a truncation since it started, because it must
+   * not complete after one.
+   */
   truncationCount = 0;
   /** The state of the last `prepareTruncation` call that had to quarantine committed records. */
   preparedTruncation: PreparedTruncation | undefined;

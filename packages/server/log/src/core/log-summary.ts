@@ -1,6 +1,6 @@
 /**
- * `.skarab_logs`: what each log of a directory held at a clean shutdown, so that the next start notices files that are
- * gone.
+ * Encodes and decodes `.skarab_logs`, which records the size of each log in a directory at a clean shutdown. The next
+ * start uses it to detect files that have disappeared.
  *
  * A log whose segment or `.txnindex` has disappeared still looks valid, because compaction leaves gaps too, and most
  * segments have no aborted transactions. JVM Kafka ignores `.skarab_logs` and does not update it. So the file counts
@@ -13,7 +13,10 @@ import type { LogState } from './log-state.ts';
 
 const VERSION = 0;
 
-/** The total sizes of the `.log` files and of the `.txnindex` files of a log, and its `lostEndOffset`. */
+/**
+ * Three numbers about a log: the total size of its `.log` files, the total size of its `.txnindex` files, and its
+ * `lostEndOffset`.
+ */
 export type LogSummary = readonly [logBytes: number, txnIndexBytes: number, lostEndOffset: number];
 
 export function summarize({ segments, lostEndOffset }: LogState): LogSummary {

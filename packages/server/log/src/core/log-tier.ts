@@ -32,8 +32,8 @@ export interface ClosedSegment {
 }
 
 /**
- * The files of a closed segment. Each source must be released, and stays readable until then even if the segment is
- * deleted.
+ * The open files of a closed segment. The caller must release each `ByteSource`. Until then it stays readable, even if
+ * the segment is deleted.
  */
 interface OpenedSegment {
   readonly log: ByteSource;
@@ -72,8 +72,8 @@ export class LogTier {
   }
 
   /**
-   * The offset below which local segments have exceeded local retention. They are deleted once the caller passes the
-   * object store's confirmation of their copies to `deleteOldSegments`.
+   * Local segments below this offset have exceeded local retention. To delete them, the caller must get the object
+   * store's confirmation that their copies exist, and pass the confirmed offset to `deleteOldSegments`.
    */
   get dueOffset(): number {
     const { isClosed, config, dueOffset } = this.#state;
@@ -115,7 +115,7 @@ export class LogTier {
   }
 
   /**
-   * True if the local segments have a gap. Reads in the gap would skip records that remote storage has.
+   * True if the local segments have a gap. A read in the gap would skip records, although remote storage has them.
    *
    * @throws StorageError
    */
@@ -190,8 +190,8 @@ export class LogTier {
     const startOffset = segment.baseOffset;
     const nextOffset = segments.higher(startOffset)?.baseOffset;
     if (nextOffset === undefined || nextOffset > lastStableOffset) return undefined;
-    // Wait until the segment's timestamps are verified, because its largest timestamp decides when remote retention
-    // deletes the copy.
+    // Do not offer the segment until its timestamps are verified, because its largest timestamp decides when remote
+    // retention deletes the copy.
     if (!this.#state.onStorage(() => hasVerifiedTimestamps(this.#state, segment))) return undefined;
 
     const later = epochs.entries.filter((entry) => entry.startOffset > startOffset && entry.startOffset < nextOffset);

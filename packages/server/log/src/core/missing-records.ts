@@ -71,7 +71,8 @@ export function checkIndexesHaveSegments(state: LogState, found: FoundFiles): vo
 }
 
 /**
- * Marks a loaded log as missing records if it has lost bytes since its clean shutdown, other than at its end.
+ * Marks a loaded log as missing records if it has lost bytes since its clean shutdown. Bytes that were lost only at the
+ * end of the log do not count.
  *
  * @throws StorageError
  */

@@ -52,7 +52,10 @@ export class OffsetIndex {
     return relative >= 0 && relative <= MAX_RELATIVE_OFFSET;
   }
 
-  /** Returns the position of a batch at or before `offset`, from which to search. */
+  /**
+   * Returns the file position from which to search for `offset`. The batch at that position begins at or before
+   * `offset`.
+   */
   lookup(offset: number): number {
     const slot = this.#floorSlot(offset);
     return slot < 0 ? 0 : this.entries.int32(slot, 4);

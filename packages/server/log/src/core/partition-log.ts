@@ -43,8 +43,8 @@ export class PartitionLog {
   /** The internal state. Only functions of this package may use it. */
   readonly state: LogState;
   /**
-   * The future log, a copy that is being made in another log directory, or null. Truncations and deletions also apply
-   * to it.
+   * The future log, or null if there is none. A future log is a copy of this log that is being made in another log
+   * directory. Truncations and deletions of this log also apply to it.
    */
   future: PartitionLog | null = null;
   readonly #scheduler: LogScheduler;
@@ -108,8 +108,8 @@ export class PartitionLog {
   }
 
   /**
-   * The offset of the next appended record. Records below it are accepted, but may not be written, synced and visible
-   * yet.
+   * The offset that the next appended record will get. Records below it have been accepted, but some of them may not be
+   * written, synced or visible yet.
    */
   get stagedEndOffset(): number {
     return this.state.stagedEndOffset;
@@ -157,7 +157,8 @@ export class PartitionLog {
   }
 
   /**
-   * Remembers across restarts that the log has lost its records up to `offset`, until `acceptMissingRecords` is called.
+   * Records that the log has lost its records up to `offset`. This is remembered across restarts, until
+   * `acceptMissingRecords` is called.
    */
   rememberLostEnd(offset: number): void {
     this.state.lostEndOffset = offset;
@@ -268,7 +269,7 @@ export class PartitionLog {
   }
 
   /**
-   * For a future log: moves its start to that of the current log, so that deleted records do not reappear.
+   * Moves this future log's start offset to that of the current log, so that deleted records do not reappear.
    *
    * @throws StorageError
    */
@@ -433,7 +434,8 @@ export class PartitionLog {
   }
 
   /**
-   * Writes pending index entries for tools that read the files; returns whether there were any.
+   * Writes the pending index entries, so that tools that read the files can see them. Returns whether any entries were
+   * pending.
    *
    * @throws StorageError
    */
@@ -499,8 +501,8 @@ export class PartitionLog {
   }
 
   /**
-   * Applies an operation on this log to its future log. A storage failure there ends the move and does not affect this
-   * log.
+   * Repeats an operation of this log on its future log. A storage failure in the future log ends the move, but does not
+   * affect this log.
    */
   #onFuture(run: (future: PartitionLog) => void): void {
     if (this.future === null) return;

@@ -84,7 +84,7 @@ export class ProducerAppend {
     this.completedTxn = null;
     if (!batch.isControlBatch) return this.#appendData(batch);
     const { value: record } = batch.records().next();
-    // An empty control batch: compaction has removed the marker, and the transaction with it.
+    // The control batch is empty, because compaction has removed the marker and the transaction's records.
     if (!record) return null;
     const marker = parseEndTransactionMarker(record);
     if (marker === null) return null;
@@ -130,8 +130,8 @@ export class ProducerAppend {
   }
 
   #appendMarker(marker: Marker, transactionVersion: number): ProducerFailure | null {
-    // The leader has already validated a replicated marker by the epoch rule of its transaction version. Followers do
-    // not know that version, so they apply the weaker rule of version 0.
+    // Validate a replicated marker with the epoch rule of transaction version 0, which is the weakest. Followers do not
+    // know the marker's transaction version, and the leader has already applied the rule of that version.
     const version = transactionVersion === TRANSACTION_VERSION_UNKNOWN ? 0 : transactionVersion;
     const failure =
       this.#epochFailure(marker.producerEpoch, marker.offset, version) ?? this.#coordinatorFailure(marker);
@@ -203,7 +203,8 @@ export class ProducerAppend {
     }
 
     const last = this.#lastSequence(producerEpoch);
-    // Any sequence is valid for a producer without state, for example because all its records have been deleted.
+    // Accept any sequence number if there is no state for the producer. The state is missing, for example, when all of
+    // the producer's records have been deleted.
     if (this.#current.producerEpoch === NO_PRODUCER_EPOCH || isNext(last, sequence)) return null;
     return this.#outOfOrder(offset, `${sequence} (incoming seq. number), ${last} (current end sequence number)`);
   }

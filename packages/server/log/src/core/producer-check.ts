@@ -22,7 +22,7 @@ export interface ProducerContext {
   readonly transactionVersion?: number | undefined;
 }
 
-/** The changes of an append to the producer state, applied by `applyProducers`. */
+/** The changes that an append makes to the producer state. `applyProducers` applies them. */
 interface ProducerChanges {
   readonly appends: readonly ProducerAppend[];
   readonly completed: readonly CompletedTxn[];
@@ -67,7 +67,7 @@ export function checkProducers(
   return appends === null ? noChanges : { outcome: 'accepted', changes: { appends: [...appends.values()], completed } };
 }
 
-/** Applies the changes of an append that is being staged for the active segment. */
+/** Updates the producer state for an append that is being staged for the active segment. */
 export function applyProducers(state: LogState, batches: readonly RecordBatch[], changes: ProducerChanges): void {
   const { producers, segments } = state;
   for (const append of changes.appends) producers.update(append);

@@ -18,7 +18,7 @@ import { ProducerState } from './producer-state.ts';
 import { applyReplicated } from './segment-recovery.ts';
 
 /**
- * The producer state to restore, and the time against which producers are expired. They default to the log's own
+ * The producer state to restore, and the time that decides which producers have expired. They default to the log's own
  * producer state and the current time.
  */
 interface RebuildTarget {

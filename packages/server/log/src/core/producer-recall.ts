@@ -25,8 +25,8 @@ import { unlessCorrupt } from './unless-corrupt.ts';
 const RECALLED_BYTES = 1 << 20;
 
 /**
- * For the producers that were loaded from the snapshot at `endOffset`, restores the batches that precede their last
- * batch.
+ * Restores the earlier batches of the producers that were loaded from the snapshot at `endOffset`. The snapshot itself
+ * has only each producer's last batch.
  *
  * @throws StorageError
  */
@@ -58,7 +58,8 @@ function scansOfEnd(segments: LogSegments, endOffset: number): BatchScan[] {
 }
 
 /**
- * Returns a scan that starts about `bytes` before the batch that ends at `offset`, and the actual distance in bytes.
+ * Returns a scan that starts about `bytes` bytes before the batch that ends at `offset`. Also returns how many bytes
+ * before that batch the scan really starts.
  *
  * @throws CorruptDataError if the indexes are wrong and cannot be rebuilt.
  * @throws StorageError if a file cannot be read.

@@ -1,5 +1,5 @@
 /**
- * The producer snapshot files of one log. They are taken when a segment begins and when the log is closed, so that
+ * The producer snapshot files of one log. A snapshot is taken when a segment begins and when the log is closed, so that
  * loading need not read all batches.
  *
  * Source: org.apache.kafka.storage.internals.log.ProducerStateManager (the part about files).

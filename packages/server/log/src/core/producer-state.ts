@@ -169,8 +169,8 @@ export class ProducerState {
   }
 
   /**
-   * Ends the producer's pending verification when a transactional batch is accepted. The verification continues if the
-   * batch is a marker and the verification is for the producer's next transaction.
+   * Ends the producer's pending verification when a transactional batch is accepted. There is one exception: a marker
+   * does not end a verification that belongs to the producer's next transaction.
    */
   onTransactionalBatch(producerId: number, producerEpoch: number, isControlBatch: boolean): void {
     const verification = this.#verifications.get(producerId);

@@ -20,7 +20,10 @@ import type { LogOffsetMetadata, ReadOptions, ReadResult, UpperBound } from './r
 import { type CachedPlace, cachedBytes, copyOfCachedBytes } from './tail-cache.ts';
 import type { AbortedTxn } from './transaction-index.ts';
 
-/** The first batch of a read and its segment. It includes the cached range if the batch is in the tail cache. */
+/**
+ * Where a read starts: its first batch, and that batch's segment. If the batch is in the tail cache, it also has the
+ * cached range.
+ */
 interface Start {
   readonly segment: LogSegment;
   readonly place: BatchPlace | CachedPlace;

@@ -1,6 +1,6 @@
 /**
- * Estimates which log data is in the page cache: the last bytes that this process has written, up to the size of the
- * available memory.
+ * Estimates which log data is in the page cache. It assumes that the cache holds the bytes that this process has
+ * written most recently, up to the size of the available memory.
  *
  * Data in the page cache can be read synchronously. Reading other data synchronously could block the event loop.
  */
@@ -27,8 +27,8 @@ export class RecentWrites {
   }
 
   /**
-   * Returns true if the bytes written since the `total` getter had the given value are probably still in the page
-   * cache.
+   * `total` is an earlier value of the `total` getter. Returns true if all bytes written since then are probably still
+   * in the page cache.
    */
   isRecent(total: number): boolean {
     return this.#total - total <= this.#capacity;

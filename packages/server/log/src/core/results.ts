@@ -7,7 +7,10 @@ import type { AppendOrigin, InspectedBatch, RecordError, ValidationFailure } fro
 import type { AbortedTxn } from './transaction-index.ts';
 import type { VerificationGuard } from './verification-state.ts';
 
-/** The result of validating a batch before its append, either in time slices or in another thread. */
+/**
+ * The result of validating a batch ahead of its append. The validation has run either in time slices or in another
+ * thread.
+ */
 export interface Inspection {
   /**
    * The configuration with which the batch was validated. The result is valid only while the log has this
@@ -35,7 +38,7 @@ export interface AppendOptions {
   readonly inspection?: Inspection | null;
 }
 
-/** The outcome of an append. It may be acknowledged once the log end offset is greater than `lastOffset`. */
+/** The outcome of an append. The append may be acknowledged once the log end offset is greater than `lastOffset`. */
 export interface AppendResult {
   readonly errorCode: ErrorCode;
   readonly errorMessage: string | null;
@@ -66,7 +69,7 @@ export interface AppendResult {
   readonly lastLeaderEpoch: number;
 }
 
-/** An offset and the position of its batch; -1 if the position is unknown. */
+/** An offset, and the file position of the batch that contains it. The position is -1 if it is unknown. */
 export interface LogOffsetMetadata {
   readonly offset: number;
   readonly segmentBaseOffset: number;
@@ -104,7 +107,10 @@ export interface ReadResult {
    * - CORRUPT_MESSAGE, if the segment is damaged.
    */
   readonly errorCode: ErrorCode;
-  /** Starts with the batch that contains the start offset; the last batch may be truncated. Must be released. */
+  /**
+   * The bytes that were read. They begin with the batch that contains the start offset, and the last batch may be
+   * incomplete. The caller must release them.
+   */
   readonly records: RecordsPayload;
   /** Position of the first batch, or of the start offset if nothing was read. */
   readonly fetchOffset: LogOffsetMetadata;

@@ -1,6 +1,6 @@
 /**
- * Deletes old segments: those before the log start offset, in excess of `retention.bytes`, or older than
- * `retention.ms`.
+ * Deletes old segments. A segment is deleted if it lies before the log start offset, if the log exceeds
+ * `retention.bytes`, or if the segment is older than `retention.ms`.
  *
  * Retention can only delete whole segments, and must never leave a gap. So it goes through them from the oldest, and
  * stops at the first that must stay. Suppose that `retention.bytes` is 250 MB, and the log has 340 MB:
@@ -11,9 +11,9 @@
  * The excess is 90 MB, which is less than the first segment, so nothing is deleted. At 350 MB, `0.log` is deleted and
  * the log start offset becomes 100, provided that the high watermark has reached 100.
  *
- * Never deletes records above the high watermark, nor an empty last segment. A log that copies to remote storage
- * applies `local.retention.*` instead, deletes only segments whose copies the store has just confirmed, and keeps its
- * log start offset.
+ * Records above the high watermark are never deleted, and neither is an empty last segment. A log that copies to remote
+ * storage applies `local.retention.*` instead. It deletes only segments whose copies the store has just confirmed, and
+ * keeps its log start offset.
  * Source: org.apache.kafka.storage.internals.log.UnifiedLog (deleteOldSegments).
  */
 import { ErrorCode } from '@skarab/protocol';
@@ -27,8 +27,8 @@ import { hasVerifiedTimestamps } from './verified-timestamps.ts';
 type Reason = 'log start offset' | 'retention size' | 'retention time';
 
 /**
- * The maximum number of segments whose remote copies are confirmed with the object store at once. The limit ensures
- * that each confirmation is still recent when its local segment is deleted.
+ * Limits how many segments are confirmed with the object store at a time. With a longer list, a confirmation could be
+ * out of date by the time that its local segment is deleted.
  */
 const MAX_DUE_SEGMENTS = 100;
 

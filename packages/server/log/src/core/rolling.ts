@@ -11,7 +11,10 @@ import { deleteSegmentFiles, LogSegment, type SegmentOptions } from './log-segme
 import type { LogState } from './log-state.ts';
 import { writeStaged } from './writing.ts';
 
-/** Creates an empty segment. Deletes existing files with its names, unless the partition directory is new. */
+/**
+ * Creates an empty segment. First deletes any old files that have the segment's file names, unless the partition
+ * directory is new.
+ */
 export function createSegment(state: LogState, baseOffset: number, { isDirectoryNew = false } = {}): LogSegment {
   if (!isDirectoryNew) deleteSegmentFiles(state.environment.storage, state.directory, baseOffset);
   state.isDirectoryDirty = true;
@@ -58,7 +61,7 @@ export function roll(state: LogState, expectedNextOffset = 0): LogSegment {
   return segment;
 }
 
-/** Removes segments from the log, in this order, and schedules the deletion of their files. */
+/** Removes segments from the log in the order given, and schedules the deletion of their files. */
 export function removeSegments(state: LogState, removed: readonly LogSegment[]): void {
   for (const segment of removed) {
     state.segments.remove(segment);

@@ -1,4 +1,7 @@
-/** Reads a whole closed segment, to verify that its remote copy can replace the segments of other replicas. */
+/**
+ * Reads and validates a whole closed segment before it is copied to remote storage. The copy must be sound, because the
+ * other replicas will rely on it instead of their own segments.
+ */
 import type { LogSegment } from './log-segment.ts';
 import type { Steps } from './steps.ts';
 import { eachWholeBatch } from './whole-batches.ts';

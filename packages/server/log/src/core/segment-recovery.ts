@@ -83,8 +83,8 @@ export function* recoverSegment(segment: LogSegment, targets: RecoveryTargets): 
 
     if (overflow !== null) throw overflow;
     if (!segment.offsetIndex.canAppendOffset(batch.lastOffset)) {
-      // Do not throw the overflow error yet, because the next batch may show that this batch's offset is merely
-      // corrupt.
+      // Do not throw the overflow error yet. This batch's offset may only look too large because it is corrupt, and the
+      // next batch would show that.
       overflow = new SegmentOverflow(segment, batch.lastOffset);
       order.add(batch, position);
       return true;
@@ -111,8 +111,8 @@ export function* recoverSegment(segment: LogSegment, targets: RecoveryTargets): 
 
 /**
  * True if the segment ends with one partial batch at `position`, which is what a crash during a write leaves. No reader
- * can have seen the records of that batch. A corrupt length field looks similar, but is recognized by the batches that
- * follow it.
+ * can have seen the records of that batch. A batch with a corrupt length field looks similar, but can be told apart
+ * because more batches follow it.
  */
 export function isTornWrite({ log, size }: LogSegment, position: number, maxBatchBytes: number): boolean {
   const left = size - position;
@@ -139,7 +139,10 @@ function isValidBatch(batch: RecordBatch, size: number): boolean {
 class OffsetOrder {
   readonly #segment: LogSegment;
   #lastOffset: number;
-  /** If offsets are missing before the last batch: that batch's position, and the first missing offset. */
+  /**
+   * Set if there is an offset gap just before the most recent batch. Holds that batch's position and the first missing
+   * offset.
+   */
   #gap: { readonly position: number; readonly offset: number } | null = null;
   isSparse = false;
   readonly #logStartOffset: number;

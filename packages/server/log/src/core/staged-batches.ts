@@ -10,7 +10,10 @@
  */
 import { holdMemory, releaseMemory } from '@skarab/base';
 
-/** The properties of a batch that update the segment's indexes and the leader epochs once it is written. */
+/**
+ * The properties of a batch that are needed to update the segment's indexes and the leader epochs after the batch is
+ * written.
+ */
 export interface StagedBatch {
   readonly baseOffset: number;
   readonly lastOffset: number;
@@ -25,7 +28,7 @@ export class StagedBatches {
   #chunks: Uint8Array[] = [];
   #batches: StagedBatch[] = [];
   sizeInBytes = 0;
-  /** The leading chunks and batches that are being written in the background. */
+  /** How many of the first chunks and batches are being written in the background. */
   #begun = NOTHING;
 
   get isEmpty(): boolean {

@@ -37,7 +37,7 @@ import { roll } from './rolling.ts';
 const HANGING_MS = 1000;
 const MAX_HANGING_BYTES = 16 * 1024 * 1024;
 
-/** Valid batches, which can be appended if the state of their producers permits. */
+/** Batches that have passed validation. They can be appended if they also pass the producer state check. */
 interface Accepted {
   readonly batches: readonly RecordBatch[];
   readonly firstOffset: number;
@@ -165,7 +165,10 @@ function stageOneByOne(state: LogState, accepted: Accepted, origin: AppendOrigin
   return { ...result, firstOffset, maxTimestamp, sizeInBytes };
 }
 
-/** Returns the complete batches in `bytes`, up to the first one with an epoch that this replica does not know yet. */
+/**
+ * Returns the complete batches in `bytes`. Stops before the first batch whose leader epoch this replica does not know
+ * yet.
+ */
 function readBatches(
   state: LogState,
   bytes: Uint8Array,

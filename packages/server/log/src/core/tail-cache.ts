@@ -25,14 +25,14 @@ const MAX_COPIED_BATCH = 4 * 1024;
 const MIN_BUFFER_BYTES = 4 * 1024;
 const MAX_BUFFER_BYTES = 64 * 1024;
 /**
- * These two constants apply to a range that caches only positions, not bytes: its maximum number of batches, and the
- * size that it counts towards the budget.
+ * For a range that caches only batch positions and no bytes: the maximum number of batches in the range, and the size
+ * that the range counts towards the budget.
  */
 const MAX_POSITIONS = 64;
 const POSITIONS_BYTES = 4 * 1024;
 /**
- * Evicted buffers are kept for reuse. Their total size is limited to the unused part of the cache's budget plus this
- * fraction of the budget.
+ * Evicted buffers are kept as spares for reuse. The spares may take up the unused part of the cache's budget, and in
+ * addition this fraction of the budget.
  */
 const SPARE_SHARE = 0.125;
 

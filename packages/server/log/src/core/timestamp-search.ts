@@ -87,9 +87,9 @@ export function offsetForTimestamp(state: LogState, timestamp: number, fromOffse
       for (const segment of segments.all()) {
         if (segment.largestTimestamp < timestamp) continue;
         const found = findByTimestamp(segment, timestamp, Math.max(logStartOffset, fromOffset));
-        // If the log is not tiered, stop at this segment, as JVM Kafka does, even if all its matching records are below
-        // the log start offset. A tiered log often has such segments until retention runs, so continue the search
-        // there.
+        // If the log is not tiered, stop at this segment even if all its matching records are below the log start
+        // offset, as JVM Kafka does. In a tiered log, continue with the next segment, because such segments are common
+        // there until retention removes them.
         if (found !== null || !state.config.isTiered) return found;
       }
       return null;

@@ -19,8 +19,8 @@ export interface AbortedTxn {
   /** Offset of the abort marker. */
   readonly lastOffset: number;
   /**
-   * The last stable offset determined when the marker was written. Transactions in later entries do not begin before
-   * it.
+   * The last stable offset at the time when the marker was written. No transaction in a later entry begins before this
+   * offset.
    */
   readonly lastStableOffset: number;
 }

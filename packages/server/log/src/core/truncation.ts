@@ -18,7 +18,7 @@ import { writeStaged } from './writing.ts';
 export function truncateTo(state: LogState, targetOffset: number): boolean {
   writeStaged(state);
   if (targetOffset >= state.writtenEndOffset) {
-    // Remove an epoch that has started at the log end without a record, because the leader may have started a different
+    // Remove an epoch that starts at the log end and has no records, because the leader may have started a different
     // epoch at that offset.
     state.epochs.truncateFromEnd(state.writtenEndOffset);
     return false;

@@ -1,6 +1,6 @@
 /**
- * Proves that the transaction coordinator knows a transaction before the transaction's first record is written to a
- * partition (KIP-890).
+ * Holds the proof that the transaction coordinator knows a transaction (KIP-890). That proof is required before the
+ * transaction's first record is written to a partition.
  *
  * A guard is created when the verification starts, and must still be the producer's current guard when the records are
  * appended. Otherwise the transaction may have been aborted, and another transaction started, during the verification.

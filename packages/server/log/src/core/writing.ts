@@ -69,7 +69,8 @@ export interface FlushPlan {
 }
 
 /**
- * Writes everything that is only in memory, and returns what to sync; null if the log is durable.
+ * Writes everything that is only in memory, and returns the files that must be synced. Returns null if the log is
+ * already durable.
  *
  * @throws StorageError
  */
@@ -93,8 +94,8 @@ export function planFlush(state: LogState): FlushPlan | null {
 }
 
 /**
- * Returns the small files that were written without a sync: `partition.metadata`, and the newest producer snapshot. For
- * a tiered log, returns all unsynced snapshots.
+ * Returns the small files that were written without a sync: `partition.metadata` and the newest producer snapshot. For
+ * a tiered log, the list includes all unsynced snapshots.
  */
 function filesOfDirectory({ environment, snapshots, directory, config }: LogState): StorageFile[] {
   const offsets = new Set(snapshots.offsets.slice(-1)).union(config.isTiered ? snapshots.unsynced : new Set<number>());

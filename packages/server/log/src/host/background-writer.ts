@@ -62,7 +62,7 @@ export class BackgroundWriter {
     return true;
   }
 
-  /** The minimum staged bytes for which a log is written in the background. */
+  /** A log is written in the background only if it has at least this many bytes staged. */
   get #minBytes(): number {
     const { blockingWriteBytes } = this.#owner.storage;
     return this.#logs.size < CROWD_LOGS ? blockingWriteBytes : Math.max(blockingWriteBytes, CROWD_MIN_BYTES);

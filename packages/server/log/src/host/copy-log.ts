@@ -106,9 +106,9 @@ function appendCopy(host: LogHost, { log, future }: LogCopy, bytes: Uint8Array):
   if (bytes.length > 0) {
     const append = (): AppendResult => future.appendAsFollower(bytes, { leaderEpoch: log.latestEpoch ?? 0 });
     let result = append();
-    // The log starts or ends in the middle of this batch, so the future log gets the whole batch too. The batch's first
-    // offset is taken from the append result, because the header of a compressed v0 or v1 message has only the last
-    // offset.
+    // The log starts or ends in the middle of this batch. Copy the whole batch to the future log anyway. Take the
+    // batch's first offset from the append result, because the header of a compressed v0 or v1 message has only the
+    // last offset.
     if (result.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
       if (future.isEmpty) future.truncateFullyAndStartAt(result.firstOffset);
       else future.truncateTo(result.firstOffset);
@@ -123,8 +123,8 @@ function appendCopy(host: LogHost, { log, future }: LogCopy, bytes: Uint8Array):
 
     host.writer.writeNow(future);
   } else if (future.stagedEndOffset < log.state.writtenEndOffset) {
-    // Compaction or a truncation has removed all remaining records before the log's end, so move the future log's end
-    // there directly.
+    // No records are left to copy: compaction or a truncation has removed the ones before the log end offset. So set
+    // the future log's end offset to that offset directly.
     future.state.setEnd(log.state.writtenEndOffset);
   }
 

@@ -22,7 +22,7 @@ interface LoadDirectoryOptions {
 
 interface LoadedDirectory {
   readonly logs: readonly PartitionLog[];
-  /** Directories of deleted logs, which are yet to be removed. */
+  /** The directories of deleted logs. They still have to be removed from disk. */
   readonly deleted: readonly string[];
   readonly quarantined: readonly string[];
 }

@@ -1,5 +1,6 @@
 /**
- * The log directories of `log.dirs`: their state, their IDs, and the selection of one for a new log.
+ * Manages the log directories in `log.dirs`. It tracks their state and their IDs, and chooses the directory for each
+ * new log.
  */
 import { StorageError, type Uuid } from '@skarab/base';
 import { logDirectoryName, type TopicPartition } from '../core/file-names.ts';
@@ -84,7 +85,8 @@ export class LogDirectories {
   }
 
   /**
-   * Returns the log directory with the fewest logs; a cordoned one only if there is no other.
+   * Returns the log directory with the fewest logs. A cordoned directory is chosen only if all directories are
+   * cordoned.
    *
    * @throws StorageError
    */
@@ -113,7 +115,9 @@ export class LogDirectories {
       }, 0);
   }
 
-  /** The broker epoch of the last clean shutdown if all log directories have the same one, otherwise null. */
+  /**
+   * The broker epoch that the last clean shutdown recorded. Null unless all log directories recorded the same epoch.
+   */
   get previousBrokerEpoch(): number | null {
     const epochs = this.all.map(({ path, previousBrokerEpoch }) => (this.#isOnline(path) ? previousBrokerEpoch : null));
     return epochs.every((epoch) => epoch === epochs[0]) ? (epochs[0] ?? null) : null;

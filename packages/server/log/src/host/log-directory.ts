@@ -29,7 +29,7 @@ export interface CheckpointedOffsets {
   readonly logStartOffset: number;
   /** Null if unknown. */
   readonly highWatermark: number | null;
-  /** True if the log has been compacted, or if that is unknown. */
+  /** True if the log has been compacted. Also true if it is unknown whether it has been. */
   readonly wasCompacted: boolean;
   /** The log's sizes at the last shutdown. Only present after a clean shutdown of Skarab. */
   readonly summary?: LogSummary | undefined;
@@ -228,7 +228,9 @@ export class LogDirectory {
   }
 }
 
-/** Returns the log start offset if it cannot be derived from the first segment, otherwise null. */
+/**
+ * Returns the log start offset if it must be checkpointed. Returns null if it can be derived from the first segment.
+ */
 function startOffsetToCheckpoint(log: PartitionLog): number | null {
   return log.config.isTiered || log.logStartOffset > (log.segmentBaseOffsets[0] ?? 0) ? log.logStartOffset : null;
 }

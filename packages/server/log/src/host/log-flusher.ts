@@ -33,7 +33,7 @@ export class LogFlusher {
   readonly #owner: LogFlusherOwner;
   readonly #epochs: EpochCheckpoints;
   readonly #limits = new ConcurrencyLimits(MAX_SYNCS);
-  /** Callbacks waiting for the next flush of each log. A log is present only while a flush is running. */
+  /** For each log that is being flushed, the callbacks that wait for its next flush. Other logs have no entry. */
   readonly #waiting = new Map<PartitionLog, OnFlushed[]>();
 
   constructor(owner: LogFlusherOwner, epochs: EpochCheckpoints) {
@@ -41,7 +41,10 @@ export class LogFlusher {
     this.#epochs = epochs;
   }
 
-  /** Makes everything appended to a log so far durable, then calls back, always after this method has returned. */
+  /**
+   * Makes everything appended to a log so far durable, and then calls `onFlushed`. The callback is never called
+   * synchronously.
+   */
   flush(log: PartitionLog, onFlushed: OnFlushed): void {
     const waiting = this.#waiting.get(log);
     if (waiting !== undefined) {
@@ -100,7 +103,7 @@ export class LogFlusher {
     const limit = this.#limits.of(log.logDir);
     const sync = (file: StorageFile, isSmall: boolean): Promise<void> =>
       file.sync().finally(() => {
-        // Close the file if the log was closed while the sync waited, because the sync has reopened it.
+        // If the log was closed while this sync was queued, the sync has reopened the file. Close it again.
         if (isSmall || log.state.isClosed) file.close();
       });
     await Promise.all([

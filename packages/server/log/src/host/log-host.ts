@@ -52,7 +52,7 @@ export class LogHost implements LogEnvironment {
   /** May be replaced at run time. */
   settings: LogSettings;
   readonly writer: LogWriter;
-  /** Receives appends. May be set after construction. */
+  /** The listener that is notified of appends. May be set after construction. */
   listener: LogListener;
   /** Called after a truncation: checkpointed offsets may now be too high. */
   onTruncated: (log: PartitionLog) => void = () => {};

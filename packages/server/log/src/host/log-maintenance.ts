@@ -75,7 +75,7 @@ const HANG_WARNING_MS = 5000;
 export class LogMaintenance {
   readonly #owner: MaintenanceOwner;
   readonly #timers = new Map<string, Timer>();
-  /** The logs whose indexes the last round did not write, because it reached `MAX_EXPOSED_LOGS`. */
+  /** The logs whose indexes were left unwritten in the last round, because that round reached `MAX_EXPOSED_LOGS`. */
   #unexposed: PartitionLog[] = [];
   #isStopped = false;
 
@@ -89,7 +89,7 @@ export class LogMaintenance {
     this.#repeat('producers', initialDelayMs, intervals.producerExpirationCheckMs, () => this.removeExpiredProducers());
   }
 
-  /** Applies retention to all logs for which the cleaner does not do it. */
+  /** Applies retention to all logs, except those whose retention the cleaner applies. */
   deleteOldSegments(): Promise<void> {
     return this.#forEachLog((log) => {
       if (!this.#owner.isLeftToCleaner(log)) log.deleteOldSegments();

@@ -1,6 +1,4 @@
-/**
- * The options of `LogManager` and its progress reports.
- */
+/** Defines the options of `LogManager`, and the progress reports that it emits while loading. */
 import type { StorageError, Uuid } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
 import type { CleanerSettings } from '../core/cleaner/cleaner-settings.ts';
@@ -38,8 +36,11 @@ export interface LoadProgress {
 
 export interface CreateLogOptions {
   readonly topicId?: Uuid | null;
-  /** ID or path of the preferred log directory. If absent or not online, the one with the fewest logs is used. */
+  /**
+   * The ID or path of the preferred log directory. If it is not given or not online, the directory with the fewest logs
+   * is used.
+   */
   readonly directory?: Uuid | string | null;
-  /** True if the log cannot exist yet, not even in an offline log directory. */
+  /** True if the log is known not to exist yet, not even in an offline log directory. */
   readonly isNew?: boolean;
 }

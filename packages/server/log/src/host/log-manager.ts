@@ -207,8 +207,8 @@ export class LogManager implements MaintenanceOwner {
    * @throws StorageError
    */
   setAsideStray(log: PartitionLog): void {
-    // Unregister the partition only if it is registered with this log object. During loading, the partition may be
-    // registered with its valid log from another directory.
+    // Unregister the log only if it is the one that is registered for its partition. During loading, the registered log
+    // may be the partition's valid log in another directory.
     if (this.getFuture(log.topicPartition) === log) this.moves.forget(log);
     if (this.get(log.topicPartition) === log) this.#current.delete(log.name);
     if (!log.isFuture) this.#cleaner?.onRemoved(log.topicPartition, log.logDir);

@@ -164,8 +164,8 @@ export class LogMoves {
     }
     takeOver(future, log);
     this.#replace(log, future, true);
-    // Records that the old log had written but not published become visible, and are acknowledged, once they are safe
-    // in the copy.
+    // The old log may have records that were written but not yet visible. Publish them from the copy, so that they
+    // become visible and are acknowledged once they are safe there.
     host.clock.soon(() => host.writer.publish(future));
     return future;
   }
@@ -230,7 +230,8 @@ export class LogMoves {
 
     const [kept, replaced] = other === undefined || isBetter(other) ? [log, other] : [other, log];
     const isRedundant = replaced !== undefined && includes(kept, replaced);
-    // Adopt the other log's start offset only if it results from a deletion of records, not from missing segments.
+    // Adopt the replaced log's start offset only if it was raised by a deletion of records. Do not adopt a start offset
+    // that is high because segments are missing.
     if (isRedundant && replaced.logStartOffset > replaced.segmentBaseOffsets[0]!) keepBounds(kept, replaced);
     else if (isRedundant) kept.updateHighWatermark(Math.max(kept.highWatermark, replaced.highWatermark));
 
@@ -305,7 +306,7 @@ export class LogMoves {
   }
 
   /**
-   * Makes a copy the partition's log. A failure of the old log's directory takes that directory offline, but is not
+   * Makes a copy the partition's log. If the old log's directory fails, that directory goes offline, but no error is
    * thrown.
    *
    * @throws StorageError if the copy's log directory fails.

@@ -69,8 +69,8 @@ export class LogWriter {
   }
 
   /**
-   * Writes and publishes all staged batches now, except those that would block the event loop for long: their logs are
-   * written in the background.
+   * Writes and publishes all staged batches now. If writing a log would block the event loop for long, that log is
+   * written in the background instead.
    * Code path: produce, step 8 — runs once at the end of the event-loop turn, for every log with staged batches.
    */
   flushStaged(): void {

@@ -31,7 +31,7 @@ export class OffsetCheckpoint {
   }
 
   /**
-   * Resolves once the file contains the current entries or later ones.
+   * Writes the checkpoint. Resolves once the file contains the entries as of this call, or newer ones.
    *
    * @throws StorageError
    */

@@ -150,8 +150,8 @@ function prepare(host: LogHost, directory: string, options: OpenLogOptions): { l
 function readTopicId({ storage }: LogHost, directory: string): Uuid | null {
   const path = `${directory}/${PARTITION_METADATA}`;
   const bytes = storage.readFile(path);
-  // An empty or truncated `partition.metadata` counts as missing. A power loss can leave such a file, but only before
-  // any record was durable.
+  // An empty or truncated `partition.metadata` counts as missing. A power loss can leave such a file, but only if it
+  // happens before any record of the log is durable.
   return bytes === null || isIncomplete(bytes) ? null : decodePartitionMetadata(bytes, path);
 }
 

@@ -39,7 +39,7 @@ export class PartitionDirectories {
   }
 
   /**
-   * Creates a log in a partition directory of this name.
+   * Creates a log in a new partition directory called `name`.
    *
    * @throws StorageError if a file operation fails.
    * @throws StorageError if an offline log directory may already contain the log.
@@ -134,7 +134,7 @@ export class PartitionDirectories {
     await Promise.all(logs.map((log) => this.#stale.unmark(log)));
   }
 
-  /** Deletes a partition directory after `log.segment.delete.delay.ms`, when it is no longer being read. */
+  /** Deletes a partition directory after `log.segment.delete.delay.ms`. The delay lets running reads finish. */
   removeLater(directory: string, logDir: string): void {
     const { host, options } = this.#deps;
     host.later(options.fileDeleteDelayMs?.() ?? FILE_DELETE_DELAY_MS, () => host.remove([directory], logDir));
@@ -145,7 +145,7 @@ export class PartitionDirectories {
     return this.#write(logDir, (directory) => directory.writeCheckpoints());
   }
 
-  /** Resolves once the start offset of a log survives a crash, or its log directory has failed. */
+  /** Resolves once the log start offset is durable, or once the log directory has failed. */
   async persistStart(log: PartitionLog): Promise<void> {
     await Promise.all([
       this.#write(log.logDir, (directory) => directory.logStartOffsets.write()),

@@ -1,5 +1,5 @@
 /**
- * Reserved IDs of log directories, and the order of a broker's directories.
+ * Defines the reserved log directory IDs, and the sort order of directory IDs.
  *
  * Source: org.apache.kafka.common.DirectoryId, KIP-858.
  */
@@ -34,7 +34,7 @@ export function isReservedDirectory(id: Uuid): boolean {
   return high === 0n && low < 100n;
 }
 
-/** Orders directory IDs like Java's UUIDs, by signed halves. */
+/** Orders directory IDs as Java orders UUIDs: by comparing their two halves as signed 64-bit numbers. */
 export function compareDirectories(a: Uuid, b: Uuid): number {
   if (a === b) return 0;
   const [aHigh, aLow] = halves(a);

@@ -102,7 +102,10 @@ export class PersistentMap<V> implements Iterable<[string, V]> {
   }
 }
 
-/** FNV-1a over UTF-16 units, with a final mix because the trie uses five bits per level. */
+/**
+ * Hashes the key's UTF-16 code units with FNV-1a. A final mixing step spreads the bits, because each level of the trie
+ * looks at only five of them.
+ */
 function hashOf(key: string): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193);

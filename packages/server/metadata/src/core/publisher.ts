@@ -7,7 +7,7 @@ import type { LeaderAndEpoch } from '@skarab/raft';
 import type { MetadataDelta } from './delta/metadata-delta.ts';
 import type { MetadataImage } from './image/metadata-image.ts';
 
-/** Origin of an update. */
+/** Says whether an update comes from the log or from a snapshot, and how large it is. */
 export interface LoaderManifest {
   /**
    * `snapshot` if the update contains all metadata. That is the case for a publisher's first update, and after a

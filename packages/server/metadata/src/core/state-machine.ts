@@ -139,8 +139,8 @@ export class MetadataStateMachine {
         if (this.#transactionStartOffset !== -1)
           throw new CorruptDataError('BeginTransactionRecord inside a metadata transaction');
         this.#transactionStartOffset = batch.baseOffset + index;
-        // The records of the batch that precede this one form a separate step. That step ends in the middle of a batch,
-        // so no snapshot may end with it.
+        // The earlier records of this batch form a step of their own. That step ends in the middle of a batch, so its
+        // image must not be used for a snapshot.
         if (index > 0) {
           this.#tip = this.#delta.apply(provenanceAt(batch, batch.baseOffset + index - 1, false));
           this.#completeStep();

@@ -1,8 +1,8 @@
 /**
- * The interface of the controller, whether it is in this process or another one: one method per API, with generated
- * requests and responses.
+ * The interface of the controller, whether it runs in this process or another one. It has one method per API, and uses
+ * the generated request and response types.
  *
- * Each method resolves once the records of its response are committed.
+ * Each method resolves once the records that its response depends on are committed.
  *
  * A method rejects with `ApiError` if the whole request fails, for example with NOT_CONTROLLER if the controller is not
  * active. Errors of single topics, partitions or resources are in the response instead. `addRaftVoter` and

@@ -1,6 +1,4 @@
-/**
- * The part of `RaftNode` that the controller uses.
- */
+/** The members of `RaftNode` that the controller uses. */
 import type { AppendedBatch, LeaderAndEpoch, RaftApiKey, RaftApis, RequestContext } from '@skarab/raft';
 import type { ControllerApi } from './controller-api.ts';
 

@@ -23,7 +23,7 @@ interface ControllerRegistrationOptions {
 
 const BACKOFF = { initialMs: 100, maxMs: 120_000 };
 
-/** Registers this controller whenever the image has no registration with its incarnation ID. */
+/** Registers this controller whenever the metadata image lacks a registration with this controller's incarnation ID. */
 export class ControllerRegistrar {
   readonly #options: ControllerRegistrationOptions;
   readonly #incarnationId: string;

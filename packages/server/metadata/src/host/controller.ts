@@ -38,7 +38,7 @@ const FENCING = 'maybeFenceStaleBroker';
 /** The listener name is irrelevant for voter changes, because their responses contain no addresses. */
 const NO_LISTENER = { listener: '' };
 
-/** First versions with a strict mutation quota (KIP-599). */
+/** For each API, the first version in which the mutation quota is strict (KIP-599). */
 const STRICT_VERSIONS = { createTopics: 6, deleteTopics: 5, createPartitions: 3 } as const;
 
 /** The session timeout of brokers, and the intervals of periodic tasks. */
@@ -332,7 +332,8 @@ export class Controller implements ControllerApi {
       const { records, atomic, response } = decision;
       if (records.length === 0) {
         onAppended?.(response, this.#options.raft.logEndOffset - 1);
-        // Even without records of its own, the response may depend on uncommitted records of earlier requests.
+        // Even a decision without records must wait, because its response may depend on uncommitted records of earlier
+        // requests.
         return this.#whenCommitted(this.#pending.highestOffset, response);
       }
 
@@ -343,8 +344,8 @@ export class Controller implements ControllerApi {
       const appended = atomic ? this.#writer.appendAtomically(epoch, records) : this.#writer.appendAll(epoch, records);
       if (typeof appended === 'number') return respond(appended);
 
-      // Compare the epoch, because this controller may have lost the leadership and become active again in a later
-      // epoch.
+      // Check the epoch, not just whether this controller is active. It may have lost the leadership and become active
+      // again in a later epoch.
       const errorOf = (error: unknown): ApiError =>
         this.#epoch === epoch ? this.#unexpected(error) : this.#notController();
       return appended.then(respond, (error) => Promise.reject(errorOf(error)));

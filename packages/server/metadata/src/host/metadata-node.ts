@@ -111,7 +111,7 @@ export interface MetadataNodeOptions {
   readonly mutationBurstSeconds?: number;
   readonly snapshots?: Partial<SnapshotLimits>;
   readonly retention?: Partial<RetentionLimits>;
-  /** How long deleted snapshot files remain on disk for nodes that still fetch them. */
+  /** How long the files of deleted snapshots stay on disk, so that other nodes can finish fetching them. */
   readonly fileDeleteDelayMs?: number;
   readonly clock: Clock;
   readonly random: Random;

@@ -48,7 +48,8 @@ export class SnapshotGenerator {
   }
 
   /**
-   * Records that the committed log has grown by `sizeInBytes` up to `image`; starts a snapshot if a limit is reached.
+   * Call this when `sizeInBytes` more bytes of the log are committed. `image` is the resulting image. Starts a snapshot
+   * if a limit is reached.
    */
   onProgress(image: MetadataImage, sizeInBytes: number): void {
     this.#bytes += sizeInBytes;

@@ -1,5 +1,6 @@
 /**
- * A batch of the metadata log or of a snapshot, as delivered to the state machine: its values are not decoded yet.
+ * A batch of the metadata log or of a snapshot, in the form in which the state machine receives it. Its record values
+ * are not decoded yet.
  *
  * Source: org.apache.kafka.raft.Batch, org.apache.kafka.raft.internals.RecordsIterator.
  */

@@ -1,5 +1,6 @@
 /**
- * The voters and the `kraft.version` by offset, built from the control records of the snapshot and the log.
+ * Tracks which voter set and which `kraft.version` apply at each offset. It is built from the control records in the
+ * snapshot and the log.
  *
  * The newest entry applies even before its record is committed. If the log is truncated before that record, the entry
  * is removed. Source: org.apache.kafka.raft.internals (KRaftControlRecordStateMachine, VoterSetHistory,

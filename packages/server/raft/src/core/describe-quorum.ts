@@ -20,8 +20,8 @@ import type { Role } from './roles/role.ts';
 export const CLUSTER_METADATA_TOPIC = '__cluster_metadata';
 
 /**
- * Describes the voters and observers; returns a partition error if this node is not the leader or another partition is
- * requested.
+ * Describes the voters and observers. Returns a partition error if this node is not the leader, or if the request names
+ * a partition other than the metadata log.
  */
 export function describeQuorum(
   role: Role,

@@ -23,7 +23,7 @@ export class EpochElection {
     return this.#count(true) >= this.#majority;
   }
 
-  /** True once the outstanding votes can no longer produce a majority. */
+  /** True once the candidate cannot reach a majority any more, even with all the outstanding votes. */
   get isRejected(): boolean {
     return this.#voters.size - this.#count(false) < this.#majority;
   }

@@ -4,7 +4,7 @@
  * Source: org.apache.kafka.server.common.OffsetAndEpoch, org.apache.kafka.snapshot.Snapshots.
  */
 
-/** The end of a log, or the ID of a snapshot of the log up to there. */
+/** A position in the log. It serves both as the end of a log and as the ID of a snapshot that ends there. */
 export interface OffsetAndEpoch {
   /** One past the last record. */
   readonly offset: number;

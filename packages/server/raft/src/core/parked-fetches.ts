@@ -1,8 +1,9 @@
 /**
- * Fetches parked at the leader until new records arrive, the high watermark advances, or the fetch times out.
+ * Holds the fetches that are parked at the leader. A fetch stays parked until new records arrive, the high watermark
+ * advances, or the fetch times out.
  *
- * A replica has at most one parked fetch. A new fetch from the same replica completes the parked one. Source:
- * KafkaRaftClient (fetchPurgatory).
+ * A replica has at most one parked fetch. A new fetch from the same replica completes the parked one.
+ * Source: KafkaRaftClient (fetchPurgatory).
  */
 import type { RequestContext } from './raft-messages.ts';
 import type { ReplicaKey } from './replica-key.ts';

@@ -4,7 +4,8 @@
 
 export interface QuorumConfig {
   /**
-   * `election.timeout.ms`: minimum time that a voter waits for votes; a random delay of up to the same length is added.
+   * `election.timeout.ms`: the minimum time that a voter waits for votes. The actual wait is random, and up to twice as
+   * long.
    */
   readonly electionTimeoutMs: number;
   /** `election.backoff.max.ms`: maximum delay before a voter that is not a preferred successor starts an election. */

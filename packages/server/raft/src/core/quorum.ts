@@ -111,8 +111,8 @@ export class Quorum {
    * True if this replica may start an election. Voters may, unless they have lost records.
    *
    * A removed voter also may, as long as the record that removed it is not committed, because that record may still be
-   * truncated. If only this replica has the record, its log is the longest and it refuses to vote for the others.
-   * Unless it stood for election itself, the quorum might then never get a leader.
+   * truncated. If only this replica has the record, its log is the longest, so it refuses to vote for the others. If it
+   * could not be elected itself either, the quorum might never get a leader.
    */
   get mayStartElection(): boolean {
     if (this.hasLostRecords) return false;
@@ -142,8 +142,9 @@ export class Quorum {
    */
   isUpToDate(lastEpoch: number, endOffset: number): boolean {
     const { log } = this;
-    // This replica cannot tell whether the other log has the lost records, except in a quorum of two. There, both
-    // voters have acknowledged every committed record, so the other log is complete unless it is empty too.
+    // A replica that has lost records cannot tell whether the other log has them. The exception is a quorum of two
+    // voters, where both have acknowledged every committed record. The other log is then complete, unless it is empty
+    // too.
     if (this.hasLostRecords && (this.history.voters.size !== 2 || endOffset === 0)) return false;
     return lastEpoch > log.lastEpoch || (lastEpoch === log.lastEpoch && endOffset >= log.endOffset);
   }
@@ -224,7 +225,7 @@ export class Quorum {
     this.#storeElection();
   }
 
-  /** Becomes unattached in `epoch`. This is either a newer epoch, or the current epoch after a pre-vote. */
+  /** Becomes unattached in `epoch`. That is either a newer epoch or, after a failed pre-vote, the current epoch. */
   becomeUnattached(epoch: number, leaderId: number | null = null): void {
     const role = this.#role;
     const isSame = epoch === role.epoch;
@@ -330,7 +331,7 @@ export class Quorum {
 
   /**
    * Returns the control messages for the first batch of an epoch. The batch always contains a LeaderChange message. It
-   * also contains the voter set if the log has no voter set yet, or an outdated one.
+   * also contains the voter set if the log has none yet, or if the one in the log is outdated.
    */
   #startOfEpochMessages({ grantingVoterIds }: LeaderRole): ControlMessage[] {
     const { voters, votersOffset, kraftVersion } = this.history;
@@ -372,8 +373,8 @@ export class Quorum {
   }
 
   #storeElection(): void {
-    // Replace a directly preceding `storeElection` effect, because nothing has happened since and only the last state
-    // must be durable.
+    // If the previous effect is also a `storeElection`, replace it. Nothing has happened in between, so only the latest
+    // state needs to be durable.
     if (this.#effects.at(-1)?.kind === 'storeElection') this.#effects.pop();
     this.emit({ kind: 'storeElection', election: electionOf(this.#role) });
   }

@@ -57,7 +57,9 @@ export class RaftCore {
     return this.#quorum.highWatermark;
   }
 
-  /** The finalized `kraft.version`, or the requested one while its record is not committed. */
+  /**
+   * The finalized `kraft.version`. During an upgrade whose record is not committed yet, the requested version instead.
+   */
   get kraftVersion(): number {
     const { role, history } = this.#quorum;
     return (role.kind === 'leader' ? role.requestedKraftVersion : null) ?? history.kraftVersion;

@@ -1,5 +1,6 @@
 /**
- * Effects of the raft core, to be executed in order. Each effect states what must be durable before the next one.
+ * The effects of the raft core, which the host must execute in order. The comment of each effect says what must be
+ * durable before the next effect runs.
  */
 import type { ControlMessage } from './control-message.ts';
 import type { ElectionState } from './election-state.ts';

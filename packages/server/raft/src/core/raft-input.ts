@@ -11,7 +11,10 @@ import type { NodeAddress, RaftRequest, RaftResponse, RequestContext } from './r
 export type RequestFailure = 'refused' | 'broken';
 
 export type RaftInput =
-  /** The node starts with the current log and this stored election state. See `Quorum.hasLostRecords`. */
+  /**
+   * Starts the replica from its current log and the stored election state. For `hasLostRecords`, see
+   * `Quorum.hasLostRecords`.
+   */
   | { readonly kind: 'start'; readonly election: ElectionState | null; readonly hasLostRecords?: boolean }
   /** The log has grown; the new batches are not durable yet. */
   | { readonly kind: 'appended' }
@@ -37,7 +40,7 @@ export type RaftInput =
       readonly response: RaftResponse;
       readonly failure: RequestFailure | null;
     }
-  /** The state machine resigns as leader of `epoch`. */
+  /** The state machine asks this replica to resign as the leader of `epoch`. */
   | { readonly kind: 'resign'; readonly epoch: number }
   /** The node is about to stop; a leader has until `deadlineMs` to hand over. */
   | { readonly kind: 'shutdown'; readonly deadlineMs: number }

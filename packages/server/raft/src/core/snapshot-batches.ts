@@ -40,7 +40,7 @@ export class SnapshotBatches {
     return this.#control(messages, timestampMs);
   }
 
-  /** Builds batches of `values`, each as large as the maximum allows. */
+  /** Packs `values` into batches, and fills each batch up to the maximum batch size. */
   *data(values: Iterable<Uint8Array>, timestampMs: number): Generator<Uint8Array> {
     let builder: BatchBuilder | null = null;
     for (const value of values) {

@@ -37,7 +37,7 @@ export class VoterSet implements Iterable<VoterNode> {
     this.#voters = new Map([...voters].map((voter) => [voter.key.id, voter]));
   }
 
-  /** Creates the set from `controller.quorum.voters`, which contains no directories. */
+  /** Creates the set from `controller.quorum.voters`. That setting has no directory IDs. */
   static static(listener: string, voters: Iterable<{ id: number; host: string; port: number }>): VoterSet {
     return new VoterSet(
       [...voters].map(({ id, host, port }) => ({

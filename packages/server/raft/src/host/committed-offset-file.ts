@@ -2,9 +2,10 @@
  * The file `committed-offset`, which stores an offset up to which the metadata log was committed and durable. JVM Kafka
  * ignores the file.
  *
- * A replica does not know the high watermark after a start. Without this file, it could not tell corruption from an
- * append that a crash interrupted. Nor could it tell a reformatted quorum from a normal divergence. A node that lost
- * committed records without noticing would apply outdated configurations, such as an old, shorter retention time.
+ * A replica does not know the high watermark after a start. Without this file, it could not distinguish corruption from
+ * an append that a crash interrupted. Nor could it distinguish a reformatted quorum from a normal divergence. A node
+ * that lost committed records without noticing would apply outdated configurations, such as an old, shorter retention
+ * time.
  *
  * The file is overwritten in place after each commit. It is never synced, because committed records stay committed, so
  * an old value is still true.
@@ -22,7 +23,7 @@ const DIGITS = 15;
 const pathIn = (directory: string): string => `${directory}/committed-offset`;
 
 /**
- * Records that the metadata log in `directory` replaces a log that was lost, so that the voter catches up before it
+ * Records that the metadata log in `directory` is a replacement for a lost log. The voter then catches up before it
  * takes part in elections.
  *
  * @throws StorageError if the file cannot be written.
@@ -73,7 +74,7 @@ export class CommittedOffsetFile {
     );
   }
 
-  /** @throws StateError if the log would lose committed records by ending at `offset`. */
+  /** @throws StateError if truncating the log to `offset` would remove committed records. */
   checkTruncation(offset: number, knownCommittedOffset = 0): void {
     const committed = Math.max(this.#offset, knownCommittedOffset);
     if (offset >= committed) return;

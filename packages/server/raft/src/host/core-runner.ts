@@ -1,5 +1,6 @@
 /**
- * Feeds the raft core: one input at a time, followed by its effects, and a tick when the core's deadline has passed.
+ * Runs the raft core. It passes one input at a time to the core, and executes the resulting effects. When the core's
+ * deadline has passed, it passes a tick.
  *
  * Submitted inputs wait in an inbox. The runner passes the oldest input to `core.step`, executes the resulting effects,
  * and only then takes the next input.

@@ -1,5 +1,6 @@
 /**
- * The snapshot that is being fetched from the leader. Its chunks are bytes and need not end at batch boundaries.
+ * The snapshot that is being fetched from the leader. It arrives in chunks of raw bytes, which need not end at batch
+ * boundaries.
  */
 import { assert } from '@skarab/base';
 import type { OffsetAndEpoch } from '../core/offset-and-epoch.ts';

@@ -14,7 +14,7 @@ export class QuorumStatistics {
   recordsAppended = 0;
   /** Records fetched from the leader. */
   recordsFetched = 0;
-  /** Milliseconds from an append to its commit, divided by the number of records. */
+  /** The time from the append of a batch to its commit, in milliseconds, divided by the batch's number of records. */
   readonly commitMs = new Summary();
   /** Milliseconds from the first request for votes until the leader was known. */
   readonly electionMs = new Summary();

@@ -1,9 +1,10 @@
 /**
- * A replica of the metadata log: connects the raft core with the log, the snapshot files, the other nodes and the state
- * machine.
+ * A replica of the metadata log. It connects the raft core with the log, the snapshot files, the other nodes and the
+ * state machine.
  *
- * Appends of one event-loop turn are staged, flushed together, and then committed. A failure of the log is final: it is
- * reported once, and nothing more is appended. Source: org.apache.kafka.raft.KafkaRaftClient.
+ * The appends of one event-loop turn are staged, flushed together, and then committed. The replica does not recover
+ * from a failure of the log. It reports the failure once, and appends nothing more. Source:
+ * org.apache.kafka.raft.KafkaRaftClient.
  */
 import { finishInTurns, nextTurn, StateError, StorageError, type Timer, withDeadline } from '@skarab/base';
 import type { DescribeQuorumRequest, DescribeQuorumResponse } from '@skarab/protocol';
@@ -301,8 +302,8 @@ export class RaftNode {
     return new SnapshotBuilder(this.#snapshots.create(id), id, header, clock, () => {
       // Delete the new snapshot if a snapshot from the leader has replaced the log while this one was being written.
       if (id.offset < log.startOffset) this.#snapshots.remove(id);
-      // Drop the voter history only up to the snapshot's last offset, because a later voters record may still be
-      // truncated.
+      // Keep the part of the voter history that follows the snapshot's last offset, because a voters record there may
+      // still be truncated.
       this.#history.truncateBefore(lastOffset);
     });
   }

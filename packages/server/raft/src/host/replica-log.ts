@@ -1,5 +1,5 @@
 /**
- * The log, snapshots and voters of a replica; keeps them consistent.
+ * Holds a replica's log, snapshots and voter history, and keeps the three consistent with each other.
  *
  * Source: org.apache.kafka.raft.internals.KafkaRaftLog, KRaftControlRecordStateMachine.
  */

@@ -179,8 +179,8 @@ export class SnapshotFiles {
   }
 
   /**
-   * Forgets the snapshots before `id`. Returns a function that deletes their files, to be called once they are no
-   * longer read.
+   * Removes the snapshots before `id` from the list. Returns a function that deletes their files. Call that function
+   * once nobody reads the files any more.
    */
   forgetBefore(id: OffsetAndEpoch): () => void {
     return this.#forget((known) => compareOffsetAndEpoch(known, id) < 0);

@@ -169,7 +169,7 @@ export class MemoryRaftLog implements RaftLog {
     return this.#durableEndOffset;
   }
 
-  /** Copies what survives a power loss to a new log. */
+  /** Simulates a power loss. Returns a new log that has only the data that would survive it. */
   crash<Log extends MemoryRaftLog = MemoryRaftLog>(survivor: Log = new MemoryRaftLog() as Log): Log {
     survivor.startOffset = this.startOffset;
     for (const { bytes, epoch, endOffset } of this.#durableBeforeTruncation ?? this.#durableBatches()) {

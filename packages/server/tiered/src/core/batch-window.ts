@@ -6,8 +6,8 @@ import { CorruptDataError } from '@skarab/base';
 import { iterateBatches, nextBatchSize } from '@skarab/records';
 
 /**
- * The byte position in a segment at which a batch begins. All records from this position on have offsets of at least
- * `offset`.
+ * The byte position in a segment at which a batch begins. Every record from this position on has an offset of `offset`
+ * or higher.
  */
 export interface Cursor {
   readonly position: number;

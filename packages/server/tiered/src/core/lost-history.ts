@@ -19,9 +19,9 @@ function epochAt({ epochs }: RemoteSegment, offset: number): number {
 }
 
 /**
- * Returns the anchors of a log. An anchor is a remote segment that is known to hold this log's records from before the
- * log's earliest epoch entry. The result is empty if the store has several diverging histories at that offset, and
- * nothing shows which one is this log's.
+ * Returns the anchors of a log. An anchor is a remote segment that is known to hold records of this log from before the
+ * log's earliest epoch entry. The result is empty if the store has several diverging histories just before that entry,
+ * and nothing shows which of them belongs to this log.
  */
 export function anchorsBefore(table: SegmentTable, { epoch, startOffset }: EpochEntry): RemoteSegment[] {
   const [before, at] = [startOffset - 1, startOffset];
@@ -75,7 +75,8 @@ export function lastEpochOf(segment: RemoteSegment): number {
 }
 
 /**
- * Returns whether the leader epoch index `history` continues the log. Both of these must hold:
+ * Returns whether `history`, the leader epoch index of a remote segment, is a continuation of the log. Both of these
+ * must hold:
  * - The last epoch in `history` is at least the log's last epoch.
  * - Every newer epoch in `history` starts at or after the log end offset.
  */
@@ -90,9 +91,9 @@ export function continues({ epochEntries, logEndOffset }: Lineage, history: read
  * Returns the log start offset for a log that resumes after a remote segment. `history` is that segment's leader epoch
  * index.
  *
- * The index normally begins at the log start offset from the time of the copy. But it begins too late if the broker
- * that wrote it had lost its epochs, and retention would then delete segments by mistake. So the index's first offset
- * is used only if no whole segment lies below it.
+ * The index normally begins at the offset that was the log start offset when the segment was copied. But if the broker
+ * that wrote the index had lost its epochs, the index begins too late. Using that offset would make retention delete
+ * segments by mistake. So the index's first offset is used only if no whole segment lies below it.
  */
 export function resumedStartOffset(table: SegmentTable, history: readonly EpochEntry[]): number {
   const lowest = table.startAbove(-1) ?? 0;

@@ -1,6 +1,6 @@
 /**
- * The remote part of one replica's log: those records of the remote segments that belong to the replica's own history
- * of leader epochs.
+ * The remote part of one replica's log. It consists of the records in remote segments that match the replica's own
+ * history of leader epochs.
  *
  * Segments overlap, because replicas roll at different offsets. After an unclean election, a segment may also contain
  * records that the log has lost. Two logs that have the same epoch at an offset are equal up to that offset, so the
@@ -75,8 +75,8 @@ export class RemoteLog {
       // Compare only where the epoch ends, not where it starts. The epoch may start later in the log than in the
       // segment, if this replica fetched the records after they were compacted.
       if (end > from) return end;
-      // Records in legacy formats have no epoch, and are copied as epoch 0. They are valid if the log still has some of
-      // them on disk.
+      // Records in legacy formats have no epoch, so their remote segments list them under epoch 0. They belong to this
+      // log if the log still has some of them on disk.
       if (epoch === 0 && earliest.startOffset > Math.max(from, localStartOffset))
         return Math.min(to, earliest.startOffset);
     }
@@ -189,7 +189,8 @@ export class RemoteLog {
   }
 
   /**
-   * Returns the highest offset to which a copied segment that contains `offset` reaches. Rebuilt segments do not count.
+   * Among the copied segments that contain `offset`, returns the highest offset that any of them reaches. Rebuilt
+   * segments do not count.
    */
   #copiedEnd(offset: number, ignored?: { has(id: Uuid): boolean }): number {
     const copied = this.table.containing(offset).filter(({ id, isRebuilt }) => isRebuilt !== true && !ignored?.has(id));

@@ -28,8 +28,9 @@ export interface RemoteSegment extends TopicIdPartition, ClosedSegment {
 }
 
 /**
- * Returns whether a segment may move from one state to another. It may never move backwards. Metadata records that ask
- * for this are ignored, since retries and leader changes can duplicate or delay records.
+ * Returns whether a segment may move from one state to another. A segment never moves back to an earlier state.
+ * Metadata records that would move it back are ignored, because retries and leader changes can duplicate or delay
+ * records.
  */
 export function isValidTransition(from: SegmentState, to: SegmentState): boolean {
   return to === from || to === from + 1 || (from === SegmentState.COPY_STARTED && to === SegmentState.DELETE_STARTED);

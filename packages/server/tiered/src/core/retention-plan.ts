@@ -1,8 +1,8 @@
 /**
  * Decides what the leader of a partition deletes from remote storage.
  *
- * Retention itself only raises the log start offset. A segment is deleted once the log start offset is durable and lies
- * beyond the segment.
+ * Retention itself only raises the log start offset. A segment is deleted once the log start offset has passed the
+ * segment's end and is durable.
  * Source: RemoteLogManager.RLMExpirationTask.
  */
 import type { Steps, Uuid } from '@skarab/base';
@@ -28,7 +28,7 @@ export interface Leader {
    * must not be deleted yet, because the upload would then leave an orphaned object.
    */
   readonly isNew: boolean;
-  /** The offset up to which finished segments have all local records of the log. */
+  /** All local records of the log up to this offset are also in finished remote segments. */
   readonly highestRemoteOffset: number;
   /** The IDs of the segment copies that this leader attempted and that have definitely failed. */
   readonly failed: ReadonlySet<Uuid>;
@@ -119,8 +119,8 @@ function isGarbage(segment: RemoteSegment, remote: RemoteLog, log: RetainedLog, 
   if (state === SegmentState.COPY_STARTED && leader.isNew) return false;
   if (nextOffset <= log.logStartOffset) return true;
   const from = Math.max(startOffset, log.logStartOffset);
-  // Keep a faulty copy until other copies cover its records, because an operator may still be able to restore it. After
-  // that, delete it, because readers may pick it as long as the metadata lists it.
+  // Keep a faulty copy until other copies cover its records, because an operator may still be able to restore it. Once
+  // they do, delete it. Otherwise readers could still choose the faulty copy, since the metadata lists it.
   if (leader.faulty.has(id) && remote.copiedUntil(from, nextOffset, leader.faulty) === nextOffset) return true;
   // A former leader may still complete this unfinished copy, and followers would then rely on it. So delete the copy
   // only when other segments have its records.

@@ -29,7 +29,7 @@ export class DeletedTopics {
   /** The IDs of the topics whose deletion this broker has seen, the oldest first. */
   readonly #deleted = new Set<Uuid>();
   #topicIds: ReturnType<TieringCluster['topicIds']> | undefined;
-  /** For each partition key, the number of consecutive scans that have found segments but no topic. */
+  /** For each partition key, how many scans in a row have found segments whose topic does not exist. */
   #sightings = new Map<string, number>();
 
   constructor(environment: TieringEnvironment, metadata: MetadataTopic, transfers: SegmentTransfers) {
@@ -55,7 +55,8 @@ export class DeletedTopics {
 
   /**
    * Deletes the segments of a partition whose topic is gone, and retries until all are deleted. If this broker has not
-   * seen the deletion of the topic, it only finishes the segment deletions that other brokers have begun.
+   * seen the topic being deleted, it starts no new segment deletions. It then only finishes those that other brokers
+   * have begun.
    */
   delete(at: TopicIdPartition): void {
     const key = keyOf(at);

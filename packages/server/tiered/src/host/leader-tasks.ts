@@ -125,8 +125,8 @@ export class LeaderTasks {
 
     const { startOffset, nextOffset, size } = closed;
     logger.info({ topic, partition, startOffset, nextOffset, size }, 'copied a segment to remote storage');
-    // Continue immediately only if this copy has made progress. A copy that does not match this log's epochs would
-    // otherwise be repeated in a tight loop.
+    // Continue immediately only if this copy has made progress. A copy whose epochs do not match this log's makes no
+    // progress, and would otherwise be repeated in a tight loop.
     return log.tier.pendingOffset >= nextOffset && this.#nextToReplace(remote)?.startOffset !== startOffset;
   }
 
@@ -166,7 +166,8 @@ export class LeaderTasks {
       replica.deleteRecordsBefore(startOffset);
     }
 
-    // If tiering was disabled with deletion, an infinite log start offset makes every remote segment deletable.
+    // If tiering was disabled and the remote segments must be deleted, use an infinite log start offset. That makes
+    // every remote segment deletable.
     const log = { ...this.#retained(), ...(config.deletesRemote && { logStartOffset: Number.POSITIVE_INFINITY }) };
     const leader = {
       leaderEpoch: this.leaderEpoch,

@@ -50,8 +50,8 @@ interface RepairedPartition {
 
 const CONCURRENCY = 16;
 /**
- * After listing the store has failed, other partitions fail at once for this long, without trying. Otherwise each
- * partition would wait for its own timeout.
+ * For this long after a failed listing of the store, other partitions fail immediately instead of trying their own
+ * listing. Otherwise each partition would wait for its own timeout.
  */
 const FAILURE_VALIDITY_MS = 1000;
 const UNLISTED =
@@ -65,8 +65,8 @@ export class LogRepair {
   readonly #limit = new ConcurrencyLimit(CONCURRENCY);
   /**
    * The time at which each log began to wait for its first listing of the store. After `unverified.start.timeout.ms`, a
-   * log may start without a listing. Once a listing has succeeded, the value is Infinity, so that the timeout cannot
-   * override the listing's result.
+   * log may start without a listing. Once a listing has succeeded, the time is set to Infinity. The timeout then never
+   * expires, so it cannot start a log that the listing has shown to be outdated.
    */
   readonly #waitingSinceMs = new WeakMap<PartitionLog, number>();
   /** When a listing last failed. */
@@ -190,8 +190,9 @@ export class LogRepair {
     const all = table.containing(lastOffset);
     const rebuilt = all.filter(({ isRebuilt }) => isRebuilt === true);
     const checksum = log.tier.checksumAt(lastOffset);
-    // The log's last record is only in remote storage, so there is no local checksum to compare. If both a copied and a
-    // rebuilt segment contain that offset, the rebuilt segment comes from another history.
+    // The log's last record is only in remote storage, so there is no local checksum to compare. Instead, treat the log
+    // as diverged if both a copied and a rebuilt segment contain that offset, because the rebuilt segment then comes
+    // from another history.
     if (checksum === undefined && rebuilt.length > 0 && rebuilt.length < all.length) return true;
     for (const segment of checksum === undefined ? [] : rebuilt)
       if ((await this.#reader.checksumAt(segment, lastOffset)) !== checksum) return true;
@@ -295,7 +296,9 @@ export class LogRepair {
     return last;
   }
 
-  /** @throws StateError if the segment of a manifest has records from `offset` on, and is not in the metadata. */
+  /**
+   * @throws StateError if the manifest's segment is not in the metadata, although it has records at or after `offset`.
+   */
   async #requireListed(
     partition: RepairedPartition,
     manifest: SegmentObject,

@@ -28,14 +28,15 @@ export interface MetadataTopicOptions
   extends MetadataPartitionOptions,
     Pick<TieringEnvironment, 'config' | 'cluster' | 'signal'> {
   /**
-   * The expected partition count, which the partitioner depends on. A metadata topic with another count is not used.
+   * The expected partition count of the metadata topic. It determines which partition each record goes to, so a topic
+   * with a different count is not used.
    */
   readonly partitionCount: number;
   /** The timeout of an append, including reading its records back. */
   readonly appendTimeoutMs: number;
   /**
-   * The connections for fetches. They are separate from those for appends, because a waiting fetch delays the requests
-   * behind it.
+   * The connections that are used for fetches. Appends have separate connections, because a waiting fetch delays the
+   * requests behind it.
    */
   readonly readers: Brokers;
   readonly writers: Brokers;
@@ -60,13 +61,13 @@ export class MetadataTopic {
     this.#options = options;
   }
 
-  /** The partitions that this broker leads. */
+  /** The partitions of the metadata topic that this broker leads. */
   get led(): MetadataPartition[] {
     const { nodeId } = this.#options.config();
     return (this.#topic?.leaders ?? []).flatMap((leader, index) => (leader === nodeId ? this.#partition(index) : []));
   }
 
-  /** The partitions that this broker has read to their end. */
+  /** The partitions of the metadata topic that this broker has read to their end. */
   get ready(): MetadataPartition[] {
     return [...this.#partitions.values()].filter(({ isReady }) => isReady);
   }

@@ -27,8 +27,8 @@ export interface RemoteReadRequest {
 }
 
 /**
- * A read that has not finished. Its watchers are called once, as soon as a retry of the fetch would return records or
- * an error.
+ * A read that has not finished. Each watcher is called once, when the fetch should be retried because it would now get
+ * records or an error.
  */
 export interface PendingRead {
   readonly watchers: Set<() => void>;
@@ -56,8 +56,8 @@ const BUDGET_BYTES = 32 << 20;
 const MIN_READ_BYTES = 64 << 10;
 const MAX_READ_BYTES = 4 << 20;
 /**
- * How long ready records are safe from eviction. `UNTAKEN_MS` applies until a fetch takes them, and `SENDING_MS` while
- * a client receives them.
+ * How long ready records are protected from eviction. `UNTAKEN_MS` applies while no fetch has taken them, and
+ * `SENDING_MS` applies while they are being sent to a client.
  */
 const UNTAKEN_MS = 1000;
 const SENDING_MS = 1000;
@@ -244,8 +244,8 @@ export class PreparedReads {
   }
 
   #setSpare(buffer: ArrayBuffer | undefined): void {
-    // Detaching the buffer frees its memory now. The garbage collector would let a hundred megabytes of such buffers
-    // pile up first.
+    // Detach the buffer to free its memory now. If this were left to the garbage collector, a hundred megabytes of such
+    // buffers would pile up first.
     this.#spare?.transfer(0);
     this.#spare = buffer;
   }

@@ -143,7 +143,8 @@ async function planPartition(
     const [logKey, , manifestKey] = store.keysOf({ ...named, size: 0, customMetadata: null });
     try {
       const summary = await store.summaryOf(named);
-      // Skip a segment below the log start offset, because retention would delete it as soon as the metadata had it.
+      // Skip a segment that ends before the log start offset, because retention would delete it as soon as it was added
+      // to the metadata.
       if (log !== undefined && summary.nextOffset <= log.startOffset) return void counts.passed++;
       added.push({ ...named, ...summary, state: SegmentState.COPY_STARTED, customMetadata: null, isRebuilt: true });
       if (objectCount < OBJECTS_PER_SEGMENT)

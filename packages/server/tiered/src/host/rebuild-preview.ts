@@ -62,7 +62,7 @@ export async function previewRebuild(
     if (count > 0)
       notes.push(`${count} segments have records that an unclean election has replaced; those are not served`);
 
-    // Open transactions are reported only if the log ends with this segment. A local log that is longer also has the
+    // Report open transactions only if the log ends with this segment. If the local log is longer, it may contain the
     // markers that end those transactions.
     for (const offset of log === undefined || log.endOffset === end ? history.openTransactions : [])
       problems.push(

@@ -134,8 +134,8 @@ export class RemoteLogManager {
   }
 
   /**
-   * Returns the segments after which a follower could start its log, best first. After such a segment, the follower
-   * need not fetch any record below `offset` from its leader. The segments may belong to any epoch history, so the
+   * Returns the segments after which a follower could start its log, best first. A follower that starts after one of
+   * them need not fetch any record below `offset` from its leader. The segments may belong to any epoch history, so the
    * caller must check them against the leader's epochs.
    *
    * @throws StateError if the remote log metadata has not been read yet.

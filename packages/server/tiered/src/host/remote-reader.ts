@@ -27,7 +27,7 @@ export interface BothTiers {
 }
 
 export interface RemoteRecords {
-  /** Whole batches, in memory that nothing else uses. */
+  /** Whole batches. No other code uses the buffer that holds them. */
   readonly records: Uint8Array;
   /** Null unless the reader is `read_committed`. */
   readonly abortedTransactions: readonly AbortedTxn[] | null;
@@ -76,8 +76,8 @@ export class RemoteReader {
     // abort markers for records that the leader copied long ago.
     const boundOffset = isCommitted ? log.lastStableOffset : log.highWatermark;
 
-    // Loop over the segments, because a segment may have no batch from this offset on if the topic was compacted before
-    // it was tiered.
+    // Try one segment after another, because a segment may have no batch at or after this offset. That happens if the
+    // topic was compacted before it was tiered.
     let offset = startOffset;
     while (offset < Math.min(boundOffset, log.localStartOffset)) {
       const piece = pieceAt(remote, offset);

@@ -1,5 +1,6 @@
 /**
- * Copies segments to the store and deletes them, in the order that makes every crash harmless.
+ * Copies segments to the store, and deletes them from it. The steps are ordered so that a crash at any point is
+ * harmless.
  *
  * To copy a segment:
  * 1. Write the metadata record COPY_STARTED.
@@ -21,11 +22,14 @@ import type { MetadataTopic } from './metadata-topic.ts';
 import { repeat } from './repeated-task.ts';
 
 const QUOTA_CHECK_MS = 50;
-/** How many segments of other partitions are looked up to verify that the configured store is the right one. */
+/**
+ * To verify that the configured store is the right one, at most this many segments of other partitions are looked up in
+ * it.
+ */
 const MAX_PROBED_SEGMENTS = 3;
 /**
- * The maximum number of partitions that are searched for segments to look up in the store. The search is limited,
- * because each of thousands of partitions runs it before its first copy.
+ * At most this many partitions are searched for such segments. The limit is needed because each of thousands of
+ * partitions runs the search before its first copy.
  */
 const MAX_PROBE_CANDIDATES = 100;
 /**
@@ -164,8 +168,8 @@ export class SegmentTransfers {
   }
 
   /**
-   * Marks a copy as finished. Returns false if the next leader or a topic deletion has abandoned the copy during the
-   * upload.
+   * Marks a copy as finished. Returns false if the copy was abandoned during the upload, either by the next leader or
+   * because the topic was deleted.
    */
   async #finish(attempt: CopyAttempt, signal: AbortSignal): Promise<boolean> {
     const { segment } = attempt;

@@ -52,7 +52,7 @@ interface Finding {
 }
 
 export interface StoreAudit {
-  /** The finished segments, and their size in bytes before any compression by the store. */
+  /** The number of finished segments. `segmentBytes` is their total size before any compression by the store. */
   readonly segmentCount: number;
   readonly segmentBytes: number;
   /** The number of segments that are being copied or deleted, or that a broker has yet to clean up. */

@@ -1,6 +1,6 @@
 /**
- * A replica whose topic is tiered, or still has remote segments to delete. This class keeps the tiering offsets of the
- * replica's log consistent with the remote log metadata.
+ * A replica whose topic is tiered, or whose topic still has remote segments to delete. This class keeps the tiering
+ * offsets of the replica's log consistent with the remote log metadata.
  */
 import type { Uuid } from '@skarab/base';
 import { RemoteLog } from '../core/remote-log.ts';
@@ -83,7 +83,7 @@ export class TieredPartition {
     for (const name of this.#jobs.keys()) this.#end(name);
   }
 
-  /** Tells the log which of its records are in remote storage, and starts the jobs that it needs. */
+  /** Tells the log which of its records are in remote storage, and starts any background jobs that the log needs. */
   refresh(): void {
     const { remote } = this;
     const { tier, config, logStartOffset } = this.replica.log;

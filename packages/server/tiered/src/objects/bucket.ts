@@ -37,7 +37,7 @@ export class Bucket {
   }
 
   /**
-   * Fills `targets` with one request.
+   * Reads an object from `position` into the buffers in `targets`, using a single request.
    *
    * @throws DamagedSegmentError if the object is missing or too short.
    */

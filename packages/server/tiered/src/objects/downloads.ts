@@ -66,8 +66,8 @@ export class Downloads {
   }
 
   /**
-   * Fills `target` with the bytes from `position`. If pages are missing, the download extends up to `loadEnd`. `target`
-   * is not modified after the promise has settled.
+   * Fills `target` with the segment's bytes, starting at `position`. If pages are missing from the cache, downloads
+   * them, and continues downloading up to `loadEnd`. `target` is not modified after the promise has settled.
    */
   async read(segment: OpenSegment, position: number, target: Uint8Array, loadEnd: number, step: number): Promise<void> {
     const { cache, queue, stats } = this.#deps;
@@ -110,7 +110,8 @@ export class Downloads {
   #register(segment: OpenSegment, start: number, end: number): Download {
     const keys = Array.from(pageStarts(segment, start, end), (page) => keyOf(segment, page));
     const { promise: done, resolve, reject } = Promise.withResolvers<void>();
-    // A prefetch has no caller to report to. A reader that needs the pages later retries, and gets the error then.
+    // Ignore errors, because a prefetch has no caller to report them to. A reader that later needs the pages downloads
+    // them again, and gets the error then.
     done.catch(() => {});
 
     const run = async (): Promise<void> => {

@@ -21,8 +21,8 @@ interface Context {
 }
 
 /**
- * The fraction of the cache that prefetching may fill. The rest holds the chunks being read, and serves readers that
- * follow closely behind.
+ * The fraction of the cache that prefetching may fill. The rest holds the chunks that are being read, and keeps them
+ * for other readers that are slightly behind.
  */
 const AHEAD_SHARE = 0.7;
 /**
@@ -161,8 +161,8 @@ export class SegmentReader {
   }
 
   /**
-   * Prefetches only in whole download requests of the usual size. Otherwise each small advance of the prefetch window
-   * would cause a small request.
+   * Prefetches data, but only in full-size download requests. Otherwise each small advance of the prefetch window would
+   * cause a small request.
    */
   #requestAhead(segment: OpenSegment, position: number, window: number): void {
     if (window <= 0 || !this.#queue.acceptsAhead || this.#closing.aborted) return;

@@ -32,7 +32,8 @@ export interface SegmentFiles {
 export interface CopyOptions {
   readonly signal: AbortSignal;
   /**
-   * Called before each piece of the log file is read. The copy waits for the returned promise, which limits its rate.
+   * Called before each piece of the log file is read. The copy waits for the returned promise, so the caller can use
+   * this to limit the copy rate.
    */
   pace(sizeInBytes: number): Promise<void>;
 }
@@ -109,7 +110,10 @@ export interface SegmentStore {
   ): Promise<void>;
   /** Removes a segment from all caches, because the caller has found damage in its bytes. */
   forget(segment: StoredSegment): void;
-  /** Keeps the cache of indexes within `size` bytes from now on. The limit of the store's settings still applies. */
+  /**
+   * Limits the index cache to `size` bytes from now on. If the store's settings have a lower limit, that limit still
+   * applies.
+   */
   limitIndexCache(size: number): void;
   /**
    * Checks the store by writing, reading, listing and deleting a small object. The object's key ends with `name`, or is

@@ -9,7 +9,7 @@ import { uniformAssignor } from './uniform-assignor.ts';
 const uniform: Assignor = { name: 'uniform', assign: uniformAssignor };
 const range: Assignor = { name: 'range', assign: rangeAssignor };
 
-/** Assignors by the names and class names that the configuration accepts. */
+/** Maps each name and class name that the configuration accepts to its assignor. */
 const byConfiguredName: ReadonlyMap<string, Assignor> = new Map([
   ['uniform', uniform],
   ['range', range],
@@ -18,8 +18,8 @@ const byConfiguredName: ReadonlyMap<string, Assignor> = new Map([
 ]);
 
 /**
- * Returns the assignors that `group.consumer.assignors` lists, by name; the first is the default. Unknown names are
- * ignored.
+ * Returns a map from name to assignor for the entries of `group.consumer.assignors`. The first assignor is the default.
+ * Unknown names are ignored.
  */
 export function assignorsFrom(configured: readonly string[]): ReadonlyMap<string, Assignor> {
   const assignors = configured.flatMap((name) => byConfiguredName.get(name) ?? []);

@@ -19,7 +19,7 @@
 
 /** Balances the subscribers of one topic at a time. Call `initialize` before each topic. */
 export class MemberBalancer {
-  /** Partition count per member; the caller updates it between calls. */
+  /** The number of partitions of each member. The caller updates this array between calls to the balancer. */
   readonly #sizes: readonly number[];
   #sorted: number[] = [];
   #leastEnd = 0;

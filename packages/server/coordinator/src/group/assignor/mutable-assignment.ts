@@ -9,7 +9,7 @@ import type { Assignment } from '../consumer/assignment.ts';
 
 type PartitionSet = JavaHashMap<number, true>;
 
-/** Partitions by topic; a topic without partitions is removed. */
+/** Maps each topic to its assigned partitions. A topic is removed when it has no partitions left. */
 export class MutableAssignment {
   readonly #topics: JavaHashMap<Uuid, PartitionSet>;
 

@@ -17,7 +17,7 @@ export class SubscribedTopicIds {
     this.#image = image;
   }
 
-  /** Number of subscribed names, including those of missing topics. */
+  /** The number of subscribed topic names, including names of topics that do not exist. */
   get nameCount(): number {
     return this.#names.length;
   }

@@ -105,7 +105,10 @@ export class UniformHeterogeneousAssignment {
       }
   }
 
-  /** Moves partitions of a topic from its most to its least loaded subscribers; returns false if none moved. */
+  /**
+   * Moves partitions of a topic from the most loaded subscribers to the least loaded ones. Returns false if no
+   * partition moved.
+   */
   #balanceTopic(topic: Topic): boolean {
     if (this.#balancer.initialize(topic.subscribers) <= 1) return false;
     const byOwner = Map.groupBy(topic.owners.keys(), (partition) => topic.owners[partition]!);

@@ -83,7 +83,10 @@ function collectUnassigned(group: GroupSpec, topicIds: readonly Uuid[], unassign
   return total;
 }
 
-/** Keeps partitions of subscribed topics up to the quota; the excess goes to `unassigned`. */
+/**
+ * Lets a member keep as many partitions of its subscribed topics as its quota allows. The excess partitions are added
+ * to `unassigned`.
+ */
 function keep(old: Assignment, subscribed: ReadonlySet<Uuid>, quota: number, unassigned: TopicIdPartition[]): Kept {
   let remainingQuota = quota;
   let changed: MutableAssignment | null = null;

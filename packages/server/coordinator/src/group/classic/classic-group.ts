@@ -1,6 +1,6 @@
 /**
- * A classic group: its members, which choose the protocol and the assignment among themselves, and their current
- * generation.
+ * A classic group: its members and its current generation. The members choose the protocol and the assignment among
+ * themselves.
  *
  * The members and the group's state change directly in memory, without records, because a rebalance need not survive a
  * change of coordinator. Only a finished generation is written to the log, as one checkpoint record. The next
@@ -400,7 +400,9 @@ export class ClassicGroup implements Group {
   /** Does nothing, because the members of a classic group watch the topic metadata themselves. */
   requestMetadataRefresh(): void {}
 
-  /** While the subscriptions of a group of consumers are unknown, the group counts as subscribed to every topic. */
+  /**
+   * If the members are consumers but their subscriptions are unknown, the group counts as subscribed to every topic.
+   */
   isSubscribedToTopic(topic: string): boolean {
     return this.#subscribedTopics?.has(topic) ?? this.usesConsumerProtocol;
   }

@@ -125,8 +125,8 @@ function joinExistingMember(
       return rejoin(deps, group, joining, `Member ${memberId} is joining group ${during}`);
     case 'CompletingRebalance':
     case 'Stable': {
-      // A leader that rejoins always triggers a rebalance, because it may want partitions reassigned although its
-      // metadata is unchanged.
+      // A leader that rejoins always triggers a rebalance, even if its metadata is unchanged, because it may want to
+      // reassign partitions.
       if (group.state === 'Stable' && group.isLeader(memberId))
         return rejoin(deps, group, joining, `Leader ${memberId} re-joining group ${during}`);
       if (!member.matches(request.protocols))

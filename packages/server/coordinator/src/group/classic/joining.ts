@@ -9,7 +9,7 @@ import type { Reply } from '../reply.ts';
  */
 export const MEMBER_ID_REQUIRED_MIN_VERSION = 4;
 
-/** A JoinGroup with the callback for its response. */
+/** A JoinGroup request, and the callback that sends its response. */
 export interface Joining {
   readonly context: GroupRequestContext;
   readonly request: JoinGroupRequest;

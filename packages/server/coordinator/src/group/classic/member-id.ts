@@ -4,7 +4,10 @@
 import { Buffer } from 'node:buffer';
 import type { Random } from '@skarab/base';
 
-/** Returns a new ID: the instance ID of a static member or else the client ID, followed by a random UUID. */
+/**
+ * Returns a new member ID, which is a prefix followed by a random UUID. The prefix is the instance ID for a static
+ * member, and the client ID otherwise.
+ */
 export function newMemberId(random: Random, clientId: string, groupInstanceId: string | null): string {
   const bytes = random.bytes(16);
   bytes[6] = (bytes[6]! & 0x0f) | 0x40;

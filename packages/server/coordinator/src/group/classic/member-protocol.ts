@@ -3,7 +3,7 @@
  */
 import { Buffer } from 'node:buffer';
 
-/** A protocol, with the metadata that the member sends to the group's leader. */
+/** A protocol's name, and the metadata that the member sends to the group's leader for that protocol. */
 export interface MemberProtocol {
   readonly name: string;
   readonly metadata: Uint8Array;

@@ -24,7 +24,10 @@ function syncKey(groupId: string): string {
   return `sync-${groupId}`;
 }
 
-/** Starts a rebalance. If a rebalance is already in its join phase, ends that phase if all members have joined. */
+/**
+ * Starts a rebalance. If a rebalance is already in its join phase, ends that phase instead, provided that all members
+ * have joined.
+ */
 export function maybePrepareRebalance(
   deps: RebalanceDependencies,
   group: ClassicGroup,
@@ -118,7 +121,8 @@ export function completeJoinPhase(
   nowMs: number,
 ): Decision<null, GroupRecord> {
   const { groupId } = group;
-  // The timer may belong to an earlier group with this ID, which a failed write has removed.
+  // The timer may be stale. It may belong to an earlier group with the same ID, which was removed when its write
+  // failed.
   if (!group.isIn('PreparingRebalance')) return nothing;
 
   deps.timers.cancel(joinKey(groupId));

@@ -1,9 +1,9 @@
 /**
- * The topics that the consumers of a classic group subscribe to, according to the metadata that they send to each
+ * Determines the topics that a classic group's consumers subscribe to, by reading the metadata that they send to each
  * other.
  *
- * Every version of a subscription begins with the fields of version 0, and only those fields are read. Source:
- * ClassicGroup.computeSubscribedTopics.
+ * Every version of a subscription begins with the fields of version 0, and only those fields are read.
+ * Source: ClassicGroup.computeSubscribedTopics.
  */
 import { CorruptDataError } from '@skarab/base';
 import { decodeConsumerProtocolSubscription, Reader } from '@skarab/protocol';

@@ -1,18 +1,21 @@
 /**
- * Assignments: the partitions that members have, or should have.
+ * Types and helpers for assignments. An assignment is the set of partitions that a member owns, or should own.
  *
  * Source: org.apache.kafka.coordinator.group.modern.Assignment, org.apache.kafka.coordinator.group.Utils.
  */
 import type { Uuid } from '@skarab/base';
 import { grownCapacity, hashOrder, intSetOrder, uuidHashCode } from '@skarab/base/java';
 
-/** Partitions by topic, both in the iteration order of a JVM coordinator. Topics without partitions are left out. */
+/**
+ * Maps each topic ID to its assigned partitions. Topics and partitions are in the order in which a JVM coordinator
+ * iterates over them. Topics without partitions are left out.
+ */
 export type Assignment = ReadonlyMap<Uuid, readonly number[]>;
 
-/** Partitions by topic, each with the member epoch in which it was assigned. */
+/** Maps each topic ID to its assigned partitions, and each partition to the member epoch in which it was assigned. */
 export type EpochAssignment = ReadonlyMap<Uuid, ReadonlyMap<number, number>>;
 
-/** The partitions of a topic as requests and records list them. */
+/** A topic and its partitions, in the format that requests and records use. */
 export interface TopicPartitionList {
   readonly topicId: Uuid;
   readonly partitions: readonly number[];

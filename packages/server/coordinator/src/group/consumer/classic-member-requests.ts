@@ -50,7 +50,7 @@ function findMember(
   return member.memberEpoch === generationId ? { ...member, classic } : rejected(ErrorCode.ILLEGAL_GENERATION);
 }
 
-/** Decides a SyncGroup; the member's assignment is already known. */
+/** Decides a SyncGroup. The member need not wait, because its assignment is already known. */
 export function syncConsumerGroup(
   deps: MemberTimerDependencies & Pick<ShardDependencies, 'topics'>,
   group: ConsumerGroup,
@@ -66,8 +66,8 @@ export function syncConsumerGroup(
   if (protocolType !== null && protocolType !== CONSUMER_PROTOCOL_TYPE)
     return rejected(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   if (protocolName !== null && protocolName !== protocol?.name) return rejected(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
-  // If the target assignment is newer than the member's epoch, the member must rejoin. A member that still has to
-  // revoke partitions is exempt: it first gets its outdated assignment.
+  // If the target assignment is newer than the member's epoch, the member must rejoin. The exception is a member that
+  // still has to revoke partitions. It first receives its current assignment, although that is outdated.
   if (group.target.epoch > member.memberEpoch && member.state !== MemberState.UNREVOKED_PARTITIONS) {
     awaitJoin(deps, groupId, member, nowMs);
     return rejected(ErrorCode.REBALANCE_IN_PROGRESS);
@@ -120,7 +120,7 @@ function isWaiting(group: ConsumerGroup, { memberId, assignedPartitions }: Consu
   return false;
 }
 
-/** Decides a LeaveGroup with a list of members, which may also name members of the consumer protocol. */
+/** Decides a LeaveGroup. The request's list of members may include members that use the consumer protocol. */
 export function leaveConsumerGroupAsClassic(
   deps: FencingDependencies,
   group: ConsumerGroup,

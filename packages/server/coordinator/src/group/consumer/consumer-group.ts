@@ -50,7 +50,8 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
   /** Maps each assignor to the number of members that prefer it. */
   readonly assignorCounts: TimelineMap<string, number>;
   /**
-   * Whether the log still holds a record with the group's topics, in the format that Kafka versions before 4.1 wrote.
+   * Whether the log still holds a legacy record that lists the group's topics. Only Kafka versions before 4.1 wrote
+   * that record.
    */
   readonly hasSubscriptionMetadataRecord: TimelineValue<boolean>;
   readonly #groupEpoch: TimelineValue<number>;

@@ -46,7 +46,7 @@ export interface ConsumerMember extends ReconcilingMember {
   readonly classic: ClassicMemberMetadata | null;
 }
 
-/** Creates a member of which only the ID is known. */
+/** Creates a member that has only an ID, and default values in all other fields. */
 export function newConsumerMember(memberId: string): ConsumerMember {
   return {
     memberId,

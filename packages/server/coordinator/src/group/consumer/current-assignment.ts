@@ -24,7 +24,7 @@ interface Reconciliation {
   readonly target: Assignment;
   readonly hasSubscriptionChanged: boolean;
   readonly subscribed: Pick<SubscribedTopicIds, 'has' | 'ids' | 'nameCount'>;
-  /** The partitions that the member reports to own; null if it does not report them. */
+  /** The partitions that the member says it owns; null if its request does not list them. */
   readonly owned: readonly TopicPartitionList[] | null;
   /** Returns the epoch of a partition's owner, or -1 if the partition is free. */
   partitionEpoch(topicId: Uuid, partition: number): number;
@@ -57,8 +57,8 @@ export function nextAssignment(reconciliation: Reconciliation): ConsumerMember |
 }
 
 /**
- * Whether the member still owns any of the partitions that are pending revocation; true if the member does not report
- * its partitions.
+ * Whether the member still owns any of the partitions that are pending revocation. Also true if the member has not
+ * reported which partitions it owns.
  */
 function ownsAny(owned: readonly TopicPartitionList[] | null, pending: EpochAssignment): boolean {
   if (owned === null) return true;

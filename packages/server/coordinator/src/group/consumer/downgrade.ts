@@ -26,7 +26,7 @@ import { isDowngradeEnabled } from './migration-policy.ts';
 
 /** The shard dependencies that the conversion to a classic group needs. */
 export type DowngradeDependencies = RebalanceDependencies & Pick<ShardDependencies, 'topics'>;
-/** Whether the group becomes a classic group when these members leave. */
+/** Whether the group would become a classic group if the given members left. */
 export function canDowngradeWithout(
   { config }: Pick<ShardDependencies, 'config'>,
   group: ConsumerGroup,
@@ -38,7 +38,7 @@ export function canDowngradeWithout(
   return isDowngradeEnabled(config.consumerMigrationPolicy) && remaining <= config.maxSize;
 }
 
-/** Whether the group becomes a classic group when a classic member replaces the given static member. */
+/** Whether the group would become a classic group if a classic member replaced the given static member. */
 export function canDowngradeReplacing(
   { config }: Pick<ShardDependencies, 'config'>,
   group: ConsumerGroup,
@@ -49,7 +49,7 @@ export function canDowngradeReplacing(
   return isDowngradeEnabled(config.consumerMigrationPolicy) && size <= config.maxSize;
 }
 
-/** Converts the group to a classic group without the leaving members. The remaining members must rejoin. */
+/** Removes the leaving members and converts the group to a classic group. The remaining members must rejoin. */
 export function downgradeWithout<R>(
   deps: DowngradeDependencies,
   group: ConsumerGroup,

@@ -77,7 +77,7 @@ export function withTopicIds(named: readonly NamedPartitions[], image: ClusterIm
   });
 }
 
-/** Converts an assignment to topic IDs; missing topics are left out. */
+/** Converts an assignment from topic names to topic IDs. Topics that do not exist are left out. */
 export function assignmentByIds(assignment: ConsumerProtocolAssignment, image: ClusterImage): Assignment {
   return assignmentOf(withTopicIds(assignment.assignedPartitions, image));
 }

@@ -40,7 +40,7 @@ export function fenceMembers<R>(
   return decided(records, response);
 }
 
-/** Returns the regular expressions that only the given members use. */
+/** Returns the regular expressions that no member other than the given ones uses. */
 function abandonedRegexes(group: ConsumerGroup, members: readonly ConsumerMember[]): string[] {
   const counts = new Map<string, number>();
   for (const member of members) {

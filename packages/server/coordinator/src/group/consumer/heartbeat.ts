@@ -33,7 +33,7 @@ import { subscribeMember } from './subscribe-member.ts';
 import { maybeUpdateSubscriptionMetadata } from './subscription-metadata.ts';
 import { maybeUpdateTargetAssignment, type TargetDependencies } from './target-assignment.ts';
 
-/** The shard dependencies that members of a consumer group need. */
+/** The shard dependencies that are needed to decide the requests of consumer group members. */
 export type HeartbeatDependencies = FencingDependencies & TargetDependencies & Pick<ShardDependencies, 'random'>;
 
 /**

@@ -27,7 +27,9 @@ export function committedPreferredAssignor(group: ConsumerGroup): string | null 
   return mostPreferred(inTableOrder(group.assignorCounts.committedEntries()));
 }
 
-/** Returns the preferred assignor after a member has changed, or null if no member prefers one. */
+/**
+ * Returns the assignor that most members prefer once `before` is replaced by `after`, or null if no member prefers one.
+ */
 export function preferredAssignor(group: ConsumerGroup, before: ConsumerMember, after: ConsumerMember): string | null {
   const { size } = group.assignorCounts;
   const counts = new JavaHashMap<string, number>(

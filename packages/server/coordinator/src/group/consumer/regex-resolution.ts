@@ -22,9 +22,9 @@ import { compileTopicRegex, type TopicRegex } from './topic-regex.ts';
  * expression and the name are long.
  */
 const COST_PER_SLICE = 500;
-/** A match costs 1, plus the expression's length times the topic name's length divided by this number. */
+/** Scales the cost of matching. One match costs `1 + expressionLength * topicNameLength / PRODUCT_PER_COST`. */
 const PRODUCT_PER_COST = 1024;
-/** The interval between checks of the topics whose authorization result is still pending. */
+/** How often to recheck the topics whose authorization result is still pending. */
 const DECISION_INTERVAL_MS = 100;
 
 interface Resolution {

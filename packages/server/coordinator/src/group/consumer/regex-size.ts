@@ -1,6 +1,7 @@
 /**
- * Estimates the cost of compiling an RE2 expression from its source alone, so that the same expression is accepted or
- * rejected on every machine. A repetition count multiplies what it repeats: `(ab){100}` has the size of 200 characters.
+ * Estimates the cost of compiling an RE2 expression. The estimate depends only on the expression's text, so an
+ * expression is accepted or rejected in the same way on every machine. A repetition count multiplies what it repeats:
+ * `(ab){100}` has the size of 200 characters.
  */
 
 /** Matches one token: a `\Q…\E` quotation, a character class, an escape, a repetition count, or one character. */

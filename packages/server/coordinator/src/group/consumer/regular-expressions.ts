@@ -82,8 +82,8 @@ function maybeResolve(
   const lastRefreshMs = last?.timestampMs ?? Number.NEGATIVE_INFINITY;
   if (nowMs <= lastRefreshMs + MIN_REFRESH_INTERVAL_MS) return;
 
-  // Count the expressions after the member's change. As in JVM Kafka, an unchanged expression is removed and added
-  // again, which can move it to the end of the map.
+  // Count the members per expression as they will be after this member's change. As in JVM Kafka, an unchanged
+  // expression is removed and added again, which can move it to the end of the map.
   const counts = new Map(group.regexCounts);
   const oldRegex = subscribedRegexOf(before);
   const newRegex = subscribedRegexOf(after);

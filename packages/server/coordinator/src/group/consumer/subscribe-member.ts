@@ -1,6 +1,6 @@
 /**
- * Finds or creates the member that sends a heartbeat or a JoinGroup. A static member replaces the previous one with its
- * instance ID.
+ * Finds or creates the member that sends a heartbeat or a JoinGroup. A joining static member replaces the previous
+ * member that had the same instance ID.
  *
  * Source: GroupMetadataManager (getOrMaybeSubscribeDynamicConsumerGroupMember,
  * getOrMaybeSubscribeStaticConsumerGroupMember, replaceMember, throwIf…).

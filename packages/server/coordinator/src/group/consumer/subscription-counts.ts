@@ -7,7 +7,7 @@
 import type { Timeline } from '../../runtime/timeline.ts';
 import { TimelineMap } from '../../runtime/timeline-map.ts';
 
-/** Counts by key; a count of 0 is left out. */
+/** Maps each key to a count. A key whose count is 0 has no entry. */
 export interface Counts<K> {
   get(key: K): number | undefined;
   set(key: K, count: number): void;

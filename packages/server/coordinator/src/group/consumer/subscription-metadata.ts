@@ -63,7 +63,7 @@ function subscriptionsAfter(group: ConsumerGroup, before: ConsumerMember, after:
   return subscriptions;
 }
 
-/** Returns the number of members by regular expression after a member's change. */
+/** Returns how many members subscribe to each regular expression, after one member's change is applied. */
 function regexCountsAfter(group: ConsumerGroup, before: ConsumerMember, after: ConsumerMember): Map<string, number> {
   const counts = new Map(group.regexCounts);
   const oldRegex = subscribedRegexOf(before);

@@ -71,8 +71,8 @@ export function maybeUpdateTargetAssignment(
 }
 
 /**
- * Describes the members after the change, with their current target assignments. A static member takes over the target
- * assignment of the member that it replaces.
+ * Builds the assignor's input: the members as they are after the change, and their current target assignments. A static
+ * member takes over the target assignment of the member that it replaces.
  */
 function groupSpecOf({ topics }: TargetDependencies, { group, subscriptionType, after }: GroupChange): GroupSpec {
   const { image } = topics;

@@ -1,5 +1,5 @@
 /**
- * The target assignments of a group, by member and by partition.
+ * The target assignments of a group, indexed both by member and by partition.
  *
  * Source: org.apache.kafka.coordinator.group.modern.ModernGroup (targetAssignment, invertedTargetAssignment).
  */

@@ -111,8 +111,8 @@ function convertMember(
   protocolName: string | null,
   generationId: number,
 ): ConvertedMember | string | Rejection {
-  // The member may have no metadata for the group's protocol: during the first rebalance of a group, and after the
-  // member has changed its protocols.
+  // The member may have no metadata for the group's protocol. That happens during a group's first rebalance, and after
+  // the member has changed its protocols.
   const protocol = member.protocols.find(({ name }) => name === protocolName);
   if (protocol === undefined) return rejected(ErrorCode.UNKNOWN_SERVER_ERROR);
 

@@ -23,7 +23,7 @@ export interface ClusterImage {
   topicNames(): Iterable<string>;
 }
 
-/** The names of the topics that differ between an image and the one before. */
+/** Names the topics that have changed between the previous image and the new one. */
 export interface ClusterChange {
   readonly hasCreatedTopics: boolean;
   /** Created topics, and topics whose partitions have changed in any way. */

@@ -33,7 +33,7 @@ export class SubscribedTopicsIndex {
     return this.#image;
   }
 
-  /** The version of the newest cluster image in which this shard has seen a new topic. */
+  /** The version of the latest cluster image that brought a topic that was new to this shard. */
   get lastVersionWithNewTopics(): number {
     return this.#lastVersionWithNewTopics;
   }

@@ -54,7 +54,8 @@ export function commitTransactionalOffsets(
 }
 
 /**
- * Replaces STALE_MEMBER_EPOCH with ILLEGAL_GENERATION, because a transactional producer does not know member epochs.
+ * Replaces STALE_MEMBER_EPOCH with ILLEGAL_GENERATION, because transactional producers know nothing about member
+ * epochs.
  */
 function forProducer(error: ErrorCode): ErrorCode {
   return error === ErrorCode.STALE_MEMBER_EPOCH ? ErrorCode.ILLEGAL_GENERATION : error;

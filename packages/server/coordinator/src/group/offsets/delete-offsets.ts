@@ -22,7 +22,7 @@ export interface DeletedTopic {
   readonly name: string;
 }
 
-/** Decides an OffsetDelete, which keeps the offsets of topics that the group subscribes to. */
+/** Decides an OffsetDelete. Offsets of topics that the group subscribes to are not deleted. */
 export function deleteOffsets(
   { registry, offsets }: Pick<ShardDependencies, 'registry' | 'offsets'>,
   request: OffsetDeleteRequest,

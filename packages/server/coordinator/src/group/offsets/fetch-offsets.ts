@@ -85,7 +85,7 @@ function allTopics(
   return topics;
 }
 
-/** Whether the offset was committed for an earlier topic with the same name, which has a different topic ID. */
+/** Whether the offset was committed for an earlier topic that had the same name but a different topic ID. */
 function isOfOtherTopic(offset: OffsetAndMetadata, topicId: Uuid): boolean {
   return offset.topicId !== ZERO_UUID && topicId !== ZERO_UUID && offset.topicId !== topicId;
 }

@@ -35,7 +35,7 @@ export class OffsetStore {
     return this.#openCounts.hasGroup(groupId);
   }
 
-  /** Yields the partitions of a group that have offsets of open transactions. */
+  /** Yields the partitions for which a group has offsets in an open transaction. */
   *pendingPartitions(groupId: string): Generator<[topic: string, partition: number]> {
     for (const [topic, partitions] of this.#openCounts.ofGroup(groupId) ?? [])
       for (const partition of partitions.keys()) yield [topic, partition];

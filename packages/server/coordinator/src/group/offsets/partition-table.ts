@@ -44,7 +44,10 @@ export class PartitionTable<V> {
     return this.#groups.get(groupId);
   }
 
-  /** Returns a group's committed values. On the result, use only the methods that read the committed state. */
+  /**
+   * Returns a group's committed values. Callers must read the returned map only through its methods for committed
+   * state.
+   */
   ofGroupCommitted(groupId: string): ByTopic<V> | undefined {
     return this.#groups.getCommitted(groupId);
   }

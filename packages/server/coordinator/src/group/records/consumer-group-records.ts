@@ -128,7 +128,7 @@ function storedPartitions(assignment: EpochAssignment) {
   }));
 }
 
-/** The topics that a regular expression matches in a version of the metadata. */
+/** Returns the record that lists the topics that a regular expression matched in a given version of the metadata. */
 export function regexRecord(
   groupId: string,
   regularExpression: string,

@@ -47,9 +47,9 @@ export type RecordOf<T extends GroupRecord['type']> = Extract<GroupRecord, { rea
 
 /** The version of GroupMetadataValue at metadata.version 4.3. */
 const GROUP_METADATA_VALUE_VERSION = 3;
-/** The version of OffsetCommitValue with a topic ID. */
+/** The OffsetCommitValue version that contains a topic ID. */
 const OFFSET_COMMIT_VALUE_VERSION = 4;
-/** The only version of OffsetCommitValue with an expiry time. */
+/** The only OffsetCommitValue version that contains an expiry time. */
 const EXPIRING_OFFSET_COMMIT_VALUE_VERSION = 1;
 
 export function offsetCommitRecord(
@@ -79,7 +79,7 @@ export function offsetCommitTombstone(groupId: string, topic: string, partition:
   return { type: 'offsetCommit', key, value: null, valueVersion: OFFSET_COMMIT_VALUE_VERSION };
 }
 
-/** A member in the checkpoint of its group. */
+/** A member as the group's checkpoint record stores it. */
 export interface PersistedMember {
   readonly memberId: string;
   readonly groupInstanceId: string | null;

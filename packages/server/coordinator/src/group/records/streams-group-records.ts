@@ -64,11 +64,11 @@ export function isStreamsGroupRecord<R extends { readonly type: string }>(
   return streamsTypes.has(record.type);
 }
 
-/** The group epoch, with the topic state and configuration that were current when the epoch was bumped. */
+/** A group epoch, and the topic state and configuration that were current when the group moved to that epoch. */
 export interface StreamsEpoch {
   readonly epoch: number;
   readonly metadataHash: bigint;
-  /** Epoch of the topology if all of its topics exist, otherwise -1. */
+  /** The topology's epoch if all of the topology's topics exist; otherwise -1. */
   readonly validatedTopologyEpoch: number;
   readonly assignmentConfigs: ReadonlyMap<string, string>;
 }

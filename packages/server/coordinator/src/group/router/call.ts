@@ -14,7 +14,7 @@ import type { Reply } from '../reply.ts';
 import type { StatesToInitialize } from '../share/heartbeat.ts';
 import { writeErrorToResponse } from '../write-error.ts';
 
-/** The services with which handlers forward requests. */
+/** The services that handlers use to forward requests. */
 export interface GroupRouter {
   readonly runtime: CoordinatorRuntime<GroupShard, GroupRecord>;
   readonly config: GroupCoordinatorConfig;
@@ -24,7 +24,7 @@ export interface GroupRouter {
   initializeStates(states: StatesToInitialize): void;
 }
 
-/** A request of one kind, with the callback for its response. */
+/** A request of kind `K`, and the callback that sends its response. */
 export interface Call<K extends GroupRequestKind> {
   readonly context: GroupRequestContext;
   readonly request: GroupRequest<K>;
@@ -44,9 +44,7 @@ export function either<R>(
     response === null ? onError(error, message ?? null) : onResponse(response);
 }
 
-/**
- * Like `either`, for a write. `reject` receives the write's error, mapped to the error code that the client must see.
- */
+/** Like `either`, but for a write. If the write fails, `reject` receives the error code that the client must see. */
 export function whenWritten<R>(
   reply: Pick<Reply<R>, 'send'>,
   reject: (error: ErrorCode, message: string | null) => void,

@@ -92,7 +92,7 @@ export function deleteShareGroupStates(router: GroupRouter, groupId: string, rep
   );
 }
 
-/** Handles the result of an initialization by the share coordinator. */
+/** Handles the share coordinator's result of initializing share states. */
 export function statesInitialized(
   router: GroupRouter,
   { groupId, topics }: ShareStates,

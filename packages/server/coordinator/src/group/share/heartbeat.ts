@@ -36,11 +36,11 @@ import { areSameNames, hasSameAssignment, hasSameMetadata, newShareMember, type 
 import { missingStates, withInitializing } from './state-partitions.ts';
 import { maybeUpdateShareTarget } from './target-assignment.ts';
 
-/** The shard dependencies that members of a share group need. */
+/** The shard dependencies that are needed to decide share group heartbeats. */
 type ShareHeartbeatDependencies = ShareSessionDependencies &
   Pick<ShardDependencies, 'timeline' | 'config' | 'initializationsSinceMs'>;
 
-/** States that the share coordinator has initialized, or failed to initialize. */
+/** The share states that the share coordinator has initialized, or has failed to initialize. */
 export interface ShareStates {
   readonly groupId: string;
   readonly topics: readonly { readonly topicId: Uuid; readonly partitions: readonly number[] }[];
@@ -181,7 +181,7 @@ function hasUnassignedStates(group: ShareGroup): boolean {
   return false;
 }
 
-/** Returns the group epoch after a change; adds a record to `records` if it is new. */
+/** Returns the group epoch after a change. If the epoch has been bumped, adds a record to `records`. */
 function groupEpochAfter(
   { topics }: Pick<ShardDependencies, 'topics'>,
   group: ShareGroup,
@@ -199,7 +199,7 @@ function groupEpochAfter(
   return { groupEpoch, isBumped };
 }
 
-/** Gives the member its target assignment, without topics that it no longer subscribes to. */
+/** Gives the member its target assignment, leaving out topics that the member no longer subscribes to. */
 function reconciled(
   { topics }: Pick<ShardDependencies, 'topics'>,
   member: ShareMember,

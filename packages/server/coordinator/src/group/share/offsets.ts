@@ -26,7 +26,7 @@ import { ShareGroup } from './share-group.ts';
 import { NO_STATES, type StatePartitions, withInitializing } from './state-partitions.ts';
 import type { StateList } from './states.ts';
 
-/** States that the share coordinator must initialize at given offsets. */
+/** Share states that the share coordinator must initialize, and the start offset of each. */
 interface StatesToBegin {
   readonly groupId: string;
   readonly stateEpoch: number;

@@ -1,5 +1,5 @@
 /**
- * Replays the records of share groups. No other code changes them.
+ * Replays the records of share groups. No other code changes the persisted state of these groups.
  *
  * Each record sets its own part of the state and assumes nothing about the rest, because compaction may have removed
  * any earlier record. Source: GroupMetadataManager.replay.

@@ -17,7 +17,7 @@ export interface ShareMember {
   readonly assignedPartitions: Assignment;
 }
 
-/** Creates a member of which only the ID is known. */
+/** Creates a member that has only an ID, and default values in all other fields. */
 export function newShareMember(memberId: string): ShareMember {
   return {
     memberId,

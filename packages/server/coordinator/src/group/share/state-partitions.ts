@@ -16,7 +16,7 @@ export interface StatePartitions {
 
 type ByTopic = ReadonlyMap<Uuid, StatePartitions>;
 
-/** The partitions of one group, by the status of their share state. Immutable. */
+/** The partitions of one group, divided according to the status of their share state. Immutable. */
 export interface ShareStatePartitions {
   readonly initializing: ByTopic;
   readonly initialized: ByTopic;
@@ -28,7 +28,7 @@ export const NO_STATES: ShareStatePartitions = { initializing: new Map(), initia
 /** Partitions by topic ID. */
 export type TopicPartitions = ReadonlyMap<Uuid, ReadonlySet<number>>;
 
-/** Returns the union of two sets of partitions, with the topic names of `b`. */
+/** Returns the union of two sets of partitions. If a topic is in both sets, its name is taken from `b`. */
 export function combined(a: ByTopic, b: ByTopic): ByTopic {
   const union = new Map(a);
   for (const [topicId, added] of b) {
@@ -65,13 +65,16 @@ export function missingStates(
   return missing;
 }
 
-/** Returns the states after an initialization has started. */
+/** Returns a copy of `states` in which the partitions in `begun` are marked as initializing. */
 export function withInitializing(states: ShareStatePartitions, begun: ByTopic): ShareStatePartitions {
   const deleting = new Set([...states.deleting].filter((topicId) => !begun.has(topicId)));
   return { ...states, initializing: combined(states.initializing, begun), deleting };
 }
 
-/** Returns the states after an initialization has ended, whatever its result. */
+/**
+ * Returns a copy of `states` in which the partitions in `ended` are no longer marked as initializing. Used whether or
+ * not the initialization has succeeded.
+ */
 export function withoutInitializing(states: ShareStatePartitions, ended: TopicPartitions): ShareStatePartitions {
   const initializing = new Map<Uuid, StatePartitions>();
   for (const [topicId, known] of states.initializing) {

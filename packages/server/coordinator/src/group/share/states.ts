@@ -1,6 +1,6 @@
 /**
- * Records which partitions of a share group have a state at the share coordinator, and deletes the states together with
- * the group.
+ * Records which partitions of a share group have a state at the share coordinator. When the group is deleted, those
+ * states are deleted too.
  *
  * Source: GroupMetadataManager (initializeShareGroupState, uninitializeShareGroupState,
  * initializedShareGroupPartitions, shareGroupBuildPartitionDeleteRequest).
@@ -14,10 +14,10 @@ import type { ShardDependencies } from '../shard-dependencies.ts';
 import { ShareGroup } from './share-group.ts';
 import { combined, NO_STATES, type TopicPartitions, withInitialized, withoutInitializing } from './state-partitions.ts';
 
-/** Partitions by topic, in the form of requests. */
+/** A list of topics and their partitions, in the format that requests use. */
 export type StateList = readonly { readonly topicId: Uuid; readonly partitions: readonly number[] }[];
 
-/** Handles the result of an initialization by the share coordinator. */
+/** Handles the share coordinator's result of initializing share states. */
 export function onStatesInitialized(
   {
     registry,

@@ -25,14 +25,20 @@ export interface ConfiguredSubtopology {
 /** A topology as applied to one version of the cluster's topics. */
 export interface ConfiguredTopology {
   readonly epoch: number;
-  /** Sorted by ID; null if source topics are missing, or topics have the wrong number of partitions. */
+  /**
+   * The subtopologies, sorted by ID. Null if a source topic is missing, or if a topic has the wrong number of
+   * partitions.
+   */
   readonly subtopologies: ReadonlyMap<string, ConfiguredSubtopology> | null;
   readonly topicsToCreate: readonly CreatableTopic[];
   /** Why the topology cannot run, or null if it can. */
   readonly problem: TopologyStatus | null;
 }
 
-/** Applies a topology to the topics of `image`. Rejects a topology that is invalid regardless of which topics exist. */
+/**
+ * Applies a topology to the topics of `image`. Returns a rejection if the topology itself is invalid, no matter which
+ * topics exist.
+ */
 export function configureTopology(topology: Topology, image: ClusterImage): ConfiguredTopology | Rejection {
   const { epoch } = topology;
 

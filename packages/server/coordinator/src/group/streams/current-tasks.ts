@@ -25,7 +25,7 @@ interface TaskStep {
   readonly member: StreamsMember;
   readonly targetEpoch: number;
   readonly target: Tasks;
-  /** The tasks that the member reports to own; null if it does not report them. */
+  /** The tasks that the member says it owns; null if its request does not list them. */
   readonly owned: Tasks | null;
   readonly processes: TaskProcesses;
 }
@@ -80,7 +80,7 @@ interface Difference {
   readonly kept: EpochTasks;
   readonly revoked: EpochTasks;
   readonly added: EpochTasks;
-  /** Whether another process still runs a task of the target. */
+  /** Whether another process still runs one of the member's target tasks. */
   readonly hasUnreleased: boolean;
 }
 

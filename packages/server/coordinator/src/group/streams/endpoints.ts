@@ -1,5 +1,5 @@
 /**
- * The partitions that members can query at each endpoint (interactive queries).
+ * Determines which partitions can be queried at each member's endpoint (interactive queries).
  *
  * Source: org.apache.kafka.coordinator.group.streams.topics.EndpointToPartitionsManager.
  */

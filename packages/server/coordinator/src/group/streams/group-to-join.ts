@@ -1,5 +1,5 @@
 /**
- * Finds the streams group and the member of a heartbeat.
+ * Finds the streams group and the member that a heartbeat belongs to.
  *
  * Source: GroupMetadataManager (getOrCreateStreamsGroup, getStreamsGroupOrThrow, throwIfStreamsGroupIsFull,
  * getOrMaybeCreateDynamicStreamsGroupMember, throwIfStreamsGroupMemberEpochIsInvalid).

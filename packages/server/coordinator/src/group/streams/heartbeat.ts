@@ -42,7 +42,7 @@ import { awaitInitialMembers, maybeUpdateTargetTasks, type TasksTarget } from '.
 import { hashOrderedTaskIds, isSameEpochTasks, type Tasks, taskSetOf, withoutEpochs } from './tasks.ts';
 import { updateTopology } from './update-topology.ts';
 
-/** The shard dependencies that members of a streams group need. */
+/** The shard dependencies that are needed to decide streams group heartbeats. */
 type StreamsHeartbeatDependencies = StreamsSessionDependencies & Pick<ShardDependencies, 'config' | 'topics'>;
 /** Decides a heartbeat whose fields have already been validated. */
 export function streamsGroupHeartbeat(

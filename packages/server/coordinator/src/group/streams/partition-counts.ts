@@ -181,9 +181,9 @@ function sameCount(topics: readonly string[], counts: ReadonlyMap<string, number
 }
 
 /**
- * Returns the partition count for a copartition group of internal topics: the fixed count if there is one, and
- * otherwise the largest count. As in JVM Kafka, all fixed counts in the topology must be equal, even those of topics
- * outside this copartition group.
+ * Returns the partition count for a copartition group of internal topics. If the topology fixes the count of one of
+ * these topics, that count is used. Otherwise the largest count is used. As in JVM Kafka, all fixed counts in the
+ * topology must be equal, even those of topics outside this copartition group.
  */
 function internalCount(
   topics: readonly string[],

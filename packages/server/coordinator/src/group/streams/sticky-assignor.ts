@@ -194,8 +194,8 @@ class StickyAssignment {
       this.#totalQuota.onCount(process.addToLeastLoaded(task, false));
       isGiven = true;
     }
-    // Put the processes back into the heap in reverse order, as JVM Kafka does, because the insertion order breaks
-    // ties.
+    // Put the processes back into the heap in reverse order, as JVM Kafka does. The order matters, because it decides
+    // between processes that have the same load.
     for (const process of tried.reverse()) byLoad.add(process);
     return isGiven;
   }

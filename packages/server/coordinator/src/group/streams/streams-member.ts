@@ -42,7 +42,7 @@ export interface StreamsMember extends ReconcilingMember {
   readonly pendingRevocation: EpochTasks;
 }
 
-/** Creates a member of which only the ID is known. */
+/** Creates a member that has only an ID, and default values in all other fields. */
 export function newStreamsMember(memberId: string): StreamsMember {
   return {
     memberId,

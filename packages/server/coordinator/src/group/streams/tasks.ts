@@ -6,13 +6,13 @@
  */
 import { inHashOrder } from '@skarab/base/java';
 
-/** Partitions by subtopology; subtopologies without partitions are left out. */
+/** Maps each subtopology ID to its partitions. Subtopologies without partitions are left out. */
 export type TaskSet = ReadonlyMap<string, ReadonlySet<number>>;
 
 /** Like `TaskSet`, with the epoch in which each partition was assigned. */
 export type EpochTaskSet = ReadonlyMap<string, ReadonlyMap<number, number>>;
 
-/** The tasks that a member should have, or that it reports to have. */
+/** The tasks that a member should own, or that it says it owns. */
 export interface Tasks {
   readonly active: TaskSet;
   readonly standby: TaskSet;
@@ -105,7 +105,7 @@ function overlaps(a: TaskSet, b: TaskSet): boolean {
   return [...a].some(([subtopologyId, partitions]) => !partitions.isDisjointFrom(b.get(subtopologyId) ?? new Set()));
 }
 
-/** Returns the union of two sets of tasks; the epochs of `b` take precedence. */
+/** Returns the union of two sets of tasks. A task that is in both sets gets its epoch from `b`. */
 export function mergedEpochTasks(a: EpochTasks, b: EpochTasks): EpochTasks {
   const active = new Map(a.active);
   for (const [subtopologyId, epochs] of b.active)

@@ -21,7 +21,7 @@ import type { StreamsMember } from './streams-member.ts';
 import { STANDBY_COUNT } from './target-tasks.ts';
 import { isSameTopology, requiredTopics, type Topology, topologyOf, toTopologyValue } from './topology.ts';
 
-/** A heartbeat with its member and group. */
+/** A heartbeat request, the member that sent it, and the member's group. */
 interface MemberHeartbeat {
   readonly group: StreamsGroup;
   readonly member: StreamsMember;

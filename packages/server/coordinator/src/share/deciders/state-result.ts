@@ -8,7 +8,7 @@ import type { ShareRecord } from '../records/share-record.ts';
 import type { SharePartitionKey } from '../share-partition-key.ts';
 import type { SharePartitionState, ShareStateShard } from '../share-state-shard.ts';
 
-/** The fields that all partition results have in common; the others keep their defaults. */
+/** The fields that every kind of partition result has. All other fields of a result keep their defaults. */
 export interface StateResult {
   readonly partition: number;
   readonly errorCode: ErrorCode;

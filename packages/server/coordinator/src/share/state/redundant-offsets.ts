@@ -37,7 +37,8 @@ export class RedundantOffsets {
     let oldest = Number.POSITIVE_INFINITY;
     for (const offset of this.#offsets.values()) {
       oldest = Math.min(oldest, offset);
-      // Stop early, because no key's last snapshot can be older than `limit`, the first offset that was needed so far.
+      // Stop early. No key's last snapshot can be older than `limit`, which is the oldest offset that was needed until
+      // now.
       if (oldest === limit) break;
     }
     return oldest;

@@ -22,7 +22,7 @@ export interface ShareGroupOffset {
   /** The number of completed records at or after the start offset; -1 if unknown. */
   readonly deliveryCompleteCount: number;
   readonly stateBatches: readonly StateBatch[];
-  /** When a request last wrote the whole state; wall clock in ms. */
+  /** The wall-clock time, in milliseconds, at which a request last wrote the whole state. */
   readonly createTimestampMs: bigint;
   /**
    * When the snapshot was written. This is later than `createTimestampMs` if the coordinator has rewritten the snapshot

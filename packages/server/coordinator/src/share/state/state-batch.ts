@@ -13,12 +13,15 @@ export interface StateBatch {
   readonly deliveryCount: number;
 }
 
-/** Returns a copy without any additional fields. */
+/** Returns a copy that has only the fields of `StateBatch`. */
 export function stateBatchOf({ firstOffset, lastOffset, deliveryState, deliveryCount }: StateBatch): StateBatch {
   return { firstOffset, lastOffset, deliveryState, deliveryCount };
 }
 
-/** Compares the progress of delivery: positive if `a` has the later state, 0 if both are equal. */
+/**
+ * Compares the delivery progress of two batches. Returns a positive number if `a` has progressed further, and 0 if
+ * their progress is equal.
+ */
 export function compareDelivery(a: StateBatch, b: StateBatch): number {
   return a.deliveryCount - b.deliveryCount || a.deliveryState - b.deliveryState;
 }

@@ -38,8 +38,8 @@ export function rewriteBatch(
 }
 
 /**
- * Returns the batch without its records. An empty batch is kept to preserve the producer's last sequence number, or the
- * end offset of the cleaned range.
+ * Returns the batch without its records. Compaction keeps such an empty batch to preserve either the producer's last
+ * sequence number or the end offset of the cleaned range.
  */
 export function emptyBatch(batch: RecordBatch): Uint8Array {
   return new BatchBuilder({ ...headerOf(batch), maxTimestamp: batch.maxTimestamp }).build();
@@ -62,7 +62,7 @@ export function upgradeMessages(
   return builder.build();
 }
 
-/** Returns a batch without records that ends at `offset`, in place of a message of an older format. */
+/** Returns an empty batch that ends at `offset`. It replaces a message of an older format. */
 export function emptyBatchAt(offset: number): Uint8Array {
   return new BatchBuilder({ baseOffset: offset, lastOffset: offset }).build();
 }

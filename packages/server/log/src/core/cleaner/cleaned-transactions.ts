@@ -25,7 +25,7 @@ export class CleanedTransactions {
    */
   readonly #upcoming: AbortedTxn[];
   readonly #aborted = new Map<number, OpenAbortedTxn>();
-  /** The producers whose transactional data has been read, but whose following marker has not been read yet. */
+  /** The producers for which transactional data has been read, but not yet the marker that ends the transaction. */
   readonly #committed = new Set<number>();
   #retained: AbortedTxn[] = [];
 
@@ -51,7 +51,7 @@ export class CleanedTransactions {
   onControl(batch: RecordBatch): boolean {
     this.onOffset(batch.lastOffset);
     const { value: record } = batch.records().next();
-    // A previous cleaning has emptied the batch.
+    // The batch has no record, because a previous cleaning has emptied it.
     if (!record) return true;
     switch (parseControlRecordType(record.key)) {
       case ControlRecordType.ABORT:

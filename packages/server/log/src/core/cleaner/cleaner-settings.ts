@@ -1,5 +1,5 @@
 /**
- * Kafka's broker settings for compaction, typed. Topic configurations are in `LogConfig`.
+ * The broker's compaction settings, as a typed object. Topic configurations are in `LogConfig`.
  *
  * Source: org.apache.kafka.storage.internals.log.CleanerConfig.
  */
@@ -39,7 +39,7 @@ export const defaultCleanerSettings: CleanerSettings = {
   backoffMs: 15_000,
 };
 
-/** The settings by their configuration names. */
+/** The same settings, keyed by their Kafka configuration names. */
 export type CleanerConfigs = Pick<BrokerConfigValues, keyof BrokerConfigValues & `log.cleaner.${string}`>;
 
 /**
@@ -70,7 +70,7 @@ export function buildCleanerSettings(
 const MIN_READ_BUFFER_BYTES = 4096;
 const MAX_OFFSET_MAP = 0x7fffffff;
 
-/** Returns the limits for one of the threads. */
+/** Returns the resource limits for a single cleaner thread. */
 export function limitsOf(settings: CleanerSettings): CleaningLimits {
   const threads = Math.max(1, settings.threads);
   return {

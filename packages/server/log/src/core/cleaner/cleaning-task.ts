@@ -5,7 +5,7 @@ import type { LogConfig } from '@skarab/config';
 import type { AbortedTxn } from '../transaction-index.ts';
 import type { CleanerStats } from './cleaner-stats.ts';
 
-/** A segment at the start of the cleaning. */
+/** Describes a segment as it was when the cleaning started. */
 export interface SegmentToClean {
   readonly baseOffset: number;
   readonly size: number;
@@ -50,8 +50,8 @@ export interface CleaningTask {
   /** All segments below `upperBoundOffset`, oldest first. */
   readonly segments: readonly SegmentToClean[];
   /**
-   * The segments from `upperBoundOffset` on. They are read only to find the markers of transactions that begin in
-   * earlier segments.
+   * The segments from `upperBoundOffset` on. They are read only to find the markers that end transactions from earlier
+   * segments.
    */
   readonly laterSegments: readonly Pick<SegmentToClean, 'baseOffset' | 'size'>[];
   /** All aborted transactions that overlap the segments of this task. */
@@ -62,7 +62,10 @@ export interface CleaningTask {
   readonly seed: number;
 }
 
-/** A new segment, complete and durable as `.cleaned` files, and the old segments that it replaces. */
+/**
+ * A new segment, and the old segments that it replaces. The new segment has been completely written and synced as
+ * `.cleaned` files.
+ */
 export interface CleanedSegment {
   readonly baseOffset: number;
   readonly size: number;

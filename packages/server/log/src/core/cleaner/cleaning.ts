@@ -157,8 +157,8 @@ export class Cleaning {
 }
 
 /**
- * Returns the delete horizon for tombstones of formats v0 and v1. Such tombstones can be removed from segments that
- * were last modified at or before this time.
+ * Returns the delete horizon for tombstones of formats v0 and v1. Such a tombstone can be removed if its segment was
+ * last modified at or before the returned time.
  */
 function legacyHorizonMs({ segments, firstDirtyOffset, config }: CleaningTask): number {
   const lastClean = segments.findLast(({ baseOffset }) => baseOffset < firstDirtyOffset);

@@ -23,7 +23,7 @@ function wordAt(bytes: Uint8Array, position: number): number {
   return bytes[position]! | (bytes[position + 1]! << 8) | (bytes[position + 2]! << 16) | (bytes[position + 3]! << 24);
 }
 
-/** Returns up to four bytes from `position` on as a word; bytes beyond the end are zero. */
+/** Reads four bytes at `position` as a 32-bit word. Bytes beyond the end of the array count as zero. */
 function lastWordAt(bytes: Uint8Array, position: number): number {
   let word = 0;
   const count = Math.min(4, bytes.length - position);

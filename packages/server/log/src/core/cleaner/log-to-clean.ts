@@ -13,7 +13,7 @@
 import type { LogSegment } from '../log-segment.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
-/** The assessment of a log for cleaning. */
+/** Describes how dirty a log is, and which part of it can be cleaned. */
 export interface LogToClean {
   readonly log: PartitionLog;
   readonly firstDirtyOffset: number;
@@ -23,7 +23,7 @@ export interface LogToClean {
   /** The cleanable bytes as a fraction of all bytes below `upperBoundOffset`; 0 if there are no such bytes. */
   readonly cleanableRatio: number;
   /**
-   * By how many milliseconds the age of the oldest dirty record exceeds `max.compaction.lag.ms`; 0 if it is younger.
+   * How far the oldest dirty record is past `max.compaction.lag.ms`, in milliseconds; 0 if the record is not that old.
    */
   readonly compactionDelayMs: number;
   /**

@@ -1,9 +1,9 @@
 /**
  * Builds the offset map from the dirty section of a log.
  *
- * Ignores data of aborted transactions. If the map is full, stops in the middle of a batch and leaves the remaining
- * records dirty. The transaction index is also checked against the markers here, because the cleaning has not removed
- * anything yet.
+ * Ignores data of aborted transactions. If the map becomes full, stops even in the middle of a batch, and leaves the
+ * remaining records dirty. This step also checks the transaction index against the markers, so that a wrong index is
+ * detected before the cleaning removes anything.
  * Source: org.apache.kafka.storage.internals.log.Cleaner (buildOffsetMapForSegment).
  */
 import { CorruptDataError, readSaturatedInt64 } from '@skarab/base';

@@ -15,7 +15,7 @@ const WORDS = 6;
 const BYTES_PER_ENTRY = 4 * WORDS;
 const INITIAL_SLOTS = 4096;
 const GROWTH = 4;
-/** The fraction of used slots at which the table grows, unless it has its maximum size. */
+/** The table grows when this fraction of its slots is in use, unless it is already at its maximum size. */
 const GROWTH_THRESHOLD = 0.75;
 const TWO_32 = 0x1_0000_0000;
 

@@ -10,7 +10,7 @@ import type { SegmentToClean } from './cleaning-task.ts';
 interface SegmentLimits {
   readonly segmentBytes: number;
   readonly segmentIndexBytes: number;
-  /** The offset after the last one to be cleaned. */
+  /** The end of the range to clean, exclusive. */
   readonly upperBoundOffset: number;
 }
 

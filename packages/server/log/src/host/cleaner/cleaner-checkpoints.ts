@@ -54,7 +54,7 @@ export class CleanerCheckpoints {
     this.#update(logDir, (offsets) => offsets.delete(name));
   }
 
-  /** Moves the entry of a log to another log directory. */
+  /** Moves a log's checkpoint entry from the file of one log directory to that of another. */
   move(topicPartition: TopicPartition, fromLogDir: string, toLogDir: string): void {
     const name = logDirectoryName(topicPartition);
     const entry = this.#directories.get(fromLogDir)?.offsets.get(name);
@@ -68,7 +68,7 @@ export class CleanerCheckpoints {
     this.#directories.delete(logDir);
   }
 
-  /** Removes the entries of all logs except these. */
+  /** Keeps only the entries of the given logs, and removes all others. */
   retain(logs: Iterable<PartitionLog>): void {
     const known = new Set([...logs].map((log) => `${log.logDir}/${log.name}`));
     for (const [logDir, { offsets }] of this.#directories) {

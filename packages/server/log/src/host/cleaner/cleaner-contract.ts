@@ -2,7 +2,7 @@
 import type { CleanedSegment, CleaningOutcome, CleaningTask } from '../../core/cleaner/cleaning-task.ts';
 
 export interface CleanerMethods {
-  /** Does nothing. Its response shows that the thread has started. */
+  /** Does nothing. The main thread calls it to find out when the cleaner thread has started. */
   ping(): void;
   clean(task: CleaningTask): Promise<CleaningOutcome>;
   /** Makes the current `clean` return an incomplete outcome. */

@@ -149,8 +149,8 @@ export class LogCleaner {
   }
 
   /**
-   * Copies the cleaner checkpoint of a log to its future log, which has the same offset gaps from compaction. Call this
-   * after the records have been copied.
+   * Copies the cleaner checkpoint of a log to its future log. The future log needs it, because it has the same offset
+   * gaps that compaction left in the current log. Call this after the records have been copied.
    */
   async onCopied(log: PartitionLog, future: PartitionLog): Promise<void> {
     const firstDirtyOffset = this.#checkpoints.get(log);
@@ -175,7 +175,7 @@ export class LogCleaner {
   }
 
   /**
-   * Returns the number of cleanable bytes in the uncleanable logs of a log directory.
+   * Returns how many dirty bytes a log directory has in logs whose cleaning has failed.
    *
    * @throws StorageError
    */
@@ -267,7 +267,8 @@ export class LogCleaner {
   }
 
   #correctCheckpoint({ log, firstDirtyOffset }: LogToClean): void {
-    // With retention, it is normal that the log start offset has passed the checkpoint.
+    // Warn only if the topic has no retention. Retention can move the log start offset past the checkpoint, which is
+    // normal.
     if (!log.config.delete) {
       this.#owner.logger.warn(
         { log: log.name, checkpoint: this.#checkpoints.get(log), logStartOffset: firstDirtyOffset },

@@ -13,7 +13,7 @@ import type { CleanedSegment, CleaningOutcome, CleaningTask } from '../../core/c
 import type { CleanerMethods, MainThreadMethods } from './cleaner-contract.ts';
 import type { CleaningRunner, CommitCleaned } from './run-cleaning.ts';
 
-/** Logs with fewer bytes in all segments together are cleaned on the event loop. */
+/** A log whose total size is below this is cleaned on the event loop. */
 const MIN_THREAD_BYTES = 4 * 1024 * 1024;
 const IDLE_MS = 5000;
 
@@ -30,7 +30,7 @@ export interface ThreadRunnerOptions {
 export class ThreadRunner implements CleaningRunner {
   readonly #options: ThreadRunnerOptions;
   readonly #idle: CleanerThread[] = [];
-  /** Small logs that must be cleaned in a thread because of a large batch. */
+  /** The small logs that must nevertheless be cleaned in a thread, because they contain a large batch. */
   readonly #heavy = new Set<string>();
   #isAvailable = true;
 
@@ -64,8 +64,8 @@ export class ThreadRunner implements CleaningRunner {
   }
 
   /**
-   * Tries to clean on the event loop. Returns null if it meets a batch that is too large or damaged before it has
-   * committed any segment. The caller must then clean the log in a thread.
+   * Tries to clean on the event loop. Returns null if it finds a batch that is too large or damaged, provided that no
+   * segment has been committed yet. The caller must then clean the log in a thread.
    */
   async #runSmall(task: CleaningTask, commit: CommitCleaned, signal: AbortSignal): Promise<CleaningOutcome | null> {
     const limits = { ...task.limits, batchBytes: ONE_TURN.decompressedBytes };
@@ -123,8 +123,8 @@ class CleanerThread {
 
   async run(task: CleaningTask, commit: CommitCleaned, signal: AbortSignal): Promise<CleaningOutcome> {
     realTimers.clearTimeout(this.#idleTimer);
-    // The error of a commit is kept in the main thread, and thrown once the worker thread has removed its temporary
-    // files.
+    // If a commit fails, keep its error in the main thread. Throw it only after the worker thread has removed its
+    // temporary files.
     let commitFailure: { readonly error: unknown } | undefined;
     this.#commit = async (cleaned: CleanedSegment) => {
       try {

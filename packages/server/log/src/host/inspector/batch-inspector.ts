@@ -19,7 +19,8 @@ import type { InspectorThreads } from './inspector-threads.ts';
 const CONCURRENCY = 2;
 const SLICE_MS = 1;
 /**
- * The maximum number of requests that may wait for an inspection. A JVM broker queues as many (`queued.max.requests`).
+ * The maximum number of requests that may wait for an inspection. It equals the default of `queued.max.requests` in JVM
+ * Kafka.
  */
 const MAX_WAITING = 500;
 /** Maximum memory held by the waiting requests. */

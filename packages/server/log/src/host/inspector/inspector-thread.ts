@@ -31,8 +31,8 @@ function validate(bytes: Uint8Array, rules: InspectionRequest): ValidatedBatch |
     const result = validateAtOnce(bytes, rules, allowance);
     return result?.ok === true && result.bytes.length > MAX_GROWTH * bytes.length ? null : result;
   } catch (error) {
-    // Rethrow the error outside this call, so that the main thread logs it. Otherwise it could go unnoticed, because it
-    // may not recur when the main thread validates the batch.
+    // Also throw the error asynchronously, so that the main thread logs it. Otherwise the error could go unnoticed,
+    // because it may not happen again when the main thread validates the batch.
     realTimers.queueMicrotask(() => {
       throw new Error(`cannot validate a batch in a thread: ${stackOf(error)}`);
     });

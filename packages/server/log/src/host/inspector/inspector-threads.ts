@@ -105,8 +105,8 @@ export class InspectorThreads {
   }
 
   /**
-   * Returns whether to start another thread. The result is true at most once in `OBSERVED_MS`, unless no thread runs
-   * yet.
+   * Returns whether to start another thread. Once a thread is running, this returns true at most once every
+   * `OBSERVED_MS`.
    */
   #isOverworked(): boolean {
     const [count, before, atMs] = [this.#threads.length, this.#observed, this.#clock.monotonicMs()];

@@ -13,8 +13,8 @@ interface TypeEntries {
   readonly byName: Map<string, StandardAcl[]>;
   readonly prefixed: Map<string, StandardAcl[]>;
   /**
-   * The distinct lengths of the prefixes in prefixed ACLs. A resource name needs one lookup per distinct length,
-   * however many prefixes there are.
+   * The distinct lengths of the prefixes in prefixed ACLs. Matching a resource name takes one lookup per distinct
+   * length, no matter how many prefixes there are.
    */
   readonly prefixLengths: Set<number>;
 }

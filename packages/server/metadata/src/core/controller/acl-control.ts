@@ -118,7 +118,10 @@ export function aclMatches(filter: DeleteAclsFilter, acl: StandardAcl): boolean 
   );
 }
 
-/** MATCH finds all patterns that apply to the named resource: its literal name, the wildcard, and prefixes. */
+/**
+ * Whether an ACL's resource pattern matches the filter. The pattern type MATCH selects every pattern that applies to
+ * the named resource: its literal name, the wildcard, and prefixes of the name.
+ */
 function patternMatches({ patternTypeFilter, resourceNameFilter }: DeleteAclsFilter, acl: StandardAcl): boolean {
   if (patternTypeFilter !== ANY && patternTypeFilter !== MATCH && patternTypeFilter !== acl.patternType) return false;
   if (resourceNameFilter === null) return true;

@@ -1,6 +1,6 @@
 /**
  * Decides the first records that a controller writes when it becomes active. In a new cluster, these are the bootstrap
- * records. If a metadata transaction is open, the record aborts it.
+ * records. If a metadata transaction is open, the controller writes a record that aborts it.
  *
  * Source: org.apache.kafka.controller.ActivationRecordsGenerator; KIP-868.
  */

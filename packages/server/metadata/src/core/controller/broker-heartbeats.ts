@@ -69,7 +69,8 @@ export class BrokerHeartbeats {
   }
 
   /**
-   * Starts a session for an incarnation that is assumed to be alive, because the previous controller had not fenced it.
+   * Starts a session for a broker incarnation without a heartbeat. The broker is assumed to be alive, because the
+   * previous controller had not fenced it.
    */
   assumeAlive(broker: BrokerIdAndEpoch, nowMs: number): void {
     this.#sessions.set(`${broker.id}:${broker.epoch}`, { ...broker, lastContactMs: nowMs, isConfirmed: false });
@@ -84,7 +85,7 @@ export class BrokerHeartbeats {
     if (session !== undefined) session.isConfirmed = false;
   }
 
-  /** Incarnations with a session that no heartbeat has confirmed. */
+  /** The broker incarnations whose session has not been confirmed by a heartbeat. */
   get unconfirmed(): readonly BrokerIdAndEpoch[] {
     return [...this.#sessions.values()].filter(({ isConfirmed }) => !isConfirmed);
   }
@@ -144,8 +145,8 @@ export class BrokerHeartbeats {
   }
 
   /**
-   * Records the state that a broker has reported. Fencing ends a controlled shutdown, and the broker's next heartbeat
-   * then lets it stop immediately.
+   * Records the state that a broker has reported. Fencing a broker ends its controlled shutdown, so the response to its
+   * next heartbeat lets it stop immediately.
    */
   touch(id: number, fenced: boolean, metadataOffset: number): void {
     const broker = this.#get(id);

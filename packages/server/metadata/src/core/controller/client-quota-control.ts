@@ -54,8 +54,8 @@ export function alterClientQuotas(
   request: AlterClientQuotasRequest,
 ): Decision<AlterClientQuotasResponse> {
   const records: MetadataRecord[] = [];
-  // Each entity gets one result. An entity that the request names several times gets an error, although its first entry
-  // takes effect.
+  // Each entity gets one result. If the request names an entity several times, the result is an error, but the entity's
+  // first entry still takes effect.
   const outcomes = new Map<string, { readonly entity: QuotaEntity; readonly error: ErrorValue }>();
 
   for (const entry of request.entries) {

@@ -37,10 +37,12 @@ import { endpointOf } from '../registration/endpoint.ts';
 import type { ControllerState } from './controller-state.ts';
 import { type Decision, decide, decideAtomically, type ErrorValue, failure, reject } from './decision.ts';
 
-/** First version of BrokerRegistration with the previous broker epoch, which proves a clean shutdown. */
+/** The first BrokerRegistration version that carries the previous broker epoch. That epoch proves a clean shutdown. */
 const CLEAN_SHUTDOWN_VERSION = 3;
 
-/** Returns the records that remove a broker's previous incarnation from its partitions. */
+/**
+ * Returns the records that remove a broker's previous incarnation from the leadership and the ISR of its partitions.
+ */
 type BrokerShutdownRecords = (brokerId: number, isCleanShutdown: boolean) => readonly MetadataRecord[];
 
 interface RegistrationContext {
@@ -88,8 +90,9 @@ export class ClusterControl {
 
     const record = this.#registrationRecord(request, epoch, isSameIncarnation ? existing : undefined);
     this.#state.heartbeats.register(request.brokerId, record.data.fenced);
-    // Write the registration record last. The records may be split into several batches. If a controller failover loses
-    // the later batches, the broker then has to register again, which repeats all these records.
+    // Write the registration record last. The records may be split into several batches, and a controller failover may
+    // lose the later ones. The broker is then still unregistered, so it registers again, and all these records are
+    // written again.
     return decide([...records, record], newBrokerRegistrationResponse({ brokerEpoch: BigInt(epoch) }));
   }
 

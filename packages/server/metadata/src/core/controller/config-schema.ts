@@ -9,8 +9,8 @@ import type { ConfigResource } from '../image/configurations-image.ts';
 import type { ErrorValue } from './decision.ts';
 
 /**
- * Configurations by level, highest precedence first. A level may also set a configuration through a synonym. The
- * default in the configuration's definition has the lowest precedence.
+ * The configurations at each level, from the highest precedence to the lowest. A level may also set a configuration
+ * through a synonym. If no level sets a configuration, its built-in default applies.
  */
 export interface ConfigLayers {
   readonly topic: ReadonlyMap<string, string>;

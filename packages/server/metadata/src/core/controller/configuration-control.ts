@@ -107,7 +107,7 @@ export class ConfigurationControl {
     return this.#validated(resource, altered, dropped, options);
   }
 
-  /** Returns min.insync.replicas of a topic, limited by its replication factor. */
+  /** Returns a topic's min.insync.replicas, capped at its replication factor. */
   effectiveMinIsr(topicName: string): number {
     const replicationFactor = this.#state.image.topics.byName.get(topicName)?.partitions[0]?.replicas.length ?? 1;
     const { value } = this.#topicConfig(topicName, MIN_INSYNC_REPLICAS);
@@ -121,7 +121,7 @@ export class ConfigurationControl {
     );
   }
 
-  /** Returns all effective configurations of a topic that is created with `configs`. */
+  /** Returns the effective configurations that a new topic would have if it were created with `configs`. */
   effectiveTopicConfigs(configs: ReadonlyMap<string, string>): readonly EffectiveConfig[] {
     return this.#options.schema.effectiveTopicConfigs(this.#layers(configs));
   }

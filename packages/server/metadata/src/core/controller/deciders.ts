@@ -1,6 +1,4 @@
-/**
- * Creates all deciders of a controller with a shared state.
- */
+/** Creates the deciders of a controller. They all share one `ControllerState`. */
 import type { Random } from '@skarab/base';
 import { AlterConfigs } from './alter-configs.ts';
 import { BrokerLifecycle } from './broker-lifecycle.ts';

@@ -1,12 +1,13 @@
 /**
- * The result of a decider: the records to write with the response, or an error for the whole request.
+ * The result of a decider. It is either the records to write and the response to send, or an error for the whole
+ * request.
  *
  * Deciders change no metadata; replaying the records does. Source: org.apache.kafka.controller.ControllerResult.
  */
 import { defaultErrorMessage, ErrorCode } from '@skarab/protocol';
 import type { MetadataRecord } from '../record/metadata-record.ts';
 
-/** An expected failure: an error code and its message, or null if the response carries none. */
+/** An expected failure: an error code and a message. The message is null if the response carries none. */
 export interface ErrorValue {
   readonly code: ErrorCode;
   readonly message: string | null;

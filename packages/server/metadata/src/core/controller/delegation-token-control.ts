@@ -104,7 +104,7 @@ export class DelegationTokenControl {
     return decideAtomically([tokenRecord(token)], response);
   }
 
-  /** Extends the validity of a token, limited by its maximum lifetime. */
+  /** Extends the validity of a token, but not beyond its maximum lifetime. */
   renew(
     request: RenewDelegationTokenRequest,
     requester: Principal,
@@ -218,7 +218,10 @@ function removal({ tokenId }: DelegationToken): MetadataRecord {
 const sooner = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 const later = (now: bigint, durationMs: bigint): bigint => sooner(now + durationMs, MAX_INT64);
 
-/** Returns the configured duration, or the requested one if it is positive and shorter. */
+/**
+ * Returns the requested duration if it is positive and shorter than the configured one. Otherwise returns the
+ * configured duration.
+ */
 function shorter(configuredMs: number, requestedMs: bigint): bigint {
   const configured = BigInt(configuredMs);
   return requestedMs > 0n ? sooner(configured, requestedMs) : configured;

@@ -21,7 +21,7 @@ interface TokenDescriptionOptions {
 }
 
 /**
- * Returns the tokens that the principals in the request own, have requested or may renew. If `owners` is null, returns
+ * Returns the tokens that one of the request's `owners` owns, has requested or may renew. If `owners` is null, returns
  * all tokens. Tokens that the requester may not see are left out.
  */
 export function describeDelegationTokens(

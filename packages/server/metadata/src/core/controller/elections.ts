@@ -40,7 +40,9 @@ export class Elections {
     this.#leadership = leadership;
   }
 
-  /** Elects leaders for the given partitions, or for all. */
+  /**
+   * Elects leaders for the requested partitions. If the request names none (null), elects leaders for all partitions.
+   */
   electLeaders(request: ElectLeadersRequest): Decision<ElectLeadersResponse> {
     const { electionType, topicPartitions } = request;
     if (electionType !== ElectionType.PREFERRED && electionType !== ElectionType.UNCLEAN) {

@@ -89,7 +89,7 @@ export class FeatureControl {
     ]);
   }
 
-  /** Updates either all of the features or none. */
+  /** Updates the requested features atomically. If one update fails, no feature changes. */
   updateFeatures(request: UpdateFeaturesRequest, requestVersion: number): Decision<UpdateFeaturesResponse> {
     const updates = request.featureUpdates.map((update) => ({
       name: update.feature,

@@ -1,8 +1,8 @@
 /**
  * Decides on AlterPartition, with which a leader proposes a new ISR.
  *
- * If the request has newer epochs than the controller, the leader has contacted a stale controller. If it has older
- * epochs, the leader has been replaced or has stale state.
+ * If the request's epochs are newer than the controller's, this controller is stale. If they are older, the leader has
+ * been replaced or has stale state.
  * Source: org.apache.kafka.controller.ReplicationControlManager (alterPartition); KIP-497, KIP-704, KIP-841, KIP-903.
  */
 import {
@@ -32,11 +32,11 @@ import { minLeaderEpochOf } from './min-leader-epoch.ts';
 
 /** First version of AlterPartition with broker epochs. */
 const BROKER_EPOCHS_VERSION = 3;
-/** The broker epoch that a leader sends for a proposed ISR member to skip the epoch check. */
+/** If a leader sends this broker epoch for a proposed ISR member, the controller does not check that member's epoch. */
 const NO_BROKER_EPOCH = -1n;
 /**
- * The maximum number of leader epochs that one request may skip, because each skipped epoch takes a record. A leader
- * that needs to skip more epochs asks again.
+ * A leader can ask for a higher leader epoch. One request raises the epoch by at most this much, because each increment
+ * takes a record. A leader that needs more asks again.
  */
 const MAX_SKIPPED_EPOCHS = 100;
 
@@ -94,8 +94,8 @@ export class IsrChanges {
     if (record?.type !== 'PartitionChangeRecord') return succeeded(proposal, partition);
     records.push(record);
     const { leader } = record.data;
-    // The ISR change may have completed a reassignment that changes the leader. The old leader then gets an error,
-    // although its proposed ISR was applied.
+    // The ISR change may have completed a reassignment, and thereby changed the leader. The old leader then gets an
+    // error, although its proposed ISR was applied.
     if (leader !== brokerId && leader !== NO_LEADER_CHANGE) return failed(proposal, ErrorCode.NEW_LEADER_ELECTED);
     return succeeded(proposal, mergePartitionChange(partition, record.data));
   }

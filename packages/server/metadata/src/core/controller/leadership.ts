@@ -41,7 +41,7 @@ export class Leadership {
     this.#configuration = configuration;
   }
 
-  /** Returns the record that applies `targets` to a partition, or null if nothing changes. */
+  /** Returns the record that changes a partition to the target state `targets`, or null if nothing changes. */
   change(
     topic: TopicImage,
     partitionId: number,
@@ -87,7 +87,10 @@ export class Leadership {
     return this.#configuration.isUncleanElectionEnabled(topicName) ? 'unclean' : 'online';
   }
 
-  /** Returns the records for `partitions` that result from a broker's change of state. */
+  /**
+   * Returns the partition change records that result from a broker's change of state. Only the given partitions are
+   * considered.
+   */
   shiftRecords(partitions: Iterable<TopicIdPartition>, transition: BrokerTransition): MetadataRecord[] {
     const { leaving, joining, uncleanlyStopped } = transition;
     const gone = [leaving, uncleanlyStopped].filter((id) => id !== undefined);

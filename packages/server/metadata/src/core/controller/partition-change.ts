@@ -39,7 +39,7 @@ import { tryCompleteReassignment } from './reassignment.ts';
  */
 type Election = 'preferred' | 'online' | 'unclean';
 
-/** Target state of the partition; absent lists remain unchanged. */
+/** The target state of a partition. Each list that is omitted keeps its current value. */
 export interface PartitionTargets {
   readonly isr?: readonly number[];
   readonly replicas?: readonly number[];
@@ -61,14 +61,14 @@ export interface PartitionChangeContext {
   readonly partitionId: number;
   readonly metadataVersion: number;
   readonly elrEnabled: boolean;
-  /** min.insync.replicas of the topic, limited by its replication factor. */
+  /** The topic's min.insync.replicas, capped at its replication factor. */
   readonly minIsr: number;
   readonly isAcceptableLeader: (brokerId: number) => boolean;
   /** Returns the directory of a new replica. */
   readonly defaultDirectory: (brokerId: number) => Uuid;
 }
 
-/** Returns the record that applies `targets` to `partition`, or null if nothing changes. */
+/** Returns the record that changes `partition` to the target state `targets`, or null if nothing changes. */
 export function buildPartitionChange(
   partition: PartitionRegistration,
   targets: PartitionTargets,
@@ -237,7 +237,7 @@ class PartitionChange {
     if (this.#isr.length > 0 || this.#context.elrEnabled) this.#record.isr = [...this.#isr];
   }
 
-  /** While the partition has no leader, `lastKnownElr` contains its last leader. */
+  /** Stores the partition's last leader in `lastKnownElr` for as long as the partition has no leader. */
   #recordLastKnownLeader(): void {
     const { leader, lastKnownElr } = this.#partition;
     if (this.#record.leader === NO_LEADER && lastKnownElr.length === 0) this.#record.lastKnownElr = [leader];

@@ -44,8 +44,8 @@ export class PartitionPlanner {
   }
 
   /**
-   * Plans a partition with a manual assignment. `replicationFactor` is that of the topic's other partitions, or null
-   * for the topic's first partition.
+   * Plans a partition whose replicas are assigned manually. `replicationFactor` is the replication factor of the
+   * topic's other partitions, or null if this is the first partition.
    */
   assign(
     partitionId: number,

@@ -19,7 +19,10 @@ export function beginReassignment(current: readonly number[], target: readonly n
   return { removing, adding: sortedDifference(target, current), replicas: [...target, ...removing] };
 }
 
-/** Stage 3: returns the final lists, or null while `isr` doesn't allow completion. */
+/**
+ * Stage 3: returns the final replica list and ISR. Returns null if `isr` does not yet have the replicas that are needed
+ * to complete the reassignment.
+ */
 export function tryCompleteReassignment(
   reassignment: ReassignmentReplicas,
   isr: readonly number[],

@@ -95,7 +95,7 @@ export class Reassignments {
   }
 }
 
-/** Returns the current reassignments of an image, for the requested partitions or all. */
+/** Returns the reassignments in progress, either for the requested partitions or for all partitions. */
 export function listReassignments(
   image: MetadataImage,
   reassigning: Iterable<{ readonly topicId: string; readonly partition: number }>,

@@ -26,7 +26,8 @@ export interface ControllerRequestContext {
   readonly origin?: RequestOrigin;
   /**
    * Charges created or deleted partitions to the client's quota (KIP-599). Returns null if the quota allows them.
-   * Otherwise returns the milliseconds that the client must wait, and the topic is rejected.
+   * Otherwise returns how many milliseconds the client must wait, and the controller rejects the request for that
+   * topic.
    */
   readonly chargePartitionMutations?: (partitionCount: number) => number | null;
 }

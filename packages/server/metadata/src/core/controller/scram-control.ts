@@ -106,7 +106,10 @@ function reasonNotDeletable(image: ScramImage, name: string, mechanism: number):
   return failure(ErrorCode.RESOURCE_NOT_FOUND, 'Attempt to delete a user credential that does not exist');
 }
 
-/** Returns the mechanisms and iterations of the requested users, or of all. */
+/**
+ * Returns the mechanisms and iteration counts of the requested users. If no users are requested, returns those of all
+ * users.
+ */
 export function describeScramCredentials(
   image: ScramImage,
   request: DescribeUserScramCredentialsRequest,

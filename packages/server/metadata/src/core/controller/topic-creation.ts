@@ -84,7 +84,8 @@ export class TopicCreation {
     const records: MetadataRecord[] = [];
     const results: CreatableTopicResult[] = [];
     for (const topic of accepted) {
-      // Restoring is allowed only in a request with one topic, because two restored topics could have the same ID.
+      // Restoring a topic with a given ID is allowed only if the request has a single topic. Otherwise the request
+      // could give two topics the same ID.
       const created = this.#create(context, topic, accepted.length === 1 ? access : { ...access, mayRestore: false });
       if ('error' in created) results.push(failedResult(topic.name, created.error));
       else {

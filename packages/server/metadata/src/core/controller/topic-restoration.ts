@@ -1,9 +1,9 @@
 /**
- * The extension of CreateTopics with which `skarab rebuild-tiered` restores a topic from remote storage.
+ * An extension of CreateTopics that `skarab rebuild-tiered` uses to restore a topic from remote storage.
  *
  * The extension sets the topic ID, because the object keys in remote storage contain the topic's former ID. It also
- * sets the leader epoch, because clients ignore a leader whose epoch is below the epoch of a record that they have
- * read.
+ * sets the leader epoch, because a client ignores a leader whose epoch is lower than that of a record that the client
+ * has already read.
  */
 import type { Uuid } from '@skarab/base';
 import { RESTORE_LEADER_EPOCH, RESTORE_TOPIC_ID } from '@skarab/config';

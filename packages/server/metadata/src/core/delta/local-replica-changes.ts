@@ -1,5 +1,6 @@
 /**
- * Derives the changes for one broker from a delta: replicas to delete, to lead, to follow, and their log directories.
+ * Derives from a delta what one broker must do: which replicas to delete, lead or follow, and which log directories
+ * they are in.
  *
  * Source: org.apache.kafka.image.LocalReplicaChanges, TopicDelta#localChanges.
  */
@@ -23,7 +24,7 @@ export interface LocalReplica extends LocalPartition {
 interface LocalReplicaChanges {
   /** Replicas that were removed from this broker, or whose topic was deleted. */
   readonly deletes: readonly LocalPartition[];
-  /** Partitions led by this broker with a new leader epoch; a subset of `leaders`. */
+  /** The partitions in `leaders` whose leader epoch has changed. */
   readonly electedLeaders: readonly LocalReplica[];
   /** Changed partitions that this broker leads. */
   readonly leaders: readonly LocalReplica[];

@@ -1,6 +1,4 @@
-/**
- * Changes of a map, the common part of most deltas.
- */
+/** Represents the changes to a map. Most deltas are built on it. */
 
 /** New values by key; null for removed keys. */
 export type Changes<K, V> = Map<K, V | null>;

@@ -41,7 +41,10 @@ export class MetadataDelta {
     (replayers[record.type] as Replayer<MetadataRecordType>)(this, record.data);
   }
 
-  /** Ends the replay of a snapshot over an older image by removing everything that the snapshot doesn't contain. */
+  /**
+   * Call this after replaying a snapshot on top of an older image. It removes everything that the snapshot doesn't
+   * contain.
+   */
   finishSnapshot(): void {
     this.featuresDelta().finishSnapshot();
     this.clusterDelta().finishSnapshot();

@@ -15,7 +15,7 @@ import {
 } from '../registration/partition-registration.ts';
 
 export class TopicDelta {
-  /** The topic before the changes. For a new topic, it has no partitions. */
+  /** The topic before the changes. A newly created topic has no partitions here. */
   readonly image: TopicImage;
   /** New and changed partitions by ID. */
   readonly partitionChanges = new Map<number, PartitionRegistration>();

@@ -1,5 +1,6 @@
 /**
- * The production features except `metadata.version`: their levels with dependencies, and the defaults for new clusters.
+ * Defines the production features other than `metadata.version`: their levels, the dependencies of each level, and the
+ * default levels for new clusters.
  *
  * Source: org.apache.kafka.server.common.Feature and its FeatureVersion enums of 4.3.1; KIP-584, KIP-1022.
  */
@@ -22,11 +23,11 @@ interface FeatureLevel {
   readonly level: number;
   /** The lowest metadata version at which a new cluster has this level by default. */
   readonly bootstrapMetadataVersion: number;
-  /** Minimum levels of other features. */
+  /** The minimum levels of other features that this level requires. */
   readonly dependencies: Readonly<Record<string, number>>;
 }
 
-/** A feature with its levels in ascending order, all of which are stable in 4.3.1. */
+/** A feature and its levels, in ascending order. All the levels are stable in Kafka 4.3.1. */
 export interface Feature {
   readonly name: string;
   readonly levels: readonly FeatureLevel[];

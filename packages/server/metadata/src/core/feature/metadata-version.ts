@@ -84,7 +84,8 @@ export function isProductionMetadataVersion(level: number): boolean {
 }
 
 /**
- * Parses a full name (`3.7-IV2`) or a release (`4.3`, `4.3.1`), which stands for its newest stable level.
+ * Parses a metadata version. Accepts a full name such as `3.7-IV2`, or a release such as `4.3` or `4.3.1`. A release
+ * stands for its newest stable level.
  *
  * @throws KafkaError UNKNOWN_METADATA_VERSION.
  */

@@ -74,8 +74,8 @@ function stable(level: number, isUnstableEnabled: boolean): number {
 }
 
 /**
- * Returns the level of `kraft.version`, which depends on whether the quorum is static or dynamic. A level that the
- * request specifies must agree with that.
+ * Returns the level of `kraft.version`, which is determined by whether the quorum is static or dynamic. If the request
+ * specifies a level, it must be that same level.
  */
 function kraftLevel({ featureLevels, hasDynamicQuorum }: LevelRequest): number {
   const level = featureLevels.get(KRAFT_VERSION_FEATURE);

@@ -1,5 +1,6 @@
 /**
- * Client quotas by entity: a user, a client ID, both, or an IP address. A null name is the default entity of its type.
+ * The client quotas of each entity. An entity is a user, a client ID, a user and client ID pair, or an IP address. A
+ * null name stands for the default entity of its type.
  *
  * Source: org.apache.kafka.image.ClientQuotasImage, org.apache.kafka.common.quota.ClientQuotaEntity; KIP-546, KIP-612.
  */
@@ -23,12 +24,12 @@ export interface ClientQuotasImage {
 
 export const EMPTY_CLIENT_QUOTAS: ClientQuotasImage = { entities: new Map() };
 
-/** Converts an entity from the structs of messages. */
+/** Converts an entity from its wire format, a list of types and names, to a `QuotaEntity`. */
 export function quotaEntityOf(parts: readonly { entityType: string; entityName: string | null }[]): QuotaEntity {
   return new Map(parts.map((part) => [part.entityType, part.entityName]));
 }
 
-/** Converts an entity to the structs of messages. */
+/** Converts a `QuotaEntity` to its wire format, a list of types and names. */
 export function quotaEntityStructs(entity: QuotaEntity): { entityType: string; entityName: string | null }[] {
   return [...entity].map(([entityType, entityName]) => ({ entityType, entityName }));
 }

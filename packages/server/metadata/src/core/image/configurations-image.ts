@@ -37,7 +37,10 @@ export class ConfigurationsImage {
     return this.get(ConfigResourceType.BROKER, '');
   }
 
-  /** Returns the image with the configurations of `resource` replaced; empty `data` removes it. */
+  /**
+   * Returns a copy of the image in which `resource` has the configurations `data`. If `data` is empty, the resource is
+   * removed.
+   */
   with(resource: ConfigResource, data: ReadonlyMap<string, string>): ConfigurationsImage {
     const key = keyOf(resource.type, resource.name);
     return new ConfigurationsImage(
@@ -57,7 +60,9 @@ export function keyOf(type: ConfigResourceType, name: string): string {
   return `${type}:${name}`;
 }
 
-/** Converts a number from a message; types that this version doesn't support become `UNKNOWN`. */
+/**
+ * Converts the resource type number of a request or record. Types that this version doesn't support become `UNKNOWN`.
+ */
 export function configResourceTypeOf(id: number): ConfigResourceType {
   return Object.values(ConfigResourceType).find((type) => type === id) ?? ConfigResourceType.UNKNOWN;
 }

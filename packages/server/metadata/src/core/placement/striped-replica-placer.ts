@@ -25,7 +25,10 @@ interface PlacementSpec {
   readonly replicationFactor: number;
 }
 
-/** Replica lists in partition order, or Kafka's message for an impossible placement. */
+/**
+ * The replica list of each partition, in partition order. If the placement is impossible, JVM Kafka's error message
+ * instead.
+ */
 type Placement =
   | { readonly ok: true; readonly assignments: readonly (readonly number[])[] }
   | { readonly ok: false; readonly reason: string };

@@ -1,9 +1,10 @@
 /**
  * Finds the quota that applies to a client, and the clients that share that quota.
  *
- * There are eight kinds of quota entities, from user plus client ID down to the default client ID, and the most
- * specific matching entity applies. If the entity has a user part, each user has a separate quota. If it has a client
- * ID part, each client ID has a separate quota. This also holds for default entities.
+ * There are eight kinds of quota entities. The most specific one names both a user and a client ID, and the least
+ * specific one is the default client ID. The most specific entity that matches the client applies. If the entity has a
+ * user part, each user has a separate quota. If it has a client ID part, each client ID has a separate quota. This also
+ * holds for default entities.
  * Source: org.apache.kafka.server.quota.ClientQuotaManager; KIP-55.
  */
 import { type ClientQuotasImage, QuotaEntityType } from '../image/client-quotas-image.ts';
@@ -27,7 +28,7 @@ interface ClientQuotaLimit {
  */
 type Name = string | null | undefined;
 
-/** The quotas of one key, such as `producer_byte_rate`. */
+/** The limits that all entities have for one quota key, such as `producer_byte_rate`. */
 export class ClientQuotaLimits {
   readonly #byUser = new Map<Name, Map<Name, number>>();
 

@@ -17,7 +17,7 @@ import { TokenBucket } from './token-bucket.ts';
 const KEY = 'controller_mutation_rate';
 const MIN_PURGE_SIZE = 64;
 
-/** The quota of one request. */
+/** The mutation quota as it applies to one request. */
 interface MutationQuota {
   /**
    * Charges created or deleted partitions to the quota. Returns null if the quota allows them, and otherwise the number
@@ -117,8 +117,8 @@ export class MutationQuotas {
   }
 
   /**
-   * Removes the buckets that are full, because they equal a new bucket. This runs only once the number of buckets has
-   * doubled since the last purge.
+   * Removes the buckets that are full, because a full bucket is the same as a newly created one. The purge runs only
+   * when the number of buckets has doubled since the last purge.
    */
   #purge(limit: number, nowMs: number): void {
     if (this.#buckets.size < this.#purgeAt) return;

@@ -17,7 +17,7 @@ export class TokenBucket {
     this.#burstSeconds = burstSeconds;
   }
 
-  /** Returns the number of milliseconds until the number of permits is no longer negative. */
+  /** Returns how many milliseconds it takes until a negative number of permits is back at zero. */
   debtMs(ratePerSecond: number, nowMs: number): number {
     const tokens = this.tokens(ratePerSecond, nowMs);
     return tokens >= 0 ? 0 : Math.min(Math.round((-tokens / ratePerSecond) * 1000), MAX_DEBT_MS);

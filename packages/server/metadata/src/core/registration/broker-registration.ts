@@ -63,7 +63,7 @@ export function brokerFromRecord(record: RegisterBrokerRecord): BrokerRegistrati
   };
 }
 
-/** Converts feature ranges from the structs of messages and records. */
+/** Converts feature ranges from the format of requests and records to a map by feature name. */
 export function featureRanges(
   features: readonly { name: string; minSupportedVersion: number; maxSupportedVersion: number }[],
 ): Map<string, VersionRange> {
@@ -113,7 +113,7 @@ export function brokerToRecord(broker: BrokerRegistration, options: ImageWriterO
   return { type: 'RegisterBrokerRecord', version: registerBrokerRecordVersion(options.metadataVersion), data };
 }
 
-/** Converts feature ranges to the structs of messages and records. */
+/** Converts a map of feature ranges to the format of requests and records. */
 export function featureStructs(
   ranges: ReadonlyMap<string, VersionRange>,
 ): { name: string; minSupportedVersion: number; maxSupportedVersion: number }[] {

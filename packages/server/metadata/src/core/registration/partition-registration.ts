@@ -53,7 +53,10 @@ function recoveryState(value: number): LeaderRecoveryState {
   return value;
 }
 
-/** Returns one directory ID per replica; `MIGRATING_DIRECTORY` for partitions without directories. */
+/**
+ * Returns one directory ID per replica. If the partition has no directory IDs, every replica gets
+ * `MIGRATING_DIRECTORY`.
+ */
 function directoriesOf(directories: readonly Uuid[] | null, replicaCount: number): readonly Uuid[] {
   if (directories === null || directories.every((id) => id === MIGRATING_DIRECTORY)) {
     return Array.from({ length: replicaCount }, () => MIGRATING_DIRECTORY);

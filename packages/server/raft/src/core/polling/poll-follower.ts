@@ -78,8 +78,8 @@ function fetch(quorum: Quorum, role: FollowerRole, leader: NodeAddress): number 
   }
   if (connections.isBackingOff(leader, nowMs)) {
     const readyMs = connections.readyAtMs(leader, nowMs);
-    // After the leader has refused a connection, a voter retries the leader instead of the bootstrap servers. The retry
-    // quickly shows whether the leader's process has ended.
+    // After the leader has refused a connection, a voter tries the leader again instead of asking the bootstrap
+    // servers. That quickly shows whether the leader's process has ended.
     return role.isLeaderSuspect && quorum.mayStartElection ? readyMs : Math.min(findLeader(quorum), readyMs);
   }
   const waitingUntilMs = connections.waitingUntilMs(nowMs);

@@ -14,8 +14,8 @@ export function sendWhenReady(quorum: Quorum, destination: NodeAddress, build: (
 }
 
 /**
- * Looks for the leader by fetching from any bootstrap server, which either is the leader or names the leader in its
- * response. Returns the time at which the next attempt is possible.
+ * Looks for the leader by fetching from any bootstrap server. That server is either the leader itself, or names the
+ * leader in its response. Returns the time at which the next attempt is possible.
  */
 export function findLeader(quorum: Quorum): number {
   const { connections, nowMs } = quorum;

@@ -46,8 +46,8 @@ export class LeaderRole implements RoleBase {
   readonly leaderId: number;
   readonly leaderEndpoints: readonly VoterEndpoint[];
   /**
-   * With `kraft.version` 0, the log cannot contain voter updates. So this in-memory set holds the voters as
-   * UpdateRaftVoter has updated them in this epoch.
+   * The voter set, including the updates from UpdateRaftVoter requests in this epoch. It is kept in memory because with
+   * `kraft.version` 0 the log cannot contain such updates.
    */
   volatileVoters: VoterSet;
   /** The voter that is being added or removed. */
@@ -126,7 +126,7 @@ export class LeaderRole implements RoleBase {
       .map(({ key }) => key);
   }
 
-  /** Voters without a recent fetch, which may not know about this epoch. */
+  /** Returns the voters that have not fetched recently. They may not know about this epoch. */
   unawareVoters(nowMs: number): readonly ReplicaKey[] {
     return [...this.#voters.values()]
       .filter(({ key, lastFetchMs }) => key.id !== this.#local.id && nowMs - lastFetchMs >= this.#beginQuorumTimeoutMs)

@@ -96,8 +96,8 @@ export function rejectParkedFetches(quorum: Quorum): void {
 }
 
 /**
- * Tries to respond to a fetch, and returns whether it did. It does not respond if there is nothing to return and the
- * fetch may still wait.
+ * Responds to a fetch, unless there is nothing to return and the fetch may still wait. Returns whether it has
+ * responded.
  */
 function tryComplete(quorum: Quorum, fetch: ParkedFetch, mustRespond: boolean): boolean {
   const { token, context, replica, fetchOffset, maxBytes } = fetch;

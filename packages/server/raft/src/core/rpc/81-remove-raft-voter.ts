@@ -1,6 +1,6 @@
 /**
- * RemoveRaftVoter: the leader writes a new voter set that lacks the given voter. If the leader removes itself, it
- * resigns afterwards.
+ * RemoveRaftVoter: the leader writes a new voter set without the given voter. If the leader removes itself, it resigns
+ * afterwards.
  *
  * With auto-join, a controller whose disk was replaced sends this request to remove the voter entry of its old disk.
  * Source: KafkaRaftClient (handleRemoveVoterRequest, handleRemoveVoterResponse), internals.RemoveVoterHandler; KIP-853,

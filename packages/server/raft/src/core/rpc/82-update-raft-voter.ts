@@ -64,7 +64,10 @@ function updateVoter(quorum: Quorum, role: LeaderRole, voter: VoterNode): ErrorC
   return ErrorCode.NONE;
 }
 
-/** Returns the voter set to update, or null while another change is pending or this epoch has no high watermark. */
+/**
+ * Returns the voter set that an update must be applied to. Returns null while another change is pending, or while this
+ * epoch has no high watermark yet.
+ */
 function votersToUpdate({ history }: Quorum, role: LeaderRole): VoterSet | null {
   const { pendingChange, highWatermark, volatileVoters } = role;
   const { kraftVersion, voters, votersOffset } = history;

@@ -41,8 +41,8 @@ export function handleCommonResponse(quorum: Quorum, errorCode: ErrorCode, leade
   const isUnknown = leaderId === null || (leaderEndpoints.length === 0 && leaderId !== quorum.local.key.id);
   if (leader.leaderId >= 0 && isUnknown) {
     if (!followIfNewer(quorum, leader)) return 'backOff';
-    // An observer may discover the leader and receive records in the same response, so the API must still handle the
-    // rest of a successful response.
+    // Return null for a successful response, so that its API handler still processes it. An observer may discover the
+    // leader and receive records in the same response.
     return errorCode === ErrorCode.NONE ? null : 'retry';
   }
 

@@ -60,7 +60,7 @@ class RaftSimulation {
   readonly #nodes: SimulatedNode[];
   readonly #leaders = new Map<number, number>();
   readonly #highWatermarks = new Map<SimulatedNode, { raft: object | null; offset: number }>();
-  /** The voters of each node before the current event. */
+  /** The voter set that each node had before the current event. */
   readonly #votersBefore = new Map<SimulatedNode, VoterSet>();
   #violation: Error | null = null;
   #traceHash = 0;
@@ -119,7 +119,7 @@ class RaftSimulation {
     };
   }
 
-  /** Schedules each kind of fault with its mean interval in milliseconds. */
+  /** Schedules each kind of fault to occur at random intervals. The numbers are the mean intervals in milliseconds. */
   #beginFaults(): void {
     const network = this.#network;
     const random = this.#random;
@@ -273,8 +273,8 @@ class RaftSimulation {
   }
 
   /**
-   * Replaces the disk of one node, but only while no other voter has lost its disk. That way a majority of the voters
-   * keeps its data until the node is a voter again.
+   * Replaces the disk of one node, but only if no other voter is currently missing its disk. So a majority of the
+   * voters keeps its data until this node has become a voter again.
    */
   #replaceDisk(): void {
     const leader = this.#leaderOf();

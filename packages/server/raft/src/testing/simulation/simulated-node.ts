@@ -1,6 +1,4 @@
-/**
- * A simulated node: its disk survives while its processes start and stop.
- */
+/** A simulated node. Its process can be stopped and started, and its disk survives those restarts. */
 import { type Random, silentLogger, type Uuid } from '@skarab/base';
 import { ApiKey } from '@skarab/protocol';
 import { BOOTSTRAP_SNAPSHOT_ID, SNAPSHOT_SUFFIX, snapshotName } from '../../core/offset-and-epoch.ts';

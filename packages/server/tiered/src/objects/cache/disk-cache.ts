@@ -2,8 +2,8 @@
  * A disk cache for pages. Its single file is a ring of slots, in which a new page replaces the oldest page. The file is
  * not reused after a restart.
  *
- * Every read is verified against a checksum in memory. So a slot that is overwritten during the read, or a bad disk,
- * causes only a cache miss.
+ * Every read is verified against a checksum that is kept in memory. So if a slot is overwritten during the read, or the
+ * disk returns bad data, the result is only a cache miss.
  */
 import { type Clock, ConfigError, type Logger, withDeadline } from '@skarab/base';
 import { crc32c } from '@skarab/records';

@@ -1,6 +1,6 @@
 /**
- * Starts downloads within limits on their number and memory. Downloads that a reader waits for have priority over
- * prefetches.
+ * Schedules downloads, and limits how many run at once and how much memory they use. Downloads that a reader waits for
+ * have priority over prefetches.
  */
 
 export interface QueuedDownload {

@@ -1,9 +1,9 @@
 /**
- * Recognizes sequential readers, whose reads each begin near the end of their previous read. Divides the prefetch
- * memory among these readers.
+ * Recognizes sequential readers, and divides the prefetch memory among them. A reader is sequential if each of its
+ * reads begins near the end of the previous one.
  *
- * A reader's prefetch window grows with what it has read, so that a single fetch prefetches little. All windows
- * together fit into the cache.
+ * A reader's prefetch window grows with the amount that it has read, so that a single fetch prefetches little. All
+ * windows together fit into the cache.
  */
 import type { StoredSegment } from '../segment-store.ts';
 
@@ -37,7 +37,10 @@ export class Readers {
     return this.#budget / Math.max(1, this.#readers.size);
   }
 
-  /** Records a read from `start` to `end`. Returns the reader whose earlier reads it continues, or a new reader. */
+  /**
+   * Records a read from `start` to `end`. If it continues the reads of a known reader, returns that reader. Otherwise
+   * returns a new reader.
+   */
   advance(segment: StoredSegment, start: number, end: number, nowMs: number): Reader {
     let found: Reader | undefined;
     for (const reader of this.#readers) {

@@ -6,7 +6,7 @@ import { Buffer } from 'node:buffer';
 import { decompress } from '@skarab/records';
 import { frameOptions, zlib } from './zstd.ts';
 
-/** The bytes for the count, the minimum size and the width. */
+/** The size in bytes of the first three fields: the count, the minimum size and the delta width. */
 const HEADER_SIZE = 9;
 
 /**

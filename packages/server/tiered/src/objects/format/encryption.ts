@@ -59,7 +59,8 @@ export class KeyRing {
   }
 
   /**
-   * Creates a data key from `node:crypto`, because the node's injected `Random` need not be cryptographically secure.
+   * Generates a data key with `node:crypto`. The node's injected `Random` is not used, because it may not be
+   * cryptographically secure.
    */
   newKey(pairId: string): DataKey & { readonly wrapped: WrappedKey } {
     const [key, aad] = [crypto().randomBytes(32), crypto().randomBytes(32)];

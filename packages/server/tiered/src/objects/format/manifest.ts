@@ -106,8 +106,8 @@ export function encodeManifest(
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Returns what a manifest says about the records of its segment. Aiven's plugin writes the same fields. Throws if they
- * are invalid.
+ * Decodes the manifest fields that describe the segment's records. Aiven's plugin writes the same fields. Throws if
+ * they are invalid.
  */
 export function decodeSummary(bytes: Buffer, startOffset: number): SegmentSummary {
   const { chunkIndex, segmentIndexes, remoteLogSegmentMetadata } = fieldsOf(JSON.parse(bytes.toString()));

@@ -18,7 +18,7 @@ const KEY = /^([\w.-]+)-([\w-]{22})\/(\d+)\/(\d{20})-([\w-]{22})\.(?:log|indexes
 
 export const MANIFEST_SUFFIX = '.rsm-manifest';
 
-/** Returns the part of an object key, after the configured prefix, that all objects of a partition share. */
+/** Returns the key prefix that all objects of a partition share, without the configured prefix that precedes it. */
 export function directoryOf({
   topic,
   topicId,

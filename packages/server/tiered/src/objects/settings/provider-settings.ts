@@ -46,7 +46,7 @@ export const s3Settings = {
   ]),
   /** Replaces `request.timeout.ms`. */
   attemptTimeoutMs: integer('storage.s3.api.call.attempt.timeout', undefined, 1),
-  /** Replaces `request.timeout.ms`, unless the setting above does. */
+  /** Overrides `request.timeout.ms`, unless `storage.s3.api.call.attempt.timeout` is set. */
   callTimeoutMs: integer('storage.s3.api.call.timeout', undefined, 1),
   /** The ID of an access key. */
   accessKeyId: secret(name('storage.aws.access.key.id')),
@@ -59,7 +59,10 @@ export const s3Settings = {
    * again every ten seconds.
    */
   credentialsFile: name('storage.aws.credentials.file'),
-  /** A provider that is part of the default chain of AWS. The whole chain is used, whichever is named. */
+  /**
+   * The class name of a credentials provider in the default AWS provider chain. Whichever provider is named, the whole
+   * chain is used.
+   */
   providerClass: checkedText(
     'storage.aws.credentials.provider.class',
     'a class of the SDK of AWS that finds credentials in the environment, a profile, a web identity, the container or the instance',
@@ -90,7 +93,10 @@ export const gcsSettings = {
   credentialsJson: secret(name('storage.gcs.credentials.json')),
   /** A file with credentials, or with JSON that has only an `access_token`. It is read again every ten seconds. */
   credentialsPath: name('storage.gcs.credentials.path'),
-  /** With false and no other credentials, requests are anonymous, as emulators expect. */
+  /**
+   * Whether to use the Application Default Credentials. If this is false and no other credentials are set, requests are
+   * anonymous, which is what emulators expect.
+   */
   usesDefaultCredentials: flag('storage.gcs.credentials.default', true),
 };
 
@@ -107,7 +113,7 @@ export const azureSettings = {
   accountKey: secret(name('storage.azure.account.key')),
   /** A shared access signature. */
   sasToken: secret(name('storage.azure.sas.token')),
-  /** Replaces account, key, token and endpoint. */
+  /** A connection string. It is used instead of the account, key, token and endpoint settings. */
   connectionString: secret(name('storage.azure.connection.string')),
   /** The address of the account. Default: `https://ACCOUNT.blob.core.windows.net`. */
   endpoint: endpoint('storage.azure.endpoint.url'),

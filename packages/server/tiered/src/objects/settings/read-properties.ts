@@ -1,4 +1,4 @@
-/** Reads and checks the settings of the store as a whole. */
+/** Reads all the store's settings, and checks that they are consistent with each other. */
 import { ConfigError, memoryShare } from '@skarab/base';
 import { misspelledName } from '@skarab/config';
 import { readSettings, type Setting, type SettingsOf, withFullName } from '@skarab/config/settings';

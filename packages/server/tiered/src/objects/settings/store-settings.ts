@@ -42,8 +42,8 @@ export const layoutSettings = {
   /** The format of the objects. The plugin's `iceberg` is not supported. */
   format: choice('segment.format', 'kafka', ['kafka']),
   /**
-   * The fields stored in the custom metadata of a new segment: its size in the store, its key prefix, its object key.
-   * With the prefix, the segment stays readable after `key.prefix` has changed.
+   * The fields to store in the custom metadata of a new segment. The choices are its size in the store, its key prefix
+   * and its object key. If the prefix is stored, the segment stays readable after `key.prefix` has changed.
    */
   customFields: {
     ...list('custom.metadata.fields.include', []),
@@ -92,9 +92,15 @@ export const transformSettings = {
 export const cacheSettings = {
   /** Whether chunks are also cached on disk. They are always cached in memory. */
   cacheClass: optionalChoice('fetch.chunk.cache.class', [`${PLUGIN}.fetch.cache.MemoryChunkCache`, DISK_CACHE_CLASS]),
-  /** The directory of the cache on disk. Without `fetch.chunk.cache.class`, it turns that cache on. */
+  /**
+   * The directory of the disk cache. If `fetch.chunk.cache.class` is not set, setting this directory enables the disk
+   * cache.
+   */
   cachePath: text('fetch.chunk.cache.path', undefined),
-  /** The size in bytes of the cache on disk if there is one (default: 1 GiB), or else of the cache in memory. */
+  /**
+   * The size of the chunk cache in bytes. If the disk cache is enabled, this is its size (default: 1 GiB). Otherwise it
+   * is the size of the memory cache.
+   */
   cacheSize: limit('fetch.chunk.cache.size', undefined),
   /**
    * The size in bytes of the cache in memory, unless `fetch.chunk.cache.size` sets it. It includes downloads in flight.
@@ -102,7 +108,8 @@ export const cacheSettings = {
    */
   memorySize: limit('fetch.chunk.cache.memory.size', 64 << 20),
   /**
-   * How many bytes are prefetched for one reader. All readers share 70% of the memory cache, which is also the default.
+   * The maximum number of bytes that are prefetched for one reader. Prefetching for all readers together never uses
+   * more than 70% of the memory cache. Default: 70% of the memory cache.
    */
   prefetchSize: integer('fetch.chunk.cache.prefetch.max.size', undefined),
   /**
@@ -116,7 +123,7 @@ export const cacheSettings = {
   indexCacheSize: limit('fetch.indexes.cache.size', 10 << 20),
   /** How long an unused index stays in its cache. */
   indexRetentionMs: limit('fetch.indexes.cache.retention.ms', 600_000),
-  /** How many manifests are cached. Together they take at most 8 KiB times this number. */
+  /** How many manifests are cached. Their total size is also limited, to 8 KiB multiplied by this number. */
   manifestCacheLength: limit('fetch.manifest.cache.size', 1000),
   /** How long an unused manifest stays in its cache. */
   manifestRetentionMs: limit('fetch.manifest.cache.retention.ms', 3_600_000),
