@@ -21,8 +21,8 @@ export class ClientError extends KafkaError {
   /** Whether the transaction must be aborted. The producer can then begin another one. */
   readonly abortable: boolean;
   /**
-   * Whether the client has become unusable. Create a new client only if that is safe: a fenced producer has already
-   * been replaced by another.
+   * Whether the client has become unusable. Creating a new client is not always safe. For example, if a producer was
+   * fenced, another producer has already replaced it.
    */
   readonly fatal: boolean;
 
@@ -73,7 +73,7 @@ export function clientError(what: string, error: unknown, options: ClientErrorOp
   return new ClientError(code, `${what}: ${reason}${advice}`, { retriable, cause: error, ...options });
 }
 
-/** Returns a `KafkaError` unchanged, and wraps any other error in one with the code UNEXPECTED. */
+/** Returns a `KafkaError` unchanged. Wraps any other error in a `KafkaError` with the code UNEXPECTED. */
 export function toKafkaError(error: unknown): KafkaError {
   if (error instanceof KafkaError) return error;
   return new KafkaError('UNEXPECTED', error instanceof Error ? error.message : String(error), { cause: error });

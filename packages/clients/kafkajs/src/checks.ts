@@ -1,6 +1,6 @@
 /**
- * Validates arguments from plain JavaScript. The error messages are those of kafkajs, because applications match on
- * them.
+ * Validates arguments from plain JavaScript. The error messages are the same as in kafkajs, because applications match
+ * on them.
  */
 import { KafkaJSNonRetriableError } from './errors.ts';
 

@@ -186,7 +186,7 @@ export class Cluster implements AssignerCluster {
     return partitions;
   }
 
-  /** Requests the partitions of a topic again. Until they arrive, `partitionsOf` returns the known ones. */
+  /** Requests a topic's partitions again. Until the response arrives, `partitionsOf` returns the cached partitions. */
   async refresh(name: string): Promise<void> {
     const known = this.#topics.get(name);
     if (known === undefined || this.#refreshed.has(name)) return;

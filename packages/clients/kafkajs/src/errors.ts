@@ -59,7 +59,7 @@ export class KafkaJSProtocolError extends KafkaJSError {
   readonly type: string;
   readonly code: number;
 
-  /** Also accepts a string or an error, because the tests of applications construct it that way. */
+  /** `reason` may also be a string or an `Error`, because application tests construct this error from those types. */
   constructor(reason: ProtocolFailure | Error | string, options: ErrorOptions = {}) {
     const failure = (typeof reason === 'string' ? { message: reason } : reason) as ProtocolFailure;
     super(failure.message, {
@@ -388,7 +388,7 @@ export class KafkaJSAlterPartitionReassignmentsError extends KafkaJSProtocolErro
   }
 }
 
-/** A call about several items has failed for some of them. `errors` has one error for each. */
+/** A call has failed for some of its items, such as topics. `errors` has one error for each failed item. */
 export class KafkaJSAggregateError extends Error {
   override name = 'KafkaJSAggregateError';
   readonly errors: readonly Error[];

@@ -31,7 +31,7 @@ interface BatchProgress {
   lastOffset: string;
 }
 
-/** Partitions by topic. */
+/** Maps each topic name to its assigned partition numbers. */
 export interface IMemberAssignment {
   [topic: string]: number[];
 }
@@ -49,7 +49,7 @@ export type RequestTimeoutEvent = InstrumentationEvent<SentRequest>;
 /** The size of a connection's request queue has changed. The size counts all requests in flight except the oldest. */
 export type RequestQueueSizeEvent = InstrumentationEvent<{ broker: string; clientId: string; queueSize: number }>;
 
-/** A liveness signal, which a member emits every `heartbeatInterval` unless its heartbeats have stalled. */
+/** A liveness signal. A consumer emits this event every `heartbeatInterval` unless its heartbeats have stalled. */
 export type ConsumerHeartbeatEvent = InstrumentationEvent<Member & { groupGenerationId: number }>;
 /** The consumer has committed offsets. */
 export type ConsumerCommitOffsetsEvent = InstrumentationEvent<

@@ -50,7 +50,7 @@ export interface KafkaConfig {
   enforceRequestTimeout?: boolean | undefined;
   /** How failed calls are retried, unless a producer, consumer or admin client overrides it. */
   retry?: RetryOptions | undefined;
-  /** Opens the sockets to brokers, such as through a proxy. Default: `net.connect` or `tls.connect`. */
+  /** Opens the sockets to brokers, for example through a proxy. Default: `net.connect` or `tls.connect`. */
   socketFactory?: ISocketFactory | undefined;
   /** The most detailed level that is logged. The environment variable KAFKAJS_LOG_LEVEL overrides it. Default: INFO. */
   logLevel?: logLevel | undefined;

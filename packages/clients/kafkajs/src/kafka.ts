@@ -33,8 +33,8 @@ export class Client {
   readonly #logger: Logger;
   readonly #members = new LocalMembers();
   /**
-   * The brokers that any client has seen. A later client uses them to find the cluster after the brokers in the option
-   * `brokers` have left.
+   * The brokers that any client of this object has seen. A later client uses them to find the cluster if the bootstrap
+   * brokers (the option `brokers`) no longer exist.
    */
   readonly #seen: SeenBrokers = { addresses: [] };
 

@@ -46,7 +46,10 @@ export interface Logger {
    * `setLogLevel`.
    */
   namespace(namespace: string, level?: logLevel): Logger;
-  /** Changes the level of all related loggers that have no level of their own. */
+  /**
+   * Changes the level of the root logger and of all its namespace loggers, except loggers that were created with their
+   * own level.
+   */
   setLogLevel(level: logLevel): void;
 }
 

@@ -7,7 +7,7 @@
 import type { Address } from '@skarab/connections';
 import { ApiKey, apiInfo } from '@skarab/protocol';
 
-/** FETCH_START and FETCH are events of consumers only. */
+/** The events of a connection. Only consumers emit FETCH_START and FETCH. */
 export type NetworkEvent = 'REQUEST' | 'REQUEST_TIMEOUT' | 'REQUEST_QUEUE_SIZE' | 'FETCH_START' | 'FETCH';
 export type NetworkObserver = (event: NetworkEvent, payload: object) => void;
 
@@ -36,7 +36,7 @@ export class ObservedRequests {
     if (this.#inFlight.size > 1) this.#reportQueue();
   }
 
-  /** `size` is that of the response, in bytes. */
+  /** `size` is the size of the response in bytes. */
   onResponse(correlationId: number, size: number): void {
     const request = this.#inFlight.get(correlationId);
     if (request === undefined) return;

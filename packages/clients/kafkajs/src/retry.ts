@@ -12,9 +12,9 @@ export interface RetryOptions {
   factor?: number;
   /** The factor by which the delay grows with each retry. Default: 2. */
   multiplier?: number;
-  /** How often a call is retried after its first attempt. Default: 5. */
+  /** How many times a call is retried after its first attempt. Default: 5. */
   retries?: number;
-  /** Whether a consumer restarts after an error that has persisted through all retries. */
+  /** Decides whether a consumer restarts after an error that has persisted through all retries. */
   restartOnFailure?: (error: Error) => Promise<boolean>;
 }
 

@@ -1,5 +1,6 @@
 /**
- * Opens connections with the options of Node's `tls.connect`, or with a socket factory of the application.
+ * Opens connections, either by passing the application's TLS options to Node's `tls.connect`, or by calling the
+ * application's socket factory.
  */
 import { isIP, type Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
@@ -41,7 +42,7 @@ export function socketDialer(
       socket.on('data', (chunk) => events.onBytes(chunk as Buffer, chunk.length));
       socket.on('error', (error) => {
         failure = error;
-        // Node.js leaves a socket open after a TLS record that cannot be decrypted.
+        // Destroy the socket explicitly, because Node.js leaves it open after a TLS record fails to decrypt.
         socket.destroy();
       });
       socket.on('end', () => socket.destroy());

@@ -1,6 +1,4 @@
-/**
- * Translates errors of the client into those of kafkajs.
- */
+/** Translates the errors of @skarab/client into kafkajs errors. */
 import { KafkaError, TransportError } from '@skarab/base';
 import { ApiError, defaultErrorMessage, type ErrorCode, errorName, isRetriable } from '@skarab/protocol';
 import {

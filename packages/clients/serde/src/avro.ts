@@ -10,13 +10,13 @@ import { SchemaSerde, type SerdeOptions } from './schema-serde.ts';
 /** The options of `avro`. */
 export interface AvroOptions extends SerdeOptions {
   /**
-   * The schema for writing records. It is also the reader schema, to which records with other schema versions are
-   * converted. By default, each record is read with the schema that it was written with.
+   * The schema for writing records. It is also the reader schema: records that were written with other schema versions
+   * are converted to it. By default, each record is read with the schema that it was written with.
    */
   readonly schema?: string | object | undefined;
   /** The registered schemas that define the types to which `schema` refers. */
   readonly references?: readonly SchemaReference[] | undefined;
-  /** Conversions for logical types, by name. They add to the built-in conversions or replace them. */
+  /** Conversions for logical types, keyed by logical type name. They extend or override the built-in conversions. */
   readonly logicalTypes?: LogicalTypes | undefined;
 }
 

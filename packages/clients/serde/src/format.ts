@@ -1,5 +1,5 @@
 /**
- * The building blocks with which other packages of this repository implement their own serdes. This entry point is not
+ * The building blocks that other packages in this repository use to implement their own serdes. This entry point is not
  * published.
  */
 import type { AvroType, JsonNode } from '@skarab/schemas';

@@ -27,7 +27,7 @@ import type { RegisteredSchema, SchemaRegistry } from './registry/schema-registr
 import { SerializationError } from './serialization-error.ts';
 
 /**
- * Serializes a JSON value, prefixed with its schema's ID.
+ * Serializes a JSON value, and prefixes the result with the schema ID.
  *
  * @throws SerializationError if the value does not fit the schema.
  */
@@ -76,7 +76,7 @@ export class JsonCodec {
   }
 
   /**
-   * Returns a function that writes values with a schema and its ID.
+   * Returns a function that serializes values using the given schema and prefixes them with the schema ID.
    *
    * @throws RegistryError
    * @throws SchemaError

@@ -42,7 +42,7 @@ const INHERITED = new RegExp(`"(${Object.getOwnPropertyNames(Object.prototype).j
 export type Validator = (value: unknown) => void;
 
 /**
- * Loads the validator, which is large, when it is first needed.
+ * Compiles a validator for the schema. The validator library is large, so it is loaded only on the first call.
  *
  * @throws SchemaError
  */

@@ -14,7 +14,10 @@ export type PayloadReader<Out> = (bytes: Uint8Array, at: number) => Out;
 
 /** The part of a serde that is specific to one schema language. */
 export interface SchemaFormat<In, Out> {
-  /** The full name of the message, if the application has chosen one. Otherwise, the schema's own name applies. */
+  /**
+   * The full name of the Protobuf message, if the application has chosen one. Otherwise, the name is taken from the
+   * schema.
+   */
   readonly name?: string | undefined;
   /**
    * True if `reader` uses generated code, and so needs no application schema. The serde then does not call `definition`

@@ -22,7 +22,10 @@ import { SerializationError } from './serialization-error.ts';
 
 /** The options that `avro`, `jsonSchema` and `protobuf` have in common. */
 export interface SerdeOptions {
-  /** Registers and looks up the schemas. Share one among all serdes, so that they share its caches. */
+  /**
+   * The client that registers and looks up the schemas. Use the same client for all serdes, so that they share its
+   * caches.
+   */
   readonly registry: SchemaRegistry;
   /** How the subject of a schema is named. Default: `topic`. */
   readonly subject?: SubjectNames | SubjectNameStrategy | undefined;
@@ -31,9 +34,9 @@ export interface SerdeOptions {
    * true.
    */
   readonly autoRegister?: boolean | undefined;
-  /** Writes with the latest schema of the subject. Default: false. */
+  /** Whether to serialize values using the subject's latest schema. Default: false. */
   readonly useLatest?: boolean | undefined;
-  /** Writes with the schema that has this ID. */
+  /** If set, values are serialized using the schema with this ID. */
   readonly schemaId?: number | undefined;
   /**
    * Whether the registry normalizes the schema, so that it matches even if attributes are in another order. Default:
@@ -133,7 +136,8 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
 
     for (const version of versions) {
       const [{ id }, schema] = await this.#parsed(await registry.version(subject, version));
-      // A schema version that lacks this serde's message cannot have been written by this serde.
+      // Ignore a Protobuf schema version that lacks this serde's message type, because this serde cannot have written
+      // records with that version.
       const writer = this.#hasIndexes
         ? await Promise.resolve()
             .then(() => this.#format.writer(schema))
@@ -209,7 +213,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
     return { id: registered.id, payload, prefix: NO_PREFIX, headers: [header], untilMs };
   }
 
-  /** Returns the schema to write with, as registered and parsed. */
+  /** Returns the schema to write with, both in its registered form and in its parsed form. */
   async #schemaFor(context: SerdeContext): Promise<[RegisteredSchema, ParsedSchema]> {
     const { registry, autoRegister = true, useLatest = false, schemaId, normalize = false } = this.#options;
     if (schemaId !== undefined)

@@ -24,7 +24,7 @@ export function readUint32(bytes: Uint8Array, position: number): number {
 /**
  * Reads an int64 that must be a safe integer.
  *
- * @throws CorruptDataError with the position if it is not.
+ * @throws CorruptDataError if the value is not a safe integer. The error includes the position.
  */
 export function readInt64(bytes: Uint8Array, position: number): number {
   const value = readInt32(bytes, position) * TWO_32 + (readInt32(bytes, position + 4) >>> 0);

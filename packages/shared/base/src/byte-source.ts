@@ -1,5 +1,6 @@
 /**
- * Bytes that may not be in memory: the records of a log segment on their way to a client, whatever storage they are in.
+ * A sequence of bytes that is not necessarily in memory, such as log segment records that are about to be sent to a
+ * client. The bytes can be in any kind of storage.
  *
  * Owner: a `ByteSource` is released exactly once, by its last owner. `toBytes` and `readBytes` release it.
  */
@@ -18,7 +19,10 @@ export interface ByteSource {
    * one. If the storage is slow, the result is a promise. With `canBlock`, the call blocks instead.
    */
   readInto(offset: number, target: Uint8Array, canBlock?: boolean): number | Promise<number>;
-  /** Returns where the source starts, if it is in a file. The descriptor stays open until `release`. */
+  /**
+   * Returns the file and position at which the bytes start, or undefined if they are not in a file. The file descriptor
+   * stays open until `release`.
+   */
   fileRegion?(): FileRegion | undefined;
   /** True if the bytes are probably in the page cache, so that reading them is unlikely to wait for the disk. */
   readonly isRecent?: boolean;

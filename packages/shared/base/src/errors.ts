@@ -34,7 +34,7 @@ export class KafkaError extends Error {
   static {
     Object.defineProperty(KafkaError.prototype, BRAND, { value: true });
     // Make `instanceof` also recognize errors from another bundled copy of this file. `KafkaError` matches all such
-    // errors, and a subclass matches those that have its name.
+    // errors. A subclass matches the errors whose `name` is the name of that subclass.
     Object.defineProperty(KafkaError, Symbol.hasInstance, {
       value(this: typeof KafkaError, value: unknown): boolean {
         if (Object.prototype.isPrototypeOf.call(this.prototype, value as object)) return true;

@@ -1,6 +1,6 @@
 /**
- * Returns the value of `key`, after storing the result of `create` if there is none. Node 22 lacks
- * `Map.prototype.getOrInsertComputed`.
+ * Returns the value for `key`. If the map has none, it first stores the result of `create`. This exists because Node 22
+ * lacks `Map.prototype.getOrInsertComputed`.
  */
 export function getOrInsert<K, V>(
   map: { get(key: K): V | undefined; set(key: K, value: NoInfer<V>): unknown },

@@ -1,6 +1,6 @@
 /**
- * The part of the host's memory that belongs to this process. The nodes that are started together with `--nodes N` get
- * equal parts.
+ * Computes this process's share of the host's memory. Nodes that are started together with `--nodes N` get equal
+ * shares.
  */
 
 /** The launcher that starts several nodes on one host sets this environment variable to the number of nodes. */

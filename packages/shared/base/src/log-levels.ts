@@ -10,7 +10,9 @@
  */
 import type { LogFields, Logger } from './logger.ts';
 
-/** From the most to the least verbose. Skarab writes nothing at FATAL, so that level disables a logger. */
+/**
+ * The log levels, from the most to the least verbose. Skarab writes nothing at FATAL, so that level disables a logger.
+ */
 export const LOGGER_LEVELS = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL'] as const;
 export type LoggerLevel = (typeof LOGGER_LEVELS)[number];
 
@@ -80,7 +82,7 @@ export class LogLevels {
     return [...new Set([...this.#own.keys()].flatMap(namesFor))];
   }
 
-  /** Returns the levels that have been set, by their names. */
+  /** Returns the explicitly set levels, as pairs of logger name and level. */
   configured(): [string, LoggerLevel][] {
     return [...this.#own].filter((entry): entry is [string, LoggerLevel] => entry[1] !== undefined);
   }
@@ -95,7 +97,10 @@ export class LogLevels {
     return level;
   }
 
-  /** Sets the level of a logger. The level undefined makes the logger inherit its level again, except for `root`. */
+  /**
+   * Sets the level of a logger. Passing undefined makes the logger inherit its level again; for `root`, it has no
+   * effect.
+   */
   set(name: string, level: LoggerLevel | undefined): void {
     if (name === ROOT_LOGGER && level === undefined) return;
     this.#own.set(name, level);

@@ -1,8 +1,8 @@
 /**
- * Keeps code and state away from the other users of a machine.
+ * Protects code and state files from the other users of a machine.
  *
- * In a shared directory such as /tmp, any user can take a predictable name first, with a directory that they can change
- * or with a symbolic link. Windows gives each user a private temporary directory, so nothing is checked there.
+ * In a shared directory such as /tmp, any user can claim a predictable name first, by creating a directory that they
+ * control or a symbolic link. Windows gives each user a private temporary directory, so nothing is checked there.
  */
 import { lstatSync, mkdirSync, readlinkSync, type Stats } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,4 @@
-/**
- * Collects reports that a fast path is unavailable, from code that has no logger. The program logs each report once.
- */
+/** Lets code that has no logger report that a fast path is unavailable. The program logs each report once. */
 import type { Logger } from './logger.ts';
 
 interface SlowPath {
@@ -29,8 +27,8 @@ export function slowPaths(): SlowPath[] {
 }
 
 /**
- * Logs the slow paths that were already reported in this thread, and those reported later, until the result is disposed
- * of.
+ * Logs the slow paths that were already reported in this thread. It also logs later reports, until the returned object
+ * is disposed.
  */
 export function logSlowPaths(logger: Logger): Disposable {
   for (const path of reported.values()) log(logger, path);

@@ -1,6 +1,6 @@
 /**
- * The operating system's random number generator. Reads its device file if there is one, because loading node:crypto
- * takes much memory.
+ * The operating system's random number generator. This reads the random device file if there is one, because loading
+ * node:crypto takes a lot of memory.
  */
 import { closeSync, openSync, readSync } from 'node:fs';
 import { crypto } from './node-crypto.ts';

@@ -3,7 +3,7 @@
 const MAX_LENGTH = 249;
 const LEGAL = /^[a-zA-Z0-9._-]+$/;
 
-/** Returns Kafka's text for an invalid name, or null if it is valid. */
+/** Returns Kafka's error message for an invalid topic name, or null if the name is valid. */
 export function reasonInvalidTopicName(name: string): string | null {
   const because = 'Topic name is invalid: ';
   if (name === '') return `${because}the empty string is not allowed`;

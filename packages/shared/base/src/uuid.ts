@@ -9,7 +9,7 @@ import type { RandomBytes } from './random.ts';
 
 export type Uuid = string;
 
-/** All bits are zero: no ID. */
+/** The all-zero UUID, which means that there is no ID. */
 export const ZERO_UUID: Uuid = 'AAAAAAAAAAAAAAAAAAAAAA';
 /** The reserved topic ID of `__cluster_metadata` (0:1). */
 export const METADATA_TOPIC_ID: Uuid = 'AAAAAAAAAAAAAAAAAAAAAQ';

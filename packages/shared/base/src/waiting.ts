@@ -1,4 +1,4 @@
-/** Promises for the timers of a `Clock`. */
+/** Promise-based wrappers for the timers of a `Clock`. */
 import type { Clock } from './clock.ts';
 
 /**

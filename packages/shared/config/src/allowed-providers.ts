@@ -1,7 +1,4 @@
-/**
- * Restricts the classes of configuration providers to those that the operator lists in a system property. Source:
- * AbstractConfig.
- */
+/** Allows only the config provider classes that the operator lists in a system property. Source: AbstractConfig. */
 import { ConfigError } from '@skarab/base';
 import { type ConfigProviderFactory, providerDefinitions } from './config-variables.ts';
 

@@ -44,7 +44,7 @@ export function resolveConfigVariables(
 }
 
 /**
- * Replaces the variables in one string, and passes each to `onReplaced` with its value.
+ * Replaces the variables in one string, and calls `onReplaced` with each variable and its value.
  *
  * @throws ConfigError if a provider fails.
  */
@@ -112,7 +112,7 @@ export function providerDefinitions(properties: ReadonlyMap<string, string>): Pr
 }
 
 /**
- * Creates the providers that the properties configure, by name.
+ * Creates the providers that the properties configure, and returns them keyed by name.
  *
  * @throws ConfigError for an unknown class.
  */

@@ -1,6 +1,6 @@
 /**
- * Recognizes secrets in settings that no definition declares as passwords, such as those that a connector passes to its
- * clients.
+ * Recognizes secrets in settings that are not declared as passwords in any definition. Examples are the settings that a
+ * connector passes to its clients.
  */
 
 /**

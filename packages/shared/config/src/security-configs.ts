@@ -5,7 +5,7 @@ import type { BrokerConfigValues } from './generated/broker-configs.ts';
 import { securityConfigKeys } from './generated/security-configs.ts';
 
 /**
- * Returns the `ssl.*` and `sasl.*` configurations of a client, and ignores its others.
+ * Parses a client's `ssl.*` and `sasl.*` configurations, and ignores all other properties.
  *
  * @throws ConfigError
  */

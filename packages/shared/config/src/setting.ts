@@ -11,9 +11,9 @@
  */
 import { ConfigError } from '@skarab/base';
 
-/** The declaration of a setting. In an object of options, the setting has the type `T`. */
+/** The declaration of a setting. `T` is the type of the setting's value in an options object. */
 export interface Setting<T> {
-  /** The name in property files, which is Kafka's or Confluent's name if they have the setting. */
+  /** The setting's name in property files. If Kafka or Confluent has the same setting, this is their name for it. */
   readonly kafkaName: string;
   /** The value that applies if the setting is omitted. */
   readonly fallback: T;
@@ -43,7 +43,7 @@ export type SettingsOf<Table extends SettingTable> = {
   readonly [Name in keyof Table]: Table[Name] extends Setting<infer T> ? T : never;
 };
 
-/** What a user may set. Omitted and undefined settings have their defaults. */
+/** The options that a user may pass for a settings table. A setting that is omitted or undefined gets its default. */
 export type OptionsOf<Table extends SettingTable> = {
   readonly [Name in keyof Table]?: (Table[Name] extends Setting<infer T> ? T : never) | undefined;
 };
@@ -74,7 +74,9 @@ export function text(kafkaName: string, fallback: string | undefined): Setting<s
   return { kafkaName, fallback, values: 'a string', accepts, parse: (value) => value };
 }
 
-/** A string setting without a default, which must pass `isValid`. `values` describes the valid values. */
+/**
+ * Declares a string setting that has no default. Its value must pass `isValid`. `values` describes the valid values.
+ */
 export function checkedText(
   kafkaName: string,
   values: string,
@@ -83,7 +85,7 @@ export function checkedText(
   return { ...text(kafkaName, undefined), values, accepts: (value) => typeof value === 'string' && isValid(value) };
 }
 
-/** One of `choices`. Property files may write it in any case. */
+/** Declares a setting whose value is one of `choices`. In property files, the value is case-insensitive. */
 export function choice<const T extends string | number | undefined>(
   kafkaName: string,
   fallback: NoInfer<T>,
@@ -103,14 +105,17 @@ export function optionalChoice<const T extends string>(
   return choice<T | undefined>(kafkaName, undefined, choices);
 }
 
-/** A list of strings, which property files separate with commas. */
+/** Declares a setting whose value is a list of strings. In property files, the entries are separated by commas. */
 export function list(kafkaName: string, fallback: readonly string[]): Setting<readonly string[]> {
   const accepts = (value: unknown): boolean => Array.isArray(value) && value.every((word) => typeof word === 'string');
   const parse = (value: string): unknown => value.split(',').flatMap((word) => word.trim() || []);
   return { kafkaName, fallback, values: 'a list, separated by commas', accepts, parse };
 }
 
-/** A list, empty by default, whose entries must pass `isValid`. `values` describes the valid entries. */
+/**
+ * Declares a list setting that is empty by default. Each entry must pass `isValid`. `values` describes the valid
+ * entries.
+ */
 export function checkedList(
   kafkaName: string,
   values: string,
@@ -126,7 +131,8 @@ export const secret = <T>(setting: Setting<T>): Setting<T> => ({ ...setting, isS
 export const restricting = <T>(setting: Setting<T>): Setting<T> => ({ ...setting, isRestricting: true });
 
 /**
- * Returns every setting of the table, from `options` or its default. Other options are ignored.
+ * Returns the value of every setting in the table. Each value comes from `options`, or else is the setting's default.
+ * Options that are not in the table are ignored.
  *
  * @throws ConfigError for an invalid value.
  */
@@ -141,7 +147,8 @@ export function resolveSettings<Table extends SettingTable>(table: Table, option
 }
 
 /**
- * Returns every setting of the table, from `properties` or its default. Other properties are ignored.
+ * Returns the value of every setting in the table. Each value comes from `properties`, or else is the setting's
+ * default. Properties that are not in the table are ignored.
  *
  * @throws ConfigError for an invalid value.
  */

@@ -1,5 +1,5 @@
 /**
- * Validates parsed values by their definition, with Kafka's error messages.
+ * Validates parsed configuration values against their definitions. The error messages are the same as Kafka's.
  *
  * Source: the validators of ConfigDef and of individual configurations.
  */

@@ -9,11 +9,11 @@ export interface Address {
   readonly host: string;
   /** The TCP port to connect to. */
   readonly port: number;
-  /** The broker at this address; undefined for a bootstrap server. */
+  /** The ID of the broker at this address, or undefined for a bootstrap server. */
   readonly nodeId?: number;
 }
 
-/** The events of a client connection. `onClosed` is called exactly once, as the last one. */
+/** The events of a client connection. `onClosed` is called exactly once, and is always the last event. */
 export interface SocketEvents {
   /** Called when the connection is open, with the socket's file descriptor if it has one. */
   onOpen(descriptor?: number): void;

@@ -6,7 +6,7 @@ export interface RequestLimits {
    * How long a request may take until its response is complete, in ms. The wait for a free connection does not count.
    */
   readonly timeoutMs: number;
-  /** The largest body of a response, in bytes. With `discard`, bodies of any size are read and dropped. */
+  /** The maximum size of a response body, in bytes. With `discard`, bodies of any size are read and dropped. */
   readonly maxResponseBytes: number | 'discard';
 }
 

@@ -24,7 +24,7 @@ export interface TlsFiles {
 export interface HttpClientOptions extends RequestLimits {
   /** Applies to https URLs. */
   readonly tls?: TlsFiles | undefined;
-  /** The most connections to one server. Further requests wait. Default: no limit. */
+  /** The maximum number of connections to one server. Further requests wait. Default: no limit. */
   readonly maxConnections?: number | undefined;
   /** Refuses to connect to private networks. Use it for URLs that users supply. Default: false. */
   readonly isPublicOnly?: boolean | undefined;
@@ -34,8 +34,8 @@ export interface OutgoingRequest {
   /** Default: GET. */
   readonly method?: string | undefined;
   /**
-   * Replaces the path and query of the URL. It is sent verbatim, whereas a URL would change segments such as `.` and
-   * `a\b`.
+   * Replaces the path and query of the URL. This string is sent verbatim, whereas URL parsing would normalize segments
+   * such as `.` and `a\b`.
    */
   readonly path?: string | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;

@@ -24,8 +24,9 @@ interface Share {
 }
 
 /**
- * A body is aborted to make room for another only if it, or its client, needs this many times as much memory. Without
- * this margin, bodies would keep aborting each other during an overload, and none would finish.
+ * A body is aborted to make room for another body only if the aborted body, or its client, needs this many times as
+ * much memory as the other. Without this margin, bodies would keep aborting each other during an overload, and none
+ * would finish.
  */
 const DISPLACING_RATIO = 2;
 

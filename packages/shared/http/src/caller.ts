@@ -4,8 +4,7 @@ import { ANONYMOUS, type Principal } from '@skarab/security';
 export interface Caller {
   readonly principal: Principal;
   /**
-   * The caller's password or token, with which a service can act at the broker on the caller's behalf. Keep them
-   * secret.
+   * The caller's password or token. A service can use it to access the broker on the caller's behalf. Keep it secret.
    */
   readonly credentials?: CallerCredentials;
   /**

@@ -4,9 +4,9 @@ export interface HttpLimits {
   readonly headersMs: number;
   /** The time limit for receiving a body that is read as a whole. A slower request gets 408. */
   readonly requestMs: number;
-  /** The response to a request with larger headers is 431. */
+  /** The maximum size of a request's headers. A request with larger headers gets 431. */
   readonly maxHeaderBytes: number;
-  /** The response to a request with a larger body is 413. */
+  /** The maximum size of a request's body. A request with a larger body gets 413. */
   readonly maxBodyBytes: number;
   /** The largest message on a WebSocket. A larger message closes the connection. Default: `maxBodyBytes`. */
   readonly maxMessageBytes?: number;
@@ -21,7 +21,10 @@ export interface HttpLimits {
    * connection is closed.
    */
   readonly maxConnections: number;
-  /** The most connections from one IPv4 address or IPv6 network. Further connections are closed immediately. */
+  /**
+   * The maximum number of connections from one IPv4 address or IPv6 network. Further connections are closed
+   * immediately.
+   */
   readonly maxConnectionsPerAddress: number;
   /** A connection is closed if its client reads none of a response for this long. */
   readonly stallMs: number;

@@ -1,5 +1,6 @@
 /**
- * The part of a service's property file that concerns its HTTP server, with the names of Confluent's services.
+ * Parses the HTTP server's properties in a service's property file. The property names are the same as in Confluent's
+ * services.
  */
 
 import type { SecureContext } from 'node:tls';
@@ -36,7 +37,7 @@ export function completeEnvironment(given: Partial<HttpEnvironment>): HttpEnviro
   return { env, clock, logger };
 }
 
-/** The options of a server that operators configure in the same way for all services. */
+/** The `HttpServer` options that operators configure in the same way for all services. */
 export type HttpSecurity = Pick<
   HttpServerOptions,
   | 'certificates'
@@ -67,7 +68,7 @@ const OF_METHOD = [
   ['sasl.oauthbearer.expected.issuer', 'BEARER', /^$/],
 ] as const;
 
-/** Returns whether a name is one of Kafka's security properties that the HTTP server reads besides `httpSettings`. */
+/** Returns whether `name` is a Kafka security property that the HTTP server reads in addition to `httpSettings`. */
 export function isSecurityProperty(name: string): boolean {
   if (name === 'ssl.engine.factory.class') return false;
   if (/^sasl\.oauthbearer\.allow\.unverified\.(issuer|audience)$/.test(name)) return true;

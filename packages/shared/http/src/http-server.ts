@@ -36,8 +36,8 @@ export interface NodeRequestDetails {
 }
 
 /**
- * Requests whose path begins with `prefix` are served by a handler for node:http and node:http2, such as that of a
- * library.
+ * A route that passes all requests whose path begins with `prefix` to a plain node:http or node:http2 handler, such as
+ * a handler from a library.
  */
 export interface NodeRoute {
   readonly prefix: string;
@@ -83,8 +83,8 @@ export interface HttpServerOptions {
   /** The addresses and networks of the proxies whose `X-Forwarded-For` header is trusted. Default: none. */
   readonly trustedProxies?: readonly string[];
   /**
-   * Returns headers to add to each response, given the current time. A header of the response itself replaces one of
-   * the same name. Default: none.
+   * Returns headers to add to each response, given the current time. If the response itself has a header of the same
+   * name, that header wins. Default: none.
    */
   readonly headers?: (nowMs: number) => Readonly<Record<string, string[]>>;
   /** Receives the durations of requests. Default: they are not measured. */

@@ -33,18 +33,22 @@ const methods: Setting<readonly string[]> = {
 export const isHttpUrl = (value: string): boolean => /^https?:$/.test(URL.parse(value)?.protocol ?? '');
 
 /**
- * The HTTP server. It also takes Kafka's `ssl.*` properties for its key store and trust store, and `sasl.oauthbearer.*`
- * for the keys, the issuer and the audience of bearer tokens. They mean the same as for a broker's listeners.
+ * The settings of the HTTP server. The server also reads Kafka's `ssl.*` properties for its key store and trust store,
+ * and the `sasl.oauthbearer.*` properties for the keys, issuer and audience of bearer tokens. These properties have the
+ * same meaning as for a broker's listeners.
  */
 export const httpSettings = {
   /**
-   * The address to listen on. `https` needs `ssl.keystore.*`. By default, the service listens on its usual port of
-   * 127.0.0.1.
+   * The address to listen on. `https` needs `ssl.keystore.*`. By default, the service listens on 127.0.0.1, on its
+   * standard port.
    */
   listener: checkedText('listeners', 'one address, such as http://0.0.0.0:8081 or https://0.0.0.0:8081', isHttpUrl),
   /** The accepted authentication methods. A request must authenticate with one of them. */
   methods: restricting(methods),
-  /** The realm in the `WWW-Authenticate` header. It is also the name of the JAAS entry that can name the user file. */
+  /**
+   * The realm in the `WWW-Authenticate` header. If a JAAS file specifies the user file, the realm is also the name of
+   * the JAAS entry.
+   */
   realm: text('authentication.realm', 'Skarab'),
   /**
    * The file with the users for `BASIC`, one per line, such as `alice: password,role`. As in Confluent's services, a
@@ -71,9 +75,9 @@ export const httpSettings = {
     ),
   ),
   /**
-   * The host names by which clients reach the service, or `*` for all. IP addresses, `localhost`, the names of the
-   * machine and of containers, and `host.name` are always allowed. Without this setting, other names need TLS or
-   * authentication.
+   * The host names by which clients reach the service, or `*` for all. IP addresses, `localhost`, the machine's name,
+   * container names and `host.name` are always allowed. If this is not set, other names are accepted only when TLS or
+   * authentication is enabled.
    */
   allowedHosts: restricting(
     checkedList('allowed.hosts', 'names without ports, such as api.example.com or *.example.com', isHostPattern),
@@ -99,7 +103,7 @@ export const httpSettings = {
    * registry and 10,000 for the gateway.
    */
   maxConnections: restricting(integer('server.connection.limit', 0)),
-  /** The most connections from one IPv4 address or IPv6 network. By default, there is no limit. */
+  /** The maximum number of connections from one IPv4 address or IPv6 network. By default, there is no limit. */
   maxConnectionsPerAddress: restricting(integer('max.connections.per.ip', undefined, 1)),
 };
 

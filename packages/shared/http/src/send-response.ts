@@ -1,6 +1,6 @@
 /**
- * Sends responses only as fast as clients read them, so that a slow client costs no more memory than one piece and the
- * buffers of its connection.
+ * Sends responses only as fast as clients read them. A slow client therefore holds only one piece of the body in
+ * memory, plus its connection's buffers.
  */
 import { Buffer } from 'node:buffer';
 import type { ServerResponse } from 'node:http';

@@ -5,8 +5,8 @@ import type { Principal, SaslAuthenticator } from '@skarab/security';
 import type { TlsSession } from './transport.ts';
 
 /**
- * One response in pieces, which are sent in order without being concatenated. Each is released once it was sent or the
- * connection is closed.
+ * One response, split into chunks that are sent in order without being concatenated. Each chunk is released once it has
+ * been sent or the connection has closed.
  */
 export type ResponseChunks = readonly RecordsPayload[];
 
@@ -67,7 +67,7 @@ export interface ServerListener {
   bind(): Promise<void>;
   /** Starts to serve connections. */
   open(): void;
-  /** Closes each connection once its pending requests have their responses, at the latest after `graceMs`. */
+  /** Closes each connection once its pending requests have been answered, or after `graceMs` at the latest. */
   stop(graceMs: number): Promise<void>;
   /** Returns the open connections. */
   connections(): Iterable<PeerConnection>;

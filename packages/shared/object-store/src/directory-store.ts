@@ -1,6 +1,6 @@
 /**
- * An object store in a directory, with a file for each object. A file is written under another name, synced, and then
- * renamed.
+ * An object store in a directory, with a file for each object. Each file is written under a temporary name, synced, and
+ * then renamed.
  */
 import { Buffer } from 'node:buffer';
 import type { BigIntStats } from 'node:fs';
@@ -35,8 +35,8 @@ const UPLOADS = '.uploads';
  */
 const MAX_ATTEMPTS = 10;
 /**
- * An upload is synced each time it has grown by this much. That keeps each sync short, also for the logs that share the
- * disk.
+ * An upload is synced each time it has grown by this much. Frequent syncs are short, so they do not delay the logs on
+ * the same disk for long.
  */
 const SYNC_BYTES = 16 << 20;
 /**

@@ -17,7 +17,7 @@ export interface GcsClientOptions {
   readonly clock: Clock;
   /** Default: https://storage.googleapis.com. */
   readonly endpoint?: string | undefined;
-  /** The content of a file with credentials, or JSON with only an `access_token`. */
+  /** The contents of a credentials file, or a JSON object that has only an `access_token`. */
   readonly credentialsJson?: string | undefined;
   /** The path of a credentials file, which is read again every ten seconds. */
   readonly credentialsPath?: string | undefined;

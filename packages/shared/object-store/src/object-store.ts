@@ -56,7 +56,7 @@ export interface ObjectStore {
   put(key: string, parts: readonly Uint8Array[], options: PutOptions): Promise<ObjectInfo>;
   /** Returns a whole object, or undefined if there is none. */
   get(key: string, signal: AbortSignal): Promise<StoredObject | undefined>;
-  /** Returns undefined if there is no such object. */
+  /** Returns the object's size and version, or undefined if there is no such object. */
   describe(key: string, signal: AbortSignal): Promise<ObjectInfo | undefined>;
   /**
    * Reads a range, or the part of the range that lies within the object. Returns the number of bytes read, or undefined
@@ -70,7 +70,7 @@ export interface ObjectStore {
    * error is rethrown unchanged. After a failure, call `delete` to remove the unfinished upload.
    */
   upload(key: string, pieces: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void>;
-  /** Deletes an object if it exists, and the unfinished uploads of its key. */
+  /** Deletes an object if it exists. Also deletes any unfinished uploads for the same key. */
   delete(key: string, signal: AbortSignal): Promise<void>;
   /** Yields the objects whose keys begin with `prefix`, in any order. */
   list(prefix: string, signal: AbortSignal): AsyncIterable<ListedObject>;

@@ -1,4 +1,4 @@
-/** What the requests of all stores have in common: a deadline, retries, and errors that say what to do. */
+/** The request handling that all object stores share: deadlines, retries, and error messages that suggest a fix. */
 import { type Clock, ExponentialBackoff, sleep, systemRandom } from '@skarab/base';
 import { ObjectStoreError, type ObjectStoreErrorCode, type ReadOptions } from './object-store.ts';
 

@@ -38,7 +38,7 @@ export interface S3StoreOptions extends RequestOptions {
   readonly bucket: string;
   /** Default: AWS_REGION, or else us-east-1. The store follows a redirect to the bucket's region. */
   readonly region?: string | undefined;
-  /** The URL of a server other than AWS. */
+  /** The URL of an S3-compatible server to use instead of AWS. */
   readonly endpoint?: string | undefined;
   /** Whether URLs name the bucket in their path instead of their host name. */
   readonly usesPathStyle?: boolean | undefined;
@@ -51,7 +51,7 @@ export interface S3StoreOptions extends RequestOptions {
     PutObjectCommandInput,
     'ACL' | 'ServerSideEncryption' | 'SSEKMSKeyId' | 'Tagging' | 'StorageClass'
   >;
-  /** The key in base64 with which the server encrypts and decrypts objects (SSE-C). */
+  /** The base64-encoded key that the server uses to encrypt and decrypt objects (SSE-C). */
   readonly customerKey?: string | undefined;
   /** The size of the parts of an upload in bytes, at least 5 MiB. Default: 8 MiB. */
   readonly partSize?: number | undefined;

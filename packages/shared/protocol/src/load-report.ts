@@ -13,7 +13,10 @@ const TAG = 0x534b;
 
 export const LOAD_REQUEST: TaggedField[] = [{ tag: TAG, data: new Uint8Array(0) }];
 
-/** Totals since the broker's start. `busyMs` is the time for which its event loop was not idle. */
+/**
+ * The broker-wide counters, which are totals since the broker started. `busyMs` is the time during which the broker's
+ * event loop was not idle.
+ */
 export const BROKER_COUNTERS = ['uptimeMs', 'busyMs', 'produceRequests', 'produceMs'] as const;
 /** The per-partition counters of client traffic. They are totals since the broker opened the replica. */
 export const PARTITION_COUNTERS = ['bytesIn', 'bytesOut', 'appends', 'records'] as const;

@@ -1,6 +1,6 @@
 /**
- * The copy routines of the codecs. They copy sixteen bytes at a time when the output has room to be overwritten past
- * the copied range.
+ * The copy routines of the codecs. They copy sixteen bytes at a time if there is spare room after the destination
+ * range, which they may then overwrite.
  *
  * Callers must ensure that the copied ranges lie within their blocks. Nothing is written at or after `limit`.
  */

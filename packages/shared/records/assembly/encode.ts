@@ -16,7 +16,7 @@ const HASH_BITS = 13;
  * For each hash, the table holds the last position with that hash. Positions are uint16 values, relative to the block.
  */
 const TABLE_SIZE: usize = 2 << HASH_BITS;
-/** The search advances one more byte per attempt after every 2^SKIP_SHIFT attempts without a match. */
+/** The search step grows by one byte after every 2^SKIP_SHIFT attempts that find no match. */
 const SKIP_SHIFT: usize = 6;
 
 /** Encodes the block `[from, end)` of at most 64 KiB to `to`. `table` has 16 KiB. Returns the size of the output. */
@@ -77,8 +77,8 @@ function encode(isSnappy: bool, table: usize, from: usize, end: usize, to: usize
 }
 
 /**
- * Returns the first position from `at` on, but at most `limit`, whose byte differs from the one `offset` bytes before
- * it.
+ * Returns where a match ends: the first position at or after `at` whose byte differs from the byte `offset` positions
+ * earlier. The result is at most `limit`.
  */
 function endOfMatch(at: usize, offset: usize, limit: usize): usize {
   while (at + 8 <= limit) {

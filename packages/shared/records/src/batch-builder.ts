@@ -36,7 +36,7 @@ export interface BatchOptions {
   readonly isControlBatch?: boolean;
 }
 
-/** The options that may also be set when the batch is built. */
+/** The batch options that can also be passed later, to `build`. */
 export type ProducerState = Pick<BatchOptions, 'producerId' | 'producerEpoch' | 'baseSequence' | 'isTransactional'>;
 
 const INITIAL_CAPACITY = 1024;
@@ -46,7 +46,9 @@ const INITIAL_CAPACITY = 1024;
  */
 const WRITE_MARGIN = 16;
 
-/** Replaces the producer state of a finished batch, before it is sent again under other sequence numbers. */
+/**
+ * Replaces the producer state of a finished batch, so that the batch can be sent again with different sequence numbers.
+ */
 export function setProducerState(batch: Uint8Array, producer: Required<Omit<ProducerState, 'isTransactional'>>): void {
   writeInt64(batch, layout.PRODUCER_ID, producer.producerId);
   writeInt16(batch, layout.PRODUCER_EPOCH, producer.producerEpoch);

@@ -1,5 +1,5 @@
 /**
- * Rebuilds a producer's batch for a topic with another compression type, or to correct its offset deltas.
+ * Rebuilds a producer's batch, either to apply the topic's compression type or to correct the batch's offset deltas.
  *
  * Source: org.apache.kafka.storage.internals.log.LogValidator (buildRecordsAndAssignOffsets).
  */
@@ -13,7 +13,10 @@ import { readRecord } from './record.ts';
 import { RecordBatch } from './record-batch.ts';
 import { RecordCursor } from './varint.ts';
 
-/** Returns a batch with the header of `batch` and the given decompressed records, in another compression type. */
+/**
+ * Compresses the given uncompressed records with another codec, and returns them as a batch that has the header of
+ * `batch`.
+ */
 export function recompress(
   batch: RecordBatch,
   records: Uint8Array,
@@ -23,7 +26,10 @@ export function recompress(
   return withRecordBytes(batch, [compress(compression, records, level)], compression);
 }
 
-/** Returns a batch with the header of `batch` and already compressed records, and sets its size and CRC. */
+/**
+ * Builds a batch from the header of `batch` and from records that are already compressed. It sets the new batch's size
+ * and CRC.
+ */
 export function withRecordBytes(
   batch: RecordBatch,
   packed: readonly Uint8Array[],
@@ -40,8 +46,8 @@ export function withRecordBytes(
 }
 
 /**
- * Returns a batch with the same records, consecutive offset deltas and CreateTime; each record keeps its current
- * timestamp.
+ * Re-encodes a batch so that it has consecutive offset deltas and the timestamp type CreateTime. Each record keeps its
+ * current timestamp.
  */
 export function reencode(
   batch: RecordBatch,

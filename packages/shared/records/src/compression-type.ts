@@ -27,7 +27,7 @@ export const compressionLevels: Readonly<Record<CompressionType, CompressionLeve
 /** All codecs; the index is the ID in a batch's attributes. */
 export const compressionTypes: readonly CompressionType[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 
-/** Returns the ID in a batch's attributes. */
+/** Returns the codec's ID, as stored in a batch's attributes. */
 export function compressionTypeId(type: CompressionType): number {
   return compressionTypes.indexOf(type);
 }

@@ -8,7 +8,9 @@
 import { createRequire } from 'node:module';
 import { lacksSse42, reportSlowPath } from '@skarab/base';
 
-/** For fewer bytes, the tables are faster than a native call (measured by bench/main.ts). */
+/**
+ * Inputs shorter than this use the lookup tables, which are then faster than a native call (measured by bench/main.ts).
+ */
 const NATIVE_FROM_BYTES = 224;
 const POLYNOMIAL = 0x82f63b78;
 const SLICES = 8;

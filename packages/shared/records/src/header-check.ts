@@ -17,7 +17,8 @@ export interface HeaderRules {
 }
 
 /**
- * Returns why the header is not valid for an append of this origin; null if it is.
+ * Validates a batch header under the rules for the append's origin. Returns the failure, or null if the header is
+ * valid.
  *
  * @throws CorruptDataError for integers out of range.
  */

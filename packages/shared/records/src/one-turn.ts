@@ -1,16 +1,16 @@
 /**
- * Limits how much of a batch, and of all batches together, is processed in one turn of the event loop: about one or two
- * milliseconds of work.
+ * Limits the work that is done in one turn of the event loop, both for a single batch and for all batches together. The
+ * limits correspond to about one or two milliseconds.
  *
  * Limits are given in bytes and records, so that the result for a batch does not depend on the load of the machine.
  */
 export const ONE_TURN = {
   decompressedBytes: 2 * 1024 * 1024,
-  /** The most records that the fast scan, which only skips over fields, may process in one turn. */
+  /** The maximum number of records that the fast scan may process in one turn. The fast scan only skips over fields. */
   scannedRecords: 200_000,
-  /** The most records that the thorough check may read in one turn. */
+  /** The maximum number of records that the thorough check may read in one turn. */
   readRecords: 10_000,
-  /** The most bytes that may be recompressed in one turn. */
+  /** The maximum number of bytes that may be recompressed in one turn. */
   compressedBytes: 128 * 1024,
 } as const;
 

@@ -1,5 +1,5 @@
 /**
- * Validates the format of a partition's records in a produce request: exactly one batch v2.
+ * Validates the format of a partition's records in a produce request. They must consist of exactly one v2 batch.
  *
  * Only sizes and the header are checked here; the log validates the batch when it appends it
  * (`validateAndAssignOffsets`).

@@ -43,7 +43,7 @@ export class RecordBatch {
     return this.baseOffset + this.lastOffsetDelta;
   }
 
-  /** The offset after the last one of the batch. */
+  /** The offset that follows the batch's last offset. */
   get nextOffset(): number {
     return this.lastOffset + 1;
   }
@@ -91,7 +91,10 @@ export class RecordBatch {
     return (this.attributes & layout.CONTROL_FLAG) !== 0;
   }
 
-  /** When compaction may remove the tombstones and markers of this batch; null if it has not been compacted yet. */
+  /**
+   * The time after which compaction may remove the tombstones and markers of this batch. It is null if the batch has
+   * not been compacted yet.
+   */
   get deleteHorizonMs(): number | null {
     return (this.attributes & layout.DELETE_HORIZON_FLAG) === 0 ? null : this.baseTimestamp;
   }
@@ -211,9 +214,9 @@ export class RecordBatch {
   }
 
   /**
-   * Iterates over the records, decompressed to at most `maxDecompressedBytes`.
+   * Iterates over the records. Decompressing them may produce at most `maxDecompressedBytes`.
    *
-   * @throws CorruptDataError at the first damaged record, after yielding those before it.
+   * @throws CorruptDataError at the first damaged record, after yielding the records before it.
    */
   *records(maxDecompressedBytes?: number): Generator<DecodedRecord, void, undefined> {
     const count = this.recordCount;

@@ -120,7 +120,7 @@ export class RecordCheck {
 }
 
 /**
- * Checks records that are available as a whole.
+ * Checks records that are all in one buffer, instead of arriving in pieces.
  *
  * @throws the same errors as `RecordCheck`.
  */

@@ -1,6 +1,6 @@
 /**
- * Decodes the offset, timestamp and field sizes of each record (its "outline") from pieces of any size. Keys and values
- * are skipped, because a batch may decompress to more than fits into memory.
+ * Decodes the offset, timestamp and field sizes of each record (its "outline"). The input may arrive in pieces of any
+ * size. Keys and values are skipped, because a batch may decompress to more than fits into memory.
  *
  * `record.ts` describes the layout of a record, and its `readRecord` decodes whole records.
  */

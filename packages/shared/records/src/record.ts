@@ -29,7 +29,7 @@ export interface SimpleRecord {
   readonly offset?: number;
 }
 
-/** A key or value that is written as it is, or as UTF-8. */
+/** A key or value to write. Bytes are written unchanged, and strings are encoded as UTF-8. */
 export type FieldValue = Uint8Array | string | null;
 
 /** A record to be written to a batch, whose fields may be strings. */
@@ -118,8 +118,8 @@ function writeText(target: Buffer, position: number, text: string): number {
 }
 
 /**
- * Writes the size of the bytes from `start` to `end` at `position`, and closes the gap between them. Returns the new
- * end.
+ * Writes a length prefix at `position` for the bytes from `start` to `end`, and moves those bytes so that they directly
+ * follow the prefix. Returns their new end position.
  */
 function writeSizeBefore(target: Buffer, position: number, start: number, end: number): number {
   const size = end - start;
@@ -129,7 +129,7 @@ function writeSizeBefore(target: Buffer, position: number, start: number, end: n
   return end + shift;
 }
 
-/** Writes a record, for which `target` must have `maxRecordSize` bytes left. Returns the position after it. */
+/** Writes a record, and returns the position after it. `target` must have at least `maxRecordSize` bytes left. */
 export function writeRecord(
   target: Buffer,
   position: number,

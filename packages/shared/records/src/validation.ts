@@ -7,8 +7,8 @@
  */
 
 /**
- * The origin of an append. Batches from a `client` are validated completely. Batches of the other origins may also
- * contain what only brokers are allowed to write.
+ * The origin of an append. Batches from a `client` are validated completely. Batches from the other origins may also
+ * contain data that only brokers may write, such as control records.
  */
 export type AppendOrigin = 'client' | 'coordinator' | 'raftLeader' | 'replication';
 
@@ -49,7 +49,10 @@ function describe({ batchIndex, message }: RecordError): string {
   return `RecordError(batchIndex=${batchIndex}, message='${message}')`;
 }
 
-/** Returns the failure for `count` invalid records, of which `errors` are reported individually. */
+/**
+ * Returns the failure for a batch that has `count` invalid records. Only the records in `errors` are reported
+ * individually.
+ */
 export function recordFailure(errors: readonly CodedRecordError[], count: number): ValidationFailure {
   const recordErrors = errors.map(({ batchIndex, message }) => ({ batchIndex, message }));
   if (errors.some(({ error }) => error === ValidationErrorCode.INVALID_TIMESTAMP)) {

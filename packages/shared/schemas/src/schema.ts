@@ -36,8 +36,8 @@ export interface ParsedSchema {
    */
   canonicalText(): string;
   /**
-   * Returns a canonical text that also does not depend on the order of attributes and imports, or on whether names are
-   * relative.
+   * Like `canonicalText`, but the result also does not depend on the order of attributes and imports, or on whether
+   * names are relative.
    */
   normalizedText(): string;
   /**

@@ -35,8 +35,8 @@ export const CLUSTER_NAME = 'kafka-cluster';
 export type Audit = 'always' | 'if allowed' | 'never';
 
 /**
- * The request in which a client performs an action. Some authorizers have policies that depend on the request, and not
- * only on the client.
+ * The request as part of which a client performs an action. Some authorizers have policies that depend on the request,
+ * and not only on the client.
  */
 export interface RequestDetails {
   readonly apiKey: number;
@@ -70,7 +70,7 @@ export type AccessDecision = boolean | Promise<boolean>;
  */
 export interface Authorizer {
   authorize(action: Action): AccessDecision;
-  /** Whether the action is allowed on any resource of the type (KIP-679). */
+  /** Returns whether the action is allowed on at least one resource of the type (KIP-679). */
   authorizeByResourceType(action: Omit<Action, 'resourceName'>): AccessDecision;
   /** True if the authorizer asks another process, so that its methods may return promises. */
   readonly isRemote?: boolean;

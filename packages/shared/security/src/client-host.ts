@@ -29,7 +29,10 @@ export function canonicalAddress(address: string): string {
     .join('.');
 }
 
-/** Formats an address as in the hosts of group members and in policies: `/127.0.0.1`. */
+/**
+ * Formats an address with a leading slash, such as `/127.0.0.1`. This form is used for the hosts of group members, and
+ * in policies.
+ */
 export function clientHostOf(address: string): string {
   return `/${canonicalAddress(address)}`;
 }

@@ -1,5 +1,5 @@
 /**
- * Encodes the principal of a client's request that a broker forwards to the controller.
+ * Encodes a client's principal, so that a broker can forward it to the controller together with the client's request.
  *
  * Layout: version int16, then DefaultPrincipalData. Source: KIP-590, DefaultKafkaPrincipalBuilder.
  */

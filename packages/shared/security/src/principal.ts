@@ -6,7 +6,10 @@
 export interface Principal {
   readonly type: string;
   readonly name: string;
-  /** Set if the client authenticated with a delegation token. It must not request further tokens (KIP-48). */
+  /**
+   * Set if the client authenticated with a delegation token. Such a client is not allowed to request further tokens
+   * (KIP-48).
+   */
   readonly isTokenAuthenticated?: true;
 }
 

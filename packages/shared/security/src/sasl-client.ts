@@ -8,7 +8,9 @@ export interface SaslClient {
   begin(host: string, port?: number): SaslClientExchange;
 }
 
-/** One authentication on one connection. It computes the client's tokens from the broker's. */
+/**
+ * One authentication on one connection. It computes the client's SASL token in response to each token from the broker.
+ */
 export interface SaslClientExchange {
   /**
    * Returns the next token for the server, or undefined if nothing is left to send. `challenge` is the server's last

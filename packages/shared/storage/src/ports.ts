@@ -47,7 +47,7 @@ export interface StorageFile {
    * Resolves once everything written before the call survives a power loss. Does nothing if the file does not exist.
    */
   sync(): Promise<void>;
-  /** Renames the file if it exists. Later calls use the new path in any case. */
+  /** Renames the file if it exists. Later calls use the new path even if the file did not exist. */
   rename(path: string): void;
   /** Must be called after the file's directory was renamed. Later calls use the new path. */
   relocate(path: string): void;
@@ -65,7 +65,7 @@ export interface StorageFile {
   close(): void;
 }
 
-/** The changes of a directory that have not reached the operating system yet. */
+/** A directory's pending changes, which have not been passed to the operating system yet. */
 export interface WriteBacklog {
   readonly bytes: number;
   /** How long the disk has been busy with the oldest of the pending changes. */
@@ -88,8 +88,8 @@ export interface Storage {
    */
   backlog?(path: string): WriteBacklog;
   /**
-   * The size from which a synchronous write would currently block the event loop. It is Infinity unless a recent write
-   * had to wait for the disk.
+   * Synchronous writes of at least this size would currently block the event loop. The value is Infinity unless a
+   * recent write had to wait for the disk.
    */
   readonly blockingWriteBytes: number;
   /** Returns a handle to the file at a path, without doing any I/O. */

@@ -11,7 +11,7 @@ const BUCKETS = 32 * BUCKETS_PER_OCTAVE;
 const RESOLUTION = 1000;
 const WINDOW_MS = 60_000;
 
-/** The observations in one time window, as the difference from the totals at its start. */
+/** The observations in one time window. `sumBefore` and `countBefore` are the totals at the window's start. */
 class Window {
   readonly counts = new Uint32Array(BUCKETS);
   readonly sumBefore: number;

@@ -69,8 +69,8 @@ export class Mailbox<Sent> {
   }
 
   /**
-   * Sends a message with the next one, or after a few milliseconds. This is for messages that are not worth waking the
-   * other thread.
+   * Queues a message to be sent together with the next message, or after a few milliseconds at the latest. Use it for
+   * messages that do not justify waking the other thread.
    */
   postLater(message: Sent): void {
     this.#envelopes.push([message]);
@@ -128,7 +128,7 @@ export function receiveEnvelopes<Message>(port: Port, incoming: SharedArrayBuffe
   const overwrites = process.env['SKARAB_OVERWRITE_RELEASED'] === '1';
 
   port.on('message', (envelopes: Envelope<Message>[] | Error) => {
-    // An uncaught error of the other thread: see `mailboxOfThread`.
+    // Rethrow an uncaught error that the other thread has forwarded; see `mailboxOfThread`.
     if (envelopes instanceof Error) throw envelopes;
     for (const envelope of envelopes) {
       if (envelope.length === 3) {

@@ -1,4 +1,4 @@
-/** A worker thread with a mailbox at both ends. */
+/** A worker thread that exchanges messages with the main thread through a `Mailbox` on each side. */
 import type { Worker } from 'node:worker_threads';
 import { AssertionError, realTimers, StateError, stackOf, startThread } from '@skarab/base';
 import { SharedRing } from './core/shared-ring.ts';
@@ -41,7 +41,7 @@ export class Thread<Sent, Received> implements ThreadLoad {
   readonly #worker: Worker;
   #isStopping = false;
 
-  /** `entry` and `besideUrl` are those of `startThread`. The entry point must call `mailboxOfThread`. */
+  /** `entry` and `besideUrl` are passed to `startThread`. The entry point must call `mailboxOfThread`. */
   constructor(entry: string, besideUrl: string, { name, onMessage, onEnded, onFailed }: ThreadOptions<Received>) {
     const rings: Rings = { toThread: SharedRing.memory(RING_BYTES), fromThread: SharedRing.memory(RING_BYTES) };
     this.name = name;

@@ -16,7 +16,7 @@ import { errorIn } from './response-errors.ts';
 
 export type { ResourceType } from '@skarab/security';
 
-/** What a principal may do with a resource. */
+/** An operation that a principal is authorized to perform on a resource. */
 export type AuthorizedOperation = AclOperation;
 
 /** The resources that an ACL applies to: a type, and a name or a prefix of names. */
@@ -25,11 +25,11 @@ export interface AclResource {
   readonly resourceType: ResourceType;
   /** `*` stands for all resources of the type. */
   readonly resourceName: string;
-  /** PREFIXED applies to all names that start with `resourceName`. Default: LITERAL. */
+  /** With PREFIXED, the ACL applies to all resources whose names start with `resourceName`. Default: LITERAL. */
   readonly patternType?: 'LITERAL' | 'PREFIXED' | undefined;
 }
 
-/** An ACL to create. It allows or denies one operation on a resource to a principal. */
+/** An ACL to create. It allows or forbids a principal to perform one operation on a resource. */
 export interface Acl extends AclResource {
   /** The principal, such as `User:alice`. `User:*` stands for all users. */
   readonly principal: string;

@@ -158,7 +158,7 @@ export class Admin implements AsyncDisposable {
     return this.#each('cannot describe topic', topics, options, 'describeTopics');
   }
 
-  /** Adds partitions to topics. Records with keys may go to other partitions than before. */
+  /** Adds partitions to topics. Afterwards, a record key may map to a different partition than before. */
   async createPartitions(topics: OneOrMany<NewPartitions>, options: ChangeOptions & CallLimits = {}): Promise<void> {
     checkFields('createPartitions', options, topics);
     await this.#each('cannot add partitions to', topics, options, 'createPartitions');
@@ -358,7 +358,7 @@ export class Admin implements AsyncDisposable {
 
   // Security
 
-  /** Returns the ACLs that match the filter, or all ACLs without one. */
+  /** Returns the ACLs that match the filter. Without a filter, returns all ACLs. */
   describeAcls(filter: AclFilter & CallLimits = {}): Promise<AclBinding[]> {
     return this.#one('cannot describe ACLs', filter, 'describeAcls', filter);
   }
@@ -389,7 +389,9 @@ export class Admin implements AsyncDisposable {
     await this.#each('cannot change the credentials of', changes, options, 'alterScramCredentials');
   }
 
-  /** Creates a token with which other clients can authenticate as its owner; see `DelegationTokenAuth`. */
+  /**
+   * Creates a delegation token, which lets other clients authenticate as the token's owner; see `DelegationTokenAuth`.
+   */
   async createDelegationToken(options: NewDelegationToken & CallLimits = {}): Promise<DelegationToken> {
     checkFields('createDelegationToken', options);
     return await this.#one('cannot create a delegation token', options, 'createDelegationToken', options);
@@ -562,7 +564,7 @@ export class Admin implements AsyncDisposable {
     return await this.#context.clientInstanceId({ timeoutMs, signal });
   }
 
-  /** The current metrics of this client, with the names of Java's clients. */
+  /** Returns the current metrics of this client. The metric names are the same as in the Java clients. */
   metrics(): ClientMetric[] {
     return this.#context.metrics.read();
   }

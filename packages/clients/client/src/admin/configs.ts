@@ -75,13 +75,13 @@ export interface ConfigEntry extends ConfigSynonym {
 
 /** A resource with its configurations, sorted by name. */
 export interface DescribedResource extends ConfigResource {
-  /** The configurations with their values, including those that have their defaults. */
+  /** The resource's configurations and their values. Configurations that are at their default value are included. */
   readonly configs: readonly ConfigEntry[];
 }
 
 /** A resource whose configurations are to be described. */
 export interface ConfigQuery extends ConfigResource {
-  /** The names of configurations. Default: all. */
+  /** The names of the configurations to describe. Default: all. */
   readonly configs?: readonly string[] | undefined;
 }
 
@@ -99,9 +99,9 @@ export interface ConfigChange extends ConfigResource {
   readonly set?: Readonly<Record<string, string | number | boolean>> | undefined;
   /** The names of configurations to reset to their defaults. */
   readonly delete?: readonly string[] | undefined;
-  /** Elements to add to configurations that are lists, by configuration name. */
+  /** Elements to add to list-valued configurations, keyed by configuration name. */
   readonly append?: Readonly<Record<string, string>> | undefined;
-  /** Elements to remove from configurations that are lists, by configuration name. */
+  /** Elements to remove from list-valued configurations, keyed by configuration name. */
   readonly subtract?: Readonly<Record<string, string>> | undefined;
 }
 

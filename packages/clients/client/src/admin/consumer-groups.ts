@@ -26,7 +26,7 @@ export interface ClusterNode extends Address {
   readonly nodeId: number;
 }
 
-/** What the descriptions of all groups have in common. */
+/** The fields that every group description has, whatever the group type. */
 export interface DescribedGroup {
   /** The name under which the members have joined. */
   readonly groupId: string;
@@ -40,7 +40,7 @@ export interface DescribedGroup {
   readonly authorizedOperations: readonly AuthorizedOperation[] | undefined;
 }
 
-/** What the descriptions of all members have in common. */
+/** The fields that every member description has, whatever the group type. */
 export interface DescribedMember {
   /** Identifies the member within its group, until it leaves. */
   readonly memberId: string;
@@ -63,10 +63,7 @@ export interface ConsumerGroupMember extends DescribedMember {
   readonly targetAssignment: readonly TopicPartition[];
   /** The member's `client.rack`, or null if it has none. */
   readonly rackId?: string | null;
-  /**
-   * The epoch of the assignment that the member has reached. It is below the group's `assignmentEpoch` during a
-   * rebalance.
-   */
+  /** The member epoch. During a rebalance, it is below the group's `assignmentEpoch` until the member has caught up. */
   readonly epoch?: number;
   /** Whether the member uses the consumer protocol. */
   readonly isUpgraded?: boolean;

@@ -9,8 +9,8 @@ import { Admin } from './admin.ts';
 /** The options of `Kafka.admin()`. Connection settings given here override those of the `Kafka` object. */
 export interface AdminOptions extends SettingOptions, ConnectionOptions {
   /**
-   * Controllers to connect to instead of brokers, as HOST:PORT. Controllers serve only some calls, but do so even while
-   * no broker is running.
+   * Controllers to connect to instead of brokers, as HOST:PORT. Controllers support only some admin calls, but these
+   * calls work even while no broker is running.
    */
   readonly bootstrapControllers?: string | readonly string[] | undefined;
 }

@@ -1,6 +1,4 @@
-/**
- * The levels of features such as `metadata.version`, on which the cluster has agreed.
- */
+/** Describes and updates the cluster-wide levels of features such as `metadata.version`. */
 import type { KafkaError } from '@skarab/base';
 import { apiVersionsApi, updateFeaturesApi } from '@skarab/protocol';
 import type { AdminCluster } from './admin-cluster.ts';

@@ -43,7 +43,7 @@ export interface MemberRemoval {
   readonly reason?: string | undefined;
 }
 
-/** Returns the groups of all brokers, sorted by ID. */
+/** Lists the groups on all brokers, sorted by group ID. */
 export async function listGroups(access: AdminCluster, filter: GroupFilter = {}): Promise<GroupListing[]> {
   const { states = [], types = [], protocolTypes } = filter;
   access.checkEndpoint(listGroupsApi);
@@ -67,7 +67,7 @@ export async function listGroups(access: AdminCluster, filter: GroupFilter = {})
     .sort((a, b) => (a.groupId < b.groupId ? -1 : 1));
 }
 
-/** Deletes groups without members, and their offsets. */
+/** Deletes groups together with their offsets. The groups must have no members. */
 export function deleteGroups(access: AdminCluster, groupIds: readonly string[]): Promise<Outcomes<true>> {
   return requestFromCoordinators(access, CoordinatorType.GROUP, groupIds, async (nodeId, those) => {
     const request = { groupsNames: [...those] };

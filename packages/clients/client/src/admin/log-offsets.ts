@@ -1,6 +1,4 @@
-/**
- * Offsets of logs: looks them up, and deletes the records before them.
- */
+/** Looks up offsets in partitions, and deletes the records before a given offset. */
 import { deleteRecordsApi, listOffsetsApi, newListOffsetsPartition } from '@skarab/protocol';
 import type { TopicPartition } from '../core/consumer/assignment.ts';
 import type { AdminCluster } from './admin-cluster.ts';

@@ -7,7 +7,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ConfigError, getOrInsert, KafkaError, TransportError } from '@skarab/base';
 
-/** The result or the error of each item, by its name. */
+/** The result or the error of each item, keyed by the item's name. */
 export type Outcomes<Result> = Map<string, Result | KafkaError>;
 
 export interface ItemRequests<Item, Result> {

@@ -1,6 +1,4 @@
-/**
- * Partitions in requests and responses, where they are grouped by topic.
- */
+/** Converts between flat lists of partitions and the per-topic lists in requests and responses. */
 import type { KafkaError } from '@skarab/base';
 import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import { errorIn, type PossibleFailure } from './response-errors.ts';

@@ -8,8 +8,8 @@ import type { Outcomes } from './outcomes.ts';
 import { errorIn } from './response-errors.ts';
 
 /**
- * What a quota applies to: a user, a client ID, both together, or an IP address. Null selects the default, which
- * applies to names without a quota.
+ * What a quota applies to: a user, a client ID, both together, or an IP address. A null field selects the default
+ * quota, which applies to every user, client ID or address that has no quota of its own.
  */
 export interface QuotaEntity {
   /** The name of a principal, without `User:`. Null stands for every user without a quota of their own. */
@@ -30,7 +30,7 @@ export type QuotaValues = Readonly<Record<string, number>>;
 export interface DescribedQuota {
   /** The user, client ID or IP address that the quotas limit. */
   readonly entity: QuotaEntity;
-  /** The limits by Kafka's names, such as `producer_byte_rate` in bytes per second. */
+  /** The quota values, keyed by Kafka's quota names, such as `producer_byte_rate` (in bytes per second). */
   readonly quotas: QuotaValues;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Requests about items that certain nodes are responsible for: the leaders of partitions, the coordinators of groups
- * and transactional IDs, and the controller.
+ * Routes requests to the responsible node: a partition's leader, the coordinator of a group or transactional ID, or the
+ * controller.
  *
  * Source: org.apache.kafka.clients.admin.internals.PartitionLeaderStrategy, CoordinatorStrategy.
  */

@@ -1,6 +1,4 @@
-/**
- * Share groups, and the offsets at which they start in each partition.
- */
+/** Admin calls for share groups and their per-partition start offsets. */
 import { CoordinatorType } from '@skarab/connections';
 import {
   alterShareGroupOffsetsApi,

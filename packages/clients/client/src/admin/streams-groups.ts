@@ -25,11 +25,11 @@ import type { DescribeOptions } from './topics.ts';
 export interface StreamsInternalTopic {
   /** The full name of the topic, which begins with the ID of the application. */
   readonly name: string;
-  /** The number of partitions, or 0 if the topology does not demand one. */
+  /** The number of partitions, or 0 if the topology does not require a particular number. */
   readonly partitions: number;
   /** The number of replicas of each partition, or 0 for the broker's default. */
   readonly replicationFactor: number;
-  /** The configurations with which the topic is created, by Kafka's names. */
+  /** The configurations that the topic is created with, keyed by Kafka's configuration names. */
   readonly configs: Readonly<Record<string, string>>;
 }
 
@@ -39,9 +39,9 @@ export interface StreamsSubtopology {
   readonly subtopologyId: string;
   /** The input topics, which the application does not create. */
   readonly sourceTopics: readonly string[];
-  /** The internal topics that this subtopology writes for others to read. */
+  /** The internal topics that this subtopology writes and other subtopologies read. */
   readonly repartitionSinkTopics: readonly string[];
-  /** The internal topics that this subtopology reads and others write. */
+  /** The internal topics that this subtopology reads and other subtopologies write. */
   readonly repartitionSourceTopics: readonly StreamsInternalTopic[];
   /** The internal topics from which the state stores of this subtopology are restored. */
   readonly stateChangelogTopics: readonly StreamsInternalTopic[];
@@ -55,13 +55,13 @@ export interface StreamsTasks {
   readonly partitions: readonly number[];
 }
 
-/** The tasks that are assigned to a member, by their role. */
+/** The tasks that are assigned to a member, grouped by role. */
 export interface StreamsAssignment {
   /** The tasks whose records the member processes. */
   readonly activeTasks: readonly StreamsTasks[];
   /** The tasks whose state the member replicates, so that it can take over after a failure. */
   readonly standbyTasks: readonly StreamsTasks[];
-  /** The tasks whose state the member restores before they move to it. */
+  /** The tasks that are about to move to this member. The member restores their state in advance. */
   readonly warmupTasks: readonly StreamsTasks[];
 }
 
@@ -81,7 +81,7 @@ export interface StreamsGroupMember extends DescribedMember {
   readonly instanceId: string | null;
   /** The member's `client.rack`, or null if it has none. */
   readonly rackId: string | null;
-  /** The epoch of the assignment that the member has reached. */
+  /** The member epoch, which is the epoch of the member's current assignment. */
   readonly epoch: number;
   /**
    * The epoch of the topology that the member runs. It is below the group's topology epoch if the member runs an

@@ -24,7 +24,7 @@ import type { Outcomes } from './outcomes.ts';
 import { errorIn } from './response-errors.ts';
 import { type QuotaOptions, requestFromController } from './routes.ts';
 
-/** Configurations by their name in Kafka. Numbers and booleans are sent as strings. */
+/** Configuration values, keyed by Kafka's configuration names. Numbers and booleans are sent as strings. */
 export type ConfigValues = Readonly<Record<string, string | number | boolean>>;
 
 /** A topic to create. */
@@ -36,8 +36,8 @@ export interface NewTopic {
   /** The number of replicas of each partition. Default: the broker's `default.replication.factor`. */
   readonly replicationFactor?: number | undefined;
   /**
-   * The broker IDs of each partition, with the preferred leader first. Use this instead of `partitions` and
-   * `replicationFactor`.
+   * For each partition, the IDs of the brokers that store its replicas, with the preferred leader first. Use this
+   * instead of `partitions` and `replicationFactor`.
    */
   readonly assignment?: readonly (readonly number[])[] | undefined;
   /** The configurations of the topic, such as `{ 'retention.ms': 86_400_000 }`. */
@@ -57,7 +57,7 @@ export interface CreatedTopic {
   readonly partitions: number | undefined;
   /** The number of replicas of each partition. */
   readonly replicationFactor: number | undefined;
-  /** The configurations of the topic, including those that have their defaults. */
+  /** The topic's configurations. Configurations that are at their default value are included. */
   readonly configs: readonly ConfigEntry[] | undefined;
 }
 
@@ -67,14 +67,14 @@ export interface ChangeOptions extends QuotaOptions {
   readonly validateOnly?: boolean | undefined;
 }
 
-/** A topic by its name or its ID. */
+/** Identifies a topic by name or by ID. */
 export type TopicReference = string | { readonly topicId: Uuid };
 
 /** A new partition count for a topic. */
 export interface NewPartitions {
   /** The name of an existing topic. */
   readonly topic: string;
-  /** The new number of partitions, including those that exist. */
+  /** The new total number of partitions, including the existing ones. */
   readonly total: number;
   /** For each new partition, the IDs of the brokers that store its replicas. */
   readonly assignment?: readonly (readonly number[])[] | undefined;
@@ -123,7 +123,7 @@ export interface DescribeOptions {
   readonly includeAuthorizedOperations?: boolean | undefined;
 }
 
-/** Creates topics, and returns the outcome of each by its name. */
+/** Creates topics. Returns the outcome of each topic, keyed by topic name. */
 export function createTopics(
   access: AdminCluster,
   topics: readonly NewTopic[],
@@ -165,7 +165,7 @@ const referenceName = (topic: TopicReference): string => (typeof topic === 'stri
 const referenceFields = (topic: TopicReference): { name: string | null; topicId: Uuid } =>
   typeof topic === 'string' ? { name: topic, topicId: ZERO_UUID } : { name: null, topicId: topic.topicId };
 
-/** Deletes topics. The key of each outcome is the name or ID by which the topic was given. */
+/** Deletes topics. Each outcome is keyed by the topic name or ID that the caller passed. */
 export function deleteTopics(
   access: AdminCluster,
   topics: readonly TopicReference[],

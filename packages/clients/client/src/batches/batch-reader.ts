@@ -15,19 +15,22 @@ export interface FetchedBatches extends TopicPartition {
   /** The zero ID if the broker is too old to report one. */
   readonly topicId: Uuid;
   /**
-   * The position before these batches. The first batch may begin with records below this offset, which the caller must
-   * skip.
+   * The reader's position before it read these batches. The first batch may begin with records below this offset, which
+   * the caller must skip.
    */
   readonly offset: number;
-  /** The position after these batches, and after the markers and aborted batches that follow them. */
+  /**
+   * The offset at which to continue reading. It lies after these batches, and after any transaction markers and aborted
+   * batches that follow them.
+   */
   readonly nextOffset: number;
   /** The high watermark, or the last stable offset with read_committed. */
   readonly endOffset: number;
   /**
-   * The batches, as views of the response. Control batches and empty batches are left out. With read_committed, aborted
-   * batches are left out too.
+   * The batches, as views into the response's bytes. Control batches and empty batches are left out. With
+   * read_committed, aborted batches are left out too.
    *
-   * Iterate only once, because each step verifies a checksum.
+   * Iterate only once, because every iteration verifies the checksums again.
    *
    * @throws CorruptDataError
    */
@@ -86,8 +89,8 @@ export class BatchReader implements AsyncDisposable {
   }
 
   /**
-   * Starts reading a partition at an offset. If you pass the topic ID that belongs to the offset, the reader notices
-   * when the topic has been recreated.
+   * Starts reading a partition at an offset. If you pass the ID that the topic had when the offset was obtained, the
+   * reader notices when the topic has been recreated.
    */
   seek(partition: TopicPartition, offset: number, topicId?: Uuid): void {
     this.#reader.seek(partition, offset, topicId);

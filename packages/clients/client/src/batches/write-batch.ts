@@ -22,8 +22,8 @@ const NO_MEMORY = Buffer.alloc(0);
 const MARGIN_BYTES = 64;
 
 /**
- * Returns whether a stored batch can be copied unchanged. A broker must accept its records, keep their timestamps, and
- * give them consecutive offsets.
+ * Returns whether a stored batch can be copied unchanged. That is the case if the destination broker would accept its
+ * records, keep their timestamps, and give them consecutive offsets.
  */
 export function isCopyable(batch: RecordBatch): boolean {
   if (batch.magic !== MAGIC_V2 || batch.isControlBatch || batch.timestampType !== 'CreateTime') return false;

@@ -35,8 +35,7 @@ export interface Endpoint {
 }
 
 /**
- * The dependencies that clients get from outside. Tests and simulations replace the dialer, the clock and the
- * randomness.
+ * The injectable dependencies of clients. Tests and simulations replace the dialer, the clock and the random generator.
  */
 export interface ClientEnvironment {
   /** Opens connections. If this is set, `tls` is ignored. */
@@ -47,7 +46,7 @@ export interface ClientEnvironment {
   readonly random?: Random | undefined;
   /** Receives the logs of the clients. By default, nothing is logged. */
   readonly logger?: Logger | undefined;
-  /** Creates spans and connects them through record headers; see `openTelemetry`. Default: none. */
+  /** Creates tracing spans, and propagates the trace context in record headers; see `openTelemetry`. Default: none. */
   readonly tracing?: Tracing | undefined;
 }
 

@@ -5,7 +5,7 @@
 import { type Clock, StateError } from '@skarab/base';
 
 export interface ClosingSteps {
-  /** Finishes the work of the client. It may be cut short by the time limit, and its errors are ignored. */
+  /** Finishes the client's pending work. The close timeout may cut this step short, and its errors are ignored. */
   finish(): Promise<unknown>;
   /** Fails the remaining work and closes the connections. The state is already `closed` when this is called. */
   end(): Promise<void>;
@@ -28,7 +28,7 @@ export class ClientLifecycle {
   }
 
   /**
-   * Guards calls that begin new work.
+   * Call this at the start of a method that begins new work.
    *
    * @throws StateError once `close` has been called.
    */
@@ -37,7 +37,8 @@ export class ClientLifecycle {
   }
 
   /**
-   * Guards calls that finish work, which are still allowed while the client is closing.
+   * Call this at the start of a method that finishes existing work. Such methods are still allowed while the client is
+   * closing.
    *
    * @throws StateError once the client is closed.
    */
@@ -46,8 +47,8 @@ export class ClientLifecycle {
   }
 
   /**
-   * Closes the client. If the client is already closing, waits for that to finish, and the earliest deadline of all
-   * calls applies. A timeout of 0 closes at once.
+   * Closes the client. If the client is already closing, waits until it is closed. When `close` is called several
+   * times, the earliest deadline applies. A timeout of 0 closes the client immediately.
    */
   async close(timeoutMs: number, steps: ClosingSteps): Promise<void> {
     const end = (): void => {

@@ -40,11 +40,14 @@ export interface TlsOptions {
 
 /** Authenticates with a user name and a password. */
 export interface PasswordAuth {
-  /** PLAIN sends the password itself, so use it only with TLS. SCRAM proves the password without sending it. */
+  /**
+   * PLAIN sends the password itself, so use it only with TLS. SCRAM proves that the client knows the password without
+   * sending it.
+   */
   readonly mechanism: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
   /** The name of the user, without `User:`. */
   readonly username: string;
-  /** The password in clear text, also for SCRAM. */
+  /** The plaintext password. Pass it unhashed even for SCRAM. */
   readonly password: string;
 }
 

@@ -184,7 +184,7 @@ export class Cluster {
     return { name, ...serdes };
   }
 
-  /** Returns the options of a client, with the defaults of this cluster. @internal */
+  /** Merges a client's options with the defaults of this cluster. @internal */
   withDefaults<Options extends object>(options: Options): Options & Readonly<Record<string, unknown>> {
     return { ...this.#options, ...options };
   }

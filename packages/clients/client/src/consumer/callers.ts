@@ -42,8 +42,9 @@ interface Caller {
 }
 
 /**
- * Returns the functions that have called `callee` or await its caller, nearest first. Each is identified by the file,
- * line and column where it begins. The list is empty in runtimes without V8's stack traces.
+ * Returns the call stack above `callee`, nearest function first. It includes async callers, which await a function on
+ * the stack. Each function is identified by the file, line and column where it begins. The list is empty in runtimes
+ * without V8's stack traces.
  */
 export function callersOf(callee: AnyFunction): string[] {
   return stackOf(callee, MAX_DEPTH).map(({ place }) => place);

@@ -42,7 +42,7 @@ export class Commits {
     return this.#deps.offsets;
   }
 
-  /** Starts the automatic commits, unless they run already. */
+  /** Starts the automatic commits, unless they are already running. */
   start(): void {
     if (this.#dueAtMs === Number.POSITIVE_INFINITY && this.isAutomatic)
       this.#dueAtMs = this.#deps.context.clock.monotonicMs() + this.#settings.autoCommitIntervalMs;
@@ -53,7 +53,7 @@ export class Commits {
     if (this.isAutomatic) this.#dueAtMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Commits automatically if that is due. Returns the time at which to call `step` again. */
+  /** Starts an automatic commit if one is due. Returns the time at which to call `step` again. */
   step(nowMs: number): number {
     if (nowMs >= this.#dueAtMs) {
       this.#dueAtMs = nowMs + this.#settings.autoCommitIntervalMs;

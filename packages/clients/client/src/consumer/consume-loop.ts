@@ -61,14 +61,14 @@ export class ConsumeLoop {
     });
   }
 
-  /** Sends a request to a broker, and steps again after the response. */
+  /** Sends a request to a broker, and schedules another step when the response arrives. */
   fetch(call: BrokerCall): Promise<void> {
     const { cluster, settings } = this.#context;
     const { nodeId, waitMs = 0, timeoutMs = Math.min(settings.requestTimeoutMs + waitMs, MAX_TIMER_MS) } = call;
     return this.send(call, (api, request) => cluster.send(nodeId, api, request, timeoutMs));
   }
 
-  /** Sends a request with `transport`, and steps again after the response. */
+  /** Sends a request using `transport`, and schedules another step when the response arrives. */
   async send(
     call: Call & Partial<Pick<MemberCall, 'to'>>,
     transport: (...args: [Call['api'], object, number | undefined]) => Promise<object>,
@@ -95,7 +95,7 @@ export class ConsumeLoop {
     this.schedule();
   }
 
-  /** Requests metadata, and steps again afterwards. */
+  /** Requests metadata, and schedules another step afterwards. */
   refreshMetadata(): void {
     if (this.#isRefreshing || this.#isClosed) return;
     this.#isRefreshing = true;

@@ -31,8 +31,8 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
   }
 
   /**
-   * Marks the records up to and including this offset as done, before the whole batch is done. They can then be
-   * committed. If the loop ends with `break` or an error, only the remaining records are returned again.
+   * Marks the records up to and including this offset as done, so that they can be committed before the whole batch is
+   * done. If the loop ends with `break` or an error, only the remaining records are returned again.
    *
    * @throws StateError if the loop has already left the batch, and these records are due to be delivered again.
    * @throws ConfigError if `offset` is not an integer.
@@ -104,7 +104,8 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
   }
 
   /**
-   * The offset after the batch's records, and after the transaction markers and aborted records that follow them.
+   * The offset at which reading continues. It lies after the batch's records, and after any transaction markers and
+   * aborted records that follow them.
    * @internal
    */
   get nextOffset(): number {

@@ -1,4 +1,4 @@
-/** The options of a consumer, and the settings of its components that are derived from them. */
+/** Defines the consumer options, and derives the settings of the consumer's components from those options. */
 
 import type { Buffer } from 'node:buffer';
 import { ConfigError } from '@skarab/base';
@@ -139,7 +139,8 @@ function firstProtocolOf(
 
 /** @throws ConfigError */
 export function topicsOf(topics: string | Topics): Topics {
-  // With the flag g or y, a regular expression continues where its last match has ended, so it would miss topics.
+  // Remove the flags g and y. They make a regular expression resume at the end of its previous match, so it would miss
+  // topics.
   if (topics instanceof RegExp && (topics.global || topics.sticky))
     return new RegExp(topics.source, topics.flags.replace(/[gy]/g, ''));
   return topics instanceof RegExp || typeof topics === 'function' ? topics : topicNames(topics);

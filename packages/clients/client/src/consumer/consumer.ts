@@ -23,7 +23,7 @@ import { RecordSupply } from './record-supply.ts';
 /** Where `seek` moves to: an offset, the first record at or after a time, or the start or end of the log. */
 export type SeekTarget = number | Date | 'earliest' | 'latest';
 
-/** How far a consumer has come in one partition. */
+/** A consumer's progress in one partition. */
 export interface PartitionPosition extends TopicPartition {
   /** The next offset to process. */
   readonly offset: number;
@@ -114,8 +114,8 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Reads exactly these partitions, without a group's assignment. Partitions that were assigned before keep their
-   * positions.
+   * Manually assigns exactly these partitions, instead of getting an assignment from the group. Partitions that were
+   * already assigned keep their positions.
    */
   assign(partitions: readonly (TopicPartition & { readonly offset?: number })[]): void {
     for (const { topic, partition, offset = 0 } of partitions) {
@@ -167,7 +167,10 @@ export class Consumer<Key = Buffer, Value = Buffer>
     if (partitions === undefined) this.#supply.pausesNewPartitions = true;
   }
 
-  /** Continues returning records of these partitions, or of all. Partitions that are assigned later start unpaused. */
+  /**
+   * Resumes the given partitions, or all partitions if none are given. Partitions that are assigned later start
+   * unpaused.
+   */
   resume(partitions?: readonly TopicPartition[]): void {
     for (const partition of this.#chosen(partitions)) partition.isPaused = false;
     this.#supply.pausesNewPartitions = false;
@@ -235,8 +238,8 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * The current group membership, for offsets that a transaction commits. Prefer a batch's `group`, which is the
-   * membership when the batch was read.
+   * The consumer's current group metadata, which a transaction needs to commit offsets. Prefer a batch's `group`, which
+   * is the metadata at the time when the batch was read.
    */
   get groupMetadata(): GroupMetadata | undefined {
     return this.#supply.subscription.groupMetadata;
@@ -255,7 +258,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
     return this.#supply.stalls();
   }
 
-  /** The current metrics of this consumer, with the names of Java's clients. */
+  /** Returns the current metrics of this consumer. The metric names are the same as in the Java clients. */
   metrics(): ClientMetric[] {
     return this.#context.metrics.read();
   }

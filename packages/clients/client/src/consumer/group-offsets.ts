@@ -67,8 +67,8 @@ const STALE_IDENTITY: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 /**
- * The errors after which fetching offsets is retried. A removed member may fetch again once it has rejoined, but must
- * not retry its commits.
+ * The errors after which an offset fetch is retried. Unlike `STALE_IDENTITY`, this includes UNKNOWN_MEMBER_ID: a
+ * removed member may fetch offsets again once it has rejoined, but must not retry its commits.
  */
 const STALE_READER: ReadonlySet<ErrorCode> = new Set([...STALE_IDENTITY, ErrorCode.UNKNOWN_MEMBER_ID]);
 
@@ -135,8 +135,8 @@ export class GroupOffsets {
   }
 
   /**
-   * Code path: client-consume, step 9 — merges the pending commits into one OffsetCommit request, without partitions
-   * that were lost.
+   * Code path: client-consume, step 9 — merges the pending commits into one OffsetCommit request, and leaves out the
+   * partitions that were lost.
    */
   async #commitPending(): Promise<void> {
     this.#isCommitting = true;

@@ -1,5 +1,5 @@
 /**
- * Calls a handler for several records at a time, and keeps the order of each partition or key.
+ * Calls a handler for several records at a time, and preserves the record order within each partition or key.
  *
  * The offset that can be committed for a partition advances only up to the partition's first unfinished record.
  */
@@ -110,7 +110,7 @@ export class HandlerPool {
     return record.keyBytes?.toString('latin1') ?? '';
   }
 
-  /** Handles the records of a lane one after the other. A running lane counts as one towards `concurrency`. */
+  /** Handles the records of a lane one after the other. Each running lane uses one of the `concurrency` slots. */
   async #runLane(delivery: Delivery, lane: readonly number[], worker: Worker): Promise<void> {
     const { finished } = delivery;
     const { slice, inHand } = this.#supply;

@@ -7,7 +7,7 @@ import type { Clock } from '@skarab/base';
 
 /** A loop, or a handler of `forEach`. */
 export interface Worker {
-  /** Set once no further record is wanted. This ends a wait for records. */
+  /** Set when the worker wants no more records. If the worker is waiting for records, the wait then ends. */
   isOver: boolean;
   /** The functions that run the loop; see `callersOf`. */
   callers?: readonly string[];

@@ -46,7 +46,7 @@ export class Membership {
    */
   #isLeaving = false;
   #hasLeft = false;
-  /** Resolves once the last request to join the group has its response. */
+  /** Resolves when the response to the latest join request has arrived. */
   #joined: Promise<void> = Promise.resolve();
   /** Stops waiting for the application to finish its current records. */
   #release: (() => void) | undefined;

@@ -1,12 +1,13 @@
 /**
- * Calls `onAssigned`, `onRevoked` and `onLost` of the application, and knows which calls are running.
+ * Calls the application's `onAssigned`, `onRevoked` and `onLost` listeners, and tracks which of the calls are still
+ * running.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { TopicPartition } from '../core/consumer/assignment.ts';
 import type { PartitionChange } from '../telemetry/client-events.ts';
 import type { ConsumerEvents } from './consumer-config.ts';
 
-/** A call of a listener, which the consumer waits for until `resolve` is called. */
+/** A running listener call. The consumer waits for the listener until `resolve` is called. */
 type ListenerCall = PromiseWithResolvers<void>;
 
 const current = new AsyncLocalStorage<ListenerCall>();
@@ -27,7 +28,7 @@ export class PartitionListeners {
     return call !== undefined && this.#running.has(call);
   }
 
-  /** Calls a listener. Resolves when it has ended, or when it has called `close`. Never rejects. */
+  /** Calls a listener. Resolves when the listener has finished or has called `close`. Never rejects. */
   notify(change: PartitionChange, partitions: readonly TopicPartition[]): Promise<void> {
     const { onAssigned, onRevoked, onLost } = this.#events;
     const listener = { assigned: onAssigned, revoked: onRevoked, lost: onLost }[change];

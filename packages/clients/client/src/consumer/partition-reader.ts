@@ -51,8 +51,8 @@ export class PartitionReader {
   }
 
   /**
-   * Starts reading a partition at an offset. If you pass the topic ID that belongs to the offset, the reader notices
-   * when the topic has been recreated.
+   * Starts reading a partition at an offset. If you pass the ID that the topic had when the offset was obtained, the
+   * reader notices when the topic has been recreated.
    */
   seek({ topic, partition }: TopicPartition, offset: number, topicId?: Uuid): AssignedPartition {
     const context = { topic, isKey: false };

@@ -12,7 +12,7 @@ import type { FetchEvents } from '../core/consumer/fetcher.ts';
 import type { ConsumerSettings } from '../settings/consumer-settings.ts';
 import { EARLIEST, resetTimestamp } from './consumer-config.ts';
 
-/** `onError` is called for partitions that cannot be read until the application has moved them. */
+/** `onError` is called for partitions that cannot be read until the application seeks to a new position. */
 export function positionResets(
   settings: ConsumerSettings,
   { clock, logger }: ClientContext,

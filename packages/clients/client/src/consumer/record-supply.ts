@@ -155,7 +155,7 @@ export class RecordSupply {
   }
 
   /**
-   * Reads exactly these partitions, without the group's assignment.
+   * Manually assigns exactly these partitions, instead of getting an assignment from the group.
    *
    * @throws StateError if the consumer is subscribed to topics.
    */

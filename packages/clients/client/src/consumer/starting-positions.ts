@@ -1,5 +1,6 @@
 /**
- * Finds the positions of partitions: at the committed offset, or else where `autoOffsetReset` says.
+ * Finds the starting position of each partition. This is the committed offset or, if there is none, the offset that
+ * `autoOffsetReset` selects.
  *
  * A result is applied only if the partition is still waiting for it, so a later seek takes precedence.
  */

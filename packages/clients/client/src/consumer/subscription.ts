@@ -83,7 +83,7 @@ export class Subscription {
     this.#membership?.member.subscribe(topics);
   }
 
-  /** Joins the group, unless the consumer is a member or has no topics. */
+  /** Joins the group, unless the consumer is already a member or has no subscribed topics. */
   join(): void {
     if (this.#membership !== undefined || !this.hasTopics) return;
     const { context, loop } = this.#deps;
@@ -108,7 +108,10 @@ export class Subscription {
     if (areNames(this.#topics)) void this.#checkTopics(this.#topics);
   }
 
-  /** Runs the membership, and handles its failure. Returns the time at which to call `step` again. */
+  /**
+   * Advances the `Membership` state machine, and handles its error if it has failed. Returns the time at which to call
+   * `step` again.
+   */
   step(nowMs: number): number {
     if (this.#membership === undefined) return Number.POSITIVE_INFINITY;
     const wakeAtMs = this.#membership.step(nowMs);

@@ -26,7 +26,7 @@ import type { GroupMetadata, OffsetToCommit } from './transaction.ts';
 
 const endV1 = withVersions(endTxnApi, { max: 4 });
 const offsetsV1 = withVersions(txnOffsetCommitApi, { max: 4 });
-/** Later versions of AddPartitionsToTxn are only for requests between brokers. */
+/** Limits AddPartitionsToTxn to version 3, because later versions are only for requests between brokers. */
 const addPartitions = withVersions(addPartitionsToTxnApi, { max: 3 });
 
 export class CoordinatorRequests {

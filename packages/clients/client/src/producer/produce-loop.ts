@@ -15,7 +15,7 @@ import type { ProducerTelemetry } from '../telemetry/producer-telemetry.ts';
 import { compressBatches } from './batch-compression.ts';
 
 export interface ProduceLoopEvents {
-  /** Called for each batch with its outcome. */
+  /** Called for each batch that has succeeded or failed. */
   onSettled(settled: SettledBatch): void;
   /**
    * Called at the start of each step, to append records that had to wait. Returns the earliest deadline of the records
@@ -72,7 +72,7 @@ export class ProduceLoop {
     });
   }
 
-  /** Requests metadata, and steps again afterwards. */
+  /** Requests metadata, and schedules another step afterwards. */
   refreshMetadata(): void {
     if (this.#isRefreshing || this.#isClosed) return;
     this.#isRefreshing = true;

@@ -1,5 +1,5 @@
 /**
- * The options of a producer, and the settings of its components that are derived from them.
+ * Defines the producer options, and derives the settings of the producer's components from those options.
  *
  * Source: org.apache.kafka.clients.producer.ProducerConfig, for the rules that involve several settings.
  */

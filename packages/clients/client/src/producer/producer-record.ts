@@ -9,10 +9,12 @@ import type { Deserializer, Serializer } from '../serde/serde.ts';
 /** The value of a header. A string is written as UTF-8. */
 export type HeaderValue = string | Uint8Array | null;
 
-/** Headers by name, or as pairs if a name occurs more than once. */
+/**
+ * Record headers, as an object keyed by header name or as a list of pairs. Use pairs if a name occurs more than once.
+ */
 export type RecordHeaders = Readonly<Record<string, HeaderValue>> | readonly (readonly [string, HeaderValue])[];
 
-/** The name of a topic with the types of its keys and values; see `Kafka.topic`. */
+/** A topic name together with the serdes for the topic's keys and values; see `Kafka.topic`. */
 export interface Topic<Key, Value> {
   /** The name of the topic in the cluster. */
   readonly name: string;
@@ -25,7 +27,7 @@ export interface Topic<Key, Value> {
 interface RecordFields<Key, Value> {
   /** Records with the same key go to the same partition, and so keep their order. */
   readonly key?: Key | null | undefined;
-  /** Null deletes the key from a compacted topic. */
+  /** The record's value. A null value is a tombstone, which deletes the key from a compacted topic. */
   readonly value: Value | null;
   /** Metadata that travels with the record, such as the ID of a trace. Default: none. */
   readonly headers?: RecordHeaders | undefined;
@@ -38,13 +40,13 @@ interface RecordFields<Key, Value> {
   readonly timestamp?: number | undefined;
 }
 
-/** A record for `send` or `write`, which the producer's own serializers encode. */
+/** A record for `send` or `write`. Its key and value are encoded by the producer's own serializers. */
 export interface ProducerRecord<Key, Value> extends RecordFields<Key, Value> {
   /** The name of the topic to write to. */
   readonly topic: string;
 }
 
-/** A record for a topic from `Kafka.topic`, whose serializers replace those of the producer. */
+/** A record whose topic is an object from `Kafka.topic`. The topic's serializers are used instead of the producer's. */
 export interface TopicRecord<Key, Value> extends RecordFields<Key, Value> {
   /** The topic to write to, as `Kafka.topic` has returned it. */
   readonly topic: Topic<Key, Value>;

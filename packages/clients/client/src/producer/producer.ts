@@ -202,7 +202,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   }
 
   /**
-   * @internal Like `write` for an entry that the caller has serialized and checked, such as a batch of `writeBatch`.
+   * @internal Like `write`, but takes an entry that the caller has already serialized and checked, such as a batch from
+   * `writeBatch`.
    */
   writeEntry(topic: string, entry: Entry): boolean {
     this.#intake.addEntry(topic, entry, this.#beginRecord());
@@ -276,7 +277,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     return this.#closeOutcome;
   }
 
-  /** The current metrics of this producer, with the names of Java's clients. */
+  /** Returns the current metrics of this producer. The metric names are the same as in the Java clients. */
   metrics(): ClientMetric[] {
     return this.#context.metrics.read();
   }

@@ -19,10 +19,13 @@ export interface PendingRecord {
 
 export type SerializedField = Serialized | SerializedWithHeaders;
 
-/** The maximum size of a record beyond its key, value and headers: lengths, deltas and attributes. */
+/**
+ * The maximum number of bytes that a record needs in addition to its key, value and headers. These bytes hold lengths,
+ * deltas and attributes.
+ */
 export const RECORD_OVERHEAD = 24;
 
-/** A record with its serialized fields, which have been checked: appending it to a batch cannot fail. */
+/** A record whose fields have been serialized and validated, so that appending it to a batch cannot fail. */
 export interface Entry {
   /** The partition that the caller chose, or undefined if the producer selects it. */
   readonly partition: number | undefined;

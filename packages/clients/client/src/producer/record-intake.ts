@@ -67,7 +67,7 @@ interface WaitingRecord {
   /** The error with which the record fails. It is reported when the record reaches the front of the queue. */
   error: KafkaError | undefined;
   readonly deadlineMs: number;
-  /** The record's place among the waiting records of all topics, in ascending order. */
+  /** An increasing number that orders the waiting records of all topics. */
   readonly ticket: number;
 }
 
@@ -102,7 +102,7 @@ export class RecordIntake {
   readonly #onSerialized: () => void;
   readonly #memory: BatchMemory;
   readonly #limits: BatchLimits;
-  /** The limits for partitions whose broker has rejected a larger batch. */
+  /** The batch size limits for partitions whose broker has rejected a batch as too large. */
   readonly #smallLimits: BatchLimits;
   /** Why the last metadata request has failed. */
   #metadataError: KafkaError | undefined;
@@ -169,7 +169,7 @@ export class RecordIntake {
     for (const { topic, entry } of entries) this.#place(topic, entry, turn.nowMs);
   }
 
-  /** Like `add` for an entry that needs no serializers. */
+  /** Like `add`, but takes an entry that is already serialized. */
   addEntry(name: string, entry: Entry, turn: Turn): void {
     this.#place(this.#topics.get(name) ?? this.#open(name), entry, turn.nowMs);
   }

@@ -30,7 +30,7 @@ export class SendDelivery implements RecordDelivery {
     this.#timestamp = timestamp;
   }
 
-  /** Rejects the promise, whatever happens to the record afterwards. */
+  /** Rejects the promise immediately. The record's eventual outcome is ignored. */
   abandon(reason: unknown): void {
     this.isAbandoned = true;
     this.#reject(reason);

@@ -28,7 +28,7 @@ export interface OffsetToCommit {
   readonly offset: number;
   /** The leader epoch of the last record that was read. */
   readonly leaderEpoch?: number | undefined;
-  /** Any string to store with the offset. Brokers limit it by `offset.metadata.max.bytes`. */
+  /** An arbitrary string to store with the offset. The broker setting `offset.metadata.max.bytes` limits its size. */
   readonly metadata?: string | undefined;
 }
 
@@ -75,10 +75,7 @@ export interface Transaction<Key, Value> {
   sendTogether(records: readonly ProducerRecord<Key, Value>[], timeoutMs?: number): Promise<WrittenRecords[]>;
   /** Resolves when there is room for more records; see `Producer.drained`. */
   drained(): Promise<void>;
-  /**
-   * Adds the offset that follows a consumed batch to the transaction, so that the batch's records are processed exactly
-   * once.
-   */
+  /** Adds the batch's `next` offset to the transaction, so that the batch's records are processed exactly once. */
   consumed(batch: ConsumedBatch): Promise<void>;
   /** Adds offsets of a consumer group to the transaction. They take effect when the transaction commits. */
   sendOffsets(offsets: readonly OffsetToCommit[], group: GroupMetadata): Promise<void>;

@@ -217,9 +217,9 @@ export class Transactions {
   }
 
   /**
-   * Ends the transaction once its records have their outcome.
+   * Ends the transaction once all its records have been written or have failed.
    *
-   * @throws StateError while another call is ending it.
+   * @throws StateError if another call is already ending the transaction.
    */
   #finish(isCommit: boolean): Promise<void> {
     if (this.#ending !== undefined) return Promise.reject(new StateError('the transaction is ending already'));

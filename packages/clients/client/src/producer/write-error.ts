@@ -42,8 +42,8 @@ export class FailedWrites {
 }
 
 /**
- * The error with which `flush` and `close` report records of `write` that were not written. `code` is the code of the
- * first failure.
+ * The error that `flush` and `close` throw if records that were passed to `write` could not be written. `code` is the
+ * code of the first failure.
  */
 export class WriteError extends ClientError {
   readonly #failures: readonly FailedWrites[];

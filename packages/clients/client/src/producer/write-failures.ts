@@ -1,6 +1,6 @@
 /**
- * Reports records of `Producer.write` that were not written: to `onError`, or else to the next call of `flush` or
- * `close`.
+ * Reports failures of records that were passed to `Producer.write`. A failure goes to `onError` if that is set, and
+ * otherwise to the next call of `flush` or `close`.
  */
 import type { Logger } from '@skarab/base';
 import { type FailedWrites, WriteError } from './write-error.ts';

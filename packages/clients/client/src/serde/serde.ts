@@ -20,7 +20,7 @@ export type Serialized = string | Uint8Array | null;
 export interface SerializedWithHeaders {
   /** The serialized key or value. A string is encoded as UTF-8. */
   readonly field: string | Uint8Array;
-  /** The headers to add to those of the record, such as the ID of a schema. */
+  /** Headers to add to the record's own headers. They can carry a schema ID, for example. */
   readonly headers: readonly { readonly key: string; readonly value: Uint8Array }[];
 }
 
@@ -38,7 +38,7 @@ export interface Serializer<T> {
 
 /** Gives a deserializer access to the headers of the record that it is reading. */
 export interface HeaderSource {
-  /** Returns the last value of a header; undefined if there is none with this name. */
+  /** Returns the value of the last header with this name, or undefined if there is no such header. */
   header(name: string): Uint8Array | null | undefined;
 }
 

@@ -1,6 +1,4 @@
-/**
- * Serdes for simple values, with the same bytes as Java's serializers of the same types.
- */
+/** Serdes for simple values. They produce the same bytes as the corresponding Java serializers. */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
 import { ClientError } from '../client-error.ts';

@@ -46,7 +46,10 @@ const assignors: Setting<readonly (Assignor | CustomAssignor)[]> = {
 
 /** The settings that apply to consumers. */
 export const consumerSettings = {
-  /** The group that shares the partitions and commits offsets. Without it, partitions must be assigned. */
+  /**
+   * The consumer group to join. Its members share the partitions and the committed offsets. Without a group, assign
+   * partitions manually with `assign`.
+   */
   groupId: text('group.id', undefined),
   /** Makes the consumer a static member: it keeps its partitions if it returns within the session timeout. */
   groupInstanceId: text('group.instance.id', undefined),
@@ -83,7 +86,7 @@ export const consumerSettings = {
   autoCommit: flag('enable.auto.commit', true),
   /** The time between automatic commits. */
   autoCommitIntervalMs: integer('auto.commit.interval.ms', 5000),
-  /** Where to start if no offset was committed, or if it is not in the log any more. */
+  /** Where to start if the group has no committed offset, or if the offset is no longer in the log. */
   autoOffsetReset: offsetReset,
   /** Whether to skip the records of transactions that are open or aborted. */
   isolationLevel: choice('isolation.level', 'read_uncommitted', ['read_uncommitted', 'read_committed']),
@@ -95,11 +98,14 @@ export const consumerSettings = {
   fetchMaxBytes: integer('fetch.max.bytes', 52_428_800),
   /** How long a broker waits for `fetchMinBytes`. */
   fetchMaxWaitMs: integer('fetch.max.wait.ms', 500),
-  /** How many bytes of a partition a response may contain. A larger batch is returned nevertheless. */
+  /**
+   * The maximum number of bytes per partition in a fetch response. A single batch that exceeds the limit is still
+   * returned.
+   */
   maxPartitionFetchBytes: integer('max.partition.fetch.bytes', 1_048_576),
   /** Whether the checksum of each batch is verified. */
   checkCrcs: flag('check.crcs', true),
-  /** The rack of this consumer, to read from replicas in the same rack. */
+  /** The rack of this consumer. Setting it lets the consumer read from replicas in the same rack. */
   clientRack: text('client.rack', ''),
   /** Whether brokers may create a topic when this consumer subscribes to it. */
   allowAutoTopicCreation: flag('allow.auto.create.topics', true),

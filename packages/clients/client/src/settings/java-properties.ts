@@ -7,7 +7,10 @@ import { kafkaProviders, parseProperties, resolveConfigVariables, SECURITY_PROPE
 import { readSetting, type SettingTable } from '@skarab/config/settings';
 import { unknownName } from './option-names.ts';
 
-/** Properties whose values are Java classes or concern the JVM or Java's interfaces. They have no effect here. */
+/**
+ * Properties that name Java classes, or that configure the JVM or features specific to the Java API. They have no
+ * effect here.
+ */
 const JAVA_ONLY = new Set([
   'key.serializer',
   'value.serializer',
@@ -28,8 +31,8 @@ const JAVA_ONLY = new Set([
 /** The properties of config providers, which only serve to replace variables in other values. */
 const PROVIDERS = /^config\.providers(\.|$)/;
 /**
- * Properties of Confluent's serializers, which share the file with those of Java's clients. `SchemaRegistry`
- * of @skarab/serde has its own options.
+ * Matches the properties of Confluent's serializers, which often appear in the same file as the Java client properties.
+ * `SchemaRegistry` in @skarab/serde has its own options instead.
  */
 const SERIALIZERS =
   /^(schema\.registry|basic\.auth|bearer\.auth)\.|^(auto\.register\.schemas|use\.latest\.version|specific\.avro\.reader|(key|value)\.subject\.name\.strategy)$/;

@@ -34,16 +34,19 @@ export const producerSettings = {
   lz4Level: integer('compression.lz4.level', 9, 1, 17),
   /** The level of zstd: -131072 to 22. */
   zstdLevel: integer('compression.zstd.level', 3, -131_072, 22),
-  /** The memory for records that wait for a response. When it is full, `write` returns false and `send` waits. */
+  /**
+   * The maximum memory for records that brokers have not yet acknowledged. When it is full, `write` returns false and
+   * `send` waits.
+   */
   bufferMemory: integer('buffer.memory', 33_554_432, 0, Number.MAX_SAFE_INTEGER),
-  /** How long `send` waits for memory, and records wait for the metadata of their topic. */
+  /** How long `send` may wait for free memory, and how long a record may wait for its topic's metadata. */
   maxBlockMs: integer('max.block.ms', 60_000),
   /**
    * How long the producer keeps requesting a topic's metadata after its last record for the topic. These requests can
    * cause a deleted topic to be auto-created again.
    */
   metadataMaxIdleMs: integer('metadata.max.idle.ms', 300_000, 5000),
-  /** How long a record may take from `send` to the response, including all retries. */
+  /** The maximum time from the call of `send` until the broker acknowledges the record, including all retries. */
   deliveryTimeoutMs: integer('delivery.timeout.ms', 120_000),
   /** The maximum number of retries of a batch. Prefer `deliveryTimeoutMs` to limit retries. */
   retries: integer('retries', 0x7fffffff),

@@ -17,13 +17,13 @@ export const shareConsumerSettings = {
   clientRack,
   /** How many bytes a broker collects before it responds to a fetch, for at most `fetchMaxWaitMs`. */
   fetchMinBytes,
-  /** How many bytes a fetch returns, unless the first batch is larger. */
+  /** The maximum size of a fetch response in bytes. The limit is exceeded if the first batch alone is larger. */
   fetchMaxBytes,
   /** How long a broker may wait for `fetchMinBytes`. */
   fetchMaxWaitMs,
   /** Whether the checksum of each batch is verified. */
   checkCrcs,
-  /** How many records a fetch asks for. Brokers may exceed it to complete a batch. */
+  /** How many records a fetch asks for. Brokers may return more records in order to complete a batch. */
   maxPollRecords,
   /** Whether brokers may create a topic when this consumer subscribes to it. */
   allowAutoTopicCreation,

@@ -137,8 +137,9 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Sends the outcome of a record that `acquire` has returned. Resolves with true once the broker has stored the
-   * outcome. Resolves with false if the record will be delivered again, or if that is unknown.
+   * Acknowledges a record that `acquire` has returned. Resolves with true once the broker has stored the outcome.
+   * Resolves with false if the acknowledgement failed, so that the record will be delivered again, or if its result is
+   * unknown.
    */
   async settle(record: ShareRecord<Key, Value>, outcome: ShareOutcome): Promise<boolean> {
     if (!Object.hasOwn(OUTCOMES, outcome))
@@ -151,7 +152,7 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
     return this.#supply.lifecycle.isClosed ? [] : this.#supply.stalls.current();
   }
 
-  /** The current metrics of this consumer, with the names of Java's clients. */
+  /** Returns the current metrics of this consumer. The metric names are the same as in the Java clients. */
   metrics(): ClientMetric[] {
     return this.#context.metrics.read();
   }

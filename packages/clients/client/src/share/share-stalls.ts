@@ -15,7 +15,7 @@ export interface ShareStallConfig {
 }
 
 export interface ShareProgress {
-  /** Whether records wait for the application. */
+  /** Whether there are fetched records that the application has not read yet. */
   readonly hasUnread: boolean;
   /** Whether the consumer wants to fetch records, even if it cannot yet because the partition leaders are unknown. */
   readonly wantsRecords: boolean;

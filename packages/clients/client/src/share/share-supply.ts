@@ -313,7 +313,7 @@ export class ShareSupply {
     return this.stalls.step({ hasUnread: this.#unread.length > 0, wantsRecords, lastFetchMs, lastHeartbeatMs }, nowMs);
   }
 
-  /** Returns what the next request may acquire; undefined if no more records are needed. */
+  /** Returns the limit on how many records the next request may acquire, or undefined if no more records are needed. */
   #limitOf(brokers: number): AcquireLimit | undefined {
     const { maxPollRecords, fetchMaxWaitMs } = this.#config;
     if (this.#isStopped) return undefined;

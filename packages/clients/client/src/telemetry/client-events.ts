@@ -18,7 +18,7 @@ interface ConsumerEvent extends ClientEvent {
   readonly groupId: string | undefined;
 }
 
-/** The events that clients publish with `node:diagnostics_channel`, by the name of their channel. */
+/** The events that clients publish with `node:diagnostics_channel`, keyed by channel name. */
 export interface ClientEvents {
   /** A connection to a broker has been established and is ready for requests. */
   readonly 'skarab:connected': ClientEvent & { readonly node: string };

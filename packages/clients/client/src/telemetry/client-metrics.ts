@@ -13,7 +13,7 @@ export interface ClientMetric {
   readonly name: string;
   /** The kind of metric. A counter only increases, and a gauge can go up and down. */
   readonly type: 'counter' | 'gauge';
-  /** The value at the time of the call, in the unit of Java's metric with this name. */
+  /** The value at the time of the call. Its unit is the same as for the Java client metric with this name. */
   readonly value: number;
   /** Labels that distinguish metrics with the same name, such as `node_id`. */
   readonly attributes: Readonly<Record<string, string>>;
@@ -69,7 +69,7 @@ export class ClientMetrics {
     this.#add('gauge', name, read, attributes);
   }
 
-  /** Adds `NAME.total` and `NAME.rate`, which is per second. */
+  /** Adds the metrics `NAME.total` and `NAME.rate`. The rate is per second. */
   counter(name: string, attributes: ClientMetric['attributes'] = NO_ATTRIBUTES): Counter {
     const counter = new Counter();
     const read = (): number => counter.value;

@@ -41,7 +41,7 @@ export interface OpenTelemetryApi {
     setSpan(context: ApiContext, span: never): ApiContext;
     getSpanContext(context: ApiContext): object | undefined;
   };
-  /** Reads the active context, and runs functions in another one. */
+  /** Gets the active context, and runs functions in a given context. */
   readonly context: {
     active(): ApiContext;
     with(context: ApiContext, work: () => unknown): unknown;
@@ -59,7 +59,7 @@ const CLIENT = 2;
 const PRODUCER = 3;
 const CONSUMER = 4;
 const ERROR = 2;
-/** By default, OpenTelemetry's SDK drops the links of a span beyond this number. */
+/** The default limit of OpenTelemetry's SDK for the number of links per span. The SDK drops further links. */
 const MAX_LINKS = 128;
 
 /**

@@ -19,8 +19,8 @@ export interface Tracing {
    */
   received(records: readonly ConsumerRecord<unknown, unknown>[], groupId: string | undefined, startMs: number): void;
   /**
-   * Calls `handler` in the record's trace context, in a span that ends when the handler has finished. `forEach` wraps
-   * its handler in this.
+   * Calls `handler` in the record's trace context, in a span that ends when the handler has finished. `forEach` calls
+   * its handler through this method.
    */
   process<Result>(record: ConsumerRecord<unknown, unknown>, handler: () => Result, groupId?: string): Result;
 }

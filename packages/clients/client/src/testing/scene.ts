@@ -35,7 +35,7 @@ export class Scene {
     await Promise.all(messages.map((message) => producer.send({ ...message, topic })));
   };
 
-  /** Returns the first values of a topic with one partition. */
+  /** Returns the first `count` values of a single-partition topic. */
   readonly read = async (topic: string, count: number): Promise<(string | null)[]> => {
     await using consumer = this.kafka.consumer({ value: text });
     consumer.assign([{ topic, partition: 0, offset: 0 }]);

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClientError, type Kafka, text } from '../index.ts';
 import { type Case, take } from './scene.ts';
 
-/** Returns the first committed records of a topic with two partitions, sorted. */
+/** Reads the first `count` committed records from a two-partition topic, and returns them sorted. */
 async function committed(kafka: Kafka, topic: string, count: number): Promise<string> {
   await using consumer = kafka.consumer({ value: text, isolationLevel: 'read_committed' });
   consumer.assign([0, 1].map((partition) => ({ topic, partition, offset: 0 })));

@@ -12,7 +12,9 @@ import type { AdminAccess } from './admin-access.ts';
 import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from './constants.ts';
 import { throwFirst } from './topics.ts';
 
-/** Allows or denies one operation to a principal, such as `User:alice`, from a host (`*` for all). */
+/**
+ * Allows or forbids a principal, such as `User:alice`, to perform one operation from a given host (`*` for all hosts).
+ */
 export interface Acl {
   principal: string;
   host: string;

@@ -69,7 +69,7 @@ const CALLS = {
   deleteTopicRecords,
   /** Returns the configurations of topics or brokers, with the source of each value. */
   describeConfigs,
-  /** Replaces all configurations of the resources. Those that are not named return to their defaults. */
+  /** Replaces all configurations of the resources. Configurations that are omitted are reset to their defaults. */
   alterConfigs,
   /** Creates ACLs, and resolves with true. They take effect only in clusters that have an authorizer. */
   createAcls,
@@ -83,7 +83,7 @@ const CALLS = {
    * @throws KafkaJSAggregateError, with one error for each partition that has failed.
    */
   alterPartitionReassignments,
-  /** Returns the reassignments in progress. `topics` limits the result to these partitions. */
+  /** Returns the reassignments in progress. If `topics` is given, only the partitions that it lists are included. */
   listPartitionReassignments,
   /**
    * Deletes groups.
@@ -107,7 +107,7 @@ export interface ClusterDescription {
   clusterId: string;
 }
 
-/** The admin client, with the calls of kafkajs. Create it with `kafka.admin()`. */
+/** An admin client that implements the kafkajs API. Create it with `kafka.admin()`. */
 export interface Admin extends Calls {
   /** Checks that a broker can be reached, with retries, and emits CONNECT. */
   connect(): Promise<void>;
@@ -121,7 +121,7 @@ export interface Admin extends Calls {
   describeCluster(): Promise<ClusterDescription>;
   /** Returns the groups of all brokers, each with its protocol type. */
   listGroups(): Promise<{ groups: GroupOverview[] }>;
-  /** Returns the state and the members of groups with the classic protocol. */
+  /** Returns the state and the members of groups that use the classic protocol. */
   describeGroups(groupIds: string[]): Promise<GroupDescriptions>;
   /** The names of the events for `on`. */
   readonly events: AdminEvents;

@@ -32,10 +32,10 @@ export interface IResourceConfig extends Resource {
   configEntries: IResourceConfigEntry[];
 }
 
-/** The value that one source sets for a configuration. */
+/** The value that a configuration has in one source, such as the topic or the broker's file. */
 export interface ConfigSynonyms {
   configName: string;
-  /** The value. It is null if there is none, although kafkajs does not declare that. */
+  /** The value, or null if there is none. The kafkajs type omits null, and so does this type. */
   configValue: string;
   configSource: ConfigSource;
 }
@@ -43,7 +43,7 @@ export interface ConfigSynonyms {
 /** One configuration of a resource, with the value that is in effect. */
 export interface ConfigEntries {
   configName: string;
-  /** The value. It is null if there is none, although kafkajs does not declare that. */
+  /** The value, or null if there is none. The kafkajs type omits null, and so does this type. */
   configValue: string;
   isDefault: boolean;
   configSource: ConfigSource;

@@ -23,7 +23,7 @@ export interface MemberDescription {
   memberMetadata: Buffer;
 }
 
-/** The states of a group with the classic protocol. */
+/** The states of a group that uses the classic protocol. */
 export type ConsumerGroupState = 'Unknown' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead' | 'Empty';
 
 /** The result of `describeGroups`. */

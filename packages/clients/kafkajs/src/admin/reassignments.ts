@@ -63,7 +63,7 @@ function checkReassignment({ topic, partitionAssignment }: PartitionReassignment
   }
 }
 
-/** Returns the reassignments in progress. `topics` limits the result to these partitions. */
+/** Returns the reassignments in progress. If `topics` is given, only the partitions that it lists are included. */
 export async function listPartitionReassignments(
   access: AdminAccess,
   { topics, timeout = TIMEOUT_MS }: { readonly topics?: TopicPartitions[] | null; readonly timeout?: number },

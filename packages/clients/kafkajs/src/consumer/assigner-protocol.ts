@@ -23,7 +23,7 @@ export interface MemberMetadata {
   userData: Buffer;
 }
 
-/** Partitions by topic. */
+/** Maps each topic name to its assigned partition numbers. */
 export type Assignment = { [topic: string]: number[] };
 
 /** Encodes and decodes the data that members of a group exchange. */

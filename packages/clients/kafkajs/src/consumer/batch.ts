@@ -1,6 +1,4 @@
-/**
- * Fetched messages in the form of kafkajs.
- */
+/** Converts fetched records to kafkajs batches and messages. */
 import type { Buffer } from 'node:buffer';
 import type { ConsumerRecord } from '@skarab/client';
 

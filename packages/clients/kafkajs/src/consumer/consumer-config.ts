@@ -14,8 +14,9 @@ export interface ConsumerConfig {
    */
   groupId: string;
   /**
-   * The group protocol. With `consumer`, the broker assigns the partitions, and a rebalance interrupts only those that
-   * move (KIP-848); this needs Kafka 4.0 or later. Default: `classic`. kafkajs does not have this option.
+   * The group protocol. With `consumer` (KIP-848), the broker assigns the partitions, and a rebalance interrupts only
+   * the partitions that move. That protocol needs Kafka 4.0 or later. Default: `classic`. kafkajs does not have this
+   * option.
    */
   groupProtocol?: 'classic' | 'consumer' | undefined;
   /** The assigners, in order of preference. Only for the protocol `classic`. Default: round robin. */
@@ -37,13 +38,19 @@ export interface ConsumerConfig {
    * decides.
    */
   heartbeatInterval?: number | undefined;
-  /** How many bytes a fetch returns for one partition, unless the first batch is larger. Default: 1 MiB. */
+  /**
+   * The maximum number of bytes that a fetch returns for one partition. The limit is exceeded if the first batch alone
+   * is larger. Default: 1 MiB.
+   */
   maxBytesPerPartition?: number | undefined;
   /** How many bytes a broker collects before it responds to a fetch, for at most `maxWaitTimeInMs`. Default: 1. */
   minBytes?: number | undefined;
-  /** How many bytes a fetch returns for all partitions, unless the first batch is larger. Default: 10 MiB. */
+  /**
+   * The maximum number of bytes that a fetch returns in total. The limit is exceeded if the first batch alone is
+   * larger. Default: 10 MiB.
+   */
   maxBytes?: number | undefined;
-  /** How many milliseconds a broker may wait for `minBytes`. Default: 500, where kafkajs has 5000. */
+  /** How many milliseconds a broker may wait for `minBytes`. Default: 500. (The default in kafkajs is 5000.) */
   maxWaitTimeInMs?: number | undefined;
   /** How failed calls and handlers are retried. Its fields override those of the option `retry` of `Kafka`. */
   retry?: RetryOptions | undefined;
@@ -133,6 +140,6 @@ export interface ConsumerRunConfig {
   partitionsConsumedConcurrently?: number;
   /** Called for each batch of a partition. If it throws, the messages that it has not resolved are delivered again. */
   eachBatch?: EachBatchHandler;
-  /** Called for each message, in the order of its partition. If it throws, the message is delivered again. */
+  /** Called for each message, in offset order within each partition. If it throws, the message is delivered again. */
   eachMessage?: EachMessageHandler;
 }

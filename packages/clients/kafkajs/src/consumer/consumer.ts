@@ -24,7 +24,7 @@ export interface TopicPartitionOffsetAndMetadata extends TopicPartitionOffset {
   metadata?: string | null;
 }
 
-/** A member of a consumer group, with the calls of kafkajs. Create it with `kafka.consumer()`. */
+/** A consumer that implements the kafkajs API. Create it with `kafka.consumer()`. */
 export interface Consumer {
   /** Checks that a broker can be reached, with retries. */
   connect(): Promise<void>;

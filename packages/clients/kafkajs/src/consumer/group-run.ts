@@ -67,8 +67,8 @@ export class GroupRun implements LocalMember {
   /** Positions that the application has set before the group assigned their partitions. */
   readonly #seeks = new Map<string, TopicPartitionOffset>();
   /**
-   * The new partitions whose first offsets are being looked up. A seek must wait for that, or the lookup would
-   * overwrite it.
+   * The new partitions whose starting offsets are being looked up. A seek must wait for the lookup, because the
+   * lookup's result would otherwise overwrite the seek position.
    */
   readonly #positioning = new Set<string>();
 
@@ -113,7 +113,7 @@ export class GroupRun implements LocalMember {
     return this.#runner.isCaller;
   }
 
-  /** The paused partitions among those that are assigned. */
+  /** The assigned partitions that are paused. */
   get paused(): TopicPartitions[] {
     return byTopic(this.client.assignment.filter(({ topic, partition }) => this.#paused.has(topic, partition)));
   }
@@ -129,8 +129,8 @@ export class GroupRun implements LocalMember {
   }
 
   /**
-   * Pauses or resumes partitions. Pauses end with their run, so a timer that resumes a partition after the run has no
-   * effect.
+   * Pauses or resumes partitions. Does nothing after the run has ended. A late timer that resumes a partition is
+   * therefore harmless.
    */
   setPaused(selection: readonly TopicSelection[], isPaused: boolean): void {
     if (this.#isClosed) return;

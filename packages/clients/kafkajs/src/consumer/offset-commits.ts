@@ -16,7 +16,10 @@ export class OffsetCommits {
   readonly #consumer: Consumer;
   readonly #config: ConsumerRunConfig;
   readonly #onCommitted: (notice: CommitNotice) => void;
-  /** The last committed offset of each partition with processed messages; -1 before the first commit. */
+  /**
+   * The last committed offset of each partition in which messages have been processed. It is -1 before the first
+   * commit.
+   */
   readonly #committed = new Map<string, number>();
   readonly #clock: Clock;
   #lastMs: number;

@@ -1,6 +1,5 @@
 /**
- * The partitions that the application has paused. They stay paused when the group assigns them again, until the run
- * ends.
+ * The partitions that the application has paused. A pause survives rebalances, and lasts at most until the run ends.
  */
 import { getOrInsert } from '@skarab/base';
 

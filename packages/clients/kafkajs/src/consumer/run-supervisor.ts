@@ -70,7 +70,7 @@ export class RunSupervisor {
     if (!isCaller) await ended;
   }
 
-  /** Resolves when the run that is ending has ended; undefined if there is none. */
+  /** A promise that resolves when the run that is currently stopping has ended. Undefined if no run is stopping. */
   get ending(): Promise<void> | undefined {
     return this.#ending;
   }

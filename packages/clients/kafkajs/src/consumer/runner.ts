@@ -43,7 +43,7 @@ const REBALANCE_ERRORS: ReadonlySet<string> = new Set([
 
 /** The state of a batch that a handler is working on. */
 interface BatchState {
-  /** Whether the application has moved the batch's partition to another offset. */
+  /** Whether the application has called `seek` on the batch's partition. */
   isStale: boolean;
   hasEnded: boolean;
   /** The most recent handler call for this batch. It is cleared when the batch ends. */
@@ -88,7 +88,7 @@ export class Runner {
     await Promise.all(this.#workers);
   }
 
-  /** Call this when the application has moved to another offset. */
+  /** Call this when the application has called `seek` on the partition. */
   onSeek({ topic, partition }: TopicPartition): void {
     const current = this.#current.get(`${topic}-${partition}`);
     if (current !== undefined) current.isStale = true;

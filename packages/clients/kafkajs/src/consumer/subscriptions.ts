@@ -1,5 +1,6 @@
 /**
- * The topics that a consumer has subscribed to, by name or by pattern, and where it starts to read them.
+ * Tracks the topics that a consumer has subscribed to, by name or by pattern, and whether each topic is read from the
+ * beginning.
  */
 import { KafkaJSNonRetriableError } from '../errors.ts';
 
@@ -48,8 +49,8 @@ export class Subscriptions {
   }
 
   /**
-   * The topic names, or one pattern for all subscriptions if any of them is a pattern. Without subscriptions, the
-   * pattern matches nothing.
+   * The subscribed topic names. If any subscription is a pattern, this is instead a single pattern that covers all
+   * subscriptions. Without subscriptions, it is a pattern that matches nothing.
    */
   get topics(): string[] | RegExp {
     if (this.#patterns.length === 0 && this.#names.size > 0) return this.names;
@@ -61,7 +62,7 @@ export class Subscriptions {
     return [...this.#names.keys()];
   }
 
-  /** An expression for the topics of all subscriptions, in the syntax of RE2. */
+  /** A regular expression in RE2 syntax that matches the topics of all subscriptions. */
   get expression(): string {
     const names = this.names.map((name) => `^${name.replaceAll('.', '\\.')}$`);
     const patterns = this.#patterns.map(({ pattern: { source, ignoreCase } }) =>

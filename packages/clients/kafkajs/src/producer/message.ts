@@ -3,7 +3,7 @@
  */
 import type { HeaderValue } from '@skarab/client';
 
-/** The headers of a message, by name. A list writes one header for each of its values. */
+/** The headers of a message, keyed by name. If a value is an array, one header is written for each element. */
 export interface IHeaders {
   [name: string]: Buffer | string | (Buffer | string)[] | undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * The producer of kafkajs. kafkajs sets `acks` and `compression` per call, but @skarab/client sets them per producer,
- * so there is one underlying producer for each combination.
+ * The kafkajs producer. kafkajs sets `acks` and `compression` per call, but @skarab/client sets them per producer, so
+ * there is one underlying producer for each combination.
  */
 import type { ProducerOptions, Producer as RecordProducer } from '@skarab/client';
 import { ensure } from '../checks.ts';
@@ -59,7 +59,7 @@ const EVENTS = {
 /** The names of the events that a producer emits. */
 export type ProducerEvents = typeof EVENTS;
 
-/** A producer, with the calls of kafkajs. Create it with `kafka.producer()`, and call `connect` before sending. */
+/** A producer that implements the kafkajs API. Create it with `kafka.producer()`, and call `connect` before sending. */
 export interface Producer extends Sender {
   /** Checks that a broker can be reached, with retries. Sends fail until this has been called. */
   connect(): Promise<void>;

@@ -1,8 +1,8 @@
 /**
- * The transaction of kafkajs. It starts as `open`, is `ending` while `commit` or `abort` runs, and is then `ended`.
+ * The kafkajs transaction. It starts as `open`, is `ending` while `commit` or `abort` runs, and is then `ended`.
  *
- * It contains all calls made before `commit`, even calls that were not awaited. If one of these calls has failed, the
- * transaction cannot be committed.
+ * The transaction includes all sends that were started before `commit`, even if they were not awaited. If one of them
+ * has failed, the transaction cannot be committed.
  */
 import type { ClientError, OffsetToCommit, OpenTransaction } from '@skarab/client';
 import { ensure, offsetOf } from '../checks.ts';
@@ -36,7 +36,10 @@ export interface Offsets {
 export interface Transaction extends Sender {
   /** Adds a consumer group's offsets to the transaction, so that they are committed with it. */
   sendOffsets(offsets: Offsets & { consumerGroupId: string }): Promise<void>;
-  /** Waits for the calls so far and commits. If this rejects and `isActive()` is still true, call `abort`. */
+  /**
+   * Waits for the transaction's pending calls, and then commits. If this rejects and `isActive()` is still true, call
+   * `abort`.
+   */
   commit(): Promise<void>;
   /** Aborts the transaction. */
   abort(): Promise<void>;

@@ -42,7 +42,7 @@ export interface Sender {
   sendBatch(batch: ProducerBatch): Promise<RecordMetadata[]>;
 }
 
-/** Where the messages of a call were written in one partition. `baseOffset` is the offset of the first. */
+/** The result of a send for one partition. `baseOffset` is the offset of the first message that was written. */
 export interface RecordMetadata {
   topicName: string;
   partition: number;
@@ -57,7 +57,7 @@ export interface RecordMetadata {
   logStartOffset?: string;
 }
 
-/** If a send takes longer than this, the partitions of its topics are requested again. */
+/** If a send takes longer than this, the producer refreshes the partition metadata of the send's topics. */
 const LATE_MS = 1000;
 
 /** Where messages are written: an underlying producer, or an open transaction of that producer. */

@@ -21,7 +21,7 @@ export function parseExactJson(text: string): unknown {
 }
 
 /**
- * Numbers that do not fit into a double become strings, as Protobuf expects them.
+ * Like `JSON.parse`, but numbers that do not fit into a double become strings, which is the form that Protobuf expects.
  *
  * @throws SyntaxError
  */
@@ -30,7 +30,7 @@ export function parseJsonForProtobuf(text: string): unknown {
 }
 
 /**
- * Integers that would lose digits as a number become bigints.
+ * Like `JSON.parse`, but integers that would lose digits as a number become bigints.
  *
  * @throws SyntaxError
  */

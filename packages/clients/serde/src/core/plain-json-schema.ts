@@ -63,8 +63,8 @@ const SINGLES = [
 ];
 
 /**
- * Keywords with a value of the wrong form are left out. A reference to a document that is not in the registry allows
- * any value.
+ * Rewrites a schema as described at the top of this file. A keyword is dropped if its value is malformed. A reference
+ * to a document that is not in the registry accepts any value.
  */
 export function plainJsonSchema(schema: JsonSchema): PlainSchema {
   return new Rewriter(schema).document();
@@ -190,7 +190,7 @@ function assertionsOf(schema: JsonObject): Keywords {
     const number = schema.get(keyword);
     if (number instanceof JsonNumber) plain[keyword] = Number(number.text);
   }
-  // In draft 4, an exclusive limit is a flag beside `maximum` or `minimum`.
+  // In draft 4, `exclusiveMaximum` and `exclusiveMinimum` are booleans that modify `maximum` and `minimum`.
   if (schema.get('exclusiveMaximum') === true) plain['exclusiveMaximum'] = plain['maximum'];
   if (schema.get('exclusiveMinimum') === true) plain['exclusiveMinimum'] = plain['minimum'];
   const types = [schema.get('type') ?? []].flat().filter((type) => TYPES.includes(type));

@@ -15,7 +15,10 @@ export function withExactTypes(message: DescMessage, json: unknown): unknown {
   });
 }
 
-/** Returns floats with the fewest digits that identify them: 0.1, not 0.10000000149011612. */
+/**
+ * Rounds each float field to the fewest digits that still identify its value, such as 0.1 instead of
+ * 0.10000000149011612.
+ */
 export function withShortFloats(message: DescMessage, json: unknown): unknown {
   return mapScalars(message, json, (type, value) => {
     if (type !== FLOAT || typeof value !== 'number') return value;

@@ -8,8 +8,8 @@ import type { DescField, DescMessage, Message } from '@bufbuild/protobuf';
 type Values = Readonly<Record<string, unknown>>;
 
 /**
- * Returns whether a field that both messages have differs in its type, label or oneof. The fields of nested messages
- * are compared too.
+ * Returns whether any field that exists in both messages has a different type, label or oneof in each. The fields of
+ * nested messages are compared too.
  */
 export function hasChangedFields(written: DescMessage, own: DescMessage, seen = new Set<string>()): boolean {
   const key = `${written.typeName} ${own.typeName}`;
@@ -59,7 +59,7 @@ function formOf(field: DescField): string {
   return `${field.fieldKind} ${field.oneof?.name ?? ''} ${key} ${field.scalar ?? (field.enum === undefined ? 'message' : 'enum')}`;
 }
 
-/** Returns all values of a field, and for a map its keys too. */
+/** Returns all values of a field. For a map field, the result also includes the keys. */
 function itemsOf(field: DescField, message: Message): unknown[] {
   const values = message as unknown as Values;
   if (field.oneof !== undefined) {

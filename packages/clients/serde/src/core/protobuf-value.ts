@@ -21,8 +21,8 @@ const INTEGER = /^-?\d+$/;
 const membersByMessage = new WeakMap<DescMessage, Members>();
 
 /**
- * Returns the path in the value and the reason, such as `.sensor_id is not a field of acme.Sample`; undefined if the
- * value is valid.
+ * Finds an invalid part of the value. Returns the part's path followed by the reason, such as
+ * `.sensor_id is not a field of acme.Sample`. Returns undefined if the value is valid.
  */
 export function invalidPart(message: DescMessage, value: unknown): string | undefined {
   if (!isFields(value)) return ` is not ${message.typeName}${adviceFor(message, value)}`;
@@ -124,7 +124,10 @@ function invalidJson(value: unknown): string | undefined {
   return undefined;
 }
 
-/** Some well-known types have plain values: `5` instead of an Int32Value, and any JSON object instead of a Struct. */
+/**
+ * Returns whether the field holds a plain JavaScript value instead of a message. Some well-known types work this way:
+ * `5` stands for an Int32Value, and any JSON object for a Struct.
+ */
 function isPlain({ fieldKind, oneof, parent }: DescField, message: DescMessage): boolean {
   if (message.typeName === STRUCT) return parent.typeName !== 'google.protobuf.Value';
   return fieldKind === 'message' && oneof === undefined && protobufRuntime().isWrapperDesc(message);

@@ -24,7 +24,7 @@ export interface RegistryHttpOptions {
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** How long to wait for each response, in milliseconds. Default: 30000. */
   readonly timeoutMs?: number | undefined;
-  /** How often a call is retried after a temporary failure. Default: 3. */
+  /** How many times a call is retried after a temporary failure. Default: 3. */
   readonly retries?: number | undefined;
   /** Replaces Node's `fetch`, for proxies and tests. */
   readonly fetch?: Fetch | undefined;
@@ -34,7 +34,7 @@ export interface RegistryHttpOptions {
 export interface PasswordAuth {
   /** The name of the user, or the API key of a hosted registry. */
   readonly username: string;
-  /** The password, or the API secret. It is only encrypted if the URL begins with `https`. */
+  /** The password, or the API secret. It is encrypted in transit only if the registry URL begins with `https`. */
   readonly password: string;
 }
 
@@ -66,7 +66,7 @@ export class RegistryHttp {
   readonly #auth: PasswordAuth | TokenAuth | undefined;
   readonly #options: RegistryHttpOptions;
   readonly #fetch: Send;
-  /** The index of the URL to try first. It moves on when a node fails. */
+  /** The index of the URL to try first. It advances to the next URL when a node fails. */
   #current = 0;
 
   /** @throws TypeError if a URL is invalid. */

@@ -28,7 +28,10 @@ export interface SchemaDefinition {
   readonly schema: string;
   /** The language of the schema. Default: AVRO. */
   readonly schemaType?: SchemaType | undefined;
-  /** The registered schemas that this one imports, each with its name in this schema, its subject and its version. */
+  /**
+   * The registered schemas that this schema imports. Each reference has the name that this schema uses for the import,
+   * and the subject and version of the imported schema.
+   */
   readonly references?: readonly SchemaReference[] | undefined;
   /**
    * The subject of the schema. References without a context prefix are resolved in this subject's context. By default,
@@ -51,8 +54,8 @@ export interface RegisteredSchema extends SchemaDefinition {
 }
 
 /**
- * The rule by which the registry compares a new version with the latest version of its subject, or with all versions if
- * the level is transitive.
+ * The compatibility rule that a new schema version must satisfy. The registry checks the new version against the
+ * subject's latest version, or against all its versions if the level is transitive.
  */
 export type CompatibilityLevel =
   | 'NONE'
@@ -228,7 +231,7 @@ export class SchemaRegistry {
     this.clear();
   }
 
-  /** Compares a schema with a version of a subject, as the subject's compatibility level demands. */
+  /** Checks whether a schema is compatible with a version of a subject, under the subject's compatibility level. */
   async checkCompatibility(
     subject: string,
     schema: SchemaDefinition,

@@ -2,7 +2,8 @@ import { KafkaError } from '@skarab/base';
 
 /**
  * An error of a stream processing application. Match on `code`: TOPOLOGY if the topology cannot be built, and
- * DESERIALIZATION, PROCESSING or PRODUCTION if a record has failed. `cause` has what your function or serde has thrown.
+ * DESERIALIZATION, PROCESSING or PRODUCTION if a record has failed. `cause` is the error that your function or serde
+ * threw.
  */
 export class StreamsError extends KafkaError {
   /** Always `StreamsError`. */

@@ -33,8 +33,8 @@ import { storedTable, TABLE_OPTIONS, type TableFlow, tableStore } from './table-
 export interface Grouping {
   readonly flow: Flow;
   /**
-   * The name of the repartition topic that all aggregations of this grouping share. Without it, each aggregation has
-   * its own topic, named after its store.
+   * The name of the repartition topic that all aggregations of this grouping share. If it is undefined, each
+   * aggregation has its own topic, which is named after the aggregation's store.
    */
   readonly name: string | undefined;
   repartitioned?: Flow;

@@ -6,8 +6,8 @@ import type { Aggregator, ResultKey, Windows } from './options.ts';
 import { type GroupedStream, Table } from './stream.ts';
 
 /**
- * An aggregation of several grouped streams into one table, like Java's `CogroupedKStream`. `K` is unknown until the
- * first stream is added.
+ * An aggregation of several grouped streams into one table, like Java's `CogroupedKStream`. The key type `K` is
+ * `unknown` until the first stream is added.
  */
 export class Cogroup<K, Result, W extends Windows | undefined> {
   readonly #options: { readonly windows?: W };

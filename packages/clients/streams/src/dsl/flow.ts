@@ -21,7 +21,9 @@ export type AnySerdes = Serdes<unknown, unknown>;
 export interface Flow {
   readonly graph: Graph;
   readonly node: GraphNode;
-  /** The key serde. Like `value`, it is undefined after an operation that may have changed the type. */
+  /**
+   * The key serde. This field and `value` are undefined after an operation that may have changed the respective type.
+   */
   readonly key: AnySerde | undefined;
   readonly value: AnySerde | undefined;
   /** The source nodes whose partitioning determines which task processes each record. */

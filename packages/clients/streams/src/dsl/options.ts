@@ -56,8 +56,8 @@ export interface SourceOptions<Key, Value> extends Named {
 /** The options of `to`. */
 export interface SinkOptions<Key, Value> extends Named {
   /**
-   * Chooses the output topic for each record. The serdes and schema registry subjects remain those of the topic passed
-   * to `to`.
+   * Chooses the output topic for each record. The serdes and the schema registry subjects are still taken from the
+   * topic that was passed to `to`.
    */
   readonly route?: ((value: Value, key: Key) => string) | undefined;
   /** Chooses the partition for each record. Default: the partition that the key hashes to. */
@@ -239,18 +239,18 @@ export interface ForeignKeyOptions<Key, Value, ForeignKey, Result>
 /** The options of `suppress`. */
 export interface SuppressOptions<Key> extends Named, StoreOptions, Pick<GraceOptions, 'closeIdleAfter'> {
   /**
-   * How long to buffer the updates of a key, in stream time, counted from its first update. With `window-closes`, only
-   * the final result of a window is sent.
+   * How long to buffer a key's updates, measured in stream time from the key's first buffered update. With
+   * `window-closes`, only the final result of a window is sent.
    */
   readonly until: Duration | (Key extends Windowed<unknown> ? 'window-closes' : never);
   /**
-   * The maximum number of buffered keys per task. Above it, the oldest are emitted early. It cannot be combined with
-   * `window-closes`. Default: no limit, because the buffer spills to disk.
+   * The maximum number of buffered keys per task. If there are more keys, the oldest are emitted early. This option
+   * cannot be combined with `window-closes`. Default: no limit, because the buffer spills to disk.
    */
   readonly maxKeys?: number | undefined;
 }
 
-/** The store of a table with these keys and values. */
+/** The type of a table's store, given the table's key and value types. */
 export type StoreOfTable<Key, Value> = Store<
   [Key] extends [Windowed<infer Inner>] ? WindowReader<Inner, Value> : KeyValueReader<Key, Value>
 >;

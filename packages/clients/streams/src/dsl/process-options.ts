@@ -4,7 +4,9 @@ import type { Store } from '../core/state/store-types.ts';
 import type { Header, RecordMetadata } from '../core/task/task-ports.ts';
 import type { KeyValue, Named } from './options.ts';
 
-/** The state stores for a processor, keyed by the property name under which its function receives each. */
+/**
+ * The state stores for a processor. Each is keyed by the property name that the processor function uses to access it.
+ */
 export type Stores = Readonly<Record<string, Store<unknown, unknown>>>;
 
 /** The opened stores that a processor function receives. The stores of tables are read-only. */
@@ -14,7 +16,7 @@ export type OpenStores<S extends Stores> = {
     : 'writer'];
 };
 
-/** The context of a timer callback. The callback's stores are additional properties. */
+/** The context of a timer callback. The object also has one property for each of the processor's stores. */
 export interface TimerContext {
   /** The time of the record, or the time at which the timer fires, in milliseconds since the epoch. */
   readonly timestamp: number;
@@ -24,7 +26,10 @@ export interface TimerContext {
   readonly partition: number;
 }
 
-/** The context of a processor function for one record. The function's stores are additional properties. */
+/**
+ * The context of a processor function for one record. The object also has one property for each of the processor's
+ * stores.
+ */
 export interface ProcessContext<Key> extends TimerContext, RecordMetadata {
   /** The key of the record. */
   readonly key: Key;

@@ -425,7 +425,7 @@ export class Stream<K, V> {
   }
 
   /**
-   * Writes the records to a topic, with that topic's serdes. By default, the hash of the key selects the partition.
+   * Writes the records to a topic, using that topic's serdes. By default, the hash of the key selects the partition.
    *
    * @example
    * orders.to(ordersCopyTopic);

@@ -1,6 +1,6 @@
 /**
- * The untyped form of a table. As in Java, a table is materialized, and sends old values, only if its options or a
- * downstream operation require it.
+ * The untyped form of a table. As in Java, a table is materialized only if its options or a downstream operation
+ * require it. The same holds for sending old values.
  */
 import type { Mapper } from '../core/operators/stateless.ts';
 import { suppress, suppressValueGetter } from '../core/operators/suppress.ts';

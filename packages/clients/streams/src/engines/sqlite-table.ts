@@ -1,6 +1,6 @@
 /**
- * Reads and encodes the SQLite rows of a store, in the format that sqlite-thread.ts describes. Values carry a CRC,
- * because SQLite has no checksums.
+ * Reads and encodes the SQLite rows of a store, in the format that sqlite-thread.ts describes. Each value carries a
+ * CRC, because SQLite has no checksums.
  */
 import { Buffer } from 'node:buffer';
 import type { DatabaseSync, StatementSync } from 'node:sqlite';

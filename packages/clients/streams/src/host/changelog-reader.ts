@@ -97,8 +97,8 @@ export class ChangelogReader {
   }
 
   /**
-   * The progress of all running restorations. For a standby or a global table, `endOffset` is the changelog's current
-   * end.
+   * The progress of all running restorations. For a standby task or a global table, `endOffset` is the changelog's
+   * current end offset.
    */
   get progress(): RestoreProgress[] {
     return [...this.#restores].map(([assigned, restore]) => progressOf(assigned, restore));

@@ -1,4 +1,4 @@
-/** Fetches the inputs of all active tasks, and finds the positions at which they start. */
+/** Finds the start offsets of the active tasks' input partitions, and fetches their records. */
 import { ClientError, type Cluster, type ConsumerOptions, type TopicPartition } from '@skarab/client';
 import { type AssignedPartition, nameOf, PartitionReader } from '@skarab/client/parts';
 import type { StreamsSettings } from './streams-settings.ts';

@@ -53,7 +53,7 @@ export class Member {
   readonly #purger: RepartitionPurger;
   readonly #joining = Promise.withResolvers<void>();
   readonly #ending = new AbortController();
-  /** The first error that occurred during shutdown, after the task loop had stopped. */
+  /** The first error that occurred during shutdown, after the task loop had already stopped. */
   #lateFailure: { readonly error: unknown } | undefined;
 
   /**

@@ -26,10 +26,7 @@ export class StateManager {
   readonly #dependencies: StateManagerDependencies;
   readonly #opened = new Map<string, Promise<TaskState>>();
   readonly #states = new Set<TaskState>();
-  /**
-   * Maps the name of each database that is being closed or removed to the promise of that operation. These promises
-   * never reject.
-   */
+  /** The pending close and remove operations, keyed by database name. These promises never reject. */
   readonly #closing = new Map<string, Promise<void>>();
   /** The databases that were unused at the last cleanup, and have not been opened since. */
   #unused = new Set<string>();
@@ -126,8 +123,8 @@ export class StateManager {
   /**
    * Starts the next disk write. Only one write runs at a time.
    *
-   * If memory is short, the state with the most unwritten bytes is written. Otherwise, the state with the oldest change
-   * is written once `checkpointIntervalMs` has passed.
+   * If memory is short, the task state with the most unwritten bytes is written. Otherwise, the task state with the
+   * oldest unwritten change is written once `checkpointIntervalMs` has passed.
    */
   #maybeWrite(): void {
     if (this.#isWriting || this.#isClosed || (this.#writeTimer !== undefined && !this.cache.needsWrite)) return;

@@ -17,8 +17,8 @@ export const streamsSettings = {
    */
   commitIntervalMs: integer('commit.interval.ms', 100),
   /**
-   * How long a transaction may stay open. If a member crashes, its tasks wait at most this long for its last
-   * transaction to end.
+   * How long a transaction may stay open. If a member crashes, the next owners of its tasks wait at most this long for
+   * its last transaction to end.
    */
   transactionTimeoutMs: integer('transaction.timeout.ms', 10_000, 100),
   /** How long the group waits for this member to give up a task, before it removes the member. */
@@ -28,11 +28,11 @@ export const streamsSettings = {
    * `none`, the application fails instead.
    */
   autoOffsetReset: choice('auto.offset.reset', 'earliest', ['earliest', 'latest', 'none']),
-  /** The replication factor of the internal topics. Default: that of the brokers. */
+  /** The replication factor of the internal topics. Default: the broker's `default.replication.factor`. */
   replicationFactor: integer('replication.factor', undefined, 1, 0x7fff),
   /**
-   * Where state is kept: in files below `stateDirectory` (`sqlite`), or in the memory of the process, without a limit
-   * (`memory`).
+   * Where state is kept. `sqlite` uses files under `stateDirectory`. `memory` uses the process's memory, and has no
+   * size limit.
    */
   engine: choice('default.dsl.store', 'sqlite', ['sqlite', 'memory']),
   /**

@@ -1,6 +1,6 @@
 /**
- * The metrics and events of a member. Metrics that also exist in Java have the names that Java uses when it pushes them
- * to brokers (KIP-1076).
+ * The metrics and events of a member. A metric that also exists in Java has the same name as in Java's metrics pushes
+ * (KIP-1076).
  */
 import { channel } from 'node:diagnostics_channel';
 import type { Logger } from '@skarab/base';

@@ -92,17 +92,17 @@ export class Streams implements AsyncDisposable {
     return this.#member.dependencies.changelogReader.progress;
   }
 
-  /** The current metrics of this member, with those of its producer and consumer. */
+  /** Returns the current metrics of this member, including the metrics of its producer and consumer. */
   metrics(): ClientMetric[] {
     return this.#member.metrics;
   }
 
   /**
-   * Commits, leaves the group, and writes the state to the disk.
+   * Commits, leaves the group, and writes the state to disk.
    *
    * @throws the error that has ended the application.
    * @throws KafkaError with the code TIMEOUT if the commit takes longer than `timeoutMs`, by default 30 seconds. The
-   * next owners of the tasks then do that work again.
+   * next owners of the tasks then repeat the uncommitted work.
    */
   close({ timeoutMs = CLOSE_TIMEOUT_MS }: { readonly timeoutMs?: number } = {}): Promise<void> {
     this.#member.close(timeoutMs);
@@ -135,7 +135,9 @@ export function startStreams(kafka: Cluster, topology: Topology, options: Stream
   return startWithEngine(kafka, topology, options, undefined);
 }
 
-/** Like `startStreams`, with a given storage engine. The simulator uses it to keep state across process restarts. */
+/**
+ * Like `startStreams`, but uses the given storage engine. The simulator calls it to keep state across process restarts.
+ */
 export async function startWithEngine(
   kafka: Cluster,
   topology: Topology,

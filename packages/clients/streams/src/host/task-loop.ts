@@ -252,8 +252,8 @@ export class TaskLoop {
   }
 
   /**
-   * Commits all tasks that have done any work. A task commits its offsets even if they have not changed. The group
-   * coordinator needs an offset commit to fence a member that it has replaced.
+   * Commits all tasks that have done any work. Such a task commits its offsets even if they have not changed, because
+   * the group coordinator can fence a replaced member only through an offset commit.
    *
    * Code path: streams-record, step 7 — commits the outputs, changelogs and offsets of all tasks in one transaction,
    * and only then the changes of their stores.

@@ -127,7 +127,7 @@ export class TaskRun {
   }
 
   /**
-   * Call this once the offsets of `prepareCommit` are committed. Only now may the changes of the stores reach the disk.
+   * Call this once the offsets from `prepareCommit` are committed. Only then may the store changes be written to disk.
    */
   onCommitted(offsets: readonly OffsetToCommit[]): void {
     const { state, id } = this.#start;
@@ -182,8 +182,8 @@ export class TaskRun {
       isStarved ||= !assigned.hasRecords && lag !== 0;
     }
 
-    // While one input is waiting for records, pause those that already have some. Paused inputs do not count towards
-    // `fetchMaxBytes`, so they cannot block the fetch that the task needs.
+    // While one input is waiting for records, pause the inputs that already have records. Paused inputs do not count
+    // towards `fetchMaxBytes`, so they cannot block the fetch that the task needs.
     for (const assigned of this.#inputs) {
       const isPaused = isStarved && assigned.hasRecords;
       if (isPaused !== assigned.isPaused) inputs.reader.schedule();

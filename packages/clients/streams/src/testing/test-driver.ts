@@ -64,8 +64,8 @@ export interface TestOutput<Key, Value> {
 }
 
 /**
- * Runs a topology without a broker, with state in memory and a clock that only `advance` moves. It runs the same tasks
- * as `startStreams`, and commits after each record.
+ * Runs a topology without a broker. State is kept in memory, and the clock moves only when you call `advance`. The
+ * driver runs the same tasks as `startStreams`, and commits after each record.
  *
  * @example
  * await using driver = new TestDriver(app);
@@ -152,8 +152,8 @@ export class TestDriver {
   }
 
   /**
-   * Returns the records of a topic that no earlier call has returned, in the order in which they were written. Internal
-   * topics can be read, too.
+   * Returns the topic's records that have not been read yet, in the order in which they were written. Internal topics
+   * can be read, too.
    *
    * @throws StateError for a topic that the topology does not have.
    */

@@ -1,4 +1,4 @@
-/** `BigDecimal.toString` for the value `unscaled` × 10^-`scale`. */
+/** Formats the value `unscaled` × 10^-`scale` like Java's `BigDecimal.toString`. */
 export function bigDecimalToText(unscaled: bigint, scale: bigint): string {
   const [sign, digits] = unscaled < 0n ? ['-', String(-unscaled)] : ['', String(unscaled)];
   const exponent = BigInt(digits.length - 1) - scale;

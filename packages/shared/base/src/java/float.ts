@@ -2,7 +2,7 @@
 
 const SMALLEST_NORMAL_FLOAT = 2 ** -126;
 
-/** Rounds a number to `digits` significant digits. Unlike `toPrecision`, it rounds a half to the even digit. */
+/** Rounds a number to `digits` significant digits. Unlike `toPrecision`, it rounds ties to the even digit. */
 function rounded(value: number, digits: number): number {
   const longer = value.toExponential(digits);
   const isHalf = /[02468]5e/.test(longer) && Number(longer) === value;

@@ -67,7 +67,7 @@ export function inHashSetOrder(names: Iterable<string>, sizedFor = 0): string[] 
   return sortByBucket(distinct, javaHashCode, grownCapacity(distinct.length, copiedSetCapacity(sizedFor)));
 }
 
-/** Prints `[a, b]` like a `HashSet`. See `inHashSetOrder` for `sizedFor`. */
+/** Formats the names like Java's `HashSet.toString`, as in `[a, b]`. See `inHashSetOrder` for `sizedFor`. */
 export function hashSetToText(names: Iterable<string>, sizedFor = 0): string {
   return listToText(inHashSetOrder(names, sizedFor));
 }

@@ -16,14 +16,19 @@ export function trimJava(text: string): string {
   return text.slice(start, end);
 }
 
-/** Integer.parseInt and its variants for `bits` bits; undefined if Java throws NumberFormatException. */
+/**
+ * Parses an integer of `bits` bits, like Java's `Short.parseShort`, `Integer.parseInt` or `Long.parseLong`. Returns
+ * undefined where Java throws NumberFormatException.
+ */
 export function parseInteger(text: string, bits: 16 | 32 | 64): bigint | undefined {
   if (!integerPattern.test(text)) return undefined;
   const value = BigInt(text.startsWith('+') ? text.slice(1) : text);
   return BigInt.asIntN(bits, value) === value ? value : undefined;
 }
 
-/** Double.parseDouble for decimal literals; undefined if Java throws NumberFormatException. */
+/**
+ * Parses a decimal literal like Java's `Double.parseDouble`. Returns undefined where Java throws NumberFormatException.
+ */
 export function parseDouble(text: string): number | undefined {
   return doublePattern.test(text) ? Number(text.replace(/[fFdD]$/, '')) : undefined;
 }

@@ -1,9 +1,8 @@
 /**
- * `JSON.parse` and `JSON.stringify` without the rounding of long numbers. These functions are faster than
- * `JsonTokenizer`.
+ * Variants of `JSON.parse` and `JSON.stringify` that do not round long numbers. They are faster than `JsonTokenizer`.
  */
 
-/** An object whose JSON text `JSON.stringify` writes unchanged. */
+/** A wrapper for JSON text, which `JSON.stringify` writes out unchanged. */
 export interface RawJson {
   readonly rawJSON: string;
 }
@@ -37,7 +36,8 @@ export function parseWithSource(text: string, revive: (source: string, value: nu
 }
 
 /**
- * Like `JSON.parse`, but `convert` gets the text of each number that a double might round, and returns its value.
+ * Like `JSON.parse`, but calls `convert` with the text of each number that a double might round. The result of
+ * `convert` is used as that number's value.
  *
  * @throws SyntaxError
  * @example

@@ -1,6 +1,6 @@
 import { type JsonSyntax, JsonTokenizer } from './tokenizer.ts';
 
-/** A JSON value whose objects are maps, which keep the order of their members. */
+/** A parsed JSON value. Objects are represented as `Map`s, so that their members keep their order. */
 export type JsonTree<Numeric> =
   | null
   | boolean

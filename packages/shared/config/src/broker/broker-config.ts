@@ -23,12 +23,15 @@ export class BrokerConfig extends ParsedBrokerConfig {
     return new BrokerConfig(properties);
   }
 
-  /** Messages to log at the start: questionable values, unknown names, and configurations without effect. */
+  /**
+   * The warnings to log at startup. They cover questionable values, unknown names, and configurations that have no
+   * effect.
+   */
   get warnings(): readonly string[] {
     return brokerWarnings(this);
   }
 
-  /** The configurations that have no effect and are not set to their default. */
+  /** The configurations that are set to a non-default value but have no effect. */
   get inertConfigs(): readonly InertConfig[] {
     return inertConfigsIn(this);
   }

@@ -1,5 +1,5 @@
 /**
- * The synonyms of broker configurations, and the type of each.
+ * Looks up the synonyms and the type of a broker configuration.
  *
  * Source: DynamicBrokerConfig.brokerConfigSynonyms, KafkaConfig.configType.
  */

@@ -1,6 +1,6 @@
 /**
- * Limits dynamic assignment intervals to the bounds in the broker's file, which may have changed since the intervals
- * were stored.
+ * Clamps dynamically configured assignment intervals to the bounds in the broker's properties file. The bounds may have
+ * changed since the intervals were stored.
  *
  * Source: GroupCoordinatorConfig.clampDynamicConfigs.
  */

@@ -58,8 +58,8 @@ export class DynamicBrokerConfig {
   readonly #unapplied = new Map<boolean | 'merged', readonly string[]>();
   readonly #providerFor: ConfigProviderFactory;
   /**
-   * Prefixes that cannot be set dynamically. Tiered storage reads its settings only at startup, so a client could
-   * otherwise break the next start, or redirect records to a store of its own.
+   * The prefixes of configurations that cannot be set dynamically. Tiered storage reads its settings only at startup.
+   * If a client could set them, it could break the next startup, or redirect records to its own object store.
    */
   readonly #fixedPrefixes: readonly string[];
   readonly #listeners = new Set<(change: BrokerConfigChange) => void>();
@@ -114,7 +114,10 @@ export class DynamicBrokerConfig {
     this.#check = check;
   }
 
-  /** Replaces the defaults of the cluster with the stored configurations of the resource BROKER ''. */
+  /**
+   * Replaces the cluster-wide defaults. `configs` are the stored configurations of the BROKER resource with the empty
+   * name.
+   */
   updateCluster(configs: Configs): LayerUpdate {
     return this.#replace(configs, false);
   }
@@ -144,7 +147,7 @@ export class DynamicBrokerConfig {
   }
 
   /**
-   * Calls `check` with the configuration that a new layer would give.
+   * Calls `check` with the configuration that would result from applying a new layer.
    *
    * @throws ConfigError
    */
@@ -201,8 +204,8 @@ export class DynamicBrokerConfig {
   }
 
   /**
-   * Returns the configurations of the properties file with the dynamic layers applied. A name in a layer replaces all
-   * of its synonyms.
+   * Returns the configurations of the properties file with the dynamic layers applied. A configuration that a layer
+   * sets also overrides its synonyms in lower layers.
    */
   #merge(layers: readonly Configs[]): Map<string, string> {
     const merged = new Map(this.staticConfigs);

@@ -91,7 +91,7 @@ export function inertWarning({ name, reason }: InertConfig): string {
   return `The config '${name}' has no effect: ${reason}.`;
 }
 
-/** Returns the configurations without effect among `names`. */
+/** Returns the entries of `names` that have no effect, each with the reason. */
 export function inertAmong(names: Iterable<string>): InertConfig[] {
   return [...names].flatMap((name) => {
     const reason = inertReason(name);
@@ -100,8 +100,7 @@ export function inertAmong(names: Iterable<string>): InertConfig[] {
 }
 
 /**
- * Returns the configurations without effect that are set to a value other than their default, including listener
- * overrides.
+ * Returns the configurations that are set to a non-default value but have no effect. Listener overrides are included.
  */
 export function inertConfigsIn(config: ParsedBrokerConfig): InertConfig[] {
   const inert = inertAmong(config.originals.keys()).filter(({ name }) => {

@@ -33,7 +33,7 @@ export interface OpaAuthorizerSettings {
   /** Whether an action is allowed when the query to Open Policy Agent fails. */
   readonly allowsOnError: boolean;
   readonly cache: { readonly maxSize: number; readonly lifetimeMs: number };
-  /** The certificates to trust; null for those that the platform trusts. */
+  /** The trust store, or null to use the platform's trusted certificates. */
   readonly trustStore: { readonly path: string; readonly password: string } | null;
   readonly hasMetrics: boolean;
   /** A bearer token; null for none. */

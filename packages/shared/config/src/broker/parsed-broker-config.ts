@@ -122,7 +122,7 @@ export class ParsedBrokerConfig {
   }
 
   /**
-   * Connection limits by address or host name.
+   * The connection limits, keyed by IP address or host name.
    *
    * @throws ConfigError
    */

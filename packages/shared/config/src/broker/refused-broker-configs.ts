@@ -36,7 +36,9 @@ const supported: Readonly<Record<string, readonly string[]>> = {
   'remote.log.storage.manager.class.name': [AIVEN_STORAGE_MANAGER],
 };
 
-/** Returns why only the default of a broker configuration is supported; undefined if it has no such restriction. */
+/**
+ * If Skarab supports only the default value of a broker configuration, returns the reason. Otherwise returns undefined.
+ */
 export function refusedReason(name: string): string | undefined {
   return refused[name];
 }

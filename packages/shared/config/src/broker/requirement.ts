@@ -8,7 +8,7 @@ export function ruleError(option: string, text: string): ConfigError {
   return new ConfigError(option, null, '', text);
 }
 
-/** Throws with the message of Scala's `require` if the condition is false. */
+/** Throws if the condition is false. The message has the same form as that of Scala's `require`. */
 export function require(condition: boolean, option: string, text: string): void {
   if (!condition) throw ruleError(option, `requirement failed: ${text}`);
 }

@@ -116,8 +116,8 @@ export function checkAlteredRestrictions(next: ParsedBrokerConfig, names: readon
 }
 
 /**
- * Checks the names in a broker's configuration as far as a controller can. The controller does not know the broker's
- * listeners.
+ * Checks the names in a broker's configuration. This variant is for controllers, which do not know the broker's
+ * listeners and so can check less.
  */
 export function validateRestrictionNames(names: readonly string[]): ConfigProblem | undefined {
   return catchConfigProblem(() => {

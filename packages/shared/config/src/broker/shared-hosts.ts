@@ -1,5 +1,6 @@
 /**
- * The node IDs and directories of the nodes that `--nodes N` runs on one host, and the detection of such nodes.
+ * Defines the node IDs and directories for running several nodes on one host (`--nodes N`), and detects which nodes
+ * share a host.
  *
  * Kafka's metadata has no field for a host. Nodes count as sharing a host if they have the same rack, the same
  * advertised host name, and the same last four digits in their IDs.
@@ -12,8 +13,8 @@
 export const NODE_ID_STEP = 10_000;
 
 /**
- * The log directories of a host's other nodes are in this subdirectory of each log directory of the first node. They
- * are named by node ID.
+ * The subdirectory that holds the log directories of a host's additional nodes. It exists in each log directory of the
+ * host's first node, and contains one directory per node ID.
  */
 export const FURTHER_NODES_DIRECTORY = 'nodes';
 

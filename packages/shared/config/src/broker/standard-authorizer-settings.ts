@@ -11,7 +11,7 @@ const ALLOW_EVERYONE = 'allow.everyone.if.no.acl.found';
 export const STANDARD_AUTHORIZER_CONFIGS: ReadonlySet<string> = new Set([SUPER_USERS, ALLOW_EVERYONE]);
 
 export interface StandardAuthorizerSettings {
-  /** The principals that are allowed everything, as `User:alice`. */
+  /** The principals that may perform every operation, in the form `User:alice`. */
   readonly superUsers: ReadonlySet<string>;
   /** Whether access to resources without ACLs is allowed. */
   readonly allowsWithoutAcl: boolean;

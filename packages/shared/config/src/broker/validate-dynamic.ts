@@ -54,7 +54,8 @@ export function checkDynamicConfigs(configs: Configs, perBroker: boolean, fixedP
 }
 
 /**
- * Filters stored dynamic configurations. Returns those that can be applied, and warnings about those that were dropped.
+ * Filters stored dynamic configurations. Returns the configurations that can be applied, and warnings about the ones
+ * that were dropped.
  */
 export function applicableConfigs(
   configs: Configs,

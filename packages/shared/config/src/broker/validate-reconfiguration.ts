@@ -1,5 +1,5 @@
 /**
- * Validates the change of a running broker from one valid configuration to another.
+ * Checks whether a running broker can change from one valid configuration to another.
  *
  * Source: the validateReconfiguration methods of DynamicThreadPool, DynamicLogConfig, DynamicListenerConfig,
  * LogCleaner, DataPlaneAcceptor.
@@ -78,8 +78,8 @@ function localRetentionFault(to: BrokerConfig): string | undefined {
 }
 
 /**
- * Checks a local retention limit against the limit of the whole log. -1 means unlimited, and -2 means the same as the
- * whole log.
+ * Checks a local retention limit (`local`) against the total retention limit (`all`). -1 means unlimited, and a local
+ * limit of -2 means the same as the total limit.
  */
 function localLimitFault(unit: 'ms' | 'bytes', local: number, all: number): string | undefined {
   if (all <= -1 || local === -2) return undefined;

@@ -1,5 +1,5 @@
 /**
- * Validates the listeners and the quorum of a node for its roles.
+ * Validates that a node's listeners and quorum settings suit its roles.
  *
  * Source: KafkaConfig.validateValues.
  */

@@ -21,7 +21,10 @@ const texts: ReadonlyMap<number, ReadonlyMap<string, string>> = new Map(
   ].map(([type, sentences]) => [type, ofDefined(type, sentences)]),
 );
 
-/** Returns the documentation for a resource type, by name; undefined for loggers. */
+/**
+ * Returns the documentation of a resource type's configurations, keyed by configuration name. Returns undefined for
+ * loggers.
+ */
 export function documentationOf(resourceType: number): ReadonlyMap<string, string> | undefined {
   return texts.get(resourceType);
 }

@@ -1,5 +1,6 @@
 /**
- * The broker configurations that limit the configurations of groups, in the order in which Kafka checks them.
+ * Lists the broker configurations that set the minimum and maximum of each group configuration. The order is the one in
+ * which Kafka checks them.
  *
  * Source: GroupConfig.validateValues and evaluate.
  */

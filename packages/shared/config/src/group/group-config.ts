@@ -69,7 +69,7 @@ export function resolveGroupConfig(overrides: ReadonlyMap<string, string>, broke
 }
 
 /**
- * Returns all values of a group by name.
+ * Returns all configuration values of a group, keyed by name.
  *
  * @throws ConfigError
  */

@@ -1,4 +1,4 @@
-/** Decides whether a path that a caller names is within the directories that the operator allows. */
+/** Checks that a caller-supplied path is inside the directories that the operator allows. */
 import { readlinkSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, sep } from 'node:path';
 

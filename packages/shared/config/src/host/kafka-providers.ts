@@ -68,7 +68,7 @@ function envProvider(env: Environment, pattern = '.*'): ConfigProvider {
   };
 }
 
-/** Reads one key of a properties file. */
+/** Returns a provider that looks up keys in a properties file. */
 function fileProvider(allowed: (path: string) => string | undefined): ConfigProvider {
   return {
     get: (path, key) => {
@@ -85,7 +85,9 @@ function fileProvider(allowed: (path: string) => string | undefined): ConfigProv
   };
 }
 
-/** Reads a whole file of a directory, including its final newline. */
+/**
+ * Returns a provider whose values are the complete contents of the files in a directory, including any final newline.
+ */
 function directoryProvider(allowed: (path: string) => string | undefined): ConfigProvider {
   return {
     get: (path, key) => {

@@ -1,4 +1,4 @@
-/** Returns the minimum properties with which Kafka starts a combined node, for tests. */
+/** Returns the minimal properties that Kafka needs to start a combined broker and controller node. For tests. */
 export function minimalProperties(more: Readonly<Record<string, string>> = {}): Map<string, string> {
   return new Map(
     Object.entries({

@@ -52,8 +52,8 @@ export interface TopicConfigLayers {
 }
 
 /**
- * Returns the effective configurations for a CreateTopics response: as the configured strings, with their source and
- * without synonyms.
+ * Returns a topic's effective configurations for a CreateTopics response. Each entry has the configured string and its
+ * source, but no synonyms.
  */
 export function effectiveTopicConfigs(overrides: Configs, layers: TopicConfigLayers): DescribedConfig[] {
   return topicConfigDef.keys

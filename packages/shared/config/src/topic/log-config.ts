@@ -70,7 +70,7 @@ export interface LogConfig {
   readonly messageTimestampAfterMaxMs: number;
 }
 
-/** Returns the configuration of logs from the values of a topic. */
+/** Builds a `LogConfig` from a topic's parsed configuration values. */
 export function buildLogConfig(values: ConfigValues<TopicConfigValues>): LogConfig {
   const cleanupPolicy = values.get('cleanup.policy');
   const compressionType = values.get('compression.type') as BrokerCompressionType;
@@ -115,7 +115,7 @@ export function buildLogConfig(values: ConfigValues<TopicConfigValues>): LogConf
 }
 
 /**
- * Parses the configurations of a topic that apply to logs, with Kafka's defaults for the others.
+ * Parses topic configurations into a `LogConfig`. Configurations that are missing from `texts` get Kafka's defaults.
  *
  * @throws ConfigError
  */

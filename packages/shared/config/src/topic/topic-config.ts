@@ -1,5 +1,6 @@
 /**
- * The effective configuration of a topic: its own, else the broker's, else Kafka's default.
+ * The effective configuration of a topic. Each value comes from the topic's overrides, or else from the broker's
+ * configuration, or else from Kafka's default.
  *
  * `served-topic-configs.ts` lists the components that use it. Source: LogConfig.
  */
@@ -37,7 +38,7 @@ export function resolveTopicConfig(overrides: ReadonlyMap<string, string>, broke
 }
 
 /**
- * Returns all values of a topic by name.
+ * Returns all configuration values of a topic, keyed by name.
  *
  * @throws ConfigError
  */

@@ -10,7 +10,7 @@ import { topicConfigKeys } from '../generated/topic-configs.ts';
 
 const cache = new WeakMap<BrokerConfig, ReadonlyMap<string, ConfigValue>>();
 
-/** Returns the broker's defaults by the names of the topic configurations. They are not validated yet. */
+/** Returns the broker's topic defaults, keyed by topic configuration name. They are not validated yet. */
 export function topicDefaults(broker: BrokerConfig): ReadonlyMap<string, ConfigValue> {
   const known = cache.get(broker);
   if (known !== undefined) return known;
@@ -23,7 +23,7 @@ export function topicDefaults(broker: BrokerConfig): ReadonlyMap<string, ConfigV
   return defaults;
 }
 
-/** Returns the value of the first synonym that has one, in the unit of the topic configuration. */
+/** Returns the value of the first broker synonym that has a value, converted to the unit of the topic configuration. */
 function defaultOf(broker: BrokerConfig, key: ConfigKey): ConfigValue | undefined {
   for (const { name, multiplier } of key.synonyms) {
     const value = broker.values.raw(name);

@@ -54,8 +54,8 @@ export interface GroupProtocol {
    */
   prepareJoin(): boolean;
   /**
-   * Returns this member's metadata for each protocol that it supports, by preference. Called once for each JoinGroup
-   * request.
+   * Returns this member's metadata for each protocol that it supports, in order of preference. Called once for each
+   * JoinGroup request.
    */
   protocols(): JoinGroupRequest['protocols'];
   /** Called when a generation begins. The protocol must then call `sync` or `fail`, at once or later. */
@@ -136,7 +136,7 @@ export class ClassicMembership {
     this.#assignments = [...assignments];
   }
 
-  /** Ends an attempt to join. The member tries again after a back-off. */
+  /** Fails the current attempt to join. The member tries again after a backoff. */
   fail(error: KafkaError, nowMs: number): void {
     // A failed heartbeat is simply retried, so only a failed join changes the phase.
     if (this.phase === 'joining') this.phase = 'idle';
@@ -157,7 +157,7 @@ export class ClassicMembership {
   /** Returns the call that ends the membership, or undefined if none is needed. */
   leave(reason: string): MemberCall | undefined {
     const { groupId, groupInstanceId } = this.#settings;
-    // A static member keeps its assignment until the session times out.
+    // A static member sends no LeaveGroup request, so that it keeps its assignment until the session times out.
     if (this.memberId === '' || groupInstanceId !== undefined) return undefined;
     const call: Call<LeaveGroupRequest, LeaveGroupResponse> = {
       api: leaveGroupApi,

@@ -108,7 +108,7 @@ export class ClusterMetadata {
     this.#brokers = new Map();
   }
 
-  /** Returns true if the response names a broker or a leader that was unknown before. */
+  /** Applies a metadata response. Returns true if the response names a broker or a leader that was unknown before. */
   apply({ brokers, topics }: MetadataResponse): boolean {
     // A broker that has just started knows no brokers yet.
     if (brokers.length === 0) return false;

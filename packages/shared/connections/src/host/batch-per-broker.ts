@@ -1,6 +1,6 @@
 /**
- * Gathers items into one request at a time per broker: items that arrive while a request is in flight go with the next
- * one.
+ * Batches items into requests, with at most one request in flight per broker. Items that arrive while a request is in
+ * flight go into the next request.
  *
  * Source: org.apache.kafka.server.transaction.AddPartitionsToTxnManager,
  * kafka.coordinator.transaction.TransactionMarkerChannelManager.

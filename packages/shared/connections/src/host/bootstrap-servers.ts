@@ -1,6 +1,6 @@
 /**
- * The addresses through which a client first connects to a cluster: the configured ones, and then the brokers that it
- * has seen since.
+ * The addresses that a client uses for its first connection to a cluster. It tries the configured addresses first, and
+ * then the addresses of brokers that it has seen.
  *
  * Source: org.apache.kafka.clients.admin.internals.AdminMetadataManager, KIP-899.
  */

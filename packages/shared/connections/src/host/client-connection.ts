@@ -47,7 +47,9 @@ export interface ClientConnectionOptions {
   readonly clock: Clock;
   /** Authenticates the connection. Default: none, for listeners without SASL. */
   readonly sasl?: SaslClient;
-  /** Provides the buffers for responses; by default new ones, left to the garbage collector. */
+  /**
+   * Provides the buffers for responses. By default, each response gets a new buffer, which is later garbage-collected.
+   */
   readonly frameMemory?: FrameMemory;
   /**
    * Aborts the opening of the connection, which then fails with DISCONNECTED. It has no effect once `open` has
@@ -214,8 +216,8 @@ export class ClientConnection {
   }
 
   /**
-   * As `send`, but calls `use` with the response and resolves with its result. The response's buffer is reused after
-   * that, so `use` must not keep views of it.
+   * Like `send`, but passes the response to `use`, and resolves with the result of `use`. The response's buffer is
+   * reused afterwards, so `use` must not keep views of it.
    */
   async exchange<Request, Response, Result>(
     api: Api<Request, Response>,

@@ -1,6 +1,6 @@
 /**
- * Encryption and authentication of a client's connections, from the properties of Kafka's clients: `security.protocol`,
- * `ssl.*`, `sasl.*`.
+ * Sets up encryption and authentication for a client's connections from the standard Kafka client properties
+ * `security.protocol`, `ssl.*` and `sasl.*`.
  */
 import { ConfigError, silentLogger, systemClock, systemRandom } from '@skarab/base';
 import { parseSecurityConfigs, readNamedFile } from '@skarab/config';

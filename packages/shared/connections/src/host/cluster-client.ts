@@ -36,9 +36,12 @@ import { NodeChannels } from './node-channels.ts';
 import { tcpDialer } from './tcp-dialer.ts';
 
 export interface ClusterClientSettings extends ChannelSettings {
-  /** `retry.backoff.ms` up to `retry.backoff.max.ms`. */
+  /** The retry backoff, which grows from `retry.backoff.ms` to `retry.backoff.max.ms`. */
   readonly retry: BackoffSettings;
-  /** Whether brokers may create the topics that metadata is requested for (`allow.auto.create.topics`). */
+  /**
+   * Whether brokers may auto-create a missing topic when this client requests its metadata
+   * (`allow.auto.create.topics`).
+   */
   readonly createsTopics: boolean;
   /** The age after which metadata is refreshed (`metadata.max.age.ms`). */
   readonly metadataMaxAgeMs: number;
@@ -204,8 +207,8 @@ export class ClusterClient {
   }
 
   /**
-   * Refreshes the broker addresses, unless they are recent. Callers that need no other metadata use it to keep working
-   * after the bootstrap servers have left the cluster. It never rejects.
+   * Refreshes the broker addresses, unless they are recent. Callers that request no other metadata call this so that
+   * they keep working after the bootstrap servers have left the cluster. It never rejects.
    */
   async lookForBrokers(): Promise<void> {
     const { clock, requestTimeoutMs } = this.settings;
@@ -252,7 +255,7 @@ export class ClusterClient {
     return clock.monotonicMs() - this.#updatedAtMs >= metadataMaxAgeMs;
   }
 
-  /** Includes a topic in later metadata requests, for `topicMaxIdleMs`. */
+  /** Includes a topic in metadata requests for the next `topicMaxIdleMs`. */
   useTopic(topic: string): void {
     if (!this.#topics.has(topic)) this.#refreshes.reset();
     this.#topics.set(topic, this.settings.clock.monotonicMs());
@@ -358,8 +361,8 @@ export class ClusterClient {
   }
 
   /**
-   * Starts again with the bootstrap servers if a broker requires it, or if metadata requests have failed for long
-   * (KIP-1102).
+   * Falls back to the bootstrap servers if a broker asks for that, or if metadata requests have been failing for
+   * `rebootstrapAfterMs` (KIP-1102).
    */
   #considerRebootstrap(error: KafkaError): void {
     const { clock, rebootstrapAfterMs } = this.settings;

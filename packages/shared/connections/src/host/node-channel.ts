@@ -13,12 +13,15 @@ import type { Address, ConnectionObserver } from '../ports.ts';
 import { Attempts } from './attempts.ts';
 import { ClientConnection, type ClientConnectionOptions } from './client-connection.ts';
 
-/** The settings that all connections of one purpose share. */
+/** The settings that are shared by all connections that serve the same purpose. */
 export interface ChannelSettings
   extends Omit<ClientConnectionOptions, 'setupTimeoutMs' | 'openingSignal' | 'onResponse'> {
-  /** `socket.connection.setup.timeout.ms` up to `socket.connection.setup.timeout.max.ms`. */
+  /**
+   * The timeout for opening a connection, which grows from `socket.connection.setup.timeout.ms` to
+   * `socket.connection.setup.timeout.max.ms`.
+   */
   readonly setupTimeout: BackoffSettings;
-  /** `reconnect.backoff.ms` up to `reconnect.backoff.max.ms`. */
+  /** The reconnect backoff, which grows from `reconnect.backoff.ms` to `reconnect.backoff.max.ms`. */
   readonly reconnect: BackoffSettings;
   readonly random: Random;
   /**

@@ -1,5 +1,6 @@
 /**
- * Channels to the nodes of a cluster, for one purpose: one per node, created by its first request.
+ * A set of channels to the nodes of a cluster that all serve the same purpose. There is one channel per node, which is
+ * created for the first request to that node.
  *
  * Source: org.apache.kafka.server.util.InterBrokerSendThread.
  */
@@ -8,7 +9,10 @@ import type { Api } from '@skarab/protocol';
 import type { Address } from '../ports.ts';
 import { type ChannelSettings, NodeChannel } from './node-channel.ts';
 
-/** The `NodeChannel` callbacks of the same names, for all nodes. */
+/**
+ * Callbacks that are shared by all channels. Each works like the `NodeChannel` callback of the same name, but also
+ * receives the node ID.
+ */
 interface NodeCallbacks {
   readonly onLost: (nodeId: number) => void;
   readonly onAttempt: (nodeId: number) => () => Promise<boolean>;

@@ -1,5 +1,5 @@
 /**
- * Authenticates a connection with SASL, and again before the server ends the session (KIP-368).
+ * Authenticates a connection with SASL, and reauthenticates it before the server ends the session (KIP-368).
  *
  * While an authentication runs, no other request may be sent. Source:
  * org.apache.kafka.common.security.authenticator.SaslClientAuthenticator.
@@ -22,7 +22,10 @@ import type { Address } from '../ports.ts';
 
 type Send = <Request, Response>(api: Api<Request, Response>, request: Request) => Promise<Response>;
 
-/** Part of a session's lifetime after which it is renewed. Kafka's clients choose between 0.85 and 0.95. */
+/**
+ * The fraction of a session's lifetime after which the session is renewed. Kafka's clients choose between 0.85 and
+ * 0.95.
+ */
 const RENEWAL_FRACTION = 0.9;
 
 export class SaslSession {

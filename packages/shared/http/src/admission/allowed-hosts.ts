@@ -1,8 +1,8 @@
 /**
- * Decides which names a request may have in its Host header.
+ * Decides which host names are allowed in a request's Host header.
  *
- * A web page can make its own name resolve to any address (DNS rebinding). The browser then treats the server at that
- * address as the page's origin, and only the Host header shows the difference.
+ * A web page can make its own host name resolve to any address (DNS rebinding). The browser then treats the server at
+ * that address as the page's origin. Only the Host header reveals such a request.
  */
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';

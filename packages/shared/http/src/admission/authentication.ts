@@ -15,7 +15,7 @@ import type { UserFile } from './user-file.ts';
 export interface AuthenticationOptions {
   /** The users who may authenticate with HTTP Basic. */
   readonly users?: UserFile | undefined;
-  /** Checks the tokens of HTTP Bearer. */
+  /** Validates the tokens of HTTP Bearer authentication. */
   readonly tokens?: BearerCheck | undefined;
   /** Maps a trusted client certificate to a principal. Such a client needs no other credentials. */
   readonly certificates?: CertificatePrincipal | undefined;
@@ -28,7 +28,9 @@ export interface AuthenticationOptions {
   readonly clock: Clock;
 }
 
-/** Limits the pending checks of tokens. They pile up only while the identity provider's keys are being loaded. */
+/**
+ * The maximum number of pending token checks. Checks pile up only while the identity provider's keys are being loaded.
+ */
 const MAX_TOKEN_CHECKS = 10_000;
 
 interface ForwardedRequest {

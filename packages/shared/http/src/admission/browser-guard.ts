@@ -56,7 +56,7 @@ export class BrowserGuard {
       throw new HttpError(403, 'pages of this origin are not allowed: see access.control.allow.origin');
   }
 
-  /** Returns whether a browser has sent the request for a page of another origin. */
+  /** Returns whether a browser has sent the request on behalf of a page from another origin. */
   isCrossOrigin(headers: IncomingHttpHeaders, method = 'GET'): boolean {
     const site = headers['sec-fetch-site'];
     if (site !== undefined) return site !== 'same-origin' && site !== 'none';

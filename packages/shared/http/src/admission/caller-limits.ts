@@ -7,7 +7,7 @@ import { networkOf } from './client-network.ts';
 export interface CallerLimits {
   /** The sustained rate of requests. A caller that has been idle may also send this many in one burst. */
   readonly requestsPerSecond: number;
-  /** The most concurrent requests, including open streams and WebSockets. */
+  /** The maximum number of concurrent requests, including open streams and WebSockets. */
   readonly requestsInFlight: number;
 }
 

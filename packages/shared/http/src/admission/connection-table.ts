@@ -22,7 +22,7 @@ export interface Connection {
  */
 const UNADMITTED_SHARE = 0.1;
 
-/** Connections by network, the oldest first. */
+/** Connections grouped by client network. Within each group, the oldest connection comes first. */
 class Groups {
   readonly #groups = new Map<string, Set<Connection>>();
   size = 0;

@@ -41,7 +41,7 @@ export class Cors {
     if (origin === undefined || !(origins.includes(origin) || origins.includes(ANY_ORIGIN))) return vary;
     if (origins.includes(origin))
       return { ...vary, 'access-control-allow-origin': origin, 'access-control-allow-credentials': 'true' };
-    // An origin that only `*` allows must not act with the credentials that a browser has stored.
+    // An origin that is allowed only through `*` must not be able to use the credentials that the browser has stored.
     return { 'access-control-allow-origin': ANY_ORIGIN };
   }
 

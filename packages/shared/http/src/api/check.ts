@@ -1,6 +1,6 @@
 /**
- * Checks bodies and query parameters with their schemas. A check stops at the first problem, and names the field that
- * has it.
+ * Validates request bodies and query parameters against their schemas. Validation stops at the first problem, and names
+ * the affected field.
  */
 import { type Clock, mapSliced } from '@skarab/base';
 import * as v from 'valibot';
@@ -11,7 +11,7 @@ type Path = readonly (string | number)[];
 
 /** The reason why a request does not fit its schema. */
 export interface Problem {
-  /** The kind of problem. `missing` includes a null body, and `type` means that the value has the wrong JSON type. */
+  /** The kind of problem. A null body counts as `missing`. `type` means that the value has the wrong JSON type. */
   readonly kind: 'missing' | 'unknown' | 'type' | 'value';
   /** The keys and indexes that lead to the field. It is empty for the body itself. */
   readonly path: Path;
@@ -47,7 +47,10 @@ function kindOf({ type, expected, input, message }: v.BaseIssue<unknown>, path: 
   return message === `must be ${TYPES[type]}` ? 'type' : 'value';
 }
 
-/** Returns the reason for a schema without a message. It never quotes the value, which may be long or secret. */
+/**
+ * Builds the error reason for a schema that has no message of its own. The reason never quotes the value, which may be
+ * long or secret.
+ */
 function reasonOf({ type, expected, input }: v.BaseIssue<unknown>): string {
   if (expected === 'never') return 'is not a known field';
   if (input === undefined) return 'is missing';

@@ -71,8 +71,8 @@ class WholeResponse {
 }
 
 /**
- * Marks a complete response that the route sends unchanged. A handler uses it to return a stream, another status or
- * more headers.
+ * Marks a complete response that the route sends unchanged. A handler uses this to return a stream, a different status,
+ * or additional headers.
  */
 export function asIs(response: HttpResponse): WholeResponse {
   return new WholeResponse(response);

@@ -1,4 +1,4 @@
-/** Checks that an API applies before it processes a request. */
+/** Checks that run before an API processes a request. */
 import { nearest } from '@skarab/base';
 import { HttpError } from '../http-error.ts';
 

@@ -64,7 +64,7 @@ export function tolerantObject<Entries extends v.ObjectEntries>(entries: Entries
   return v.pipe(ANY_OBJECT, v.object<v.ObjectEntries>(entries)) as Schema<Fields<Entries>>;
 }
 
-/** An object with any keys, whose values all have one schema. */
+/** An object with arbitrary keys, whose values must all match the same schema. */
 export function mapOf<Value>(value: Schema<Value>): Schema<Record<string, Value>> {
   const checked = v.pipe(
     ANY_OBJECT,
@@ -100,7 +100,7 @@ export function orDigits(schema: Schema<number>): Schema<number> {
   return v.pipe(v.unknown(), v.transform(convert), schema);
 }
 
-/** Adds a sentence to the description in OpenAPI. */
+/** Adds a sentence to the schema's description in the OpenAPI document. */
 export function noted<Value>(note: string, schema: Schema<Value>): Schema<Value> {
   return describedAs(v.pipe(schema, v.description(note)), schema);
 }

@@ -1,6 +1,6 @@
 /**
- * The keys, certificates and trusted CAs of an HTTPS port, from Kafka's `ssl.*` configurations. Changed files apply to
- * new connections.
+ * Loads the keys, certificates and trusted CAs of an HTTPS port from Kafka's `ssl.*` configurations. When the files
+ * change, new connections use the new contents.
  */
 import type { SecureContext, TlsOptions } from 'node:tls';
 import { type Clock, ConfigError, type Logger, type Timer } from '@skarab/base';
@@ -61,7 +61,7 @@ export class ServerCertificates {
     return { secureContext: this.#clientContext, ...(!isHostVerified && { checkServerIdentity: () => undefined }) };
   }
 
-  /** Calls `onReplaced` with new options after their files have changed. */
+  /** Calls `onReplaced` with new TLS options whenever the key or certificate files have changed. */
   watch(onReplaced: (options: TlsOptions) => void): void {
     this.#onReplaced = onReplaced;
     this.#checkLater();

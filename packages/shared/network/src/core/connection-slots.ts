@@ -1,5 +1,5 @@
 /**
- * Limits the number of connections of each address, of each listener, and of all listeners of a role together.
+ * Limits the number of connections per address, per listener, and across all listeners of a role.
  *
  * - A new connection takes a slot, and gives it back when it closes. The `onFree` of each listener is then called.
  * - If no slot is free, the connection waits until `onFree` is called.

@@ -44,14 +44,14 @@ export class FramePool {
     this.#overwritesReleased = overwritesReleased;
   }
 
-  /** Bytes of large frames kept for reuse. */
+  /** The total size of the large buffers that are kept for reuse. */
   get idleBytes(): number {
     return this.#idleBytes;
   }
 
   /**
-   * Returns a buffer of exactly `length` bytes with arbitrary content, which the caller must release. Unwritten pages
-   * take no physical memory.
+   * Returns an uninitialized buffer of exactly `length` bytes. The caller must release the buffer. Unwritten pages take
+   * no physical memory.
    */
   acquire(length: number): Buffer {
     if (length <= MAX_SMALL_FRAME) return this.#slabs.acquire(length);

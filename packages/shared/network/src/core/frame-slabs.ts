@@ -29,8 +29,8 @@ export class FrameSlabs {
   }
 
   /**
-   * Returns a buffer of exactly `length` bytes, at most `MAX_SMALL_FRAME`, with arbitrary content. The caller must
-   * release it.
+   * Returns an uninitialized buffer of exactly `length` bytes. `length` must not exceed `MAX_SMALL_FRAME`. The caller
+   * must release the buffer.
    */
   acquire(length: number): Buffer {
     if (this.#used + length > SLAB_BYTES) {

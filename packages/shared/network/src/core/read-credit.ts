@@ -14,8 +14,8 @@ export const CONFIRMATION_BYTES: number = 32 * 1024;
  */
 const OWN_BYTES = 2 * CONFIRMATION_BYTES;
 /**
- * The most unconfirmed bytes of one connection. This is the usual size of a large request, so one request can be
- * decrypted while the previous one is handled.
+ * The maximum number of unconfirmed bytes per connection. This is the usual size of a large request, so one request can
+ * be decrypted while the previous one is handled.
  */
 const MAX_CONNECTION_BYTES = 1024 * 1024;
 const SHARED_BYTES = 3 * 1024 * 1024;

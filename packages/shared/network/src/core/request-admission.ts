@@ -22,7 +22,7 @@ export class RequestAdmission {
    * `#nextTurn` is scheduled.
    */
   #usedBytes = 0;
-  /** The `onTurn` callbacks of connections that wait, in order. */
+  /** The `onTurn` callbacks of the waiting connections, in order of arrival. */
   readonly #waiting = new Set<() => void>();
 
   constructor(clock: Clock) {

@@ -20,7 +20,7 @@ export class RequestBudget {
   readonly #maxBytes: number;
   #requests = 0;
   #bytes = 0;
-  /** The `onFree` callbacks of connections that wait for memory, in order. */
+  /** The `onFree` callbacks of the connections that are waiting for memory, in order of arrival. */
   readonly #awaiting = new Set<() => void>();
 
   /**

@@ -46,8 +46,8 @@ export class SampledRate {
   }
 
   /**
-   * Returns how many milliseconds must pass without further values until the rate is down to the limit. Returns 0 if
-   * the rate is within the limit.
+   * Returns how many milliseconds must pass, with no new values recorded, for the rate to fall to the limit. Returns 0
+   * if the rate is within the limit.
    */
   excessMs(limitPerSecond: number, nowMs: number): number {
     const perSecond = this.perSecond(nowMs);

@@ -19,7 +19,7 @@ import { type ConnectionSettings, ServerConnection } from './server-connection.t
 import { type SocketBuffers, setSocketBuffers } from './socket-buffers.ts';
 import { tcpTransport } from './tcp-transport.ts';
 
-/** The options of a listener, with the units of Kafka's configurations. */
+/** The options of a listener. Their units are the same as in Kafka's configurations. */
 export interface ListenerOptions {
   readonly name: string;
   readonly host: string;
@@ -141,7 +141,7 @@ export class Listener implements ServerListener {
     return this.#connections.size;
   }
 
-  /** The port that is actually bound, which differs from the option if that is 0. */
+  /** The port that is actually bound. It differs from the `port` option if that option is 0. */
   get port(): number {
     const address = this.#server.address();
     return typeof address === 'object' && address !== null ? address.port : 0;
@@ -187,8 +187,8 @@ export class Listener implements ServerListener {
   }
 
   /**
-   * Stops accepting, and closes each connection once its pending requests have their responses, at the latest after
-   * `graceMs`.
+   * Stops accepting connections. Each connection is closed once its pending requests have been answered, or after
+   * `graceMs` at the latest.
    */
   async stop(graceMs: number): Promise<void> {
     this.#stopping = true;

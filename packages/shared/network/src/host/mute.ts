@@ -1,7 +1,8 @@
 /**
- * Mutes a connection for some time: no request is read or started, as for a throttled client (KIP-219).
+ * Mutes a connection for a period, during which none of its requests is read or started. This is how clients are
+ * throttled (KIP-219).
  *
- * Overlapping times are not added up: the mute lasts until the latest end.
+ * Overlapping periods are not added up: the mute lasts until the latest of them ends.
  */
 import type { Clock, Timer } from '@skarab/base';
 

@@ -8,7 +8,7 @@
 import type { Buffer } from 'node:buffer';
 import { Socket } from 'node:net';
 
-/** Undocumented fields of Node's sockets: the handle, and the symbols in which a socket keeps its option `onread`. */
+/** Undocumented fields of Node's sockets: the handle, and the symbol-keyed fields that store the `onread` option. */
 interface SocketInternals {
   readonly _handle: { useUserBuffer?(buffer: Buffer): void } | null;
   [field: symbol]: unknown;

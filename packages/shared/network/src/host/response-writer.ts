@@ -1,6 +1,6 @@
 /**
- * Sends responses over one transport in the order given: gathered writes for bytes in memory, a streaming loop for
- * bytes in files.
+ * Sends responses over one transport, in order. Bytes in memory are sent with gathered writes, and bytes in files are
+ * streamed piece by piece.
  *
  * Invariants: responses never interleave; at most one piece of a file is in memory per connection; every ByteSource is
  * released exactly once, even if the peer disconnects.

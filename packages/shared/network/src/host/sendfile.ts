@@ -33,7 +33,7 @@ interface Kernel {
 
 let kernel: Kernel | null | undefined;
 
-/** Sends as much of `source` from `offset` on as the kernel accepts. */
+/** Sends the bytes of `source` that start at `offset`, as many as the kernel accepts. */
 export function sendFileRegion(socket: Socket, source: ByteSource, offset: number): SendFileResult {
   const region = source.fileRegion?.();
   if (region === undefined) return 'unable';
@@ -49,7 +49,7 @@ export function sendFileRegion(socket: Socket, source: ByteSource, offset: numbe
   return sent > 0 ? sent : 'full';
 }
 
-/** Returns whether this platform has the fast path, and it is not turned off. */
+/** Returns whether the `sendfile` fast path is available on this platform and enabled. */
 export function canSendFile(): boolean {
   if (kernel === undefined) kernel = loadKernel();
   return kernel !== null;

@@ -84,7 +84,7 @@ export class ServerConnection implements PeerConnection {
     this.#pump();
   };
   #reading = true;
-  /** True after the client has closed, while its last requests are handled. */
+  /** True while the client has closed the connection, but its last requests are still being handled. */
   #hasEnded = false;
   #closing = false;
   #closed = false;
@@ -164,7 +164,7 @@ export class ServerConnection implements PeerConnection {
   }
 
   /**
-   * Returns whether the connection has needed authentication since before this time, and has still not completed it.
+   * Returns whether the connection began to need authentication before `monotonicMs`, and still has not authenticated.
    */
   isUnauthenticatedSince(monotonicMs: number): boolean {
     const { sasl } = this;
@@ -220,7 +220,8 @@ export class ServerConnection implements PeerConnection {
   }
 
   /**
-   * Processes the next bytes, which are in `chunk` or else in the assembler's space.
+   * Processes the next `length` received bytes. They are in `chunk`, or, if that is undefined, already in the
+   * assembler's `space`.
    * Code path: produce, step 1 — assembles the received bytes into frames and queues each as a request.
    * Code path: fetch, step 1 — assembles the received bytes into frames and queues each as a request.
    */

@@ -1,11 +1,12 @@
 /**
- * The common part of the TCP and TLS transports over a Node socket: fair reading, writing, back-pressure and closing.
+ * The base of the TCP and TLS transports, which both use a Node socket. It implements fair reading, writing,
+ * back-pressure and closing.
  *
- * All connections of the process read through one receive buffer, so an idle connection owns none.
+ * All connections of the process read through one receive buffer, so an idle connection has no buffer of its own.
  *
- * Node reads from one socket until it is empty, or 32 times. A client that sends faster than its requests are handled
- * would starve all other connections for hundreds of milliseconds. So such a connection yields to the event loop after
- * each `MAX_BURST_BYTES`.
+ * Node keeps reading from one socket until the socket is empty, up to 32 times. A client that sends faster than its
+ * requests are handled would starve all other connections for hundreds of milliseconds. So such a connection yields to
+ * the event loop after each `MAX_BURST_BYTES`.
  */
 
 import { Buffer } from 'node:buffer';

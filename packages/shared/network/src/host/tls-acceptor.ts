@@ -80,7 +80,7 @@ export class TlsAcceptor implements Acceptor {
     for (const phase of [this.#waiting, this.#ready, this.#running]) phase.delete(transport);
   }
 
-  /** Returns the error of a connection that has ended during its handshake without an error event. */
+  /** Returns the error to report for a connection that closed during its handshake without emitting an error event. */
   errorWithoutEvent(): Error {
     // If a client certificate is required but not trusted, Node closes the connection without an error event.
     if (this.#requiresCertificate)

@@ -13,10 +13,16 @@ export interface FilePart extends FileRegion {
   readonly isRecent: boolean;
 }
 
-/** A part of a write: either a file region, or a count of bytes to take from the buffer that comes with the message. */
+/**
+ * One part of a write. It is either a file region, or a number that says how many bytes to take from the buffer
+ * attached to the message.
+ */
 export type WritePart = number | FilePart;
 
-/** The fields that explain an error. Copying an `Error` to another thread would lose the fields that OpenSSL adds. */
+/**
+ * The fields of an error, as plain data. They are sent instead of the `Error`, because copying an `Error` to another
+ * thread would lose the fields that OpenSSL adds.
+ */
 export interface Failure {
   readonly message: string;
   readonly code: string | undefined;

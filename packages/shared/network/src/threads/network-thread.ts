@@ -1,6 +1,6 @@
 /**
- * The entry point of a network thread: runs the handshakes of its connections, decrypts what they receive, and reads
- * and encrypts what they send.
+ * The entry point of a network thread. The thread runs the TLS handshakes of its connections, decrypts incoming bytes,
+ * and encrypts outgoing bytes. It also reads the files that responses refer to.
  */
 import { systemClock } from '@skarab/base';
 import { mailboxOfThread } from '@skarab/threads';
@@ -10,7 +10,7 @@ import type { TlsConfiguration } from '../host/tls-transport.ts';
 import { type FromThread, failureOf, type ToThread } from './messages.ts';
 import { Relay, type RelaySettings } from './relay.ts';
 
-/** The most idle memory that the pool keeps for reading pieces of files. */
+/** The maximum idle memory in the pool that provides buffers for reading files. */
 const IDLE_POOL_BYTES = 1024 * 1024;
 
 const acceptors = new Map<string, TlsAcceptor>();

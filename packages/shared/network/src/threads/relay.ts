@@ -14,7 +14,7 @@ import { type FromConnection, failureOf, type ToConnection, type WritePart } fro
 
 /**
  * A write confirmation wakes the main thread only once the written bytes add up to this size. The delay is safe,
- * because the main thread keeps starting requests until several times as many bytes are unconfirmed.
+ * because the main thread stops starting requests only when several times this many bytes are unconfirmed.
  */
 const URGENT_BYTES = 128 * 1024;
 

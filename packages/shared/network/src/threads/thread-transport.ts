@@ -51,8 +51,8 @@ export class ThreadTransport implements Transport {
   #ownError: Error | undefined;
 
   /**
-   * After this call, the caller moves the socket `accepted` to the network thread. `pool` provides the memory for the
-   * bytes that arrive during a pause.
+   * The caller must move the socket `accepted` to the network thread after this call. `pool` provides the memory for
+   * the bytes that arrive during a pause.
    */
   constructor(id: number, accepted: Socket, mailbox: Pick<Mailbox<ToConnection>, 'post'>, pool: FramePool) {
     this.#id = id;

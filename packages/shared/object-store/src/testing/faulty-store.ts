@@ -1,6 +1,6 @@
 /**
- * An object store in memory that is slow and fails on purpose. It uses only its clock and its random numbers, so a run
- * can be repeated.
+ * An in-memory object store that injects delays and failures. Its behavior depends only on the given clock and random
+ * generator, so a run can be repeated.
  */
 import { type Clock, type Random, sleep } from '@skarab/base';
 import {

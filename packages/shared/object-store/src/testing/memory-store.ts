@@ -1,4 +1,4 @@
-/** An object store in memory, whose puts a test can delay and fail. */
+/** An in-memory object store. Tests can delay its puts or make them fail. */
 import { Buffer } from 'node:buffer';
 import type { Clock } from '@skarab/base';
 import {

@@ -1,8 +1,8 @@
 /**
- * `@skarab/protocol/record-json`: records of Kafka's internal topics and of its metadata log as JSON, as Kafka's tools
- * print them.
+ * `@skarab/protocol/record-json`: formats the records of Kafka's internal topics and metadata log as JSON, in the same
+ * way as Kafka's tools.
  *
- * Fields have the order of the schema, and only those of the given version appear. Source: the generated classes
+ * Fields appear in schema order, and only if they exist in the given version. Source: the generated classes
  * *JsonConverter.
  */
 import { Buffer } from 'node:buffer';

@@ -12,8 +12,8 @@ export interface Api<Request, Response> extends ApiInfo {
   encodeResponse(writer: Writer, response: Response, version: number): void;
   decodeResponse(reader: Reader, version: number): Response;
   /**
-   * The paths of the error code fields in a response, as property names separated by dots. A path goes through an array
-   * of structs in the same way as through a single struct.
+   * The paths of the error code fields in a response. Each path consists of property names separated by dots. An array
+   * of structs needs no special syntax: the path continues into each of its elements.
    */
   readonly errorCodes: readonly string[];
 }
@@ -26,7 +26,7 @@ export type RequestOf<A extends AnyApi> = ReturnType<A['decodeRequest']>;
 export type ResponseOf<A extends AnyApi> = ReturnType<A['decodeResponse']>;
 
 /**
- * Returns a copy of the API that is restricted to a range of versions. If the maximum version is lowered, the copy's
+ * Returns a copy of the API that is restricted to a range of versions. If this lowers the maximum version, the copy's
  * latest version counts as stable.
  */
 export function withVersions<Request, Response>(

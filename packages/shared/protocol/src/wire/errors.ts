@@ -33,7 +33,7 @@ export function taggedFieldsUnsupported(struct: string, version: number): ApiErr
   return new ApiError(ErrorCode.UNSUPPORTED_VERSION, `${struct} has no tagged fields at version ${version}`);
 }
 
-/** Creates the error for a tag that belongs to a field of other versions. */
+/** Creates the error for a tag whose field exists only in other versions of the message. */
 export function unknownTag(struct: string, tag: number, version: number, position: number): ProtocolError {
   return new ProtocolError(`${struct} has no tag ${tag} at version ${version}`, position);
 }

@@ -27,8 +27,8 @@ export interface FrameMemory {
 }
 
 /**
- * The most that is allocated for a frame before its bytes arrive: a producer's default `max.request.size` of 1 MiB,
- * plus room for the rest of the request.
+ * The maximum memory that is allocated for a frame before its bytes arrive. It covers a producer's default
+ * `max.request.size` of 1 MiB, plus room for the rest of the request.
  */
 const FIRST_ALLOCATION_BYTES = (1 << 20) + (1 << 16);
 /**

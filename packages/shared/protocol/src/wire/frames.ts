@@ -55,8 +55,9 @@ export interface RequestFrame {
 }
 
 /**
- * The maximum number of elements in all arrays of a request together: each element needs far more memory and time than
- * its few bytes. Ten thousand partitions with all their replicas take a fifth of this limit.
+ * The maximum total number of array elements in a request. The limit is needed because each element costs far more
+ * memory and time than its few bytes suggest. Ten thousand partitions with all their replicas take a fifth of this
+ * limit.
  */
 const MAX_REQUEST_ELEMENTS = 250_000;
 /**

@@ -325,7 +325,7 @@ export class Reader {
     return found;
   }
 
-  /** Reads all tagged fields of a struct that has no known ones; undefined if there are none. */
+  /** Reads the tagged fields of a struct whose schema defines none. Returns undefined if there are no tagged fields. */
   unknownTaggedFields(): TaggedField[] | undefined {
     const count = this.taggedFieldCount();
     let found: TaggedField[] | undefined;

@@ -1,6 +1,4 @@
-/**
- * The types of message fields that JavaScript does not have.
- */
+/** Types for message fields that have no built-in JavaScript equivalent. */
 import type { ByteSource } from '@skarab/base';
 
 /**

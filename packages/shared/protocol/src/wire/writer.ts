@@ -305,7 +305,7 @@ export class Writer {
     return index;
   }
 
-  /** Writes the tagged fields of a struct that has no known ones. */
+  /** Writes the unknown tagged fields of a struct whose schema defines no tagged fields. */
   unknownTaggedFieldsOnly(fields: readonly TaggedField[] | undefined): void {
     if (fields === undefined) {
       this.unsignedVarint(0);

@@ -30,7 +30,10 @@ const faults: Readonly<Record<number, string>> = {
   [-6]: 'premature end of block',
 };
 
-/** The used part of WebAssembly's API; TypeScript declares it only together with the whole DOM. */
+/**
+ * The subset of the WebAssembly API that this file uses. It is declared here because TypeScript provides these types
+ * only as part of the DOM library.
+ */
 declare const WebAssembly: {
   readonly Module: new (bytes: Uint8Array) => object;
   readonly Instance: new (module: object) => { readonly exports: object };

@@ -1,6 +1,6 @@
 /**
- * LZ4 frames as Kafka writes and reads them: with independent blocks of up to 64 KiB (when reading: 4 MiB). Frames are
- * written without content size and checksums; linked blocks are not supported.
+ * Reads and writes LZ4 frames as Kafka does. Blocks are independent; linked blocks are not supported. Written blocks
+ * have at most 64 KiB, and blocks of up to 4 MiB can be read. Frames are written without content size and checksums.
  *
  * Layout:
  * `magic uint32 LE | flags | block descriptor | [content size int64] | header checksum | { block size uint32 LE (bit 31: stored) | block | [block checksum] } | 0 uint32 | [content checksum]`.

@@ -7,9 +7,9 @@
 export const MAX_BLOCK_SIZE = 65536;
 /** The minimum length of a match. */
 export const MIN_MATCH = 4;
-/** No match starts in this many bytes at the end of a block. */
+/** No match may start within this many bytes of the end of a block. */
 export const MATCH_START_MARGIN = 12;
-/** No match extends into this many bytes at the end of a block. */
+/** A match must end at least this many bytes before the end of a block. */
 export const MATCH_END_MARGIN = 5;
 
 /**

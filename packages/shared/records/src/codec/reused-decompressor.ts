@@ -1,5 +1,5 @@
 /**
- * One decompressor of node:zlib that serves all batches, and writes to scratch space.
+ * A node:zlib decompressor that is reused for all batches. It writes its output to scratch space.
  *
  * The synchronous functions of node:zlib create a stream, a context and an output buffer for each call. With zstd,
  * creating these objects and garbage-collecting them takes longer than the decompression. Node has no public way to

@@ -15,7 +15,7 @@ import { growScratch, scratchOf } from './scratch.ts';
 import { corruptSnappy, readSnappyPreamble, snappyBlockBound, writeSnappyPreamble } from './snappy-block.ts';
 
 const STREAM_MAGIC = Uint8Array.of(0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0);
-/** The size of a stream before its chunks. */
+/** The size of the stream header, which precedes the chunks. */
 export const SNAPPY_STREAM_HEADER_SIZE = 16;
 const STREAM_VERSION = 1;
 /** The chunk size of the Java clients. */

@@ -16,7 +16,9 @@ import { batchFailure, recordFailure, ValidationErrorCode, type ValidationFailur
 import { compressPieces } from './codec-pieces.ts';
 import { decodeInPieces, type Pause } from './piecewise-decoding.ts';
 
-/** The options for the records of a batch; offsets and epochs are needed only by `assignOffsets`. */
+/**
+ * The options for validating a batch's records. They omit the offset and the epoch, which only `assignOffsets` needs.
+ */
 export type InspectionOptions = Omit<AppendOptions, 'offsetStart' | 'leaderEpoch' | 'origin'>;
 
 /** Thrown if the recompressed batch exceeds the topic's limit. */

@@ -7,7 +7,8 @@ import { SchemaError } from '../schema.ts';
 import type { AvroNamedType, AvroType } from './avro-type.ts';
 
 /**
- * The most steps that the check of defaults may take. Nested unions of records have exponentially many combinations.
+ * The maximum number of steps for checking defaults. The limit is needed because nested unions of records have
+ * exponentially many combinations.
  */
 const MAX_STEPS = 1_000_000;
 

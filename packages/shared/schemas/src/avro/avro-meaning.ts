@@ -2,7 +2,10 @@
 import { type JsonNode, JsonNumber } from '../json/json-text.ts';
 import type { AvroType } from './avro-type.ts';
 
-/** Limits the scale of decimals, because the text of a value has at least as many digits as the scale. */
+/**
+ * The maximum scale of a decimal. The limit is needed because a formatted value has at least as many digits as its
+ * scale.
+ */
 const MAX_SCALE = 10_000;
 
 /** Maps each logical type of the specification to the Avro types that it may annotate. */

@@ -15,7 +15,7 @@ export const AVRO_PRIMITIVES: ReadonlySet<string> = new Set<AvroPrimitiveName>([
   ...(['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'] as const),
 ]);
 
-/** The attributes that Avro itself does not define, and the attributes of logical types, by name. */
+/** A type's extra attributes, keyed by name. These are custom attributes and the attributes of logical types. */
 export type AvroProperties = ReadonlyMap<string, JsonNode>;
 
 export interface AvroPrimitive {

@@ -13,7 +13,7 @@ import type { Incompatibility } from './incompatibility.ts';
  */
 const MAX_DEPTH = 300;
 const MAX_COMPARISONS = 50_000;
-/** The most steps that all searches for matching types and properties may take together. */
+/** The maximum total number of steps for all searches for matching types and properties. */
 const MAX_STEPS = 1_000_000;
 const MAX_REPORTED = 100;
 

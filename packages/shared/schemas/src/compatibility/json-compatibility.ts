@@ -207,8 +207,8 @@ function isSameDocuments(one: JsonSchema, other: JsonSchema): boolean {
 }
 
 /**
- * Returns every value that the schemas allow, or undefined if they are not limited to `enum`, `const`, booleans and
- * null.
+ * Returns every value that the schemas allow. This is possible only if the schemas restrict the values to an `enum`, a
+ * `const`, booleans or null; otherwise it returns undefined.
  */
 function writtenValues(parts: readonly JsonObject[]): readonly JsonNode[] | undefined {
   const lists = parts.map(valuesOf).filter((values) => values !== undefined);

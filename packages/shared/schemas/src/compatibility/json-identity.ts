@@ -9,8 +9,8 @@ import { keyOfValue } from './json-values.ts';
 /** A schema that is nested deeper than this is not inspected. It gets a new ID, which is added to `#uncertain`. */
 const MAX_DEPTH = 100;
 /**
- * The most steps that all traversals of recursive schemas may take together. After that, only schemas with the same ID
- * count as equal.
+ * The maximum total number of steps for all traversals of recursive schemas. Once it is reached, only schemas with the
+ * same ID count as equal.
  */
 const MAX_STEPS = 200_000;
 
@@ -18,7 +18,10 @@ type Pair = readonly [JsonNode | undefined, JsonNode | undefined];
 
 export class JsonIdentity {
   readonly #references: JsonReferences;
-  /** IDs by a key that describes a schema's content. Equal schemas have the same key, and so share an ID. */
+  /**
+   * Maps a key that describes a schema's content to the schema's ID. Equal schemas have the same key, and so share an
+   * ID.
+   */
   readonly #ids = new Map<string, number>();
   readonly #known = new Map<JsonNode, number>();
   /** The schemas whose IDs are being computed. Meeting one of them again reveals a cycle. */

@@ -35,8 +35,8 @@ export interface StricterLimit {
 }
 
 /**
- * Returns the reader's limits that the writer's schemas do not imply. `types` are the JSON types that the writer
- * allows.
+ * Reports each of the reader's limits that the writer's schemas do not guarantee. `types` are the JSON types that the
+ * writer allows.
  */
 export function compareLimits(
   reader: JsonObject,
@@ -93,7 +93,7 @@ function nextInteger({ value, isExclusive }: Limit, isUpper: boolean): Limit {
   return { value: rounded + beyond, isExclusive: false };
 }
 
-/** Returns the strictest limit of schemas that apply together. */
+/** Returns the strictest limit among several schemas that all apply to the same value. */
 function limitOf(schemas: readonly JsonObject[], limit: LimitKeyword): Limit | undefined {
   const limits = schemas.flatMap((schema) => [...declaredLimits(schema, limit), ...impliedLimits(schema, limit)]);
   return limits.reduce<Limit | undefined>(

@@ -20,7 +20,7 @@ export function matchesPattern(pattern: string, text: string): boolean | undefin
   }
 }
 
-/** Returns false if no string can match both regular expressions because they begin differently. */
+/** Returns false if the two regular expressions require different prefixes, so that no string can match both. */
 export function canBothMatch(one: string, other: string): boolean {
   const [a, b] = [one, other].map((pattern) => /^\^([\w-]*)(?![*?{])[^|]*$/.exec(pattern)?.[1] ?? '');
   return a!.startsWith(b!) || b!.startsWith(a!);

@@ -1,7 +1,7 @@
 /**
  * Finds the mistakes that would keep any validator from loading a JSON Schema: unknown types, malformed keywords,
- * invalid patterns, and a `$ref` without a target. Unused definitions are not checked. A `$ref` to an absolute URI may
- * lack its target, because nothing is downloaded.
+ * invalid patterns, and a `$ref` without a target. Unused definitions are not checked. A `$ref` to an absolute URI is
+ * allowed to have no target, because remote documents are never downloaded.
  */
 import { SchemaError } from '../schema.ts';
 import { compilePattern } from './json-pattern.ts';
@@ -12,11 +12,11 @@ const TYPES: readonly JsonNode[] = ['null', 'boolean', 'integer', 'number', 'str
 /** Keywords whose value maps names to schemas. */
 const MAPS = ['properties', 'patternProperties'];
 const SCHEMA_LISTS = ['allOf', 'anyOf', 'oneOf', 'prefixItems'];
-/** Keywords with one schema. `items` may also have a list. */
+/** Keywords that hold a single schema. `items` may also hold a list. */
 const SINGLES = ['items', 'additionalItems', 'additionalProperties', 'not'];
 /**
- * Keywords with one schema that older drafts lack. An old schema may use them for something else, so values other than
- * objects are ignored.
+ * Keywords that hold a single schema and do not exist in older drafts. An old schema may use these names for something
+ * else, so values other than objects are ignored.
  */
 const NEWER_SINGLES = ['contains', 'propertyNames', 'if', 'then', 'else', 'unevaluatedItems', 'unevaluatedProperties'];
 const DEPENDENCIES = ['dependencies', 'dependentSchemas'];

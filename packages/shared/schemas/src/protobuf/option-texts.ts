@@ -35,8 +35,8 @@ export class OptionTexts {
   /** Extension names that could resolve to a different extension in some scope. They are written with a leading dot. */
   readonly #ambiguous = new Set<string>();
   /**
-   * The parts of the package name after the first. protoc resolves a name that starts with such a part only within the
-   * package.
+   * The components of the package name, except the first component. protoc resolves a name that starts with one of
+   * these components only within the package.
    */
   readonly #packageParts: readonly string[];
 

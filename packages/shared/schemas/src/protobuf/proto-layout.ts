@@ -1,6 +1,6 @@
 /**
- * Details of a .proto text that its descriptor loses. Confluent's registry keeps them in the canonical text, so they
- * affect the GUID.
+ * The formatting details of a .proto text that are lost in its descriptor. Confluent's registry keeps them in the
+ * canonical text, so they affect the GUID.
  */
 import type {
   DescriptorProto,

@@ -27,7 +27,7 @@ import { protobufRuntime, type Runtime } from './runtime.ts';
 type SymbolKind = 'message' | 'enum' | 'extension';
 
 /**
- * The most options that one declaration may have. The limit is needed because setting an option takes longer the more
+ * The maximum number of options on one declaration. The limit is needed because setting an option takes longer the more
  * options are already set.
  */
 const MAX_OPTIONS = 200;

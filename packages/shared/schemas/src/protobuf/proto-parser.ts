@@ -322,8 +322,8 @@ class ProtoParser {
   }
 
   /**
-   * Consumes ranges such as `2, 4 to 6, 100 to max`, without the semicolon. `beyond` is added to the end of each range,
-   * so pass 1 for exclusive ends and 0 for inclusive ends.
+   * Consumes ranges such as `2, 4 to 6, 100 to max`, but not the semicolon after them. `beyond` is added to the end of
+   * each range, so pass 1 for exclusive ends and 0 for inclusive ends.
    */
   #ranges(max: number, beyond: 0 | 1): Range[] {
     const tokens = this.#tokens;

@@ -172,7 +172,7 @@ export function escapeBytes(bytes: Uint8Array): string {
     });
 }
 
-/** Returns a string literal. Characters beyond ASCII are escaped only if the bytes are not UTF-8. */
+/** Formats a value as a string literal. Non-ASCII bytes are escaped only if the value is not valid UTF-8. */
 export function quote(value: string | Uint8Array): string {
   const bytes = Buffer.from(value);
   if (!isUtf8(bytes)) return `"${escapeBytes(bytes)}"`;

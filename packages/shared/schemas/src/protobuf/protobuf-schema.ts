@@ -67,8 +67,8 @@ export class ProtobufSchema implements ParsedSchema {
   }
 
   /**
-   * Links the schema in steps, so that later calls do not block the event loop for long. If linking fails, those calls
-   * throw the SchemaError.
+   * Links the schema in advance and in steps, so that later method calls do not block the event loop for long. If
+   * linking fails, the SchemaError is thrown by those later calls.
    */
   *prepare(): Steps<void> {
     try {

@@ -1,6 +1,7 @@
 /**
- * Paths in Protobuf are the names of messages and of a field, without the package: `Order.Line.price`. The name of a
- * oneof may precede that of its field. Tags are in the options `confluent.message_meta` and `confluent.field_meta`.
+ * Tags in Protobuf schemas. A path consists of message names and a field name, without the package: `Order.Line.price`.
+ * For a field in a oneof, the oneof's name may precede the field name. Tags are stored in the options
+ * `confluent.message_meta` and `confluent.field_meta`.
  */
 import type { DescriptorProto, UninterpretedOption } from '@bufbuild/protobuf/wkt';
 import { assignMeta, metaNameOf } from '../protobuf/option-texts.ts';

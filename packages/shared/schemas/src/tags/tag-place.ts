@@ -23,7 +23,7 @@ export interface TagList {
   readonly set: (tags: readonly string[]) => void;
 }
 
-/** A copy of a schema that may be changed. */
+/** A mutable copy of a schema, whose tags can be edited. */
 export interface TaggedDocument {
   readonly places: readonly TagPlace[];
   readonly text: () => string;

@@ -28,7 +28,7 @@ import { bareToken, type ReceivedToken, requestedToken } from './sasl-token.ts';
 export interface SaslSettings {
   /** The enabled mechanisms by name. */
   readonly mechanisms: ReadonlyMap<string, SaslMechanism>;
-  /** `sasl.server.max.receive.size`: the longest frame of a client that has not authenticated. */
+  /** The maximum frame size for a client that has not authenticated (`sasl.server.max.receive.size`). */
   readonly maxReceiveBytes: number;
   /** `connection.failed.authentication.delay.ms`: slows down clients that guess passwords. */
   readonly failureDelayMs: number;
@@ -109,7 +109,7 @@ export class SaslAuthenticator {
     return this.#session?.isRevoked?.() === true;
   }
 
-  /** Whether the client began to re-authenticate before this time, and has not finished. */
+  /** Returns whether the client began to re-authenticate before `monotonicMs`, and has not finished. */
   isReauthenticatingSince(monotonicMs: number): boolean {
     return this.hasSession && !this.isAuthenticated && this.#reauthenticationMs < monotonicMs;
   }

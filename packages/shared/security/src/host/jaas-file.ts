@@ -1,4 +1,4 @@
-/** Reads the JAAS file that a system property of Java names. Source: sun.security.provider.ConfigFile. */
+/** Reads the JAAS file whose path is given in a Java system property. Source: sun.security.provider.ConfigFile. */
 import { readFileSync } from 'node:fs';
 import { ConfigError, KafkaError } from '@skarab/base';
 import { type LoginModule, parseJaasFile } from '../core/jaas.ts';

@@ -35,7 +35,7 @@ export function trustedCertificates({ keys, trusted }: CertificateStore): X509Ce
   return [...trusted, ...keys.flatMap(({ chain }) => chain.slice(0, 1))];
 }
 
-/** Returns true if a certificate of the chain is trusted, or signed by one that is. */
+/** Returns true if any certificate in the chain is trusted, or is signed by a trusted certificate. */
 export function isTrustedChain(chain: readonly X509Certificate[], trusted: readonly X509Certificate[]): boolean {
   return chain.some((certificate) =>
     trusted.some(

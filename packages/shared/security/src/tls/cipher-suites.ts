@@ -1,6 +1,4 @@
-/**
- * The names of cipher suites: Java's, which are IANA's, and OpenSSL's.
- */
+/** Converts cipher suite names from Java's form, which is the IANA form, to OpenSSL's form. */
 
 /**
  * Returns OpenSSL's name of a cipher suite, such as ECDHE-RSA-AES128-GCM-SHA256 for

@@ -1,6 +1,6 @@
 /**
- * The subject of a certificate as Java writes it, which is the name of a client's principal:
- * `CN=alice,OU=Payments,O=Example`.
+ * Formats a certificate's subject as Java does, such as `CN=alice,OU=Payments,O=Example`. The result is the name of the
+ * client's principal.
  *
  * Source: X500Principal.getName(), RFC 2253.
  */

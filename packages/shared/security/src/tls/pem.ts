@@ -1,6 +1,6 @@
 /**
- * Finds the blocks in PEM data. As in Kafka, anything may stand between them, and spaces may replace the line breaks,
- * because PEM data can be the value of a configuration.
+ * Finds the blocks in PEM data. As in Kafka, any text may appear between the blocks. Spaces may replace the line
+ * breaks, because PEM data can be the value of a configuration.
  */
 import { Buffer } from 'node:buffer';
 import type { KeyObject, X509Certificate } from 'node:crypto';

@@ -25,7 +25,7 @@ export const TRUSTED_KEY_USAGE = '2.16.840.1.113894.746875.1.1';
 interface Bag {
   readonly type: string;
   readonly value: DerValue;
-  /** The first value of each attribute by its object identifier. */
+  /** The first value of each attribute, keyed by the attribute's object identifier. */
   readonly attributes: ReadonlyMap<string, DerValue | undefined>;
 }
 

@@ -8,7 +8,7 @@
 import { ConfigError } from '@skarab/base';
 import { JavaPattern } from '@skarab/base/java-regex';
 
-/** Returns the name of a subject; undefined if no rule applies to it. */
+/** Maps a certificate's subject to a principal name. Returns undefined if no rule applies. */
 export type PrincipalMapper = (distinguishedName: string) => string | undefined;
 
 const OPTION = 'ssl.principal.mapping.rules';

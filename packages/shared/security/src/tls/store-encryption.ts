@@ -101,7 +101,7 @@ export function computeMac(
   return crypto().createHmac(digest, key).update(content).digest();
 }
 
-/** Returns a password as Java and PKCS #12 hash it: UTF-16, big-endian. */
+/** Encodes a password as big-endian UTF-16, which is the form that Java and PKCS #12 hash. */
 export function utf16PasswordOf(password: string): Buffer {
   return Buffer.from(password, 'utf16le').swap16();
 }

@@ -116,7 +116,8 @@ function newContext(options: SecureContextOptions): SecureContext {
 }
 
 /**
- * Returns the options for Node's TLS server, which selects among the certificates by the host that a client names.
+ * Returns the options for Node's TLS server. With these options, the server selects its certificate by the client's SNI
+ * host name.
  *
  * @throws ConfigError
  */
@@ -131,7 +132,7 @@ export function nodeTlsOptions({ alternatives = [], ...options }: ServerTlsOptio
   };
 }
 
-/** Returns a function that tells whether one of the certificates is for a host. */
+/** Returns a function that tells whether any of the certificates is valid for a given host name. */
 function hostsOf({ cert = [] }: SecureContextOptions): (host: string) => boolean {
   const certificates = [cert].flat().map((chain) => new (crypto().X509Certificate)(chain));
   return (host) => certificates.some((certificate) => certificate.checkHost(host) !== undefined);

@@ -99,8 +99,8 @@ export class DescriptorCache {
   }
 
   /**
-   * Closes the descriptors of a removed file, or of the files in a removed directory, so that the disk gets their space
-   * back.
+   * Closes the descriptors of a removed file, or of the files in a removed directory, so that their disk space is
+   * freed.
    */
   closeWithin(path: string): void {
     for (const owner of this.#owners) if (isWithin(owner.path, path)) owner.close();

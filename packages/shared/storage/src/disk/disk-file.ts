@@ -38,7 +38,7 @@ export class DiskFile implements StorageFile, DescriptorOwner {
   readonly #stalls: WriteStalls;
   #path: string;
   #fd = -1;
-  /** If opening the file for writing failed and it was opened read-only instead, this is the error of that failure. */
+  /** The error from opening the file for writing, if that failed and the file was opened read-only instead. */
   #writeOpenError: unknown;
   #retainCount = 0;
   /** True if `close` was called while the file was retained: the last release closes the descriptor. */

@@ -1,7 +1,7 @@
 /**
- * The permissions of new files and directories. Cluster metadata contains SCRAM credentials, delegation tokens and the
- * passwords among dynamic configurations, so only its owner may read it. Everything else has the permissions that Kafka
- * gives it.
+ * The permissions of new files and directories. Cluster metadata files contain SCRAM credentials, delegation tokens and
+ * dynamically configured passwords, so only the files' owner may read them. All other files have the same permissions
+ * as in Kafka.
  */
 import { chmodSync } from 'node:fs';
 

@@ -5,10 +5,10 @@
 import type { StorageFile } from '../ports.ts';
 import type { MemoryNode } from './memory-node.ts';
 
-/** The part of a storage that its files use. */
+/** The storage operations that file objects call. */
 export interface MemoryFileSystem {
   /**
-   * Returns the node at a path. Without `create`, undefined if it is missing.
+   * Returns the node at a path. If the node is missing and `create` is false, returns undefined.
    *
    * @throws StorageError if the directory is missing.
    */

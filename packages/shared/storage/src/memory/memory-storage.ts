@@ -67,7 +67,8 @@ export class MemoryStorage implements Storage, MemoryFileSystem {
   }
 
   /**
-   * Returns a storage with the same content and without locks. Content is copied only when one of the two changes it.
+   * Returns a copy of the storage that has the same content and no locks. File content is shared until one of the two
+   * storages changes it.
    */
   copy(): MemoryStorage {
     const copy = new MemoryStorage({ nowMs: this.#nowMs });

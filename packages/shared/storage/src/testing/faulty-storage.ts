@@ -1,5 +1,6 @@
 /**
- * A storage in memory with the faults of real ones: I/O errors on demand, torn writes, a full disk, and power loss.
+ * An in-memory storage that simulates the faults of real disks: I/O errors on demand, torn writes, a full disk, and
+ * power loss.
  *
  * `crash` simulates a power loss:
  * - Each file keeps its synced content, and a random prefix of the later writes. The last of those writes may be torn.

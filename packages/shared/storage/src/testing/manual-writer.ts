@@ -1,4 +1,4 @@
-/** A writer for `WriteBehindStorage` whose disk a test can stop, advance change by change, and resume. */
+/** A `WriteBehindStorage` writer for tests. A test can make it hang, apply its changes one at a time, and resume it. */
 import type { Storage } from '../ports.ts';
 import { type Change, ChangeApplier, type ChangeWriter } from '../write-behind/change.ts';
 

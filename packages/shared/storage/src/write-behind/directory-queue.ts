@@ -35,7 +35,7 @@ export class DirectoryQueue {
   #lastNumber = 0;
   #startedNumber = 0;
   #bytes = 0;
-  /** When the writer got its current list, or when the next one was scheduled. */
+  /** The time when the writer received its current list of changes, or when the next list was scheduled. */
   #busySinceMs = 0;
   #failure: StorageError | undefined;
 

@@ -12,8 +12,8 @@ import { WriteBehindStorage } from './write-behind-storage.ts';
 const DEFAULT_POOL_THREADS = 4;
 
 /**
- * Returns a storage in which each directory has its own writer thread and its own share of Node's thread pool. Call it
- * before anything uses that pool, because Node reads its size only once.
+ * Returns a storage in which each directory has its own writer thread and its own share of Node's thread pool. Call
+ * this function before anything uses the thread pool, because Node reads the pool size only once.
  */
 export function separateDisks(directories: readonly string[]): WriteBehindStorage {
   const needed = DEFAULT_POOL_THREADS + POOL_THREADS_PER_DIRECTORY * directories.length;

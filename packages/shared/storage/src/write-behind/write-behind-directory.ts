@@ -1,5 +1,5 @@
 /**
- * One directory as its users see it: the content of the disk with the pending changes applied on top. All methods throw
+ * One directory as callers see it: the content on disk, with the pending changes applied on top. All methods throw
  * `StorageError` if they fail.
  */
 import { type Clock, StorageError } from '@skarab/base';

@@ -1,5 +1,5 @@
 /**
- * A storage for several disks, one of which may be slow or hang without stopping the others.
+ * A storage that spans several disks. A slow or hanging disk does not block the other disks.
  *
  * Each directory has a queue and a writer thread. Changes such as writes, renames and deletions go into the queue, and
  * the writer applies them to the disk. Reads combine the disk's content with the changes that are still pending.

@@ -16,7 +16,7 @@ const MAX_REQUEST_BYTES = 4 << 20;
 const TIMEOUT_MS = 10_000;
 const BACKOFF = { initialMs: 1000, maxMs: 30_000 };
 const WARNING_INTERVAL_MS = 60_000;
-/** The statuses after which OTLP allows the same request again. */
+/** The HTTP statuses after which OTLP allows a request to be retried. */
 const RETRIABLE: ReadonlySet<number> = new Set([429, 502, 503, 504]);
 
 interface OtlpExporterOptions {

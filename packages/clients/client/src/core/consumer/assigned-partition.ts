@@ -24,7 +24,10 @@ export interface Start {
 export interface Delivery {
   readonly partition: AssignedPartition;
   readonly records: readonly AnyRecord[];
-  /** The offset after the records, and after the markers and aborted records that follow them. */
+  /**
+   * The offset at which reading continues. It lies after `records`, and after any transaction markers and aborted
+   * records that follow them.
+   */
   readonly nextOffset: number;
   done: number;
   /** Which records are finished, by index. Used only if the application works on several records at a time. */
@@ -66,7 +69,10 @@ export class AssignedPartition {
    * date at that time.
    */
   respondedAtMs: number = Number.NEGATIVE_INFINITY;
-  /** The follower in the same rack to fetch from (KIP-392), and when to ask the leader again. */
+  /**
+   * The follower in the consumer's rack to fetch from (KIP-392). After `untilMs`, the consumer fetches from the leader
+   * again.
+   */
   replica: { readonly nodeId: number; readonly untilMs: number } | undefined;
   /** The ID of the topic that the position belongs to. After a seek, it is undefined until the first response. */
   topicId: Uuid | undefined;
@@ -76,7 +82,7 @@ export class AssignedPartition {
   fullSinceMs: number | undefined;
   /** The last offset that this consumer has committed since the last seek, or -1. */
   committedOffset = -1;
-  /** The position of the last commit in flight. */
+  /** The position that the most recent in-flight commit is committing. */
   #committing: Position | undefined;
   readonly #onSkipped: ((skipped: SkippedOffsets) => void) | undefined;
   #seeks = 0;
@@ -196,7 +202,7 @@ export class AssignedPartition {
   }
 
   /**
-   * Hands out up to `max` records; undefined if there are none.
+   * Hands out up to `max` records. Returns undefined if there are none.
    *
    * @throws CorruptDataError
    */

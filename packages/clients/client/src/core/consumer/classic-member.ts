@@ -74,8 +74,8 @@ export class ClassicMember implements GroupMember, GroupProtocol {
    */
   #next: MemberCall | undefined;
   /**
-   * The partition count of each topic of the group, at the last assignment. Undefined unless this member leads the
-   * group.
+   * The partition count of each topic that the group subscribes to, as of the last assignment. Undefined unless this
+   * member leads the group.
    */
   #counts: ReadonlyMap<string, number> | undefined;
   #refreshAtMs = 0;
@@ -260,7 +260,9 @@ export class ClassicMember implements GroupMember, GroupProtocol {
     return isMissing ? MISSING_TOPIC_MS : this.#settings.metadataMaxAgeMs;
   }
 
-  /** Requests the partition counts of the topics, or of all topics for null. A missing topic has the count 0. */
+  /**
+   * Requests the partition counts of `topics`, or of all topics if `topics` is null. A missing topic has the count 0.
+   */
   #topicCall(
     topics: readonly string[] | null,
     onCounts: (counts: Map<string, number>, nowMs: number) => void,

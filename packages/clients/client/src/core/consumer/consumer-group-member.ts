@@ -72,7 +72,7 @@ export class ConsumerGroupMember implements GroupMember {
   /** The last assignment from the coordinator. */
   #target: Target | undefined;
   readonly #topicNames: TopicNames;
-  /** Whether the consumer has carried out an assignment since it joined, even an empty one. */
+  /** Whether the consumer has applied an assignment since it joined. An empty assignment counts too. */
   #isAssigned = false;
   #isBusy = false;
   #heartbeatAtMs = 0;
@@ -133,7 +133,7 @@ export class ConsumerGroupMember implements GroupMember {
       if (this.#topics.names === undefined && this.#epoch === 0) return { calls, wakeAtMs };
     }
 
-    // A member that has lost its partitions joins again once it has stopped reading them.
+    // A member that has lost its partitions does not rejoin until it has stopped reading them.
     if (this.#isBusy || this.rebalance?.isLost === true) return { calls, wakeAtMs };
     if (nowMs >= this.#heartbeatAtMs) calls.push(this.#heartbeat());
     else wakeAtMs = Math.min(wakeAtMs, this.#heartbeatAtMs);

@@ -145,17 +145,17 @@ export class ConsumerRecord<Key = Buffer, Value = Buffer> {
     }));
   }
 
-  /** The key without deserialization. */
+  /** The raw bytes of the key. */
   get keyBytes(): Buffer | null {
     return viewOf(this.#bytes, this.#keyStart, this.#keySize);
   }
 
-  /** The value without deserialization. */
+  /** The raw bytes of the value. */
   get valueBytes(): Buffer | null {
     return viewOf(this.#bytes, this.#valueStart, this.#valueSize);
   }
 
-  /** Returns the last value of a header; undefined if there is none with this name. */
+  /** Returns the value of the last header with this name, or undefined if there is no such header. */
   header(name: string): Buffer | null | undefined {
     return this.headers.findLast(({ key }) => key === name)?.value;
   }

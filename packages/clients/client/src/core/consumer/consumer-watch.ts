@@ -11,7 +11,9 @@ export interface ConsumerProgress {
   readonly isUnattended: boolean;
   /** When the last heartbeat got a response. Undefined while the consumer is not a member. */
   readonly lastHeartbeatMs: number | undefined;
-  /** When the consumer began to wait for a response with positions or records. Undefined if it is not waiting. */
+  /**
+   * When the consumer began to wait for the response to a position lookup or a fetch. Undefined if it is not waiting.
+   */
   readonly fetchingSinceMs: number | undefined;
 }
 

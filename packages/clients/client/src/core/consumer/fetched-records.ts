@@ -45,7 +45,7 @@ export class FetchedRecords {
   readonly #checksCrcs: boolean;
   /** Transactions that are aborted in this part of the log, in the order of their first offsets. */
   readonly #aborted: AbortedProducer[];
-  /** The producers whose transaction is aborted at the current batch, so that their records are skipped. */
+  /** The producers that are inside an aborted transaction at the current batch. Their records are skipped. */
   #abortedProducers = new Set<number>();
   /** How many of the transactions in `#aborted` begin at or before the current batch. */
   #abortedCount = 0;
@@ -68,7 +68,7 @@ export class FetchedRecords {
   #reader: RecordReader | undefined;
 
   /**
-   * `start` is the offset of the request. `aborted` is empty with read_uncommitted.
+   * `start` is the position that the Fetch request asked for. `aborted` is empty with read_uncommitted.
    *
    * @throws CorruptDataError
    */

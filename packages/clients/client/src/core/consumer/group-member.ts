@@ -22,9 +22,9 @@ export interface MemberIdentity {
   readonly isJoining?: boolean;
 }
 
-/** A change of the partitions that this consumer must carry out. */
+/** A change in the assignment that this consumer must apply. */
 export interface Rebalance {
-  /** All partitions that the consumer has afterwards. */
+  /** All partitions that the consumer owns after the rebalance. */
   readonly partitions: readonly TopicPartition[];
   /**
    * Whether the partitions that the consumer gives up already belong to another member. Their offsets must not be
@@ -41,7 +41,10 @@ export interface GroupMember {
   readonly error: ClientError | undefined;
   /** When the last heartbeat got a response. Undefined while the consumer is not a member. */
   readonly lastHeartbeatMs: number | undefined;
-  /** The current generation. Undefined before the member has joined, and with the protocol `consumer`. */
+  /**
+   * The current generation. Undefined before the member has joined, and always undefined if the group uses the
+   * `consumer` protocol.
+   */
   readonly generation?: ClassicGeneration | undefined;
   step(nowMs: number): MemberStep;
   /**
@@ -60,7 +63,7 @@ export interface GroupMember {
 
 /** The leader and the assignor of one generation of a classic group. */
 export interface ClassicGeneration {
-  /** The member ID of the leader, which has assigned the partitions. */
+  /** The member ID of the group leader that assigned the partitions. */
   readonly leaderId: string;
   /** The name of the assignor that all members have in common. */
   readonly assignor: string;

@@ -1,6 +1,4 @@
-/**
- * The names of topics that a coordinator has assigned by their IDs.
- */
+/** Resolves the topic IDs in a coordinator's assignment to topic names. */
 
 import type { ExponentialBackoff, Uuid } from '@skarab/base';
 import type { Call, MemberStep } from '@skarab/connections';

@@ -1,6 +1,6 @@
 /**
- * Buffers for batches, which are reused after the response. Allocating 16 KiB for each batch would cost more than
- * encoding its records.
+ * A pool of batch buffers. A buffer is reused after the broker has responded to its batch. Allocating 16 KiB for each
+ * batch would cost more than encoding its records.
  */
 import { Buffer } from 'node:buffer';
 

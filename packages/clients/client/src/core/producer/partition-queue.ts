@@ -20,7 +20,7 @@ import { incrementSequence } from '@skarab/records';
 import type { ProducerBatch } from './producer-batch.ts';
 import { MAX_PRODUCER_EPOCH, NO_IDENTITY, type ProducerIdentity } from './producer-identity.ts';
 
-/** Brokers remember this many batches of a producer to detect duplicates. */
+/** The number of recent batches that brokers remember per producer and partition in order to detect duplicates. */
 const MAX_SENT = 5;
 /**
  * Brokers may have forgotten a producer that was idle for this long. Their setting `producer.id.expiration.ms` is a day
@@ -46,7 +46,7 @@ export class PartitionQueue {
   #acknowledgedAtMs = 0;
   /** True once the broker has refused a batch because of its size. */
   hasSplit = false;
-  /** The size of the batch that was sent last, which serves as the estimate for the next buffer. */
+  /** The size of the most recently sent batch. It is used to estimate the buffer size for the next batch. */
   usualBytes = 0;
   /** The offset of the last acknowledged record, or -1 if it is unknown. */
   lastOffset = -1;
@@ -56,7 +56,7 @@ export class PartitionQueue {
     this.partition = partition;
   }
 
-  /** Number of batches without an outcome. */
+  /** The number of batches that have not yet succeeded or failed. */
   get size(): number {
     return this.#sent.length + this.#unsent.length;
   }
@@ -149,7 +149,7 @@ export class PartitionQueue {
     return this.#mustRestart && this.#epoch === MAX_PRODUCER_EPOCH && identity === this.#identity;
   }
 
-  /** Removes a batch that has its outcome. */
+  /** Removes a batch that has succeeded or failed. */
   remove(batch: ProducerBatch): void {
     const batches = batch.attempts > 0 ? this.#sent : this.#unsent;
     const index = batches.indexOf(batch);

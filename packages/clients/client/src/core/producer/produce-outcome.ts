@@ -30,7 +30,7 @@ export function isStaleLeader(errorCode: ErrorCode): boolean {
 
 export interface OutcomeContext {
   readonly recordCount: number;
-  /** Whether all earlier batches of the partition have their outcome. */
+  /** Whether all earlier batches of the partition have succeeded or failed. */
   readonly isOldest: boolean;
   readonly isIdempotent: boolean;
   readonly isTransactional: boolean;

@@ -44,7 +44,7 @@ const MIN_ROOM = 64;
 export class ProducerBatch {
   /** When the first record was appended. */
   readonly createdAtMs: number;
-  /** The batch's number, which ascends in the order of creation. The parts of a split batch keep its number. */
+  /** The batch's number in creation order. The parts of a split batch keep the number of the original batch. */
   readonly order: number;
   /** The buffer that the batch started with. The records are in it unless they outgrew it. */
   readonly memory: Buffer;
@@ -57,7 +57,10 @@ export class ProducerBatch {
   #recordCount = 0;
   /** The uncompressed size of the batch. */
   sizeInBytes = 0;
-  /** How much of `bufferMemory` the batch takes. The parts of a split batch together take as much as the whole did. */
+  /**
+   * How much of `bufferMemory` the batch takes. After a split, the parts together take as much as the original batch
+   * did.
+   */
   countedBytes = 0;
   /** The longest `timeoutMs` of its deliveries; undefined if none has one. */
   timeoutMs: number | undefined;

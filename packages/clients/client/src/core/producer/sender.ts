@@ -28,7 +28,7 @@ export interface SenderSettings {
   readonly transactionalId: string | undefined;
   /** How long an incomplete batch waits for more records. */
   readonly lingerMs: number;
-  /** Whether incomplete batches are sent immediately to a broker without requests in flight. */
+  /** Whether incomplete batches are sent immediately when their broker has no requests in flight. */
   readonly isEager: boolean;
   readonly deliveryTimeoutMs: number;
   readonly requestTimeoutMs: number;
@@ -47,11 +47,11 @@ export interface ProduceCall {
   readonly build: () => ProduceMessage;
 }
 
-/** A batch with its outcome. */
+/** A batch that has succeeded or failed, together with its result. */
 export interface SettledBatch extends PartitionBatch {
   /** Why the batch has failed, or undefined if its records have been written. */
   readonly error: ClientError | undefined;
-  /** The error messages of single records, by their index in the batch. */
+  /** The error messages for individual records, keyed by the record's index in the batch. */
   readonly recordErrors: ReadonlyMap<number, string>;
   readonly baseOffset: number;
   readonly logAppendTimeMs: number;
@@ -62,7 +62,7 @@ export interface Step {
   readonly calls: readonly ProduceCall[];
   /** When to call `step` again, or Infinity if only an event can cause more work. */
   readonly wakeAtMs: number;
-  /** Whether batches remain that another step may send at once. */
+  /** Whether more batches are ready, so that another call of `step` could send them immediately. */
   readonly hasMore: boolean;
   /** Whether batches are waiting because their partition's leader is unknown. */
   readonly needsMetadata: boolean;
@@ -119,7 +119,7 @@ export class Sender {
     if (!settings.isIdempotent) this.identity = NO_IDENTITY;
   }
 
-  /** True if all batches have an outcome. */
+  /** True if all batches have succeeded or failed. */
   get isIdle(): boolean {
     return this.#active.size === 0;
   }
@@ -214,7 +214,7 @@ export class Sender {
     for (const queue of this.#active) for (const batch of queue.all()) this.#giveUp({ queue, batch }, error);
   }
 
-  /** Gives up the batches that were never sent. */
+  /** Fails the batches that were never sent. */
   failUnsent(error: KafkaError): void {
     for (const queue of this.#active)
       for (const batch of queue.all()) if (batch.attempts === 0) this.#giveUp({ queue, batch }, error);

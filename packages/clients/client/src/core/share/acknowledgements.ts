@@ -7,7 +7,7 @@ export interface AcknowledgementBatch {
   readonly acknowledgeTypes: number[];
 }
 
-/** Returns batches of consecutive offsets with the same type. */
+/** Groups consecutive offsets that have the same acknowledgement type into batches. */
 export function acknowledgementBatches(types: ReadonlyMap<number, AcknowledgeType>): AcknowledgementBatch[] {
   const batches: { first: number; last: number; type: AcknowledgeType }[] = [];
   for (const [offset, type] of [...types].sort(([a], [b]) => a - b)) {

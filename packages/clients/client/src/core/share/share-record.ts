@@ -13,7 +13,7 @@ export type AcknowledgeType = (typeof AcknowledgeType)[keyof typeof AcknowledgeT
  * lock.
  */
 export class ShareRecord<Key = Buffer, Value = Buffer> extends ConsumerRecord<Key, Value> {
-  /** How often the record has been delivered, including this time. */
+  /** The number of times that the record has been delivered, including this delivery. */
   readonly deliveryCount: number;
   #outcome: AcknowledgeType = AcknowledgeType.ACCEPT;
   /** Created on first use, because most handlers need no signal. */

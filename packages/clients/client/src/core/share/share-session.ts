@@ -96,7 +96,9 @@ export class ShareSession {
   #retryAtMs = 0;
   /** Partitions that the broker fetches for this session, by `nameOf`. */
   #fetched: ReadonlyMap<string, SharedPartition> = new Map();
-  /** All partitions that were fetched since the session started. Only their records can be acknowledged. */
+  /**
+   * All partitions that were fetched since the session started. Only records from these partitions can be acknowledged.
+   */
   readonly #known = new Map<string, SharedPartition>();
   readonly #topics = new Map<Uuid, string>();
   /** Acknowledgements that were not sent yet, by `nameOf`. */
@@ -104,7 +106,7 @@ export class ShareSession {
   #canRenew = true;
   /** How long acquired records stay locked. */
   lockTimeoutMs = 0;
-  /** When the last fetch has succeeded. */
+  /** The time of the last successful fetch. */
   lastFetchMs = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -140,7 +142,7 @@ export class ShareSession {
   }
 
   /**
-   * Returns a call that acquires records of these partitions, and sends the pending acknowledgements.
+   * Returns a call that acquires records from these partitions and also carries the pending acknowledgements.
    *
    * Some acknowledgements may belong to partitions that are no longer assigned. These are sent first, in a request that
    * acquires nothing.

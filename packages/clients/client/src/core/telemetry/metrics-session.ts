@@ -29,7 +29,7 @@ import {
 export interface MetricsSubscription {
   /** The prefixes of the wanted metric names, or just `*` for all. */
   readonly requestedMetrics: readonly string[];
-  /** Whether counters contain only what was added since the last push. */
+  /** Whether a push reports each counter's increase since the previous push, instead of its total. */
   readonly deltaTemporality: boolean;
   /** The IDs of the compression codecs that the brokers accept, in order of preference. */
   readonly acceptedCompressionTypes: readonly number[];

@@ -83,7 +83,7 @@ function unionValue(
   wrapped: boolean,
 ): unknown {
   for (const branch of branches) {
-    // A string is the default of a float only if no branch accepts strings.
+    // Interpret a string default as a float only if no branch of the union accepts strings.
     if (typeof node === 'string' && /^(float|double)$/.test(branch.type) && branches.some(takesText)) continue;
     try {
       const value = defaultValue(branch, node, logicalTypes);

@@ -30,7 +30,7 @@ export class AvroInput {
     this.#items = 0;
   }
 
-  /** Releases the bytes, which may be part of a large response. */
+  /** Drops the reference to the bytes, so that a large response that contains them can be freed. */
   end(): void {
     this.#buffer = NOTHING;
   }
@@ -104,7 +104,7 @@ export class AvroInput {
     return this.#buffer.readDoubleLE(this.#advance(8));
   }
 
-  /** Returns a copy, so that the value does not keep the record's memory. */
+  /** Returns a copy of the next `size` bytes, so that the value does not keep the whole record in memory. */
   bytes(size: number): Buffer {
     const start = this.#advance(size);
     return Buffer.from(this.#buffer.subarray(start, start + size));

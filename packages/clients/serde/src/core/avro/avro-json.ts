@@ -147,7 +147,10 @@ function write(writing: Writing, type: AvroType, value: unknown, path: string): 
   }
 }
 
-/** The JSON encoding ignores fields that the schema lacks, as Avro's library for Java does. */
+/**
+ * Writes an Avro record. In the standard JSON encoding, fields that are not in the schema are ignored, as in Avro's
+ * Java library.
+ */
 function writeRecord(writing: Writing, type: AvroRecord, value: Fields, path: string): void {
   let count = 0;
   for (const field of type.fields) {

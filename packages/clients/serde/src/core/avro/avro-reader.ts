@@ -57,7 +57,7 @@ const PROMOTIONS: Readonly<Partial<Record<AvroType['type'], readonly AvroType['t
 
 class ReaderCompiler {
   readonly #logicalTypes: LogicalTypes;
-  /** The compiled readers of records, so that a recursive type can refer to its own function. */
+  /** Caches the compiled reader of each Avro record type, so that a recursive type can refer to its own reader. */
   readonly #records = new Map<AvroRecord, Map<AvroRecord, Read>>();
 
   constructor(logicalTypes: LogicalTypes) {

@@ -50,7 +50,7 @@ export function avroWriter(type: AvroType, logicalTypes: LogicalTypes): AvroWrit
 
 class WriterCompiler {
   readonly #logicalTypes: LogicalTypes;
-  /** The compiled writers of records, so that a recursive type can refer to its own function. */
+  /** Caches the compiled writer of each Avro record type, so that a recursive type can refer to its own writer. */
   readonly #records = new Map<AvroRecord, Write>();
 
   constructor(logicalTypes: LogicalTypes) {

@@ -108,7 +108,7 @@ function toTwosComplement(value: bigint, size?: number): Buffer | undefined {
   );
 }
 
-/** Conversions by the name of their logical type, such as `timestamp-micros`. */
+/** Conversions, keyed by logical type name, such as `timestamp-micros`. */
 export type LogicalTypes = Readonly<Record<string, LogicalType>>;
 
 export const DEFAULT_LOGICAL_TYPES: LogicalTypes = {

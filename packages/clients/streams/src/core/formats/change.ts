@@ -11,7 +11,7 @@ import type { Serde } from '@skarab/client';
 import { bytesOf, FieldReader, FieldWriter } from './fields.ts';
 import { serializeNow, wrapSerde } from './serdes.ts';
 
-/** What to add to a group and what to subtract from it. At least one is not null. */
+/** The value to add to a group's aggregate and the value to subtract from it. At least one of them is not null. */
 export type Change<T = unknown> = readonly [added: T | null, subtracted: T | null];
 
 export function changeSerde(inner: Serde<unknown>): Serde<Change> {

@@ -44,7 +44,7 @@ export const long: Serde<number> = {
 
 /**
  * Declares that the keys or values of a topic may be null, and adds null to their type. Without this declaration, a
- * stream passes records with a null to the error handler.
+ * stream passes any record with a null key or value to the error handler.
  */
 export function nullable<T>(serde: Serde<T>): Serde<T | null> {
   const traits: SerdeTraits = { acceptsNull: true, windowSize: (serde as SerdeTraits).windowSize ?? 0 };

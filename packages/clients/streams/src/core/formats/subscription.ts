@@ -15,7 +15,7 @@ export interface Subscription {
   /** The hash of the left table's value, or null if that row was deleted. */
   readonly hash: Uint8Array | null;
   readonly primaryKey: Uint8Array;
-  /** The left table's partition, to which the response goes. Version 0 of the format lacks it. */
+  /** The partition of the left table that the response must be sent to. Undefined in version 0 of the format. */
   readonly partition: number | undefined;
 }
 

@@ -1,4 +1,4 @@
-/** Joins each record of a stream with the value that a table or a global table has for it. */
+/** Joins each stream record with the matching value from a table or a global table. */
 import { readBuffered, writeBuffered } from '../formats/buffered-record.ts';
 import { bytesOf, int32Key, timeKey } from '../formats/fields.ts';
 import { DueEntries } from '../state/due-entries.ts';

@@ -24,7 +24,7 @@ interface Result extends Pair {
 }
 
 export interface ProcessorSpec {
-  /** The state stores, keyed by the property name under which the user function receives each. */
+  /** The state stores. Each is keyed by the property name that the user function uses to access it. */
   readonly stores: Readonly<Record<string, { readonly spec: StoreSpec; readonly isReadOnly: boolean }>>;
   readonly process: (value: unknown, context: object) => Iterable<unknown> | undefined;
   /**

@@ -6,7 +6,10 @@ import type { Header } from '../task/task-ports.ts';
 /** The latest update of a key, which has not yet been written to the changelog or forwarded downstream. */
 export interface Update {
   readonly id: ByteKey;
-  /** The key's last value that was written to the changelog and forwarded, including its timestamp prefix. */
+  /**
+   * The last value of this key that was written to the changelog and forwarded. The bytes include the value's timestamp
+   * prefix.
+   */
   readonly before: Uint8Array | undefined;
   timestamped: Uint8Array | null;
   timestamp: number;

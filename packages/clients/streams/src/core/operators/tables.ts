@@ -1,6 +1,6 @@
 /**
- * The operators of tables with a single parent. Each record is an update of the table, and a null value deletes its
- * key.
+ * The operators for tables that have a single parent. Each record is an update of the table, and a null value deletes
+ * the record's key.
  */
 import { Buffer } from 'node:buffer';
 import type { Change } from '../formats/change.ts';

@@ -1,6 +1,6 @@
 /**
- * Value getters, with which a join looks up the current value of a table. A getter reads the table's store, or computes
- * the value from the stores of upstream tables.
+ * Value getters, which joins use to look up a key's current value in a table. A getter reads the table's store, or
+ * computes the value from the stores of upstream tables.
  */
 import { timestampOf, withoutTimestamp } from '../formats/fields.ts';
 import { KeyValueStore } from '../state/key-value-store.ts';

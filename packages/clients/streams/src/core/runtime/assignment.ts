@@ -1,4 +1,4 @@
-/** The tasks assigned to a member, and their conversion to and from the task lists of StreamsGroupHeartbeat. */
+/** Defines the tasks assigned to a member, and converts them to and from the task lists in StreamsGroupHeartbeat. */
 import type { TaskId } from '../task/task-ports.ts';
 
 /** An active task processes records. A standby only keeps a copy of its state, so that it can take over quickly. */

@@ -28,7 +28,7 @@ import { after, CachedRanges, END } from './cached-ranges.ts';
 import { SortedKeys } from './sorted-keys.ts';
 import type { Evictable, StateCache } from './state-cache.ts';
 
-/** Keys with their new values, where null deletes a key. */
+/** Pairs of a key and its new value. A null value deletes the key. */
 export type Changes = Iterable<readonly [key: ByteKey, value: string | null]>;
 
 export type TableRow = readonly [key: ByteKey, value: string];

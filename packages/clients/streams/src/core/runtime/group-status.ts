@@ -8,8 +8,8 @@ import type { StreamsGroupHeartbeatResponseStatus } from '@skarab/protocol';
 interface FatalStatus {
   readonly code: string;
   /**
-   * How long the status may last before the application fails. Some statuses are temporary at first, because the
-   * coordinator takes a moment to learn of new topics and partitions.
+   * How long the status may last before the application fails. Some statuses can appear briefly in normal operation,
+   * because the coordinator takes a moment to learn of new topics and partitions.
    */
   readonly limitMs: number;
   readonly advice: string;

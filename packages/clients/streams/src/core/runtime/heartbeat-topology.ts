@@ -1,6 +1,6 @@
 /**
- * Converts the topology for StreamsGroupHeartbeat. The group coordinator creates the internal topics and derives the
- * tasks from it. Source: KIP-1071.
+ * Converts the topology to the form that StreamsGroupHeartbeat requests carry. From this description, the group
+ * coordinator creates the internal topics and derives the tasks. Source: KIP-1071.
  */
 import type { StreamsGroupHeartbeatRequestTopicInfo, StreamsGroupHeartbeatRequestTopology } from '@skarab/protocol';
 import type { InternalTopic, Plan, Subtopology } from '../topology/plan.ts';

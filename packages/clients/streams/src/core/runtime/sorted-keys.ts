@@ -46,7 +46,10 @@ export class SortedKeys {
     this.#limits.splice(Math.min(at, this.#limits.length - 1), 1);
   }
 
-  /** Returns the first `limit` keys with `from <= key < to`; with `reverse`, the last ones in descending order. */
+  /**
+   * Returns the first `limit` keys in the range `from <= key < to`. If `reverse` is set, returns the last `limit` keys
+   * in descending order.
+   */
   range(from: ByteKey, to: ByteKey, reverse: boolean, limit: number): ByteKey[] {
     const keys: ByteKey[] = [];
     const step = reverse ? -1 : 1;

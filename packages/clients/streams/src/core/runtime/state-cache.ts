@@ -1,5 +1,5 @@
 /**
- * The memory budget that all state stores of a member share. Its usage triggers early commits, disk writes and
+ * The memory budget that all state stores of a member share. High memory use triggers early commits, disk writes and
  * evictions.
  */
 

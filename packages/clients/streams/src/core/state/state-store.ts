@@ -16,8 +16,8 @@ export type ChangelogWriter = (
 ) => void;
 
 /**
- * The base class of state stores. Used directly, it is a plain byte store whose keys and values equal those of its
- * changelog.
+ * The base class of state stores. It can also be used directly, as a plain byte store whose entries have the same bytes
+ * as its changelog records.
  */
 export class StateStore {
   readonly plan: StorePlan;

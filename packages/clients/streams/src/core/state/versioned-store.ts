@@ -29,8 +29,8 @@ export class VersionedStore extends StateStore implements TableStore {
   }
 
   /**
-   * Returns the version that was valid at `timeMs`. For a time before the history retention, only the key's latest
-   * version can match.
+   * Returns the version that was valid at `timeMs`. If `timeMs` is older than the history retention period, only the
+   * key's latest version can match.
    */
   readAsOf(id: ByteKey, timeMs: number): Uint8Array | undefined {
     const isForgotten = timeMs < this.#observedMs - this.#historyMs;
@@ -74,8 +74,8 @@ export class VersionedStore extends StateStore implements TableStore {
   }
 
   /**
-   * Deletes versions that were superseded or deleted before the history retention began. Each call scans one page, and
-   * the calls cycle through the store.
+   * Deletes versions that were superseded or deleted before the start of the history retention period. Each call scans
+   * one page, and successive calls cycle through the store.
    */
   #sweep(): void {
     const length = 3 * WRITES_PER_SWEEP;

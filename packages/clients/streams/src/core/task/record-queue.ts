@@ -6,8 +6,8 @@ import { createRecord, NO_HEADERS, type RecordContext, type StreamRecord } from 
 import type { Header, InputRecord } from './task-ports.ts';
 
 /**
- * A `future-timestamp` event is reported if a record's timestamp is this far ahead of both the wall clock and the
- * partition time. The value matches the broker's default limit for future timestamps.
+ * A `future-timestamp` event is reported if a record's timestamp is more than this far ahead of both the wall clock and
+ * the partition time. The value matches the broker's default limit for future timestamps.
  */
 const MAX_AHEAD_MS = 3_600_000;
 
@@ -31,7 +31,9 @@ export class RecordQueue implements HeaderSource {
   lag: number | undefined;
   /** The partition time: the highest timestamp processed from this queue. */
   timeMs = -1;
-  /** When the queue was first seen empty with no lag. `max.task.idle.ms` counts from this time. */
+  /**
+   * When the queue was first seen to be empty while its partition had no lag. `max.task.idle.ms` counts from this time.
+   */
   emptySinceMs: number | undefined;
 
   constructor(topic: string, source: Source, node: ProcessorNode) {

@@ -122,7 +122,7 @@ export class TaskContext {
     return getOrInsert(this.times, name, () => ({ ms: -1 }));
   }
 
-  /** Lets a serde load its schemas. No record is processed until it has. */
+  /** Starts loading a serde's schemas. No record is processed until they are loaded. */
   prepare(serde: Serde<unknown>, topic: string, isKey: boolean, use: 'write' | 'read'): void {
     const loading = serde.prepareTopic?.({ topic, isKey }, use);
     if (loading !== undefined) this.waitFor(loading, topic);
@@ -196,7 +196,7 @@ export class TaskContext {
   }
 
   /**
-   * Passes a failed record to the error handler, and to the DLQ if it is skipped.
+   * Passes a failed record to the error handler. If the handler skips the record, it also goes to the DLQ.
    *
    * @throws Error unless the handler returns `skip`.
    */

@@ -29,7 +29,9 @@ export interface OutgoingRecord {
   readonly topic: string;
   /** The target partition. If it is undefined, the murmur2 hash of `partitionKey ?? key` selects one. */
   readonly partition: number | undefined;
-  /** For a windowed key, the key without its window, so that all windows of a key go to one partition. */
+  /**
+   * Set for a windowed key. It is the key without its window, so that all windows of a key go to the same partition.
+   */
   readonly partitionKey: Uint8Array | string | undefined;
   readonly key: Uint8Array | string | null;
   readonly value: Uint8Array | string | null;
@@ -135,9 +137,7 @@ export interface TaskSettings {
    * With 0, every update is forwarded.
    */
   readonly cacheBytes: number;
-  /**
-   * The maximum number of queued records per input. The runtime stops adding records to a queue that has reached it.
-   */
+  /** The maximum number of queued records per input. The runtime stops adding records to a queue that is full. */
   readonly maxQueuedRecords: number;
   /**
    * Java's `max.task.idle.ms`: how long to wait for new records on an empty input that has no lag. With -1, the task
@@ -151,7 +151,7 @@ export interface TaskSettings {
   readonly deadLetters?: string | undefined;
 }
 
-/** The offset to commit for one input topic of a task, with commit metadata in Java's format. */
+/** The offset to commit for one input topic of a task. Its commit metadata has the same format as in Java. */
 export interface TaskOffset {
   readonly topic: string;
   readonly offset: number;

@@ -70,7 +70,7 @@ export class Task {
   }
 
   /**
-   * Queues fetched records. The task keeps the array.
+   * Queues fetched records. The task keeps the array without copying it.
    *
    * Code path: streams-record, step 1 — adds the fetched records to the queue of their input; only the first record in
    * each queue is deserialized.

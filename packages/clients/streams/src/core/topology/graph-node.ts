@@ -22,8 +22,8 @@ export interface Source {
   readonly value: Serde<unknown>;
   readonly extractor?: Extractor | undefined;
   /**
-   * What the source reads its topic for. A `stream` source rejects null keys and values unless their serde is
-   * `nullable`. A `table` source is processed first when timestamps are equal.
+   * The purpose for which the source reads its topic. A `stream` source rejects null keys and values unless their serde
+   * is `nullable`. A `table` source is processed first when timestamps are equal.
    */
   readonly role: 'stream' | 'table' | 'global' | 'internal';
   /** For a repartition topic, the sink node that writes it. */

@@ -12,8 +12,8 @@ export class Graph {
   /** The stores that the user has declared for `process`, by name. */
   readonly declared = new Map<string, StoreSpec>();
   /**
-   * Maps a store name to the store of a table and the source nodes that determine its partitioning. It contains only
-   * the stores for which the user has obtained a handle.
+   * The table stores for which the user has obtained a handle, keyed by store name. Each entry also has the source
+   * nodes that determine the store's partitioning.
    */
   readonly tables = new Map<string, { readonly spec: StoreSpec; readonly sources: readonly GraphNode[] }>();
   /**

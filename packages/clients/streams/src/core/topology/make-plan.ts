@@ -1,4 +1,7 @@
-/** Splits a graph into subtopologies, and gives its internal topics the same names and configurations as Java. */
+/**
+ * Splits a graph into subtopologies. The internal topics get the same names and configurations as in Kafka Streams for
+ * Java.
+ */
 import { reasonInvalidTopicName } from '@skarab/base';
 import { throwTopologyError } from '../streams-error.ts';
 import type { Graph } from './graph.ts';

@@ -1,4 +1,7 @@
-/** A built topology with full topic names. It has everything that heartbeats, restoration and tasks need. */
+/**
+ * A built topology, in which internal topic names include the application ID. It has everything that heartbeats,
+ * restoration and tasks need.
+ */
 import type { GraphNode } from './graph-node.ts';
 import type { StorePlan, TopicConfigs } from './store-plan.ts';
 
@@ -23,7 +26,9 @@ export interface Subtopology {
   readonly sourceTopics: readonly string[];
   readonly repartitionSources: readonly InternalTopic[];
   readonly repartitionSinks: readonly string[];
-  /** The output topics, without repartition topics and without topics that a `route` function chooses at run time. */
+  /**
+   * The output topics. The list excludes repartition topics, and topics that a `route` function chooses at run time.
+   */
   readonly sinkTopics: readonly string[];
   /** Sets of source and repartition topics that must have the same partition count. */
   readonly copartitionGroups: readonly (readonly string[])[];

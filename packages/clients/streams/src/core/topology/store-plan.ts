@@ -21,8 +21,8 @@ export type StoreLayout =
     }
   | { readonly kind: 'session'; readonly retentionMs: number }
   /**
-   * A buffer whose keys and values equal those of its changelog. Joins use it for unmatched records and for the grace
-   * period.
+   * A buffer whose entries have the same bytes as its changelog records. Joins use it for unmatched records, and for
+   * records that wait during the grace period.
    */
   | { readonly kind: 'plain' }
   | { readonly kind: 'suppress' };
@@ -34,7 +34,7 @@ export interface StorePlan {
   readonly changelog: string | undefined;
   /**
    * The topic configuration of the changelog. It is undefined if there is no changelog, or if a source topic serves as
-   * one.
+   * the changelog.
    */
   readonly changelogConfigs: TopicConfigs | undefined;
   /** The topic name that is passed to the serdes. Schema registry serdes derive their subject from it. */

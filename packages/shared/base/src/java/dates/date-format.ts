@@ -43,7 +43,7 @@ const yearOfEra = (year: number, width: number): number =>
   (year > 0 ? year : 1 - year) % (width === 2 ? 100 : Infinity);
 const hourOf = ({ ms }: LocalTime): number => Math.floor(ms / HOUR_MS);
 const monthOf: Print = ({ month }, width) => (width < 3 ? month + 1 : named(MONTHS[month]!, width));
-/** A week belongs to the year of its Saturday. */
+/** Returns the Saturday of the time's week. A week belongs to the year in which its Saturday falls. */
 const saturdayOf = ({ days }: LocalTime): number => days + 6 - weekdayOf(days);
 const weekYearOf = (time: LocalTime): number => dateOf(saturdayOf(time))[0];
 

@@ -1,9 +1,9 @@
-/** Reads times by a Java pattern, as leniently as Java does. Source: java.text.SimpleDateFormat. */
+/** Parses times using a Java date pattern, as leniently as Java does. Source: java.text.SimpleDateFormat. */
 import { DAY_MS, dayOf, HOUR_MS, MINUTE_MS, MONTHS, WEEKDAYS, weekdayOf, zoneOffsets } from './calendar.ts';
 import type { DateFormatOptions } from './date-format.ts';
 import { type DateField, parseDatePattern } from './date-pattern.ts';
 
-/** The defaults for what a parsed string does not specify. */
+/** The defaults for details that the parsed string omits, such as the time zone or the century. */
 export interface DateParserOptions extends DateFormatOptions {
   /** The current time. A two-digit year is placed at most 80 years before it, and less than 20 years after it. */
   readonly nowMs: number;

@@ -2,7 +2,9 @@
 import { StateError } from '../../errors.ts';
 
 const LETTERS = 'GyYMLwWDdFEuaHkKhmsSzZX';
-/** Two quotes, text in quotes, a run of one letter, or a character that stands for itself. */
+/**
+ * Matches one part of a pattern: two consecutive quotes, quoted text, a run of the same letter, or a literal character.
+ */
 const PART = /''|'((?:[^']|'')*)'|([A-Za-z])\2*|./gs;
 
 /** A field of a date pattern, written as one repeated letter, such as `yyyy`. */

@@ -43,13 +43,13 @@ export class JavaPattern {
     return this.#parsed.groupCount;
   }
 
-  /** True if the pattern matches the whole text, as `Matcher.matches`. */
+  /** Returns whether the pattern matches the whole text, like Java's `Matcher.matches`. */
   test(text: string): boolean {
     this.#matcher.reset(text);
     return this.#matcher.find(0, true);
   }
 
-  /** True if the pattern matches anywhere in the text, as `Matcher.find`. */
+  /** Returns whether the pattern matches anywhere in the text, like Java's `Matcher.find`. */
   isFoundIn(text: string): boolean {
     return this.#matchesIn(text).next().done !== true;
   }
@@ -68,7 +68,7 @@ export class JavaPattern {
     return this.#replace(text, replacement, Number.POSITIVE_INFINITY);
   }
 
-  /** Returns the parts between the matches, without empty ones at the end, as `String.split`. */
+  /** Splits the text at the matches, and drops trailing empty parts, like Java's `String.split`. */
   split(text: string): string[] {
     const parts: string[] = [];
     let position = 0;

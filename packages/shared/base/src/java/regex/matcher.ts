@@ -72,7 +72,7 @@ export class Matcher {
     }
   }
 
-  /** `isMemoryless` is true if the outcome of `next` depends on nothing but the position. */
+  /** `isMemoryless` is true if the outcome of `next` depends only on the input position. */
   #translate(node: PatternNode, next: Step, isMemoryless: boolean): Step {
     switch (node.kind) {
       case 'character':

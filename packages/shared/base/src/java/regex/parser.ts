@@ -81,7 +81,7 @@ class Parser {
     const reader = this.#reader;
     const parts: PatternNode[] = [];
     while (!reader.isAtEnd && !reader.isAt('|', ')')) {
-      // Flags last until the end of the enclosing group, also in its later alternatives.
+      // An inline flag applies until the end of the enclosing group, including the group's later alternatives.
       const flags = reader.take(/\(\?([a-zA-Z]*(?:-[a-zA-Z]*)?)\)/y);
       if (flags === null) parts.push(this.#quantified(this.#atom()));
       else this.#setFlags(flags[1]!);

@@ -1,5 +1,5 @@
 /**
- * Reads the text of a pattern by code points, with the escapes that stand for one character.
+ * Reads a pattern one code point at a time, and decodes the escapes that stand for a single character.
  *
  * Source: java.util.regex.Pattern.
  */

@@ -1,6 +1,6 @@
 /**
- * Decides whether Confluent's registry accepts a change of a JSON Schema. It compares keywords one by one and skips
- * several, so it also accepts changes after which records cannot be read.
+ * Decides whether Confluent's registry accepts a change to a JSON Schema. That registry compares keywords one by one
+ * and skips several, so it accepts some changes that make existing records unreadable.
  *
  * Source: the behaviour of Confluent's Schema Registry 8.3.1.
  */
@@ -82,8 +82,8 @@ export class ConfluentJsonRules {
     if (choices?.some((choice) => this.#accepts(choice, writer))) return true;
     const demands = writer.kind === 'allOf' || writer.members?.length === 1 ? writer.members : undefined;
     if (demands?.some((demand) => this.#accepts(reader, demand))) return true;
-    // Accept a change of type between two decimals of Kafka Connect, because Connect has changed the type with which it
-    // writes them.
+    // Accept a type change between two Kafka Connect decimals, because different Connect versions write decimals with
+    // different JSON types.
     return [reader, writer].every(({ keywords }) => keywords.get('connect.type') === 'bytes');
   }
 

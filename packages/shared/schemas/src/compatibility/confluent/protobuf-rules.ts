@@ -13,7 +13,7 @@ import type { ProtobufSchema } from '../../protobuf/protobuf-schema.ts';
 import { localNameOf, type ProtobufField, protobufFieldOf, wireGroupOf } from '../protobuf-field.ts';
 
 export class ConfluentProtobufRules {
-  /** Pairs of messages to compare, by the writer's name. */
+  /** The pairs of messages to compare, keyed by the name of the writer's message. */
   readonly #pairs = new Map<string, readonly [reader: DescMessage, writer: DescMessage]>();
 
   /** @throws SchemaError if a type is missing. */

@@ -1,6 +1,6 @@
 /**
- * The tokens of the GSS-API with Kerberos: those that establish a context (RFC 4121, section 4.1), and wrapped messages
- * without confidentiality (section 4.2.6.2).
+ * Encodes and decodes the GSS-API tokens of Kerberos. There are two kinds: tokens that establish a context (RFC 4121,
+ * section 4.1), and wrapped messages without confidentiality (section 4.2.6.2).
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError, crypto } from '@skarab/base';
@@ -62,7 +62,7 @@ export function wrap(
   return Buffer.concat([header, message, sum]);
 }
 
-/** @throws CorruptDataError for an altered or encrypted message. */
+/** @throws CorruptDataError if the message was altered, or if it is encrypted. */
 export function unwrap({ key, sentBy }: WrapSettings, token: Uint8Array): Uint8Array {
   const header = Buffer.from(token.subarray(0, HEADER_BYTES));
   const flags = header[2] ?? 0;

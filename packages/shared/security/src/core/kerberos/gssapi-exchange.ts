@@ -33,7 +33,7 @@ const MAX_REQUESTS = 200_000;
  */
 export class RequestReplays {
   readonly #maxRequests: number;
-  /** The expiry time of each request, by its digest, in order of arrival. */
+  /** The expiry time of each request, keyed by the request's digest. Entries are in order of arrival. */
   readonly #seen = new Map<string, number>();
 
   constructor(maxRequests = MAX_REQUESTS) {

@@ -93,7 +93,10 @@ function kdcRequest(application: number, proofType: number, proof: Uint8Array, b
   });
 }
 
-/** Returns the realm whose tickets a ticket-granting ticket gives access to: `TEST.COM` for `krbtgt/TEST.COM`. */
+/**
+ * Returns the realm in which a ticket-granting ticket can be used to get tickets, such as `TEST.COM` for
+ * `krbtgt/TEST.COM`.
+ */
 export function realmGrantedBy({ ticket }: ServiceTicket): string {
   return readName(requiredField(readFields(ticket, Application.TICKET), 2)).replace(/^krbtgt\//, '');
 }

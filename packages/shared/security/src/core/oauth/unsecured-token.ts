@@ -1,6 +1,6 @@
 /**
- * Checks and creates tokens without a signature, with which a client can claim any name. Kafka accepts them unless a
- * validator is configured; they are for development only.
+ * Checks and creates unsigned tokens. A client can claim any name in such a token, so they are for development only.
+ * Kafka accepts them unless a validator is configured.
  *
  * Source: org.apache.kafka.common.security.oauthbearer.internals.unsecured,
  * OAuthBearerUnsecuredValidatorCallbackHandler and OAuthBearerUnsecuredLoginCallbackHandler.
@@ -31,7 +31,9 @@ export function checkUnsecuredToken(token: string, options: Options, nowMs: numb
   return { user, expiresAtMs: 1000 * exp };
 }
 
-/** Creates a token with the claims in the options. Returns undefined if they contain no principal. */
+/**
+ * Creates a token from the claims in the login module's options. Returns undefined if the claims contain no principal.
+ */
 export function newUnsecuredToken(options: Options, nowMs: number): string | undefined {
   const claims: Record<string, unknown> = {};
   for (const [option, value] of options) {

@@ -2,8 +2,8 @@
  * The server side of SCRAM: the client proves that it knows the password, then the server proves that it knows the
  * credential.
  *
- * As in Kafka, the exchange with an unknown user ends after the client's first message, with the same text as for a
- * wrong password.
+ * As in Kafka, the exchange with an unknown user ends after the client's first message. The error message is the same
+ * as for a wrong password.
  * Source: org.apache.kafka.common.security.scram.internals.ScramSaslServer.
  */
 import { Buffer } from 'node:buffer';

@@ -101,8 +101,9 @@ async function requestTicket(host: string, options: GssapiClientOptions): Promis
     const request = {
       credential,
       realm,
-      // For another realm, a client with only a key first gets a ticket-granting ticket for its own realm. The KDC can
-      // refer only a request with such a ticket to an intermediate realm.
+      // If the service is in another realm, a client that has only a key first requests a ticket-granting ticket for
+      // its own realm. This is needed because the KDC issues referrals to intermediate realms only for requests that
+      // carry such a ticket.
       service: realm === target ? `${serviceName}/${name}` : `krbtgt/${'ticket' in credential ? target : realm}`,
       nowMs: clock.nowMs(),
       confounder: random.bytes(CONFOUNDER_BYTES),

@@ -1,6 +1,6 @@
 /**
- * The Kerberos login of a JAAS login module with a keytab. It both authenticates clients to this node, and
- * authenticates connections to other nodes.
+ * A Kerberos login that uses the keytab of a JAAS login module. It authenticates clients that connect to this node, and
+ * also authenticates this node when it connects to other nodes.
  *
  * The keytab is read at each authentication, so that its keys can be rotated. Source:
  * com.sun.security.auth.module.Krb5LoginModule.

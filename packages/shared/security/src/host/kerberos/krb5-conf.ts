@@ -28,7 +28,7 @@ export class Krb5Conf {
     this.#kdcs = hosts.map((host) => ({ host, port: KERBEROS_PORT }));
   }
 
-  /** Returns the realm of a host by the section `[domain_realm]`; undefined if it is not listed. */
+  /** Looks up a host's realm in the `[domain_realm]` section. Returns undefined if the host is not listed. */
   realmOf(host: string): string | undefined {
     const section = /^\s*\[domain_realm\]([^[]*)/m.exec(this.#text)?.[1] ?? '';
     const entries = section.matchAll(/^\s*([^\s=#;]+)\s*=\s*(\S+)/gm);

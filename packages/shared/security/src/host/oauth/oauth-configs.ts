@@ -92,8 +92,8 @@ export class OAuthConfigs {
   }
 
   /**
-   * Returns the value of a configuration. If it is not set, returns the deprecated login module option that it
-   * replaces.
+   * Returns the value of a configuration. If the configuration is not set, falls back on the corresponding login module
+   * option, which is deprecated.
    */
   getOrOption(
     name:

@@ -17,7 +17,7 @@ export interface SignedTokenOptions {
   /** The required issuer, or null to accept any. */
   readonly issuer: string | null;
   readonly clockSkewSeconds: number;
-  /** The scopes that a token must all have. Default: none, as in Kafka. */
+  /** The required scopes. A token must have all of them. Default: none, as in Kafka. */
   readonly requiredScopes?: readonly string[];
   readonly scopeClaim: string;
   readonly userClaim: string;

@@ -9,7 +9,7 @@ import { signedTokenCheck } from './signed-token-check.ts';
 const VALIDATORS = /^org\.apache\.kafka\.common\.security\.oauthbearer\.(Default|Broker)JwtValidator$/;
 
 /**
- * Tokens without all `requiredScopes` are rejected; Kafka requires none.
+ * Returns the validator. It rejects a token that lacks any of `requiredScopes`. Kafka itself requires no scopes.
  *
  * @throws ConfigError
  */

@@ -24,7 +24,7 @@ export interface TokenEndpointOptions {
   readonly scope: string | null;
   /** The timeout of one attempt. Default: 10 s. */
   readonly timeoutMs: number | null;
-  /** `sasl.login.retry.backoff.ms` up to `sasl.login.retry.backoff.max.ms`. */
+  /** The retry backoff, which grows from `sasl.login.retry.backoff.ms` to `sasl.login.retry.backoff.max.ms`. */
   readonly retry: { readonly initialMs: number; readonly maxMs: number };
 }
 

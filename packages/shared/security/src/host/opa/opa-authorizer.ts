@@ -22,7 +22,7 @@ export interface OpaMetrics {
 interface OpaAuthorizerOptions {
   /** Resolves with the policy's decision about an input document. */
   readonly query: (input: object) => Promise<boolean>;
-  /** Principals that are allowed everything without a query, as `User:alice`. */
+  /** The principals that may perform every operation without a query, in the form `User:alice`. */
   readonly superUsers: ReadonlySet<string>;
   /** The decision if a query fails. */
   readonly allowsOnError: boolean;
@@ -39,7 +39,10 @@ const MAX_RUNNING_QUERIES = 32;
  * causes a query for each.
  */
 const MAX_PENDING_QUERIES = 200_000;
-/** Queries that have been queued for longer fail, so that requests get a response even while OPA is unresponsive. */
+/**
+ * A query fails once it has been queued for longer than this, so that requests get a response even while OPA is
+ * unresponsive.
+ */
 const MAX_WAIT_MS = 10_000;
 /** Failed queries are logged at most once in this interval. */
 const FAILURE_LOG_INTERVAL_MS = 10_000;
@@ -108,7 +111,7 @@ export class OpaAuthorizer implements Authorizer {
     return settled;
   }
 
-  /** Sends a query as soon as fewer than the maximum are running. */
+  /** Sends a query as soon as fewer than `MAX_RUNNING_QUERIES` queries are running. */
   async #ask(question: PolicyQuery): Promise<boolean> {
     const { query, clock } = this.#options;
     if (this.#running >= MAX_RUNNING_QUERIES) {

@@ -11,7 +11,7 @@ interface PolicyEndpointOptions {
   readonly url: URL;
   /** Sent as a bearer token; null for none. */
   readonly token: string | null;
-  /** The certificates to trust; null for those that the platform trusts. */
+  /** The trust store, or null to use the platform's trusted certificates. */
   readonly trustStore: { readonly bytes: Buffer; readonly password: string } | null;
 }
 

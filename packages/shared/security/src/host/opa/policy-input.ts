@@ -1,6 +1,6 @@
 /**
- * The document that Open Policy Agent receives as `input`: the same as from the authorizer plugin of JVM Kafka, so that
- * policies work with both.
+ * Builds the document that Open Policy Agent receives as `input`. It is the same document that the JVM Kafka authorizer
+ * plugin sends, so that policies work with both.
  *
  * Source: org.openpolicyagent.kafka.OpaAuthorizer 1.5.1.
  */
@@ -9,8 +9,8 @@ import type { Action } from '../../authorizer.ts';
 import { clientHostOf } from '../../client-host.ts';
 
 /**
- * A query to the policy. `resourceName` is undefined if the query is whether the operation is allowed on any resource
- * of the type.
+ * A query to the policy. `resourceName` is undefined when asking whether the operation is allowed on at least one
+ * resource of the type.
  */
 export type PolicyQuery = Omit<Action, 'resourceName'> & { readonly resourceName: string | undefined };
 

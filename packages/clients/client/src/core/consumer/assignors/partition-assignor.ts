@@ -22,7 +22,7 @@ export type PartitionAssignor = (
   members: readonly MemberSubscription[],
 ) => Map<string, TopicPartition[]>;
 
-/** A member of a group, with its subscription in the bytes that the member's own assignor has encoded. */
+/** A group member and its subscription, as encoded by that member's assignor. */
 export interface EncodedSubscription {
   /** The ID that the coordinator has given the member. */
   readonly memberId: string;
@@ -31,8 +31,8 @@ export interface EncodedSubscription {
 }
 
 /**
- * The partitions that a `CustomAssignor` gives to one member, encoded as a ConsumerProtocolAssignment after its int16
- * version.
+ * The partitions that a `CustomAssignor` gives to one member, encoded as an int16 version followed by a
+ * ConsumerProtocolAssignment.
  */
 export interface EncodedAssignment {
   /** The `memberId` of one of the subscriptions. */
