@@ -5,10 +5,12 @@
  *   node tools/generate/configs/main.ts --check    fail if a file is out of date
  *   node tools/generate/configs/main.ts --refresh  first update the snapshot from JVM Kafka
  */
+
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
+import { wrapFile } from '../../format/wrap.ts';
 import { catalogueFiles } from './catalogue.ts';
 import { configurationDocument } from './documentation.ts';
 import { readSnapshot, snapshotFile, takeSnapshot } from './snapshot.ts';
@@ -18,7 +20,8 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 /** Returns all generated files by path. */
 export function generateConfigs(): Map<string, string> {
   const snapshot = readSnapshot();
-  return new Map([...catalogueFiles(snapshot), ['docs/configuration.md', configurationDocument(snapshot)]]);
+  const path = 'docs/configuration.md';
+  return new Map([...catalogueFiles(snapshot), [path, wrapFile(path, configurationDocument(snapshot))]]);
 }
 
 async function refreshSnapshot(): Promise<void> {
