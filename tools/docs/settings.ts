@@ -125,8 +125,14 @@ async function renderFiles(
   const chapters = await Promise.all(files.map((file) => chaptersIn(root, file)));
   const head = `| ${columns.join(' | ')} |\n|${'---|'.repeat(columns.length)}`;
   const render = ({ text, entries }: Chapter): string =>
-    `\n## ${text.replace(/\.( |$)/, '\n\n').trim()}\n\n${head}\n${entries.map(row).join('\n')}\n`;
+    `\n## ${withHeading(text)}\n\n${head}\n${entries.map(row).join('\n')}\n`;
   return chapters.flat().map(render).join('');
+}
+
+/** Turns the first sentence of a docstring into a heading. "The settings of the gateway." becomes "The gateway". */
+function withHeading(docstring: string): string {
+  const text = docstring.replace(/^The (?:settings|fields) (?:of|for|that apply to) /, '');
+  return (text[0]!.toUpperCase() + text.slice(1)).replace(/\.( |$)/, '\n\n').trim();
 }
 
 async function chaptersIn(root: string, file: string): Promise<Chapter[]> {
