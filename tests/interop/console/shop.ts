@@ -93,7 +93,8 @@ export async function openShop(bootstrapServers: string) {
     name: 'shop',
     registryUrl: stack.use(await SchemaRegistryServer.start(options)).url,
     connectUrl: stack.use(await ConnectServer.start({ ...options, fileDirectories: [tmpdir()] })).url,
-    rebalancerUrl: stack.use(await RebalancerServer.start(options)).url,
+    // With the default threshold, the proposal would depend on how full this machine's disk is.
+    rebalancerUrl: stack.use(await RebalancerServer.start({ ...options, settings: { diskCapacityThreshold: 1 } })).url,
   };
   await register(cluster.registryUrl);
 

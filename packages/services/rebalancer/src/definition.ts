@@ -25,4 +25,6 @@ export const rebalancerService: ServiceDefinition = {
   bootstrapProperty: 'bootstrap.servers',
   urlVariable: 'REBALANCER_URL',
   urlProperty: 'rebalancer.url',
+  // A developer's disk is often more than 80% full with other files.
+  devProperties: { 'disk.capacity.threshold': '1' },
 };
