@@ -1,9 +1,9 @@
 /**
- * The Compose files in compose/, which are written for apache/kafka, and what must be true of each once it runs with
- * our image under that name.
+ * The Compose files in compose/, which are written for the images of Apache Kafka, Confluent and Bitnami, and what
+ * must be true of each once it runs with our image under those names.
  */
 import assert from 'node:assert/strict';
-import { chmodSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Podman } from '../../harness/containers/podman.ts';
@@ -20,7 +20,7 @@ async function up({ compose }: ComposeProject, client: HostClient, brokers = 1):
   return client;
 }
 
-const login = (user: string) => ({
+const plainCredentials = (user: string) => ({
   'security.protocol': 'SASL_PLAINTEXT',
   'sasl.mechanism': 'PLAIN',
   'sasl.username': user,
@@ -56,6 +56,36 @@ async function mutualTls(project: ComposeProject, podman: Podman): Promise<void>
   await assertLoads(project, 'broker', 9093, '/etc/kafka/secrets/client.properties');
 }
 
+async function keepsRecords(project: ComposeProject, podman: Podman): Promise<void> {
+  const client = await up(project, new HostClient(podman, 'localhost:9092'));
+  await client.produce('kept', 'before the container was removed');
+  await project.compose('down', '--timeout', '120');
+  assert.equal(await (await up(project, client)).first('kept'), 'before the container was removed');
+}
+
+async function bitnamiSaslTls(project: ComposeProject, podman: Podman): Promise<void> {
+  const certs = join(project.directory, 'certs');
+  mkdirSync(certs);
+  const stores = new StoreDirectory(certs);
+  const [{ key, certificate }, ca] = [await stores.identity('broker'), await stores.caPem()];
+  for (const [name, source] of Object.entries({
+    'keystore.key': key,
+    'keystore.pem': certificate,
+    'truststore.pem': ca,
+  }))
+    writeFileSync(join(certs, `kafka.${name}`), readFileSync(source), { mode: 0o644 });
+
+  const clientOf = (user: string) =>
+    new HostClient(podman, 'localhost:9092', {
+      ...plainCredentials(user),
+      'security.protocol': 'SASL_SSL',
+      'ssl.ca.location': ca,
+    });
+  // The health check authenticates with SCRAM, from the file that the container has written.
+  await (await up(project, clientOf('bob'))).assertRoundTrip();
+  await assert.rejects(clientOf('mallory').metadata(), /authentication failed/i);
+}
+
 const CHECKS = {
   'single-node': async (project, podman) => {
     await (await up(project, new HostClient(podman, 'localhost:9092'))).assertRoundTrip();
@@ -83,15 +113,21 @@ const CHECKS = {
     await client.assertRoundTrip('payments');
     assert.match(await client.metadata(), /"orders" with 3 partitions/);
   },
-  'named-volume': async (project, podman) => {
+  'named-volume': keepsRecords,
+  'confluent-volume': keepsRecords,
+  'confluent-edited-scripts': async (project, podman) => {
     const client = await up(project, new HostClient(podman, 'localhost:9092'));
-    await client.produce('kept', 'before the container was removed');
-    await project.compose('down', '--timeout', '120');
-    assert.equal(await (await up(project, client)).first('kept'), 'before the container was removed');
+    await client.assertRoundTrip();
+    assert.match(
+      await project.compose('exec', 'kafka', 'kafka-cluster', 'cluster-id', '-b', 'kafka:9092'),
+      /4L6g3nShT/,
+    );
   },
+  'bitnami-volume': keepsRecords,
+  'bitnami-sasl-tls': bitnamiSaslTls,
   'sasl-plain': async (project, podman) => {
-    await (await up(project, new HostClient(podman, 'localhost:9092', login('admin')))).assertRoundTrip();
-    const guest = new HostClient(podman, 'localhost:9092', login('guest'));
+    await (await up(project, new HostClient(podman, 'localhost:9092', plainCredentials('admin')))).assertRoundTrip();
+    const guest = new HostClient(podman, 'localhost:9092', plainCredentials('guest'));
     await assert.rejects(guest.produce('greetings', 'hello'), /authorization failed/i);
     await assertLoads(project, 'kafka', 9092, '/etc/kafka/secrets/admin.properties');
   },
@@ -109,14 +145,21 @@ const CHECKS = {
 type Name = keyof typeof CHECKS;
 
 /** The files of the tier interop. public-files.long.test.ts runs the others too. */
-export const USUAL_FILES: readonly Name[] = ['init-container', 'sasl-plain', 'scram-entrypoint'];
+export const USUAL_FILES: readonly Name[] = [
+  'init-container',
+  'sasl-plain',
+  'scram-entrypoint',
+  'confluent-volume',
+  'bitnami-sasl-tls',
+];
 export const OTHER_FILES = (Object.keys(CHECKS) as Name[]).filter((name) => !USUAL_FILES.includes(name));
 
 /** Runs each file as a subtest. */
 export async function runPublicFiles(t: TestContext, podman: Podman, names: readonly Name[]): Promise<void> {
-  await podman.run('tag', IMAGE, 'docker.io/apache/kafka:4.3.1');
+  for (const image of ['apache/kafka:4.3.1', 'confluentinc/cp-kafka:8.0.0', 'bitnami/kafka:3.9'])
+    await podman.run('tag', IMAGE, `docker.io/${image}`);
   for (const name of names) {
-    await t.test(`runs the Compose file ${name} in place of apache/kafka`, async (sub) => {
+    await t.test(`runs the Compose file ${name} with our image`, async (sub) => {
       const project = await openProject(sub, podman, join(import.meta.dirname, 'compose', name));
       if (project !== undefined) await CHECKS[name](project, podman);
     });

@@ -23,7 +23,7 @@ const COMMANDS: Readonly<Record<string, string>> = {
   'nc.openbsd': 'nc',
 };
 
-const link = (path: string, target: string): Entry => ({ path, mode: 0o777, link: target });
+export const link = (path: string, target: string): Entry => ({ path, mode: 0o777, link: target });
 
 const text = (path: string, ...lines: string[]): Entry => ({ path, mode: 0o644, content: `${lines.join('\n')}\n` });
 

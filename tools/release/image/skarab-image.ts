@@ -1,12 +1,12 @@
 /** The two images of Skarab for one architecture. They share the layers with the libraries and with the executable. */
 import { lstatSync, readdirSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { PROGRAM } from '../../pack/published.ts';
 import { manifestOf, root } from '../../pack/workspaces.ts';
 import { type Entry, under } from '../archive.ts';
 import { kafkaLayout } from '../layout.ts';
 import type { Target } from '../targets.ts';
-import { runtimeLayer, shellLayer, USER_ID } from './base-layers.ts';
+import { link, runtimeLayer, shellLayer, USER_ID } from './base-layers.ts';
 import type { Architecture, DebianPackage } from './debian.ts';
 import type { Image, Layer } from './oci-layout.ts';
 
@@ -15,10 +15,12 @@ export type Variant = 'default' | 'minimal';
 
 const HOME = 'opt/kafka';
 const EXECUTABLE = `${HOME}/bin/skarab`;
+const OWNER = { uid: USER_ID, gid: 0 };
+const CONFLUENT_SCRIPTS = 'etc/confluent/docker';
 const VOLUMES = ['etc/kafka/secrets', 'mnt/shared/config', 'var/lib/kafka/data'];
 
 /**
- * The directories that the user may write to, as in apache/kafka. So may the group root, to which OpenShift's random
+ * The directories that the user may write to, as in the images that this one replaces. So may the group root, to which OpenShift's random
  * users belong.
  */
 const WRITABLE = [
@@ -26,8 +28,14 @@ const WRITABLE = [
   HOME,
   `${HOME}/config`,
   `${HOME}/logs`,
+  'bitnami',
+  'bitnami/kafka',
+  'bitnami/kafka/config',
+  'bitnami/kafka/data',
   'etc/kafka',
   'home/appuser',
+  'opt/bitnami/kafka/config',
+  'opt/bitnami/kafka/config/certs',
   'usr/logs',
   'var/lib/kafka',
 ];
@@ -69,20 +77,45 @@ export async function skarabImages(parts: ImageInputs): Promise<Record<Variant, 
 
 /** This layer is the last, because a later one would reset the owners of directories. */
 async function layoutOf({ target, executable }: ImageInputs, hasShell: boolean): Promise<Entry[]> {
-  const owner = { uid: USER_ID, gid: 0 };
   const files = under(HOME, await kafkaLayout(target, executable, { hasShell }))
     .filter(({ path }) => path !== EXECUTABLE)
-    .map((entry) => (entry.path.startsWith(`${HOME}/config/`) ? { ...entry, mode: 0o664, owner } : entry));
-  return [...files, ...WRITABLE.map((path): Entry => ({ path, mode: 0o775, owner, directory: true }))];
+    .map((entry) => (entry.path.startsWith(`${HOME}/config/`) ? { ...entry, mode: 0o664, owner: OWNER } : entry));
+  return [
+    ...files,
+    ...toolLinks(files),
+    ...WRITABLE.map((path): Entry => ({ path, mode: 0o775, owner: OWNER, directory: true })),
+  ];
+}
+
+/** The tools under their names in Confluent's image, such as /usr/bin/kafka-topics, and at their path in Bitnami's. */
+function toolLinks(files: readonly Entry[]): Entry[] {
+  const tools = files.map(({ path }) => path).filter((path) => path.endsWith('.sh'));
+  return [
+    ...tools.map((path) => link(`usr/bin/${basename(path, '.sh')}`, `/${path}`)),
+    link('opt/bitnami/kafka/bin', `/${HOME}/bin`),
+  ];
 }
 
 /** The files of deploy/image, at the same paths. */
 function scripts(): Entry[] {
   const directory = join(root, 'deploy/image');
-  return readdirSync(directory, { recursive: true, encoding: 'utf8' })
+  const files = readdirSync(directory, { recursive: true, encoding: 'utf8' })
     .map((name) => join(directory, name))
     .filter((file) => lstatSync(file).isFile())
     .map((file) => ({ path: relative(directory, file), mode: 0o755, file }));
+
+  // Entry points for Confluent's image edit its scripts, such as to append a command to `ensure`.
+  const editable = { mode: 0o775, owner: OWNER };
+  return [
+    ...files.map((entry) => (entry.path.startsWith(CONFLUENT_SCRIPTS) ? { ...entry, ...editable } : entry)),
+    { path: CONFLUENT_SCRIPTS, directory: true, ...editable },
+    ...['ub', 'dub'].map((name) => link(`usr/bin/${name}`, 'cub')),
+    link('usr/bin/kafka-run-class', `/${HOME}/bin/kafka-run-class.sh`),
+    link('entrypoint.sh', '/__cacert_entrypoint.sh'),
+    link('opt/bitnami/scripts/kafka/entrypoint.sh', '/__cacert_entrypoint.sh'),
+    link('run.sh', '/etc/kafka/docker/run'),
+    link('opt/bitnami/scripts/kafka/run.sh', '/etc/kafka/docker/run'),
+  ];
 }
 
 function configOf(command: readonly string[]): object {

@@ -109,7 +109,8 @@ test('errors name the variable', async (t) => {
     (await run({ KAFKA_NUM_PARTITIONS: '3' })).stderr,
     /such as num\.partitions, .* set KAFKA_PROCESS_ROLES/,
   );
-  assert.match((await run({ KAFKA_CFG_NODE_ID: '3' })).stderr, /Bitnami's image; leave out CFG_/);
+  for (const name of ['KAFKA_ZOOKEEPER_CONNECT', 'KAFKA_CFG_ZOOKEEPER_CONNECT'])
+    assert.match((await run({ [name]: 'zookeeper:2181' })).stderr, /Kafka 4 does not use ZooKeeper/);
   const dynamic = {
     KAFKA_CONTROLLER_QUORUM_VOTERS: '',
     KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: 'a:1,b:1',

@@ -1,22 +1,25 @@
-/** `skarab container`: runs one node that is configured like the Docker image of Apache Kafka. */
+/** `skarab container`: runs one node that is configured like the Docker images of Apache Kafka, Confluent and Bitnami. */
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { StateError } from '@skarab/base';
 import { type Command, type Environment, type OptionValues, parseOptions } from '@skarab/command-line';
 import { configProviders } from '@skarab/command-line/config-providers';
-import { BrokerConfig, formatProperties, parseProperties, withResolvedVariables } from '@skarab/config';
+import { BrokerConfig, formatProperties, withResolvedVariables } from '@skarab/config';
 import type { FormatDirectories } from '@skarab/kafka-tools';
 import type { FormatArguments } from '@skarab/kafka-tools/format-request';
-import { IMAGE_CLUSTER_ID, imageDefaults } from '../container/image-defaults.ts';
-import { imageProperties } from '../container/image-environment.ts';
+import { BITNAMI_CONFIG_DIRECTORY } from '../container/bitnami-environment.ts';
+import { containerFiles } from '../container/container-files.ts';
+import { containerSetup } from '../container/container-setup.ts';
+import { IMAGE_CLUSTER_ID } from '../container/image-defaults.ts';
 import { applyLog4jLevels } from '../container/log4j-levels.ts';
-import { checkVolume, IMAGE_VOLUME } from '../container/volume.ts';
+import type { NodeSetup } from '../container/node-setup.ts';
+import { checkVolume, writeProblem } from '../container/volume.ts';
 import { whenFilled } from '../container/when-filled.ts';
 import { jvmSettings } from '../kafka-server-start/jvm-settings.ts';
 import { logFileOption, loggingOptions, logOutput, openLogger } from '../logging/logging-options.ts';
 import type { StartNode } from '../node/running-node.ts';
 import { hostOptions, nodeOptions, observabilityOptions, withSettings } from './node-options.ts';
-import { formatAlone, hasUnformattedDirectory, isFormatted } from './prepare-directory.ts';
+import { formatAlone, formattedClusterId, hasUnformattedDirectory, isFormatted } from './prepare-directory.ts';
 import { serveNode } from './serve-node.ts';
 
 const options = {
@@ -32,6 +35,7 @@ const options = {
   },
   set: nodeOptions.set,
   prepare: { value: 'FILE', help: 'Format the log directories, write the configuration to this file, and exit.' },
+  'no-format': { help: 'Do not format the log directories, because another command does that.' },
   'initial-controllers': {
     value: 'LIST',
     help: 'Format each new log directory for a dynamic quorum with these voters, as id@host:port:directoryId,…; with none, the node joins a quorum.',
@@ -59,6 +63,7 @@ export function containerCommand(
     description: [
       "Runs a node that understands the environment of Apache Kafka's Docker image. KAFKA_LOG_RETENTION_HOURS sets log.retention.hours: " +
         'in names, _ stands for a dot, __ for an underscore and ___ for a hyphen. Without any setting, one node listens on port 9092.',
+      "It also understands the variables of Confluent's cp-kafka, and Bitnami's KAFKA_CFG_* with their TLS and SASL variables.",
       'On its first start, the node formats its log directories for the cluster CLUSTER_ID.',
     ],
     options,
@@ -75,53 +80,52 @@ export function containerCommand(
       if (values['wait-for'] !== undefined && !(await whenFilled(values['wait-for'], context.endRequested, logger)))
         return 0;
 
-      const properties = containerProperties(values, env);
+      const setup = readSetup(values, env);
+      for (const line of setup.warnings) logger.warn({}, line);
+      const { properties } = setup;
       const config = withResolvedVariables(properties, configProviders(env), BrokerConfig.fromProperties);
-      if (!properties.has('log.dirs') && !properties.has('log.dir'))
-        logger.warn({}, `without KAFKA_LOG_DIRS, the records are in ${config.logDirs}, and not in ${IMAGE_VOLUME}`);
+      writeClientConfigs(setup.clientProperties);
       if (values.prepare !== undefined) writeFileSync(values.prepare, formatProperties(properties), { mode: 0o600 });
 
-      const clusterId = env['CLUSTER_ID'] || IMAGE_CLUSTER_ID;
-      // Do not check the cluster ID if it is the image's default. The image's scripts set that ID, so it does not count
-      // as the user's choice.
-      checkVolume(config, clusterId === IMAGE_CLUSTER_ID ? undefined : clusterId);
-      const format = formatArguments(values, config);
+      checkVolume(config, setup.clusterId);
+      const format = values['no-format'] ? undefined : formatArguments(values, setup, config);
+      const print = (line: string): void => logger.info({}, line);
       if (format !== undefined)
-        await formatAlone(config, clusterId, await loadFormatter(), (line) => logger.info({}, line), format);
+        await formatAlone(config, setup.clusterId ?? defaultClusterId(config), await loadFormatter(), print, format);
       if (values.prepare !== undefined) return 0;
       return serveNode(context, { config, logger, output, loadStartNode, values });
     },
   };
 }
 
-/**
- * Merges the properties of the file, the environment and `--set`, with later ones winning. The defaults apply only if
- * neither file nor environment set anything.
- *
- * @throws StateError
- */
-function containerProperties(values: OptionValues<typeof options>, env: Environment): Map<string, string> {
+/** @throws StateError */
+function readSetup(values: OptionValues<typeof options>, env: Environment): NodeSetup {
   // Only the default configuration file may be missing. A file that the user has named must exist. Without it, this
   // node would start with the defaults and form a cluster of its own. It would then serve clients that are meant for
   // another cluster.
   const isOptional = values.config === options.config.default || values.prepare !== undefined;
   if (!isOptional && !existsSync(values.config))
     throw new StateError(`the configuration ${values.config} does not exist`);
-  const file = existsSync(values.config) ? parseProperties(readFileSync(values.config, 'utf8')) : [];
-  const secrets = { directory: values['secrets-dir'], read: (path: string) => readFileSync(path, 'utf8') };
-  const given = new Map([...file, ...imageProperties(env, secrets)]);
-  const properties = withSettings(given.size === 0 ? imageDefaults() : given, values.set);
-  if (!properties.has('process.roles')) throw new StateError(missingRoles([...given.keys()]));
-  return properties;
+  return containerSetup({
+    env,
+    files: containerFiles,
+    configFile: values.config,
+    secretsDirectory: values['secrets-dir'],
+    overrides: withSettings(new Map(), values.set),
+  });
 }
 
-function missingRoles(names: readonly string[]): string {
-  const advice = names.some((name) => name.startsWith('cfg.'))
-    ? "KAFKA_CFG_* are the variables of Bitnami's image; leave out CFG_"
-    : `any setting, such as ${names[0]}, switches all defaults off; also set KAFKA_PROCESS_ROLES, KAFKA_NODE_ID, KAFKA_LISTENERS, ` +
-      'KAFKA_CONTROLLER_LISTENER_NAMES and KAFKA_CONTROLLER_QUORUM_VOTERS';
-  return `Missing required configuration "process.roles": ${advice}`;
+/** Writes the files that health checks for Bitnami's image pass to the tools, unless the root is read-only. */
+function writeClientConfigs(properties: ReadonlyMap<string, string>): void {
+  if (properties.size === 0 || !existsSync(BITNAMI_CONFIG_DIRECTORY)) return;
+  for (const name of ['producer', 'consumer']) {
+    const path = `${BITNAMI_CONFIG_DIRECTORY}/${name}.properties`;
+    if (writeProblem(path) === undefined) writeFileSync(path, formatProperties(properties), { mode: 0o600 });
+  }
 }
+
+/** A directory that is added later joins the cluster of the node's other directories. */
+const defaultClusterId = (config: BrokerConfig): string => formattedClusterId(config) ?? IMAGE_CLUSTER_ID;
 
 /**
  * Returns the arguments for formatting the log directories, or undefined if there is nothing to format.
@@ -130,18 +134,22 @@ function missingRoles(names: readonly string[]): string {
  */
 function formatArguments(
   values: OptionValues<typeof options>,
+  { scramCredentials, initialControllers: fromEnvironment }: NodeSetup,
   config: BrokerConfig,
 ): Partial<FormatArguments> | undefined {
-  const { 'initial-controllers': initialControllers, 'release-version': releaseVersion } = values;
-  const release = releaseVersion === undefined ? {} : { releaseVersion };
+  const { 'initial-controllers': initialControllers = fromEnvironment, 'release-version': releaseVersion } = values;
+  const common = {
+    ...(releaseVersion && { releaseVersion }),
+    ...(scramCredentials.length > 0 && { scramCredentials }),
+  };
   if (initialControllers === undefined) {
     if (isFormatted(config)) return undefined;
     checkQuorum(config);
-    return release;
+    return common;
   }
   if (isFormatted(config) && !hasUnformattedDirectory(config)) return undefined;
   const joins = initialControllers === 'none';
-  return { ...release, standalone: false, noInitialControllers: joins, ...(!joins && { initialControllers }) };
+  return { ...common, standalone: false, noInitialControllers: joins, ...(!joins && { initialControllers }) };
 }
 
 /**

@@ -3,6 +3,15 @@ import { IMAGE_VOLUME, writeProblem } from './volume.ts';
 
 const LOG_DIRECTORY = '/tmp/kraft-combined-logs';
 
+/** Lets the internal topics work on a single broker. */
+export const SINGLE_REPLICA_DEFAULTS: ReadonlyMap<string, string> = new Map([
+  ['offsets.topic.replication.factor', '1'],
+  ['share.coordinator.state.topic.replication.factor', '1'],
+  ['share.coordinator.state.topic.min.isr', '1'],
+  ['transaction.state.log.replication.factor', '1'],
+  ['transaction.state.log.min.isr', '1'],
+]);
+
 /**
  * The configuration that a container uses if the user provides none: one node that is both broker and controller,
  * reachable at localhost:9092.
@@ -18,11 +27,7 @@ const IMAGE_DEFAULTS: ReadonlyMap<string, string> = new Map([
   ['advertised.listeners', 'PLAINTEXT://localhost:9092'],
   ['controller.listener.names', 'CONTROLLER'],
   ['log.dirs', LOG_DIRECTORY],
-  ['offsets.topic.replication.factor', '1'],
-  ['share.coordinator.state.topic.replication.factor', '1'],
-  ['share.coordinator.state.topic.min.isr', '1'],
-  ['transaction.state.log.replication.factor', '1'],
-  ['transaction.state.log.min.isr', '1'],
+  ...SINGLE_REPLICA_DEFAULTS,
 ]);
 
 /**

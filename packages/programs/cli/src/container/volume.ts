@@ -1,11 +1,12 @@
 /** Detects common mistakes in the setup of a container's volume, and explains them to the user. */
-import { accessSync, constants, existsSync } from 'node:fs';
+import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { StateError } from '@skarab/base';
 import type { BrokerConfig } from '@skarab/config';
 import { formattedClusterId } from '../commands/prepare-directory.ts';
 
 export const IMAGE_VOLUME = '/var/lib/kafka/data';
+export const BITNAMI_VOLUME = '/bitnami/kafka/data';
 
 const nearestExisting = (path: string): string => (existsSync(path) ? path : nearestExisting(dirname(path)));
 
@@ -22,7 +23,9 @@ export function writeProblem(directory: string): string | undefined {
     if ((error as NodeJS.ErrnoException).code === 'EROFS')
       return `${existing} is read-only; mount a writable volume, such as at ${IMAGE_VOLUME}, and name it in KAFKA_LOG_DIRS`;
     const user = `${process.getuid?.()}:${process.getgid?.()}`;
-    return `the user ${user} may not write to ${existing}; run chown -R ${user} on the volume, or set fsGroup in Kubernetes`;
+    const owner = statSync(existing).uid;
+    const asOwner = owner === 0 ? '' : `run the container as its owner ${owner}, `;
+    return `the user ${user} may not write to ${existing}; ${asOwner}run chown -R ${user} on the volume, or set fsGroup in Kubernetes`;
   }
 }
 

@@ -109,3 +109,12 @@ test('refuses client certificates without a TLS listener, and the settings of an
   start({ 'super.users': 'User:a', ...standard })();
   start({ 'super.users': '', 'ssl.client.auth': 'none' })();
 });
+
+test('accepts ssl.enabled.mechanisms only on a node without SASL, where it cannot hide a restriction', () => {
+  check('ssl.enabled.mechanisms', 'PLAIN,SSL');
+  const withSasl = minimalProperties({
+    'ssl.enabled.mechanisms': 'PLAIN',
+    'listener.security.protocol.map': 'PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
+  });
+  assert.throws(() => checkRestrictions(BrokerConfig.fromProperties(withSasl)), /Write sasl\.enabled\.mechanisms/);
+});

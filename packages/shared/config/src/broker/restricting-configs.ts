@@ -127,9 +127,12 @@ export function validateRestrictionNames(names: readonly string[]): ConfigProble
 
 function checkNames(config: ParsedBrokerConfig, names: readonly string[]): void {
   const listeners = [...config.listeners.securityProtocols.keys()].map((one) => one.toLowerCase());
+  const usesSasl = config.listeners.all.some(({ securityProtocol }) => securityProtocol.startsWith('SASL'));
   for (const name of names) {
     const value = config.originals.get(name) ?? '';
-    checkSpelling(name, meantName(name, listeners, config.originals) ?? meantDefault(config, name, value));
+    const meant = meantName(name, listeners, config.originals) ?? meantDefault(config, name, value);
+    // Many public Compose files have ssl.enabled.mechanisms beside TLS listeners. It hides nothing without SASL.
+    if (usesSasl || name !== 'ssl.enabled.mechanisms') checkSpelling(name, meant);
     // Names without a listener prefix were already checked with all other values.
     const base = OF_LISTENER.exec(name)?.[4] ?? '';
     const reason = refusedReason(base);
