@@ -20,8 +20,8 @@ const CONFLUENT_SCRIPTS = 'etc/confluent/docker';
 const VOLUMES = ['etc/kafka/secrets', 'mnt/shared/config', 'var/lib/kafka/data'];
 
 /**
- * The directories that the user may write to, as in the images that this one replaces. So may the group root, to which OpenShift's random
- * users belong.
+ * The directories that the user may write to, as in the images that this one replaces. So may the group root, to which
+ * OpenShift's random users belong.
  */
 const WRITABLE = [
   ...VOLUMES,

@@ -1,4 +1,6 @@
-/** `skarab container`: runs one node that is configured like the Docker images of Apache Kafka, Confluent and Bitnami. */
+/**
+ * `skarab container`: runs one node that is configured like the Docker images of Apache Kafka, Confluent and Bitnami.
+ */
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { StateError } from '@skarab/base';

@@ -103,7 +103,9 @@ function clientUsers(env: Environment): User[] {
   return names.map((name, index) => [name, passwords[index]!]);
 }
 
-/** Returns a JAAS configuration. `own` is the identity for outgoing connections; PLAIN also lists the accepted users. */
+/**
+ * Returns a JAAS configuration. `own` is the identity for outgoing connections; PLAIN also lists the accepted users.
+ */
 function formatJaas(mechanism: string, own: User | undefined, accepted: readonly User[]): string {
   const options = new Map(mechanism === 'PLAIN' ? accepted.map(([name, password]) => [`user_${name}`, password]) : []);
   if (own !== undefined) options.set('username', own[0]).set('password', own[1]);

@@ -39,7 +39,7 @@ function logDirsOf(given: string | undefined, files: Strings): string | undefine
 test('records go to a mounted data volume instead of a temporary directory', () => {
   for (const given of [undefined, '/tmp/kraft-combined-logs']) {
     assert.equal(logDirsOf(given, container({ [DATA]: NAMED })), DATA);
-    assert.equal(logDirsOf(given, container({ [DATA]: '/home/ada/data', '/tmp': 'tmpfs' })), DATA);
+    assert.equal(logDirsOf(given, container({ [DATA]: '/srv/data', '/tmp': 'tmpfs' })), DATA);
     assert.equal(logDirsOf(given, container({ '/var/lib/kafka': NAMED })), '/var/lib/kafka/kafka-logs');
     assert.equal(logDirsOf(given, container({ '/bitnami': NAMED })), '/bitnami/kafka/data');
     assert.equal(logDirsOf(given, container({ '/var/lib/kafka': NAMED }, DATA)), DATA, 'an existing log wins');
@@ -122,4 +122,10 @@ test("a TLS listener requires client certificates by default, as in Bitnami's im
     ['ssl.client.auth', 'ssl.keystore.location', 'ssl.keystore.password'].map((name) => properties.get(name)),
     ['required', `${certs}.keystore.jks`, 'p'],
   );
+});
+
+test('super users in a variable cause only a warning without an authorizer', () => {
+  const env = { ...BITNAMI, KAFKA_CFG_SUPER_USERS: 'User:admin' };
+  assert.match(setupOf(env).warnings.join(), /every client may do everything/);
+  assert.equal(setupOf({ ...env, KAFKA_CFG_AUTHORIZER_CLASS_NAME: 'a' }).properties.get('super.users'), 'User:admin');
 });

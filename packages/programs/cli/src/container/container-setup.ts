@@ -45,6 +45,9 @@ export function containerSetup(sources: ContainerSources): NodeSetup {
   const warnings = [...setup.warnings];
   const merged = new Map([...(given.size === 0 ? imageDefaults() : given), ...overrides]);
   checkRoles(merged);
+  // Many public Compose files set this variable without an authorizer. In a properties file, that stops the start.
+  if (!file.has('super.users') && !merged.get('authorizer.class.name') && merged.delete('super.users'))
+    warnings.push('super.users has no effect without authorizer.class.name: every client may do everything');
   return { ...setup, properties: withDataVolume(merged, files, (line) => warnings.push(line)), warnings };
 }
 
