@@ -241,26 +241,17 @@ test('long end-to-end scenarios of the operator', { timeout: 3_400_000 }, async 
     );
   });
 
-  await t.test(
-    'the records survive the resources and the operator, and the chart leaves the definitions that it finds',
-    async () => {
-      await kubernetes.kubectl('delete', 'kafka,kafkanodepool', '--all');
-      await kubernetes.untilNo(async () => (await uidsOf(cluster))[0]);
-      await cluster.helm.apply('skarab-operator', { replicas: 1 });
-      await cluster.helm.uninstall('skarab-operator');
-      const definition = 'crd/kafkas.kafka.strimzi.io';
-      await kubernetes.kubectl(
-        'patch',
-        definition,
-        '--type=merge',
-        '--patch={"spec":{"names":{"shortNames":["theirs"]}}}',
-      );
-      await cluster.helm.apply('skarab-operator');
-      assert.equal(await cluster.read(definition, '.spec.names.shortNames'), '["theirs"]');
-      await apply('2Gi');
-      await cluster.checkRecords();
-    },
-  );
+  await t.test('the records survive the resources and the operator, and the CRDs survive their chart', async () => {
+    await kubernetes.kubectl('delete', 'kafka,kafkanodepool', '--all');
+    await kubernetes.untilNo(async () => (await uidsOf(cluster))[0]);
+    await cluster.helm.apply('skarab-operator', { replicas: 1 });
+    await cluster.helm.uninstall('skarab-operator', 'skarab-operator-crds');
+    assert.equal(await cluster.read('crd/kafkas.kafka.strimzi.io', '.spec.names.kind'), 'Kafka');
+    await cluster.helm.applyCrds();
+    await cluster.helm.apply('skarab-operator');
+    await apply('2Gi');
+    await cluster.checkRecords();
+  });
 
   await t.test('the namespace is deleted with the operator, the cluster, a topic and a user in it', async () => {
     for (const member of ['kafkatopic/invoices', 'kafkauser/billing'])

@@ -20,6 +20,9 @@ spec:
         name: data
         {{- /* These fields are immutable, so Kubernetes rejects a change even if `helm template` has not seen the cluster. */}}
         annotations: {{- include "skarab.formatted" . | nindent 10 }}
+          {{- /* A PVC has the release's labels but is not in its manifests, so Argo CD would prune it. */}}
+          argocd.argoproj.io/sync-options: Prune=false,Delete=false
+          argocd.argoproj.io/compare-options: IgnoreExtraneous
       spec:
         accessModes: [ReadWriteOnce]
         resources: {requests: {storage: {{ quote .Values.storage.size }}}}

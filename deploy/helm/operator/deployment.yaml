@@ -12,7 +12,7 @@ spec:
   template:
     metadata:
       labels: {{ merge (include "skarab.selector" . | fromYaml) .Values.podLabels | toJson }}
-      annotations: {{ merge (dict) .Values.podAnnotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" "9404") | toJson }}
+      annotations: {{ merge (dict) .Values.podAnnotations (ternary (dict "prometheus.io/scrape" "true" "prometheus.io/port" "9404") (dict) .Values.metrics.annotations) | toJson }}
     spec:
       serviceAccountName: {{ include "skarab.name" . | quote }}
       enableServiceLinks: false

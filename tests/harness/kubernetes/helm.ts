@@ -21,7 +21,7 @@ export class Helm {
 
   /** The charts of a cluster and its services. */
   get chartNames(): string[] {
-    return [...this.#charts.keys()].filter((name) => name !== 'skarab-operator');
+    return [...this.#charts.keys()].filter((name) => !name.startsWith('skarab-operator'));
   }
 
   /** Installs or upgrades a release, and waits until all its pods are new and ready. */
@@ -29,6 +29,13 @@ export class Helm {
     await this.#kubernetes.run(...this.#upgrade(chart, values));
     const workload = `${chart === 'skarab' ? 'statefulset' : 'deployment'}/${chart}`;
     await this.#kubernetes.kubectl('rollout', 'status', workload, `--timeout=${PATIENCE_SECONDS}s`);
+  }
+
+  /** Installs or upgrades the operator's CRDs, and waits until they are served. */
+  async applyCrds(): Promise<void> {
+    const chart = 'skarab-operator-crds';
+    await this.#kubernetes.run(['helm', 'upgrade', '--install', chart, this.#charts.get(chart)!]);
+    await this.#kubernetes.kubectl('wait', '--for=condition=Established', 'crd', '--all');
   }
 
   /** Like `apply`, but does not wait, and resolves also if Helm refuses. */

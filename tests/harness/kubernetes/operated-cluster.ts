@@ -60,8 +60,8 @@ export class OperatedCluster {
     const kubernetes = await Kubernetes.start(t, machines);
     if (kubernetes === undefined) return undefined;
     const helm = await Helm.on(t, kubernetes);
+    await helm.applyCrds();
     await Promise.all([helm.apply('skarab-operator'), kubernetes.startClient()]);
-    await kubernetes.kubectl('wait', '--for=condition=Established', 'crd', '--all');
     return new OperatedCluster(kubernetes, helm);
   }
 

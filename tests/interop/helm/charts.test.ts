@@ -56,7 +56,7 @@ test('Helm and the charts', async (t) => {
   });
 
   await t.test('each chart is closed to other pods by default, and an empty list of peers admits nobody', async () => {
-    for (const chart of charts.keys()) {
+    for (const chart of charts.keys().filter((name) => !name.endsWith('-crds'))) {
       const config = chart === 'skarab-console' ? { config: { 'allow.anonymous': true } } : {};
       const closed = chart === 'skarab-operator' ? {} : { networkPolicy: { clients: [] } };
       for (const values of [config, { ...config, ...closed }]) {
@@ -116,15 +116,31 @@ test('Helm and the charts', async (t) => {
     },
   );
 
-  await t.test('a definition that exists is left out, and the others are kept when the chart goes', async () => {
-    const { stdout } = await run([
-      'helm',
-      'template',
-      charts.get('skarab-operator')!,
-      '--api-versions=kafka.strimzi.io/v1/Kafka',
-    ]);
-    assert.doesNotMatch(stdout, /"name":"kafkas\./);
-    assert.match(stdout, /"helm\.sh\/resource-policy":"keep"\},"name":"kafkatopics\./);
+  await t.test('the operator and its CRDs render the same whatever is installed', async () => {
+    for (const chart of ['skarab-operator', 'skarab-operator-crds']) {
+      const template = async (...args: string[]) =>
+        (await run(['helm', 'template', charts.get(chart)!, ...args])).stdout;
+      const rendered = await template('--include-crds');
+      assert.equal(await template('--api-versions=kafka.strimzi.io/v1/Kafka,skarab.io/v1/KafkaGateway'), rendered);
+      assert.equal(rendered.includes('CustomResourceDefinition'), chart.endsWith('-crds'));
+    }
+  });
+
+  await t.test("no tool prunes a CRD, and Strimzi's can be left out", async () => {
+    const crdsOf = async (values: object) =>
+      (await render('skarab-operator-crds', values)).stdout.match(/^\{.*/gm)!.map((json) => JSON.parse(json).metadata);
+    const all = await crdsOf({});
+    assert.equal(all.length, 11);
+    for (const { annotations } of all) assert.match(JSON.stringify(annotations), /Prune=false.*"keep".*"disabled"/);
+    assert.deepEqual(
+      (await crdsOf({ strimzi: false })).map(({ name }) => name),
+      ['kafkagateways.skarab.io', 'kafkaschemaregistries.skarab.io'],
+    );
+  });
+
+  await t.test('the operator has a PodDisruptionBudget and can have a PodMonitor', async () => {
+    const { stdout } = await render('skarab-operator', { metrics: { podMonitor: { enabled: true } } });
+    assert.match(stdout, /kind: PodDisruptionBudget.*kind: PodMonitor.*\{"port":"http","scheme":"http"\}/s);
   });
 
   await t.test('a PodMonitor scrapes a service with the scheme that it has', async () => {

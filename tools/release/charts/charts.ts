@@ -1,6 +1,6 @@
 /**
- * Assembles the Helm charts from the templates in deploy/helm: one for a cluster, one for each service, and one for the
- * operator.
+ * Assembles the Helm charts from the templates in deploy/helm: one for a cluster, one for each service, one for the
+ * operator, and one for its CRDs.
  */
 import { globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -11,13 +11,13 @@ import { PROGRAM } from '../../pack/published.ts';
 import { manifestOf, root } from '../../pack/workspaces.ts';
 import { type Entry, under, writeTar } from '../archive.ts';
 import { type Schema, valuesLines } from './schema.ts';
-import { clusterValues, operatorValues, serviceValues } from './values.ts';
+import { clusterValues, crdValues, operatorValues, serviceValues } from './values.ts';
 
 interface Chart {
   readonly name: string;
   readonly description: string;
   /** What the templates read from Chart.yaml. `kind` is their directory. */
-  readonly annotations: Readonly<Record<string, string> & { kind: 'cluster' | 'service' | 'operator' }>;
+  readonly annotations: Readonly<Record<string, string> & { kind: 'cluster' | 'service' | 'operator' | 'crds' }>;
   readonly values: Schema;
   /** Further files, by their paths in the chart. */
   readonly files?: Readonly<Record<string, string>>;
@@ -38,24 +38,37 @@ async function serviceChart(definitionPath: string): Promise<Chart> {
 }
 
 function operatorChart(): Chart {
-  const crds = globSync('packages/services/operator/crds/*.yaml', { cwd: root }).sort();
   return {
     name: 'skarab-operator',
     description: "Runs Skarab clusters from Strimzi's resources",
     annotations: { kind: 'operator' },
     values: operatorValues(),
-    files: {
-      'rules.json': JSON.stringify(operatorRbacRules()),
-      ...Object.fromEntries(
-        crds.map((path) => [`definitions/${basename(path)}`, readFileSync(join(root, path), 'utf8')]),
-      ),
-    },
+    files: { 'rules.json': JSON.stringify(operatorRbacRules()) },
   };
 }
 
+function crdChart(): Chart {
+  const crds = globSync('packages/services/operator/crds/*.yaml', { cwd: root }).sort();
+  return {
+    name: 'skarab-operator-crds',
+    description: "The CRDs of Skarab's operator",
+    annotations: { kind: 'crds' },
+    values: crdValues(),
+    files: Object.fromEntries(crds.map((path) => [`files/${basename(path)}`, readFileSync(join(root, path), 'utf8')])),
+  };
+}
+
+/** The files of deploy/helm/common that each kind of chart has. */
+const COMMON_TEMPLATES: Readonly<Record<Chart['annotations']['kind'], readonly string[]>> = {
+  cluster: ['*'],
+  service: ['*'],
+  operator: ['_helpers.tpl', 'disruption-budget.yaml', 'network-policy.yaml', 'pod-monitor.yaml'],
+  crds: [],
+};
+
 function entriesOf({ name, description, annotations, values, files }: Chart, version: string): Entry[] {
-  const common = annotations.kind === 'operator' ? '{_helpers.tpl,network-policy.yaml}' : '*';
-  const templates = globSync([`deploy/helm/common/${common}`, `deploy/helm/${annotations.kind}/*`], { cwd: root });
+  const common = COMMON_TEMPLATES[annotations.kind].map((pattern) => `deploy/helm/common/${pattern}`);
+  const templates = globSync([...common, `deploy/helm/${annotations.kind}/*`], { cwd: root });
   const identity = { apiVersion: 'v2', name, description, version, appVersion: version };
   const texts = {
     // The pods' `sleep` lifecycle action needs this Kubernetes version.
@@ -80,6 +93,7 @@ export async function buildCharts(directory: string): Promise<Map<string, string
     { name: 'skarab', description, annotations: { kind: 'cluster' }, values: clusterValues() },
     ...(await Promise.all(services.map(serviceChart))),
     operatorChart(),
+    crdChart(),
   ];
   const paths = new Map(charts.map(({ name }) => [name, join(directory, `${name}-chart-${version}.tgz`)]));
   for (const chart of charts) await writeTar(paths.get(chart.name)!, entriesOf(chart, version), 9);

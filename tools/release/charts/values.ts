@@ -176,6 +176,8 @@ export function operatorValues(): Schema {
     'image',
     'imagePullSecrets',
     'env',
+    'metrics',
+    'disruptionBudget',
     'nodeSelector',
     'tolerations',
     'affinity',
@@ -201,5 +203,13 @@ export function operatorValues(): Schema {
       'The requests and limits of each pod.',
     ),
     ...Object.fromEntries(shared.map((name) => [name, POD_VALUES[name]!])),
+  });
+}
+
+export function crdValues(): Schema {
+  return group({
+    strimzi: value(flag, true, 'Whether it has the CRDs of kafka.strimzi.io. Turn it off where Strimzi installs them.'),
+    global: POD_VALUES['global']!,
+    enabled: flag,
   });
 }
