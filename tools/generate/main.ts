@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { type KafkaJvm, requireKafkaJvm } from '../../tests/harness/kafka-jvm/jvm.ts';
 import { generateAssembly } from './assembly.ts';
 import { generateConfigs } from './configs/main.ts';
+import { generateCrdSchemas } from './crd-schemas.ts';
 import { generate } from './generate.ts';
 import { generateProtobuf } from './protobuf.ts';
 
@@ -62,6 +63,7 @@ async function main(args: readonly string[]): Promise<number> {
   const files = new Map([
     ...(messages ?? []),
     ...generateConfigs(),
+    ...generateCrdSchemas(),
     ...(await generateAssembly()),
     ...(await generateProtobuf()),
   ]);

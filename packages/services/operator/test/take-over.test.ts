@@ -28,6 +28,7 @@ async function planned({ api }: World, ...resources: readonly object[]): Promise
   const count = api.writes.length;
   const code = await plan({
     operands: [path],
+    options: { json: false, write: false },
     api,
     installation: { ...INSTALLATION, image: '' },
     print: (line) => void lines.push(line.trim()),
@@ -59,22 +60,50 @@ test('plan says what to do about files that the API server has not checked', asy
   const of = (kind: string, spec?: object, apiVersion = KAFKA.apiVersion) => ({ apiVersion, kind, metadata, spec });
   const pool = { replicas: 1, roles: ['broker', 'controller'], storage: { type: 'ephemeral' } };
   const kafka = of('Kafka', { kafka: { listeners: [PLAIN], version: null, config: null } });
-  const build = { plugins: [{ name: 'mine', artifacts: [{ url: 'https://a/mine.jar' }] }] };
+  const plugins = [{ name: 'mine', artifacts: [{ type: 'jar', url: 'https://a/mine.jar' }] }];
+  const build = { output: { type: 'docker', image: 'mine' }, plugins };
+  const topics = { configStorageTopic: 'c', statusStorageTopic: 's', offsetStorageTopic: 'o' };
+  const connect = { replicas: 1, bootstrapServers: 'a:1', groupId: 'g', ...topics };
   const tls = { trustedCertificates: [{ secretName: 'a', certificate: 'a' }] };
 
   for (const [expected, ...resources] of [
     [/^0 Create c-c-0/, kafka, of('KafkaNodePool', pool), of('Kafka', {}, 'other.example/v1')],
     [
-      /^1 .*not kafka.strimzi.io\/v1beta2.*conversion tool/s,
+      /^1 .*not kafka.strimzi.io\/v1beta2.*operator convert/s,
       kafka,
       of('KafkaNodePool', pool, 'kafka.strimzi.io/v1beta2'),
     ],
     [/^1 .*no kind KafkaMirrorMaker.*KafkaMirrorMaker2/, of('KafkaMirrorMaker', {})],
-    [/^1 .*dry-run=server/, of('Kafka', { kafka: {} })],
-    [/^1 .*dry-run=server/, of('KafkaMirrorMaker2', {})],
-    [/^1 .*needs mine\.jar/, of('KafkaConnect', { build })],
-    [/^0 .*operator sets .*group\.id/, of('KafkaConnect', { tls, config: { 'group.id': 'a' } })],
-    [/^1 .*needs a name/, of('KafkaUser', { authorization: { acls: [{ resource: { type: 'topic' } }] } })],
+    [/^1 .*spec\.kafka\.listeners is required/, of('Kafka', { kafka: {} })],
+    [/^1 .*spec\.target is required/s, of('KafkaMirrorMaker2', {})],
+    [/^1 .*spec\.partitions must be >= 1/, of('KafkaTopic', { partitions: 0 })],
+    [/^1 .*spec\.replica is an unknown field\. Did you mean replicas\?/, of('KafkaTopic', { replica: 1 })],
+    [
+      /^1 .*spec\.roles\[0\] is "brokers", but must be one of/,
+      kafka,
+      of('KafkaNodePool', { ...pool, roles: ['brokers'] }),
+    ],
+    [
+      /^1 .*spec\.kafka\.rack: topologyKey property is required/,
+      of('Kafka', { kafka: { listeners: [PLAIN], rack: {} } }),
+    ],
+    [/^0 $/, of('KafkaUser', { authentication: { type: 'tls', validityDays: 30, renewalDays: 10 } })],
+    [
+      /^1 .*'renewalDays' must be less/,
+      of('KafkaUser', { authentication: { type: 'tls', validityDays: 9, renewalDays: 10 } }),
+    ],
+    [
+      /^1 .*must have exactly one of certificate, pattern/,
+      of('KafkaConnect', { ...connect, tls: { trustedCertificates: [{ secretName: 'a' }] } }),
+    ],
+    [/^1 .*needs mine\.jar/, of('KafkaConnect', { ...connect, build })],
+    [/^0 .*operator sets .*group\.id/, of('KafkaConnect', { ...connect, tls, config: { 'group.id': 'a' } })],
+    [
+      /^1 .*needs a name/,
+      of('KafkaUser', {
+        authorization: { type: 'simple', acls: [{ resource: { type: 'topic' }, operations: ['Read'] }] },
+      }),
+    ],
   ] as const)
     assert.match((await planned(world, ...resources)).join(' '), expected);
 });

@@ -33,6 +33,8 @@ const options = {
   'listen-addr': { value: 'HOST:PORT', help: 'Serve /metrics, /healthz and /readyz at this address.' },
   'bootstrap-server': { value: 'HOST:PORT,…', help: 'The Kafka cluster, for a command that reads one.' },
   'command-config': { value: 'FILE', help: 'The properties of the client for that cluster.' },
+  write: { help: 'With convert: rewrite the files instead of printing them.' },
+  json: { help: 'With plan and convert: print the result as JSON.' },
   ...loggingOptions,
 } as const;
 
@@ -101,10 +103,12 @@ async function run(context: ProgramContext): Promise<number> {
     const print = (line: string): void => void context.stdout.write(`${line}\n`);
     return (await OPERATOR_COMMANDS[name]!.load())({
       operands: rest,
+      options: { json: values.json, write: values.write },
       api,
       installation,
       client,
       print,
+      printNote: (line) => void context.stderr.write(`${line}\n`),
       clock: systemClock,
       load: (args) => runLoad(args, context),
     });

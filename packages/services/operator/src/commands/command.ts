@@ -5,6 +5,7 @@ import type { KubernetesApi } from '../host/kubernetes-api.ts';
 export interface CommandContext {
   /** The arguments after the name of the command. */
   readonly operands: readonly string[];
+  readonly options: { readonly json: boolean; readonly write: boolean };
   readonly api: KubernetesApi;
   /**
    * The operator settings to assume. `namespace` is the command's namespace, and `image` is '' unless the user has
@@ -17,6 +18,8 @@ export interface CommandContext {
   /** Runs `skarab load` with these arguments, and resolves with the lines that it prints. */
   load(args: readonly string[]): Promise<string[]>;
   print(line: string): void;
+  /** Prints to the standard error, so that the standard output stays a valid manifest. */
+  printNote(line: string): void;
 }
 
 /** Runs one subcommand of `skarab operator`, and resolves with its exit code. */

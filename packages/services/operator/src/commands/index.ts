@@ -18,6 +18,12 @@ export const OPERATOR_COMMANDS: Readonly<Record<string, OperatorCommand>> = {
     example: 'skarab operator plan kafka.yaml --namespace kafka',
     load: async () => (await import('./plan.ts')).plan,
   },
+  convert: {
+    operands: 'PATH…',
+    help: "Converts Strimzi's v1beta2 manifests in these files or directories to v1, keeps their comments, and names what needs a decision.",
+    example: 'skarab operator convert --write manifests/',
+    load: async () => (await import('./convert/convert.ts')).convert,
+  },
   export: {
     operands: 'CLUSTER [TOPIC…]',
     help: 'Prints a KafkaTopic of this Kafka resource for each topic at --bootstrap-server. Applying them changes no topic.',

@@ -4,7 +4,6 @@
  */
 import { readFile } from 'node:fs/promises';
 import { StateError, ZERO_UUID } from '@skarab/base';
-import { parseAllDocuments } from 'yaml';
 import { CLUSTER_STATE_KEY } from '../core/cluster/cluster-state.ts';
 import { Names } from '../core/cluster/names.ts';
 import { NOTHING_OBSERVED } from '../core/cluster/observed.ts';
@@ -17,25 +16,25 @@ import { CONFIG_MAP, POD, PVC, ROUTE, SERVICE } from '../core/kinds.ts';
 import { type DataObject, type Kind, type KubeObject, labelOf, type Resource } from '../core/objects.ts';
 import { belongingTo, CLUSTER_LABEL } from '../core/ownership.ts';
 import type { CommandContext } from './command.ts';
+import { crdViolations } from './crd-validation.ts';
+import { parseResources } from './manifests.ts';
 import { formatRejection, isRejection, validateResource } from './validate.ts';
 
 /** Prints the plan. Resolves with exit code 1 if the operator would reject any of the resources. */
 export async function plan(context: CommandContext): Promise<number> {
-  const { operands, installation, print } = context;
+  const { operands, options, installation, print } = context;
   if (operands.length === 0)
     throw new StateError('name the files with the resources; /dev/stdin reads those of kubectl get -o yaml');
 
-  const given = (await Promise.all(operands.map(readResources))).flat().map((resource) => {
+  const files = operands.map(async (path) => parseResources(await readFile(path, 'utf8'), path));
+  const given = (await Promise.all(files)).flat().map((resource) => {
     return { ...resource, metadata: { namespace: installation.namespace, ...resource.metadata } };
   });
   if (given.length === 0) throw new StateError('these files have no resource of kafka.strimzi.io or skarab.io');
 
-  let isRejected = false;
-  const report = (title: string, lines: readonly string[]): void => {
-    isRejected ||= lines.some(isRejection);
-    for (const line of [`${title}:`, ...(lines.length === 0 ? ['Nothing changes.'] : lines).map((one) => `  ${one}`)])
-      print(line);
-  };
+  const reports: { resource: string; isRejected: boolean; lines: readonly string[] }[] = [];
+  const report = (resource: string, lines: readonly string[]): void =>
+    void reports.push({ resource, isRejected: lines.some(isRejection), lines });
 
   const clusterOf = (one: Resource) =>
     `${one.metadata.namespace}/${one.kind === KAFKA.kind ? one.metadata.name : labelOf(one, CLUSTER_LABEL)}`;
@@ -52,16 +51,13 @@ export async function plan(context: CommandContext): Promise<number> {
     if (lines.length > 0) report(`${resource.kind} ${resource.metadata.namespace}/${resource.metadata.name}`, lines);
   }
 
-  return isRejected ? 1 : 0;
-}
-
-async function readResources(path: string): Promise<Resource[]> {
-  return parseAllDocuments(await readFile(path, 'utf8')).flatMap((document) => {
-    if (document.errors.length > 0) throw new StateError(`${path}: ${document.errors[0]!.message}`);
-    // Kubernetes drops a field that is null, such as an empty one in YAML.
-    const value = JSON.parse(JSON.stringify(document), (_, field) => field ?? undefined);
-    return [value?.items ?? value].flat().filter((one) => /^(kafka\.strimzi|skarab)\.io\//.test(one?.apiVersion));
-  });
+  if (options.json) print(JSON.stringify(reports));
+  else
+    for (const { resource, lines } of reports) {
+      print(`${resource}:`);
+      for (const line of lines.length === 0 ? ['Nothing changes.'] : lines) print(`  ${line}`);
+    }
+  return reports.some(({ isRejected }) => isRejected) ? 1 : 0;
 }
 
 async function planCluster(
@@ -69,6 +65,11 @@ async function planCluster(
   given: readonly Resource[],
   { api, installation: own }: CommandContext,
 ): Promise<string[]> {
+  const violations = given.flatMap((one) =>
+    crdViolations(one).map((text) => `Rejected: ${one.kind} ${one.metadata.name}: ${text}`),
+  );
+  if (violations.length > 0) return violations;
+
   const { namespace, cluster } = names;
   const list = async <Type extends KubeObject>(kind: Kind<Type>): Promise<Type[]> => {
     const items = (await api.serves(kind)) ? (await api.list(kind, { namespace, label: CLUSTER_LABEL })).items : [];

@@ -1,7 +1,9 @@
 /**
- * The offline validation of `skarab operator plan`: checks one resource without access to its cluster or its Secrets.
+ * The offline validation of `plan` and `convert`: checks resources without access to their cluster or their Secrets.
  */
 import { SERVED_KINDS } from '../chart.ts';
+import { KAFKA, type KafkaResource, POOL, type PoolResource } from '../core/cluster/resources.ts';
+import { buildClusterSpec } from '../core/cluster/spec/cluster-spec.ts';
 import { InvalidResourceError, type Notice } from '../core/conditions.ts';
 import { toConfigStrings } from '../core/config-values.ts';
 import { buildConnector } from '../core/connect/connector.ts';
@@ -9,12 +11,15 @@ import { buildMirrorMaker } from '../core/connect/mirrors.ts';
 import type { ConnectorResource, ConnectResource, MirrorResource } from '../core/connect/resources.ts';
 import { connectWorkload } from '../core/connect/workers.ts';
 import { FieldValidator } from '../core/field-support.ts';
-import type { Resource } from '../core/objects.ts';
+import type { Installation } from '../core/installation.ts';
+import { labelOf, type Resource } from '../core/objects.ts';
+import { CLUSTER_LABEL } from '../core/ownership.ts';
 import type { TopicResource } from '../core/topic/resource.ts';
 import { buildAclBindings } from '../core/user/acls.ts';
 import type { UserResource } from '../core/user/resource.ts';
 import { checkWorkload, type Workload } from '../core/workload/render.ts';
 import type { ClientSpec } from '../core/workload/spec.ts';
+import { crdViolations } from './crd-validation.ts';
 
 const withoutSecrets = <Spec extends ClientSpec>({ tls: _, authentication, ...spec }: Spec) =>
   ({ ...spec, ...(authentication?.type === 'custom' && { authentication }) }) as Spec;
@@ -44,18 +49,10 @@ const CHECKS: Readonly<Record<string, (resource: never) => readonly Notice[] | u
 
 export const isRejection = (line: string): boolean => line.startsWith('Rejected: ');
 
-/**
- * Formats a validation error for the report, and rethrows any other error.
- *
- * A TypeError counts as a validation error too. The operator's code assumes that a resource matches its CRD. A local
- * file may not match, because the API server has not validated it.
- */
+/** Formats a validation error for the report, and rethrows any other error. */
 export function formatRejection(error: unknown): string[] {
   if (error instanceof InvalidResourceError) return [`Rejected: ${error.message}`];
-  if (!(error instanceof TypeError)) throw error;
-  return [
-    `Rejected: A field is missing or has a wrong type (${error.message}). kubectl apply --dry-run=server names it.`,
-  ];
+  throw error;
 }
 
 /** Validates a resource, and returns one report line for each error and each warning. */
@@ -68,8 +65,13 @@ export function validateResource(resource: Resource): string[] {
   const { apiVersion } = served.kind;
   if (apiVersion !== resource.apiVersion)
     return [
-      `Rejected: The operator serves ${apiVersion}, and not ${resource.apiVersion}. Some fields differ, so convert the resource, such as with Strimzi's API conversion tool.`,
+      `Rejected: The operator serves ${apiVersion}, and not ${resource.apiVersion}. Run skarab operator convert on this file.`,
     ];
+
+  // The checks below assume that the resource matches its CRD.
+  const violations = crdViolations(resource);
+  if (violations.length > 0) return violations.map((text) => `Rejected: ${text}`);
+
   const { warnings, errors } = new FieldValidator(served.fieldSupport).validate(resource);
   try {
     if (errors.length === 0) warnings.push(...(CHECKS[resource.kind]?.(resource as never) ?? []));
@@ -77,4 +79,27 @@ export function validateResource(resource: Resource): string[] {
     return formatRejection(error);
   }
   return [...errors.map((text) => `Rejected: ${text}`), ...warnings.map(({ message }) => `Warning: ${message}`)];
+}
+
+/** Like `validateResource`, but also checks each Kafka together with those of its node pools that are given. */
+export function validateAll(resources: readonly Resource[], installation: Installation): Map<Resource, string[]> {
+  const findings = new Map(resources.map((resource) => [resource, validateResource(resource)]));
+  const valid = resources.filter((resource) => !findings.get(resource)!.some(isRejection));
+
+  for (const kafka of valid.filter(({ kind }) => kind === KAFKA.kind)) {
+    const { name, namespace } = kafka.metadata;
+    const pools = resources.filter(
+      (one) => one.kind === POOL.kind && one.metadata?.namespace === namespace && labelOf(one, CLUSTER_LABEL) === name,
+    );
+    // Alternative manifests of one cluster, such as Kustomize overlays, cannot be told apart.
+    const isAmbiguous = new Set(pools.map(({ metadata }) => metadata.name)).size < pools.length;
+    if (pools.length === 0 || isAmbiguous || !pools.every((pool) => valid.includes(pool))) continue;
+    try {
+      const placed = { ...kafka, metadata: { namespace: installation.namespace, ...kafka.metadata } };
+      buildClusterSpec(placed as KafkaResource, pools as PoolResource[], installation);
+    } catch (error) {
+      findings.get(kafka)!.push(...formatRejection(error));
+    }
+  }
+  return findings;
 }
