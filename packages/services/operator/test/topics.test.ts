@@ -128,7 +128,14 @@ test('exported resources have valid names, and applying them changes no topic', 
   const lines: string[] = [];
   const client = new Map([['bootstrap.servers', broker.bootstrapServers]]);
   const context = { api: view.api, installation: INSTALLATION, client, clock: systemClock, load: () => assert.fail() };
-  await exportTopics({ ...context, operands: ['c', ...names], print: (line) => lines.push(line) });
+  const print = (line: string) => void lines.push(line);
+  await exportTopics({
+    ...context,
+    operands: ['c', ...names],
+    options: { json: false, write: false },
+    print,
+    printNote: print,
+  });
   const resources = parseAllDocuments(lines.join('\n'), { version: '1.1' }).map((document) => document.toJS());
   assert.equal(new Set(resources.map(({ metadata }) => metadata.name)).size, 3);
 
