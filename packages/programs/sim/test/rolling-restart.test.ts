@@ -11,8 +11,13 @@ const PARTITIONS = [0, 1, 2];
 const MAX_PAUSE_MS = 4000;
 
 /** Restarts nodes one after the other under writes with acks=all. Resolves with the longest time that a write took. */
-async function longestWriteMs(t: TestContext, ids: number[], properties: Record<string, string>): Promise<number> {
-  const simulation = await Simulation.start({ seed: 1, nodes: 3, dnsCacheMs: 30_000, properties });
+async function longestWriteMs(
+  t: TestContext,
+  ids: number[],
+  properties: Record<string, string>,
+  { dnsCacheMs = 30_000, throttled = '' } = {},
+): Promise<number> {
+  const simulation = await Simulation.start({ seed: 1, nodes: 3, dnsCacheMs, properties });
   t.after(() => simulation.close());
   const { clock, nodes } = simulation;
   const client = new SimClient(simulation, 100);
@@ -25,6 +30,15 @@ async function longestWriteMs(t: TestContext, ids: number[], properties: Record<
   await simulation.run('a new cluster is ready at once', probe(), 2000);
   const kafka = client.kafka();
   await simulation.run('the topic exists', kafka.admin().createTopics([{ name: 't', partitions: 3 }]), 10_000);
+  if (throttled !== '') {
+    // With this rate, the quota is always exceeded, as it is while a reassignment copies a large partition.
+    const rate = { [`${throttled}.replication.throttled.rate`]: 1 };
+    const changes = [
+      { type: 'TOPIC' as const, name: 't', set: { [`${throttled}.replication.throttled.replicas`]: '*' } },
+      ...nodes.map(({ id }) => ({ type: 'BROKER' as const, name: String(id), set: rate })),
+    ];
+    await simulation.run('the throttle is set', kafka.admin().alterConfigs(changes), 10_000);
+  }
   const producer = kafka.producer({ value: text });
   let isRolling = true;
   let longestMs = 0;
@@ -42,8 +56,10 @@ async function longestWriteMs(t: TestContext, ids: number[], properties: Record<
   await simulation.pass(10_000);
   for (const id of ids) {
     await simulation.run(`node ${id} stops`, simulation.node(id).stop(), 60_000);
+    if (throttled !== '') await simulation.pass(5000);
     simulation.node(id).start();
-    await simulation.run(`node ${id} is ready`, probe(), 90_000);
+    if (throttled === '') await simulation.run(`node ${id} is ready`, probe(), 90_000);
+    else await simulation.pass(40_000);
   }
 
   isRolling = false;
@@ -60,3 +76,15 @@ test('the periodic election of preferred leaders passes over a broker that has j
   const longestMs = await longestWriteMs(t, [3], { 'leader.imbalance.check.interval.seconds': '30' });
   assert.ok(longestMs < MAX_PAUSE_MS, `a write took ${longestMs} ms`);
 });
+
+for (const throttled of ['leader', 'follower']) {
+  test(`writes continue while a node restarts and the ${throttled} replication throttle is exceeded`, async (t) => {
+    const longestMs = await longestWriteMs(
+      t,
+      [3],
+      { 'replica.lag.time.max.ms': '30000' },
+      { dnsCacheMs: 0, throttled },
+    );
+    assert.ok(longestMs < MAX_PAUSE_MS, `a write took ${longestMs} ms`);
+  });
+}

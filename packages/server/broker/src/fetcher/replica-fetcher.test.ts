@@ -433,6 +433,11 @@ test('throttles a replica that is out of sync, but not one that is in sync', () 
   scene.fetcher.add(scene.follower.partition);
   scene.fetcher.next(0);
   scene.fetcher.onResponse(newFetchResponse({ sessionId: 7 }), 0);
+  assert.equal(scene.fetcher.next(0).kind, 'fetch', 'in the ISR, with an unknown lag');
+  scene.fetcher.onResponse(newFetchResponse({ sessionId: 7 }), 0);
+  scene.follower.partition.applyRegistration({ ...scene.follower.partition.registration, isr: [1] });
+  scene.fetcher.next(0);
+  scene.fetcher.onResponse(newFetchResponse({ sessionId: 7 }), 0);
   assert.deepEqual(scene.fetcher.next(0), { kind: 'wait', untilMs: BACKOFF_MS });
   assert.equal(scene.fetcher.next(2 * BACKOFF_MS).kind, 'fetch');
 });

@@ -208,7 +208,10 @@ export class ReplicaFetcher {
     for (const [key, followed] of this.#followed) {
       const { partition, lag, isSuspended } = followed;
       if (isSuspended) continue;
-      const isThrottled = lag !== 0 && quota.shouldThrottle(partition.topic, partition.index, nowMs);
+      // The lag is unknown after each leader change. Unlike Kafka, check the ISR too: the leader waits for its members,
+      // so throttling one would block all writes with acks=all.
+      const isThrottled =
+        lag !== 0 && !partition.isInIsr && quota.shouldThrottle(partition.topic, partition.index, nowMs);
       const delayedUntilMs = isThrottled ? nowMs + backoffMs() : followed.delayedUntilMs;
       if (delayedUntilMs > nowMs) untilMs = Math.min(untilMs ?? delayedUntilMs, delayedUntilMs);
       else if (isUnwritten(followed)) untilMs = Math.min(untilMs ?? Number.POSITIVE_INFINITY, nowMs + WRITE_CHECK_MS);

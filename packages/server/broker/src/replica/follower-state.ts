@@ -34,6 +34,7 @@ export class FollowerState {
   #lastFetchMs = Number.NEGATIVE_INFINITY;
   #lastFetchLeaderEndOffset = 0;
   #brokerEpoch: number | undefined;
+  #restartedMs = Number.NEGATIVE_INFINITY;
 
   constructor(brokerId: number) {
     this.brokerId = brokerId;
@@ -57,6 +58,11 @@ export class FollowerState {
     return this.#brokerEpoch;
   }
 
+  /** Whether the follower's broker has restarted, and the follower has not caught up since. */
+  get isBehindSinceRestart(): boolean {
+    return this.#lastCaughtUpMs < this.#restartedMs;
+  }
+
   onFetch({ fetchOffset, logStartOffset, leaderEndOffset, brokerEpoch, nowMs }: FollowerFetch): void {
     if (fetchOffset >= leaderEndOffset) this.#lastCaughtUpMs = Math.max(this.#lastCaughtUpMs, nowMs);
     else if (fetchOffset >= this.#lastFetchLeaderEndOffset)
@@ -65,6 +71,7 @@ export class FollowerState {
     this.#logStartOffset = logStartOffset;
     this.#lastFetchLeaderEndOffset = Math.max(leaderEndOffset, this.#lastFetchLeaderEndOffset);
     this.#lastFetchMs = nowMs;
+    if (this.#brokerEpoch !== undefined && brokerEpoch !== this.#brokerEpoch) this.#restartedMs = nowMs;
     this.#brokerEpoch = brokerEpoch;
   }
 

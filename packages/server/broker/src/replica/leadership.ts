@@ -224,7 +224,13 @@ export class Leadership {
     return AWAITING_METADATA.has(result.errorCode) ? 'failed' : 'retry';
   }
 
+  /**
+   * Unlike in Kafka, having been caught up before a restart does not count. For example, a broker returns after 10 s,
+   * and a replication throttle withholds the records that it has missed. Waiting for it would block all writes with
+   * acks=all for the remaining 20 s of `replica.lag.time.max.ms`.
+   */
   #isAboutToJoin(follower: FollowerState, logEndOffset: number): boolean {
+    if (follower.isBehindSinceRestart) return false;
     const { monotonicMs, lagTimeMaxMs } = this.#environment;
     return follower.isCaughtUp(logEndOffset, monotonicMs(), lagTimeMaxMs()) && this.#isEligible(follower);
   }

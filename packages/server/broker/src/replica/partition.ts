@@ -162,6 +162,11 @@ export class Partition {
     if (proposal !== undefined) await new Promise((resolve) => this.#environment.proposeIsr(proposal, resolve));
   }
 
+  /** Whether the metadata lists this replica as in sync. */
+  get isInIsr(): boolean {
+    return this.#registration.isr.includes(this.#environment.nodeId);
+  }
+
   /** The latest metadata of the partition. */
   get registration(): PartitionRegistration {
     return this.#registration;
