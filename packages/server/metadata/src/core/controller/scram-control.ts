@@ -42,10 +42,10 @@ export function alterScramCredentials(
   const records: MetadataRecord[] = [];
   const outcomes = new Map<string, ErrorValue>();
 
-  const settle = (name: string, validate: () => ErrorValue | null, makeRecord: () => MetadataRecord): void => {
+  const settle = (name: string, validate: () => ErrorValue | null, makeRecords: () => MetadataRecord[]): void => {
     const error = reasonUnsupported(state) ?? validate() ?? reasonRepeated(counts.get(name) ?? 0);
     outcomes.set(name, outcomes.get(name) ?? error ?? failure(ErrorCode.NONE));
-    if (error === null) records.push(makeRecord());
+    if (error === null) records.push(...makeRecords());
   };
 
   for (const { name, mechanism } of request.deletions) {
@@ -53,7 +53,7 @@ export function alterScramCredentials(
     settle(
       name,
       () => reasonNotDeletable(state.image.scram, name, mechanism),
-      () => ({ type: 'RemoveUserScramCredentialRecord', version: 0, data }),
+      () => [{ type: 'RemoveUserScramCredentialRecord', version: 0, data }],
     );
   }
 
@@ -61,7 +61,7 @@ export function alterScramCredentials(
     settle(
       upsertion.name,
       () => reasonInvalid(upsertion),
-      () => upsertionRecord(deriveKeys, upsertion),
+      () => upsertionRecords(state.image.scram, deriveKeys, upsertion),
     );
   }
 
@@ -69,9 +69,22 @@ export function alterScramCredentials(
   return decideAtomically(records, newAlterUserScramCredentialsResponse({ results }));
 }
 
-function upsertionRecord(deriveKeys: ScramKeys, upsertion: ScramCredentialUpsertion): MetadataRecord {
+/**
+ * Unlike Kafka, returns no record for an unchanged credential. A client cannot read a credential, so one that keeps it
+ * correct, such as the operator, must set it again and again.
+ */
+function upsertionRecords(
+  image: ScramImage,
+  deriveKeys: ScramKeys,
+  upsertion: ScramCredentialUpsertion,
+): MetadataRecord[] {
   const { name, mechanism, salt, saltedPassword, iterations } = upsertion;
-  return scramRecord({ user: name, mechanism, salt, iterations, ...deriveKeys(mechanism, saltedPassword) });
+  const credential = { user: name, mechanism, salt, iterations, ...deriveKeys(mechanism, saltedPassword) };
+  const known = image.credentials.get(scramKey(mechanism, name));
+  const isUnchanged =
+    known?.iterations === iterations &&
+    (['salt', 'storedKey', 'serverKey'] as const).every((field) => known[field].join() === credential[field].join());
+  return isUnchanged ? [] : [scramRecord(credential)];
 }
 
 function reasonUnsupported(state: ControllerState): ErrorValue | null {
