@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { generateKeyPairSync, type KeyObject, randomBytes, type X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
@@ -9,6 +10,7 @@ import { ConfigError } from '@skarab/base';
 import { BrokerConfig } from '@skarab/config';
 import { loadKeyStore, type SslConfigs } from './ssl-stores.ts';
 import { clientTlsContext, nodeTlsOptions, serverTlsOptions } from './tls-options.ts';
+import { writeCertificate } from './write-certificate.ts';
 
 const stores = fileURLToPath(new URL('testdata/', import.meta.url));
 const keyStore = { 'ssl.keystore.location': `${stores}broker-keytool.p12`, 'ssl.keystore.password': 'secret1' };
@@ -141,4 +143,42 @@ test('decrypts a store once while its bytes are in the same buffer', () => {
   const load = (from: Buffer) => loadKeyStore(configs(keyStore), () => from);
   assert.equal(load(bytes), load(bytes));
   assert.notEqual(load(Buffer.from(bytes)), load(bytes));
+});
+
+test('a listener that trusts an intermediate CA admits its clients, and not those of another CA below the same root', async (t) => {
+  type Identity = { readonly key: KeyObject; readonly certificate: X509Certificate };
+  const issue = (commonName: string, issuer: Identity | undefined, isCa = true): Identity => {
+    const { publicKey, privateKey: key } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+    const times = { notBeforeMs: Date.UTC(2020, 0), notAfterMs: Date.UTC(2060, 0), serial: randomBytes(16) };
+    return {
+      key,
+      certificate: writeCertificate({ ...times, subject: { commonName }, publicKey, isCa }, issuer ?? { key }),
+    };
+  };
+  const root = issue('root', undefined);
+  const [own, sibling] = [issue('kafka', root), issue('printers', root)];
+  const trust = { 'ssl.truststore.type': 'PEM', 'ssl.truststore.certificates': String(own.certificate) };
+  const server = createServer(
+    nodeTlsOptions(serverTlsOptions(configs({ ...keyStore, ...trust }), 'requested', readFileSync).options),
+  );
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+
+  for (const issuer of [own, sibling]) {
+    const { key, certificate } = issue('billing', issuer, false);
+    const identity = {
+      key: key.export({ type: 'pkcs8', format: 'pem' }),
+      cert: `${certificate}${issuer.certificate}${root.certificate}`,
+    };
+    const client = connect({
+      host: '127.0.0.1',
+      port: (server.address() as AddressInfo).port,
+      rejectUnauthorized: false,
+      ...identity,
+    });
+    const [socket] = await once(server, 'secureConnection');
+    const { authorized } = socket;
+    for (const end of [socket, client]) end.destroy();
+    assert.equal(authorized, issuer === own);
+  }
 });

@@ -5,6 +5,7 @@
  * has several certificates, a client that sends SNI gets the certificate for that host name. Java does the same with
  * `ssl.keymanager.algorithm=PKIX`.
  */
+import { Buffer } from 'node:buffer';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import type { SecureContext, SecureContextOptions, SecureVersion, TlsOptions } from 'node:tls';
 import { ConfigError, crypto } from '@skarab/base';
@@ -97,11 +98,26 @@ function contextOptions(
       key: used.map(({ privateKey }) => pemOf(privateKey())),
       cert: used.map(({ chain }) => chain.join('')),
     }),
-    ...(trusted !== undefined && { ca: trusted.map(String) }),
+    ...(trusted !== undefined && { ca: trusted.map(trustAnchorOf) }),
     allowPartialTrustChain: true,
     // Forbid renegotiation, because a second handshake could bring another certificate, which would not be verified.
     secureOptions: crypto().constants.SSL_OP_NO_RENEGOTIATION,
   };
+}
+
+/** OpenSSL's trust settings (X509_CERT_AUX) that make a certificate a trust anchor for TLS servers and clients. */
+const TRUSTED_FOR_TLS = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex');
+
+/**
+ * Returns a certificate of a trust store as PEM. Java trusts an intermediate CA without its root. OpenSSL does so only
+ * with `allowPartialTrustChain`, which Node's servers ignore, or if the certificate has explicit trust settings.
+ */
+function trustAnchorOf(certificate: X509Certificate): string {
+  if (certificate.subject === certificate.issuer) return String(certificate);
+  const lines = Buffer.concat([certificate.raw, TRUSTED_FOR_TLS])
+    .toString('base64')
+    .replace(/.{64}(?!$)/g, '$&\n');
+  return `-----BEGIN TRUSTED CERTIFICATE-----\n${lines}\n-----END TRUSTED CERTIFICATE-----\n`;
 }
 
 /** @throws ConfigError if OpenSSL rejects a key or certificate that Java accepts, such as an RSA key of 1024 bits. */
