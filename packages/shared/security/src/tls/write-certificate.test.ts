@@ -48,3 +48,10 @@ test('a written store is read by OpenSSL and as Java reads it, but only with its
   assert.deepEqual([keys[0]!.alias, keys[0]!.chain.length, trusted.length], ['node', 2, 1]);
   assert.ok(keys[0]!.privateKey().equals(other.privateKey));
 });
+
+test('only a certificate with host names can authenticate a server, and only RSA and EC keys can sign', () => {
+  const [serverAuth, clientAuth] = ['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2'];
+  assert.deepEqual(leaf.keyUsage, [serverAuth, clientAuth]);
+  assert.deepEqual(writeCertificate(request, { key: own.privateKey, certificate: ca }).keyUsage, [clientAuth]);
+  assert.throws(() => writeCertificate(request, { key: generateKeyPairSync('ed25519').privateKey }), /type ed25519/);
+});

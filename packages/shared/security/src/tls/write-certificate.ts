@@ -31,15 +31,23 @@ export interface Issuer {
 }
 
 const KEY_ID = '2.5.29.14';
+const SERVER_AUTH = '1.3.6.1.5.5.7.3.1';
+const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 const TRUE = encodeDer(0x01, Buffer.from([0xff]));
 const bits = (unused: number, content: Uint8Array): Uint8Array => encodeDer(0x03, Buffer.from([unused]), content);
 
+/**
+ * A certificate that is not for a CA can authenticate a client. With `hosts`, it can also authenticate a server.
+ *
+ * @throws TypeError if the issuer's key is neither an RSA nor an EC key.
+ */
 export function writeCertificate(request: CertificateRequest, issuer: Issuer): X509Certificate {
+  const type = issuer.key.asymmetricKeyType;
+  if (type !== 'rsa' && type !== 'ec') throw new TypeError(`cannot sign with a key of the type ${type}; use RSA or EC`);
+
   const { subject, publicKey, hosts = [], isCa = false } = request;
   const algorithm =
-    issuer.key.asymmetricKeyType === 'ec'
-      ? sequence(objectId('1.2.840.10045.4.3.2'))
-      : sequence(objectId('1.2.840.113549.1.1.11'), NULL);
+    type === 'ec' ? sequence(objectId('1.2.840.10045.4.3.2')) : sequence(objectId('1.2.840.113549.1.1.11'), NULL);
   const keyInfo = publicKey.export({ type: 'spki', format: 'der' });
   const keyId = ('raw' in subject ? keyIdOf(subject) : undefined) ?? crypto().hash('sha1', keyInfo, 'buffer');
   const issuerKeyId = issuer.certificate === undefined ? keyId : keyIdOf(issuer.certificate);
@@ -48,6 +56,11 @@ export function writeCertificate(request: CertificateRequest, issuer: Issuer): X
     extension('2.5.29.19', isCa ? sequence(TRUE) : sequence(), TRUE),
     // The keyUsage extension: digitalSignature, plus keyCertSign and cRLSign for a CA, or keyEncipherment otherwise.
     extension('2.5.29.15', isCa ? bits(1, Buffer.from([0x86])) : bits(5, Buffer.from([0xa0])), TRUE),
+    ...(isCa
+      ? []
+      : [
+          extension('2.5.29.37', sequence(...(hosts.length > 0 ? [objectId(SERVER_AUTH)] : []), objectId(CLIENT_AUTH))),
+        ]),
     extension(KEY_ID, octets(keyId)),
     ...(issuerKeyId === undefined ? [] : [extension('2.5.29.35', sequence(encodeDer(0x80, issuerKeyId)))]),
     ...(hosts.length === 0 ? [] : [extension('2.5.29.17', sequence(...hosts.map(alternativeName)))]),
