@@ -602,7 +602,9 @@ export class Admin implements AsyncDisposable {
     name: Name,
   ): Promise<ResultFor<Asked, OutcomeOf<Name>>> {
     const args = [listOf(asked), options] as unknown as ArgumentsOf<Name>;
-    const outcomes = (await this.#one(what, options, name, ...args)) as Outcomes<OutcomeOf<Name>>;
+    // `what` is followed by an item's name in the error of that item. If the whole call fails, no name follows.
+    const whole = what.replace(/ (of|to|from)$/, '');
+    const outcomes = (await this.#one(whole, options, name, ...args)) as Outcomes<OutcomeOf<Name>>;
     return resultFor(asked, resultsOf(what, outcomes));
   }
 
