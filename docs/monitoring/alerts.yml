@@ -168,3 +168,36 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind"
           runbook: docs/monitoring/README.md#kafkaconsumerlagging
+  - name: kafka-operator
+    rules:
+      - alert: KafkaOperatorWithoutLeader
+        expr: max by (namespace, job) (skarab_operator_leader) == 0 or (max by (namespace, job) (max_over_time(skarab_operator_leader[1d])) unless max by (namespace, job) (skarab_operator_leader))
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No replica of the operator is working"
+          runbook: docs/monitoring/README.md#kafkaoperatorwithoutleader
+      - alert: KafkaResourceNotReady
+        expr: min by (kind, name, resource_namespace) (strimzi_resource_state) == 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} is not ready"
+          runbook: docs/monitoring/README.md#kafkaresourcenotready
+      - alert: KafkaVolumeMarkedForDeletion
+        expr: strimzi_resource_state{reason="VolumeMarkedForDeletion"} == 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "A PVC of the Kafka {{ $labels.resource_namespace }}/{{ $labels.name }} is deleted when its pod stops"
+          runbook: docs/monitoring/README.md#kafkavolumemarkedfordeletion
+      - alert: KafkaCertificateExpiring
+        expr: (strimzi_certificate_expiration_timestamp_ms / 1000 or skarab_operator_certificate_expiration_timestamp_seconds) - time() < 14 * 86400
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The certificate {{ $labels.cluster }}{{ $labels.secret }} {{ $labels.type }}{{ $labels.key }} expires in {{ $value | humanizeDuration }}"
+          runbook: docs/monitoring/README.md#kafkacertificateexpiring

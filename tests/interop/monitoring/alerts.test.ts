@@ -40,6 +40,11 @@ const healthy: Situation = {
   kafka_server_brokertopicmetrics_remotecopyerrors_total: '0x88 1x2',
   kafka_server_brokertopicmetrics_remotefetcherrors_total: '0x90',
   kafka_server_brokertopicmetrics_remotedeleteerrors_total: '0x90',
+  'skarab_operator_leader{instance="a"}': '1x90',
+  'skarab_operator_leader{instance="b"}': '0x90',
+  'strimzi_resource_state{name="a", reason="Pods"}': '_x80 0x9',
+  'strimzi_certificate_expiration_timestamp_ms{type="cluster-ca"}': '2000000000x90',
+  'skarab_operator_certificate_expiration_timestamp_seconds{secret="a"}': '2000000x90',
 };
 
 /** By alert: what differs from the healthy situation. */
@@ -66,6 +71,13 @@ const situations: Readonly<Record<string, Situation>> = {
   KafkaLocalRetentionBlocked: { skarab_tiered_blocked_replicas: '1x90' },
   KafkaRemoteStorageFailing: { kafka_server_brokertopicmetrics_remotefetcherrors_total: '0+1x90' },
   KafkaConsumerLagging: { 'kafka_consumergroup_group_max_lag_seconds{group="g"}': '1000x90' },
+  KafkaOperatorWithoutLeader: {
+    'skarab_operator_leader{instance="a"}': '1x10',
+    'skarab_operator_leader{instance="b"}': '0x10',
+  },
+  KafkaResourceNotReady: { 'strimzi_resource_state{name="a", reason="Pods"}': '0x90' },
+  KafkaVolumeMarkedForDeletion: { 'strimzi_resource_state{name="b", reason="VolumeMarkedForDeletion"}': '_x89 0x1' },
+  KafkaCertificateExpiring: { 'strimzi_certificate_expiration_timestamp_ms{type="cluster-ca"}': '1000000000x90' },
 };
 
 /** Returns promtool's test that after 90 minutes exactly these alerts fire. */
