@@ -47,7 +47,7 @@ const votersOf = async (cluster: OperatedCluster): Promise<{ id: number; directo
   JSON.parse(await statusOf(cluster, 'CurrentVoters'));
 const untilMessage = (cluster: OperatedCluster, pattern: RegExp) =>
   cluster.kubernetes.untilNo(async () => {
-    const message = await cluster.read('kafka/shop', '.status.conditions[0].message');
+    const message = await cluster.read('kafka/shop', '.status.conditions[*].message');
     return pattern.test(message) ? undefined : message;
   });
 

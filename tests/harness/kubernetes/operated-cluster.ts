@@ -113,7 +113,9 @@ export class OperatedCluster {
     return this.kubernetes.untilNo(async () => {
       const hasChanged = await isDone();
       const { metadata, status } = JSON.parse(await this.kubernetes.kubectl('get', `kafka/${name}`, '--output=json'));
-      const isReady = status?.observedGeneration === metadata.generation && status.conditions[0].type === 'Ready';
+      const types = status?.conditions.map(({ type }: { type: string }) => type) ?? [];
+      const isReady =
+        status?.observedGeneration === metadata.generation && types[0] === 'Ready' && !types.includes('Reconciling');
       return hasChanged && isReady ? undefined : JSON.stringify(status?.conditions ?? 'no status');
     });
   }

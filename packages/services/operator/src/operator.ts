@@ -8,6 +8,7 @@ import { HttpClient } from '@skarab/http-client';
 import { MetricsRegistry } from '@skarab/telemetry';
 import { CONTROLLERS } from './controllers/controllers.ts';
 import type { Installation } from './core/installation.ts';
+import type { KubeObject } from './core/objects.ts';
 import { CachedClient } from './host/cached-client.ts';
 import type { ClusterConnections } from './host/cluster-connection.ts';
 import type { Controller } from './host/controller.ts';
@@ -16,6 +17,7 @@ import { type ConnectionContext, TlsConnections } from './host/kafka/tls-connect
 import type { KubernetesApi } from './host/kubernetes-api.ts';
 import { LEASE_NAME, LeaderElector } from './host/leader-election.ts';
 import { Pki } from './host/pki.ts';
+import { countReconciliation, registerResourceMetrics } from './host/resource-metrics.ts';
 
 export interface OperatorOptions {
   readonly api: KubernetesApi;
@@ -45,6 +47,7 @@ export const POD_LABELS = { 'app.kubernetes.io/name': 'skarab-operator' };
 export class Operator implements AsyncDisposable {
   /** Rejects when the Lease is lost. The process must then exit, because another replica takes over. */
   readonly failed: Promise<never>;
+  readonly metrics = new MetricsRegistry();
   readonly #stop = new AbortController();
   readonly #manager: ControllerManager;
   readonly #connections: ClusterConnections;
@@ -77,18 +80,14 @@ export class Operator implements AsyncDisposable {
       pki: new Pki(clock, random, options.keyType),
     };
 
-    const metrics = new MetricsRegistry();
+    const { metrics } = this;
     metrics.gauge('skarab_operator_leader', 'Whether this replica is the elected leader.', () =>
       Number(this.#state !== 'waiting'),
     );
 
-    const onReconciled = (kind: string, hasFailed: boolean): void =>
-      metrics
-        .counter('skarab_operator_reconciliations_total', 'Reconciliations of custom resources, by kind and result.', {
-          kind,
-          result: hasFailed ? 'failure' : 'success',
-        })
-        .add(1);
+    const onReconciled = (resource: KubeObject, hasFailed: boolean): void =>
+      countReconciliation(metrics, resource, hasFailed);
+    registerResourceMetrics(metrics, context.objects, () => (this.#state === 'working' ? this.#manager.served() : []));
 
     this.#connections = connect(context);
     this.#manager = new ControllerManager(controllers, { ...context, connections: this.#connections, onReconciled });

@@ -116,7 +116,7 @@ test('an object of another owner is neither changed nor used', async (t) => {
     [PVC, 'data-c-a-1'],
   ] as const) {
     const world = new World(t, { killsOperator: false });
-    world.put(kind, name, { data: { a: 'Yg==' } }, { labels: { 'strimzi.io/cluster': 'c' } });
+    world.put(kind, name, { data: { a: 'Yg==' } }, { labels: { 'strimzi.io/cluster': kind === PVC ? 'other' : 'c' } });
     const before = world.api.find<never>(kind as never, 'ns', name);
     world.applyKafka();
     world.applyPool('a');

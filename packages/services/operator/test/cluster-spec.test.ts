@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { KAFKA_FIELDS } from '../src/core/cluster/field-support.ts';
 import { KAFKA, type KafkaResource, POOL, type PoolResource } from '../src/core/cluster/resources.ts';
 import { buildClusterSpec } from '../src/core/cluster/spec/cluster-spec.ts';
 import { parseRebalancerSettings } from '../src/core/cluster/spec/rebalancing.ts';
 import { InvalidResourceError } from '../src/core/conditions.ts';
+import { FieldValidator } from '../src/core/field-support.ts';
+import { securityContextsOf } from '../src/core/templates.ts';
 import { DUAL, INSTALLATION, PLAIN } from './simulator/world.ts';
 
 function specOf(kafka: object, pool: object = {}, others: object = {}) {
@@ -53,12 +56,24 @@ test('what is wrong, or would weaken security if it were dropped, is refused wit
     [/quotas plugin/, { quotas: { type: 'strimzi' } }],
     [/port of its own/, { listeners: [PLAIN, { ...PLAIN, name: 'other' }] }],
     [/needs tls: true/, withListener({ authentication: { type: 'tls' } })],
-    [/loadBalancerSourceRanges/, withListener({ type: 'nodeport', configuration: { loadBalancerSourceRanges: [] } })],
+    [
+      /loadBalancerSourceRanges/,
+      withListener({ type: 'nodeport', configuration: { loadBalancerSourceRanges: ['10.0.0.0/8'] } }),
+    ],
+    [/createBootstrapService/, withListener({ type: 'nodeport', configuration: { createBootstrapService: false } })],
+    [/bootstrap\.host/, withListener({ type: 'nodeport', configuration: { bootstrap: { host: 'a' } } })],
+    [/brokers\.nodePort/, withListener({ configuration: { brokers: [{ broker: 0, nodePort: 30_000 }] } })],
+    [
+      /sasl: true/,
+      withListener({ authentication: { type: 'custom', listenerConfig: { 'sasl.enabled.mechanisms': 'PLAIN' } } }),
+    ],
+    [/true or false as oauth\.check\.audience/, withOauth(`${OAUTH} oauth.check.audience=yes`)],
     [
       /my\.Handler/,
       withListener({
         authentication: {
           type: 'custom',
+          sasl: true,
           listenerConfig: { 'plain.sasl.server.callback.handler.class': 'my.Handler' },
         },
       }),
@@ -153,4 +168,45 @@ test('numbers of threads are no dynamic configurations, because Kafka would refu
 test('the largest long stays exact, although JSON has rounded it', () => {
   const { dynamic } = specOf({ config: { 'log.flush.interval.messages': 2 ** 63 } }).configuration;
   assert.deepEqual(dynamic, { 'log.flush.interval.messages': '9223372036854775807' });
+});
+
+test('a default that is spelled out is accepted', () => {
+  const configuration = {
+    createBootstrapService: true,
+    finalizers: [],
+    loadBalancerSourceRanges: [],
+    perBrokerLabelsTemplate: {},
+    bootstrap: { labels: {} },
+  };
+  const errorsOf = (watchedNamespace: string) => {
+    const entityOperator = { topicOperator: { watchedNamespace }, userOperator: { secretPrefix: '' } };
+    const { resource } = specOf(
+      { ...withListener({ configuration }), quotas: { type: 'kafka', excludedPrincipals: [] } },
+      {},
+      { entityOperator },
+    );
+    return new FieldValidator(KAFKA_FIELDS).validate(resource).errors.length;
+  };
+  assert.deepEqual([errorsOf('ns'), errorsOf('other')], [0, 1]);
+  specOf(withOauth(`${OAUTH} oauth.check.audience=false oauth.access.token.is.jwt=true`));
+});
+
+test('a retention in any unit is a dynamic configuration, unless a variable decides it', () => {
+  const dynamicOf = (config: object) => specOf({ config }).configuration.dynamic['log.retention.ms'];
+  assert.equal(dynamicOf({ 'log.retention.hours': 8760 }), '31536000000');
+  assert.equal(dynamicOf({ 'log.retention.hours': 1, 'log.retention.minutes': 2 }), '120000');
+  assert.equal(dynamicOf({ 'log.retention.hours': 1, 'log.retention.ms': 3 }), '3');
+  assert.equal(dynamicOf({ 'log.retention.hours': -1 }), '-1');
+  assert.equal(dynamicOf({ 'log.retention.hours': 1, 'log.retention.ms': '$'.concat('{strimzienv:A}') }), undefined);
+});
+
+test('a security context keeps the user unless it names one, and no default contradicts it', () => {
+  const seccompProfile = { type: 'Localhost' };
+  const { pod, container } = securityContextsOf(INSTALLATION, { securityContext: { seccompProfile } });
+  assert.partialDeepStrictEqual(pod, { runAsUser: 1001, fsGroup: 1001, runAsNonRoot: true, seccompProfile });
+  assert.ok(!('seccompProfile' in container));
+
+  const root = { securityContext: { runAsUser: 0 } };
+  for (const contexts of [securityContextsOf(INSTALLATION, root), securityContextsOf(INSTALLATION, {}, root)])
+    assert.doesNotMatch(JSON.stringify(contexts), /runAsNonRoot|capabilities/);
 });

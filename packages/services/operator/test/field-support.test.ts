@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 import { SERVED_KINDS } from '../src/chart.ts';
-import { FieldValidator, ignored, rejected, supported } from '../src/core/field-support.ts';
+import { FieldValidator, ignored, oneOf, rejected, supported } from '../src/core/field-support.ts';
 
 for (const { kind, fieldSupport } of SERVED_KINDS) {
   test(`every field of ${kind.kind} has a support level, and every entry names a field`, () => {
@@ -38,4 +38,23 @@ test('an ignored field warns once, and a refused or unknown one refuses', () => 
   const { warnings, errors } = table.validate({ apiVersion: '', kind: '', metadata: { name: '' }, spec });
   assert.deepEqual(warnings, [{ reason: 'IgnoredField', message: 'spec.list.c has no effect. Why.' }]);
   assert.match(errors.join('\n'), /^spec\.list\.new is unknown.*\nspec\.d is not supported\. Because\.$/);
+});
+
+test('an unknown value of a field or of a switch is rejected, and a field with fixed values must declare them', () => {
+  const validator = new FieldValidator({ 'list.type': oneOf('a,b'), mode: supported() });
+  const metadata = { name: '', annotations: { 'strimzi.io/managed': 'no' } };
+  const { errors } = validator.validate({
+    apiVersion: '',
+    kind: '',
+    metadata,
+    spec: { list: [{ type: 'a' }, { type: 'oauth' }] },
+  });
+  assert.deepEqual(errors, [
+    'spec.list.type cannot be "oauth". Use one of a, b.',
+    'The annotation strimzi.io/managed must be true or false.',
+  ]);
+  const schema = {
+    properties: { list: { items: { properties: { type: { enum: ['b', 'a'] } } } }, mode: { enum: ['c'] } },
+  };
+  assert.deepEqual(validator.compareWithSchema(schema), ['mode must declare the values c']);
 });

@@ -28,12 +28,17 @@ const namesOf = (world: World, kind: Kind): string[] =>
     .sort();
 const ONE = { replicas: 1 };
 
+function allocateNodePorts({ api }: World): void {
+  api.admit = (object) => {
+    const spec = object['spec'] as { type?: string } | undefined;
+    const ports = [{ nodePort: 30_000 + object.metadata.name.length }];
+    return spec?.type === 'NodePort' ? { ...object, spec: { ...spec, ports } } : object;
+  };
+}
+
 test('each type of listener gets its objects, its addresses and its names in the certificate', async (t) => {
   const world = new World(t, { killsOperator: false });
-  world.onChange = () => {
-    for (const name of namesOf(world, SERVICE).filter((one) => one.includes('-np-')))
-      world.put(SERVICE, name, { spec: { ports: [{ nodePort: 30_000 + name.length }] } });
-  };
+  allocateNodePorts(world);
 
   const listeners = [
     { ...PLAIN, networkPolicyPeers: [{ podSelector: {} }], configuration: { useServiceDnsDomain: true } },
@@ -155,8 +160,8 @@ test('a certificate has the Kubernetes nodes of all brokers, and an old name for
   });
 
   const world = new World(t, { killsOperator: false });
+  allocateNodePorts(world);
   world.onChange = () => {
-    for (const name of namesOf(world, SERVICE)) world.put(SERVICE, name, { spec: { ports: [{ nodePort: 30_000 }] } });
     for (const { config, files } of world.kafka.processes.values())
       assert.ok(
         new X509Certificate(files.chain).checkHost(/TLS-9093:..([^:]+)/.exec(config.get('advertised.listeners')!)![1]!),

@@ -46,6 +46,8 @@ export class Tenants {
   readonly api = new MemoryApi(systemClock);
   readonly kafka: Kafka;
   readonly admin: Admin;
+  /** The Admin clients of the clusters other than `c`, by name. */
+  readonly others = new Map<string, Admin>();
   signer: Signer | undefined;
   request: HttpClient['request'] = () => Promise.reject(new Error('no worker runs'));
   #operator: Operator | undefined;
@@ -138,7 +140,7 @@ export class Tenants {
         (loading ??= import('@skarab/rebalancer/engine').then(({ Rebalancer }) => new Rebalancer({ kafka, settings }))),
     };
     return {
-      to: async () => connection,
+      to: async (_, name) => ({ ...connection, admin: this.others.get(name) ?? admin }),
       nodes: () => assert.fail(),
       forget: () => {},
       close: async () => (await loading)?.close(),

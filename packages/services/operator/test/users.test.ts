@@ -2,22 +2,25 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { after, type TestContext, test } from 'node:test';
 import { createSecureContext } from 'node:tls';
+import { seededRandom } from '@skarab/base';
 import { startBroker } from '@skarab/testing';
 import { until } from '../../../../tests/harness/eventually.ts';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import { Names, OPERATOR_NAME } from '../src/core/cluster/names.ts';
-import { SECRET } from '../src/core/kinds.ts';
+import { KAFKA } from '../src/core/cluster/resources.ts';
+import { POD_SET, SECRET } from '../src/core/kinds.ts';
 import { secretData, secretText } from '../src/core/secrets.ts';
+import { TOPIC } from '../src/core/topic/resource.ts';
 import { aclSteps, buildAclBindings } from '../src/core/user/acls.ts';
 import { checkPasswordSource, checkPrivileges } from '../src/core/user/privilege-checks.ts';
-import { USER } from '../src/core/user/resource.ts';
+import { USER, usernameOf } from '../src/core/user/resource.ts';
 import { becomes, NAMESPACE, newSigner, Tenants } from './tenants.ts';
 
-const broker = await startBroker({
-  config: {
-    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-    'super.users': 'User:ANONYMOUS',
-  },
-});
+const AUTHORIZED = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+};
+const broker = await startBroker({ config: AUTHORIZED });
 after(() => broker.close());
 
 async function start(t: TestContext, kafka: object = { authorization: { type: 'simple' } }): Promise<Tenants> {
@@ -201,13 +204,15 @@ test('a password comes only from a Secret of the same namespace that belongs to 
   putSecret(view, 'authority', { k: 'key' }, { annotations: { 'skarab.io/owner': 'Kafka/c' } });
   putSecret(view, 'c-cluster-ca', { k: 'a key that a user has brought' });
   putSecret(view, 'eve', { k: 'key' }, { annotations: { 'skarab.io/owner': 'KafkaUser/eve' } });
-  putSecret(view, 'own', { k: 'a"b' });
+  putSecret(view, 'unlabelled', { k: 'of a database' });
+  putSecret(view, 'own', { k: 'a"b' }, { labels: { 'strimzi.io/cluster': 'c' } });
 
   for (const [name, condition] of [
     ['far', /MissingSecret/],
     ['authority', /belongs to a Kafka/],
     ['c-cluster-ca', /belongs to a Kafka/],
     ['eve', /credentials of something else/],
+    ['unlabelled', /needs the label/],
     ['own', /^Ready/],
   ] as const) {
     from(name);
@@ -245,16 +250,125 @@ test("no user becomes one of the operator's own super users, whatever its name",
   }
 });
 
-test('with restrict-users, a user gets no Secret without a label, no name of a super user, and no power over the cluster', () => {
-  const kafka = {
-    metadata: { name: 'c', annotations: { 'skarab.io/restrict-users': 'true' } },
-    spec: { kafka: { authorization: { type: 'simple', superUsers: ['root'] } } },
-  } as never;
+test('by default, a user gets no Secret without a label, no name of a super user, and no power over the cluster', () => {
+  const kafkaWith = (annotations: object) =>
+    ({
+      metadata: { name: 'c', annotations },
+      spec: { kafka: { authorization: { type: 'simple', superUsers: ['CN=root'] } } },
+    }) as never;
+  const kafka = kafkaWith({ 'skarab.io/admin-users': 'ops, boss' });
   const secretWith = (labels: object) => ({ metadata: { name: 'any', labels } }) as never;
   const onCluster = (operation: string) => [{ resourceType: 'CLUSTER', permissionType: 'ALLOW', operation }] as never;
   checkPasswordSource(secretWith({ 'strimzi.io/cluster': 'c' }), 'dan', kafka);
-  checkPrivileges('dan', onCluster('DESCRIBE'), kafka);
-  assert.throws(() => checkPasswordSource(secretWith({}), 'dan', kafka), /needs the label/);
-  assert.throws(() => checkPrivileges('root', [], kafka), /super user/);
-  assert.throws(() => checkPrivileges('dan', onCluster('ALTER_CONFIGS'), kafka), /only Describe/);
+  checkPrivileges('dan', 'dan', onCluster('DESCRIBE'), kafka);
+  checkPrivileges('boss', 'boss', onCluster('ALL'), kafka);
+  assert.throws(() => checkPasswordSource(secretWith({}), 'dan', kafkaWith({})), /needs the label/);
+  assert.throws(() => checkPrivileges('root', 'CN=root', [], kafkaWith({})), /super user/);
+  assert.throws(() => checkPrivileges('dan', 'dan', onCluster('ALTER_CONFIGS'), kafka), /add dan to the annotation/);
+
+  const open = kafkaWith({ 'skarab.io/restrict-users': 'false' });
+  checkPasswordSource(secretWith({}), 'dan', open);
+  checkPrivileges('root', 'CN=root', onCluster('ALL'), open);
 });
+
+test('a Secret that is restored without its annotations keeps its password', async (t) => {
+  const view = await start(t);
+  view.put(USER, 'fay', { authentication: SCRAM });
+  await view.reaches(USER, 'fay');
+  const { metadata, data } = view.find(SECRET, 'fay')!;
+  await view.remove(USER, 'fay');
+  view.api.put({ ...SECRET, metadata: { namespace: NAMESPACE, name: 'fay', labels: metadata.labels! }, data: data! });
+  view.put(USER, 'fay', { authentication: SCRAM });
+  await view.reaches(USER, 'fay');
+  assert.deepEqual(view.find(SECRET, 'fay')!.data, data);
+});
+
+test('an unchanged user adds no record to the metadata log', async (t) => {
+  await using own = await startBroker({ config: { 'metadata.max.idle.interval.ms': 0 } });
+  const view = await new Tenants(t, own.bootstrapServers).start();
+  view.put(USER, 'gus', { authentication: SCRAM });
+  await view.reaches(USER, 'gus');
+  const { highWatermark } = await view.admin.describeMetadataQuorum();
+  await view.reconcile(USER, 'gus');
+  assert.equal((await view.admin.describeMetadataQuorum()).highWatermark, highWatermark);
+});
+
+test('beside Strimzi, the users and topics of a deleted Kafka lose their finalizers, and those of Strimzi keep theirs', async (t) => {
+  const view = new Tenants(t, broker.bootstrapServers);
+  view.api.missingKinds.delete(POD_SET.kind);
+  view.put(KAFKA, 'c', undefined, { labels: { 'skarab.io/operator': 'true' } });
+  view.put(
+    TOPIC,
+    'theirs',
+    {},
+    { labels: { 'strimzi.io/cluster': 'gone' }, finalizers: ['strimzi.io/topic-operator'] },
+  );
+  await view.start();
+  view.put(USER, 'hal', { authentication: SCRAM });
+  view.put(TOPIC, 'ours', {});
+  await Promise.all([view.reaches(USER, 'hal'), view.reaches(TOPIC, 'ours')]);
+
+  await view.stop();
+  view.api.remove(view.find(KAFKA, 'c')!);
+  view.api.remove(view.find(TOPIC, 'theirs')!);
+  await view.start();
+  await Promise.all([view.remove(USER, 'hal'), view.remove(TOPIC, 'ours')]);
+  assert.equal(view.find(TOPIC, 'theirs')?.metadata.finalizers?.length, 1);
+});
+
+for (const seed of seeds(2)) {
+  test(`after random moves, edits and deletions, each principal has exactly what its user asks for (seed ${seed})`, async (t) => {
+    await using other = await startBroker({ config: AUTHORIZED });
+    const spec = { kafka: { listeners: [], authorization: { type: 'simple' } } };
+    const [view, random, name] = [await start(t), seededRandom(seed), `random-${seed}`];
+    const second = new Tenants(t, other.bootstrapServers);
+    view.others.set('d', second.admin);
+    view.put(KAFKA, 'd', spec);
+    const pick = <Item>(...items: Item[]): Item => items[random.int(items.length)]!;
+    const user = () => view.find(USER, name);
+
+    const put = () =>
+      view.put(
+        USER,
+        name,
+        {
+          authentication: { type: pick('scram-sha-512', 'tls') },
+          authorization: { type: 'simple', acls: [READ] },
+          quotas: { producerByteRate: 1 },
+        },
+        { labels: { 'strimzi.io/cluster': pick('c', 'c', 'd', 'd', 'none') } },
+      );
+    const remove = (isForced: boolean) => () => void (user() && view.api.remove(user()!, isForced));
+    const withoutKafka = (change: () => void) => async () => {
+      view.api.remove(view.find(KAFKA, 'd')!);
+      change();
+      await view.start();
+      if (user()?.metadata.deletionTimestamp) await until(() => user() === undefined, 'the user has gone');
+      await view.stop();
+      view.put(KAFKA, 'd', spec);
+    };
+
+    for (let round = 0; round < 12; round++) {
+      await view.stop();
+      await pick(put, put, put, remove(false), remove(true), withoutKafka(remove(false)))();
+      await view.start();
+      await until(() => user()?.metadata.deletionTimestamp === undefined, 'the user has gone');
+
+      for (const [cluster, tenants] of [
+        ['c', view],
+        ['d', second],
+      ] as const) {
+        for (const principal of [name, `CN=${name}`]) {
+          const isClaimed =
+            user()?.metadata.labels?.['strimzi.io/cluster'] === cluster && usernameOf(user()!) === principal;
+          const all = {
+            acls: ['ALLOW READ TOPIC PREFIXED a'],
+            quotas: { producer_byte_rate: 1 },
+            hasPassword: principal === name,
+          };
+          await becomes(() => permissionsOf(tenants, principal), isClaimed ? all : NOTHING);
+        }
+      }
+    }
+  });
+}

@@ -13,6 +13,7 @@ import { until } from '../../../../tests/harness/eventually.ts';
 import { buildConnector, decideAutoRestart } from '../src/core/connect/connector.ts';
 import { buildMirrorMaker } from '../src/core/connect/mirrors.ts';
 import { CONNECT, CONNECTOR, MIRROR_MAKER, type MirrorResource } from '../src/core/connect/resources.ts';
+import { connectWorkload } from '../src/core/connect/workers.ts';
 import { CONFIG_MAP, NETWORK_POLICY, SECRET } from '../src/core/kinds.ts';
 import { secretData, secretText } from '../src/core/secrets.ts';
 import { buildSecurityConfig } from '../src/core/workload/client.ts';
@@ -73,7 +74,8 @@ test('a connector is created, stopped, reset, restarted and deleted, and is not 
   await writeFile(file, 'tea\n');
 
   const build = { output: {}, plugins: [{ name: 'file', artifacts: [{ artifact: 'connect-file' }] }] };
-  view.put(CONNECT, 'c', { replicas: 1, build, ...groupOf('connect') });
+  const template = { connectContainer: { volumeMounts: [{ name: 'files', mountPath: '/mnt' }] } };
+  view.put(CONNECT, 'c', { replicas: 1, build, template, ...groupOf('connect') });
   view.put(CONNECTOR, 'lines', {
     class: 'FileStreamSource',
     config: { file, topic: 'lines', 'db.password': 'secret' },
@@ -89,6 +91,9 @@ test('a connector is created, stopped, reset, restarted and deleted, and is not 
   await until(() => view.find(NETWORK_POLICY, 'c-connect'), 'the policy');
   await broker.waitForMessages('lines', 1, { timeoutMs: 60_000 });
   calls.length = 0;
+  await view.reconcile(CONNECTOR, 'lines');
+  await view.stop();
+  await view.start();
   await view.reconcile(CONNECTOR, 'lines');
   assert.deepEqual(calls, []);
 
@@ -238,4 +243,57 @@ test('a failed connector restarts after 0, 2 and 6 minutes, up to its limit', ()
     former = next;
   }
   assert.deepEqual(restarts, [0, 2, 8]);
+});
+
+test("connectors read only the mounts and variables of the template that the workers' own configuration does not use", () => {
+  const variable = (provider: string) => `$\{${provider}:KEY_PASSWORD}`;
+  const connectContainer = {
+    env: [{ name: 'DB_PASSWORD' }, { name: 'KEY_PASSWORD' }],
+    volumeMounts: ['/mnt/key', '/mnt/keystore', '/mnt/plugins'].map((mountPath) => ({ mountPath })),
+  };
+  const config = {
+    'ssl.keystore.location': '/mnt/keystore/worker.p12',
+    'ssl.keystore.password': variable('strimzienv'),
+  };
+  const fileOf = (fields: object) => {
+    const spec = {
+      ...groupOf('a'),
+      authentication: { type: 'custom', config },
+      config: { 'plugin.path': '/mnt/plugins' },
+      ...fields,
+    };
+    return connectWorkload({ metadata: { name: 'a' }, spec } as never, new Map()).files['service.properties']!;
+  };
+  const accessOf = (file: Record<string, string>) => [
+    file['connector.allowed.paths'],
+    file['config.providers.strimzienv.param.allowlist.pattern'],
+  ];
+
+  assert.deepEqual(accessOf(fileOf({})), [undefined, undefined]);
+  assert.deepEqual(accessOf(fileOf({ template: { connectContainer } })), ['/mnt/key', 'DB_PASSWORD']);
+  assert.equal(fileOf({})['ssl.keystore.password'], variable('strimziworkerenv'));
+  assert.equal(
+    accessOf(fileOf({ template: { connectContainer }, config: { 'connector.allowed.paths': '/mnt/a' } }))[0],
+    '/mnt/a',
+  );
+});
+
+test('a connector that moves to another KafkaConnect is deleted from the former one', async (t) => {
+  const view = await start(t);
+  const calls: string[] = [];
+  view.request = async (url, request) => {
+    calls.push(`${request?.method} ${url}`);
+    return { ok: false, status: 404 } as never;
+  };
+  view.put(
+    CONNECT,
+    'c',
+    { replicas: 1, ...groupOf('c') },
+    { annotations: { 'strimzi.io/use-connector-resources': 'true' } },
+  );
+  view.put(CONNECTOR, 'a', { class: 'A' });
+  await view.reaches(CONNECTOR, 'a', /ConnectorState/);
+  view.put(CONNECTOR, 'a', undefined, { labels: { 'strimzi.io/cluster': 'other' } });
+  await view.reaches(CONNECTOR, 'a', /There is none named other/);
+  assert.equal(calls.at(-1), 'DELETE http://c-connect-api.ns.svc:8083/connectors/a');
 });

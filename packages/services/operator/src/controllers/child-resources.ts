@@ -3,8 +3,8 @@
  */
 import { KAFKA, type KafkaResource } from '../core/cluster/resources.ts';
 import { InvalidResourceError } from '../core/conditions.ts';
-import { type Kind, type KubeObject, labelOf } from '../core/objects.ts';
-import { CLUSTER_LABEL } from '../core/ownership.ts';
+import { annotationOf, type Kind, type KubeObject, labelOf } from '../core/objects.ts';
+import { APPLIED_TO, CLUSTER_LABEL } from '../core/ownership.ts';
 import type { ClusterConnection } from '../host/cluster-connection.ts';
 import type { ReconcileContext } from '../host/controller.ts';
 
@@ -77,10 +77,14 @@ export class Finalizer {
    * @throws ApiError 409 if the resource has changed since it was read.
    */
   async set(resource: KubeObject, isWanted: boolean, { objects }: ReconcileContext): Promise<void> {
-    if (this.isOn(resource) === isWanted) return;
+    const parent = isWanted ? labelOf(resource, CLUSTER_LABEL) : undefined;
+    if (this.isOn(resource) === isWanted && annotationOf(resource, APPLIED_TO) === parent) return;
     const { finalizers = [], resourceVersion } = resource.metadata;
-    const next = isWanted ? [...finalizers, this.#name] : finalizers.filter((name) => name !== this.#name);
-    await objects.patch(this.#kind, resource, { metadata: { resourceVersion, finalizers: next } });
+    const next = isWanted
+      ? [...new Set([...finalizers, this.#name])]
+      : finalizers.filter((name) => name !== this.#name);
+    const annotations = { [APPLIED_TO]: parent ?? null };
+    await objects.patch(this.#kind, resource, { metadata: { resourceVersion, finalizers: next, annotations } });
   }
 
   /**

@@ -54,6 +54,11 @@ export class ConnectApi {
     ]?.topics.sort();
   }
 
+  /** Records that an earlier operator process has sent this configuration, so that the connector is not restarted. */
+  assumeSent({ name, config }: Connector): void {
+    if (this.#written.size < MAX_REMEMBERED) this.#written.set(this.#url + pathOf(name), config);
+  }
+
   /** Deletes a connector. Kafka Connect keeps its offsets. */
   async delete(name: string): Promise<void> {
     await this.#call('DELETE', pathOf(name));

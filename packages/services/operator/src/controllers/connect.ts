@@ -11,8 +11,11 @@ import {
 } from '../core/connect/resources.ts';
 import { CONNECT_WORKERS, connectWorkload, USES_RESOURCES, usesConnectorResources } from '../core/connect/workers.ts';
 import { CONFIG_MAP } from '../core/kinds.ts';
+import { annotationOf, isAnnotated, labelOf } from '../core/objects.ts';
+import { APPLIED_TO, CLUSTER_LABEL } from '../core/ownership.ts';
 import { urlOf } from '../core/workload/render.ts';
 import type { Controller, ReconcileContext, ReconcileResult } from '../host/controller.ts';
+import { PAUSE } from '../host/reconciliation.ts';
 import { Finalizer, parentOf, removeAnnotations, requireParent } from './child-resources.ts';
 import { ConnectApi } from './connect-api.ts';
 import { readSecrets, runWorkload, WORKLOAD_KINDS, watchingSecrets } from './workloads.ts';
@@ -50,8 +53,12 @@ export const connectorController: Controller<ConnectorResource> = {
   parent: CONNECT,
   owns: [CONFIG_MAP],
   reconcile: reconcileConnector,
-  maintain: (resource, context) => FINALIZER.dropIfOrphan(CONNECT, resource, context),
+  async maintain(resource, context) {
+    if (isAnnotated(resource, PAUSE) || !(await leaveFormerWorkers(resource, context)))
+      await FINALIZER.dropIfOrphan(CONNECT, resource, context);
+  },
   async finalize(resource, context) {
+    if (await leaveFormerWorkers(resource, context)) return undefined;
     const connect = parentOf(CONNECT, resource, context);
     if (FINALIZER.isOn(resource) && connect !== undefined && usesConnectorResources(connect)) {
       checkWorkers(connect);
@@ -61,6 +68,20 @@ export const connectorController: Controller<ConnectorResource> = {
     return undefined;
   },
 };
+
+/**
+ * Deletes a connector whose label has changed from its former KafkaConnect, and removes its finalizer. Otherwise both
+ * would copy the same records. Resolves with false if the label has not changed.
+ */
+async function leaveFormerWorkers(resource: ConnectorResource, context: ReconcileContext): Promise<boolean> {
+  const name = annotationOf(resource, APPLIED_TO);
+  if (name === undefined || name === labelOf(resource, CLUSTER_LABEL)) return false;
+  const former = context.objects.get(CONNECT, context.namespace, name);
+  if (former !== undefined && !former.metadata.deletionTimestamp && usesConnectorResources(former))
+    await connectApiFor(former, context).delete(resource.metadata.name);
+  await FINALIZER.set(resource, false, context);
+  return true;
+}
 
 function checkWorkers(connect: ConnectResource): void {
   const { name } = connect.metadata;
@@ -74,6 +95,7 @@ function checkWorkers(connect: ConnectResource): void {
 }
 
 async function reconcileConnector(resource: ConnectorResource, context: ReconcileContext): Promise<ReconcileResult> {
+  if (await leaveFormerWorkers(resource, context)) return { requeueAfterMs: 0 };
   const connect = requireParent(CONNECT, resource, context);
   checkWorkers(connect);
   const { name, annotations = {} } = resource.metadata;
@@ -81,6 +103,10 @@ async function reconcileConnector(resource: ConnectorResource, context: Reconcil
   await FINALIZER.set(resource, true, context);
 
   const api = connectApiFor(connect, context);
+  // The status remembers across restarts of the operator that the worker has the secrets of this generation.
+  const { observedGeneration, conditions } = resource.status ?? {};
+  if (observedGeneration === resource.metadata.generation && conditions?.[0]?.type === READY.type)
+    api.assumeSent(connector);
   const { status: connectorStatus, problem, autoRestart } = await api.apply(connector, resource.status?.autoRestart);
   const commands: Record<string, (value: string) => Promise<void>> = {
     'strimzi.io/restart': async (options) => (options === 'false' ? undefined : api.restart(name, options)),

@@ -40,8 +40,8 @@ export const warning = ({ reason, message }: Notice): Condition => ({
 });
 
 /**
- * Sets each condition's `lastTransitionTime`. A condition with the same type, status and reason as before keeps its
- * time.
+ * Sets the `lastTransitionTime` of each condition that has none. A condition with the same type, status and reason as
+ * before keeps its time.
  */
 export function withTimes(next: readonly Condition[], previous: readonly Condition[], nowMs: number): Condition[] {
   return next.map((condition) => {
@@ -49,6 +49,6 @@ export function withTimes(next: readonly Condition[], previous: readonly Conditi
       ({ type, status, reason }) =>
         type === condition.type && status === condition.status && reason === condition.reason,
     );
-    return { ...condition, lastTransitionTime: same?.lastTransitionTime ?? formatTimestamp(nowMs) };
+    return { lastTransitionTime: same?.lastTransitionTime ?? formatTimestamp(nowMs), ...condition };
   });
 }

@@ -3,12 +3,16 @@
  * validates resources against these declarations.
  */
 import type { Notice } from './conditions.ts';
-import { isRecord, type Resource } from './objects.ts';
+import { isRecord, isSame, type Resource } from './objects.ts';
 
 export interface FieldSupport {
   readonly kind: 'supported' | 'ignored' | 'rejected';
   /** An explanation in whole sentences, which appears in the status condition and in the manual. */
   readonly text: string;
+  /** The values that a supported field can have. Any other value is rejected. */
+  readonly values?: readonly string[];
+  /** Whether the value of a rejected field only spells out its default, and is therefore accepted. */
+  readonly isDefault?: ((value: unknown, resource: Resource) => boolean) | undefined;
 }
 
 /**
@@ -19,10 +23,23 @@ export interface FieldSupport {
 export type FieldSupportMap = Readonly<Record<string, FieldSupport>>;
 
 export const supported = (text = ''): FieldSupport => ({ kind: 'supported', text });
+/**
+ * Declares a supported field with a fixed set of values, separated by commas. The CRD cannot be relied on to check
+ * them: it may be Strimzi's, and serve other versions with other values.
+ */
+export const oneOf = (values: string, text = ''): FieldSupport => ({ ...supported(text), values: values.split(',') });
 /** Declares a field that has no effect. Setting it adds a Warning condition. */
 export const ignored = (text: string): FieldSupport => ({ kind: 'ignored', text });
 /** Declares an unsupported field. Setting it makes the resource NotReady, and the operator changes nothing. */
-export const rejected = (text: string): FieldSupport => ({ kind: 'rejected', text });
+export const rejected = (text: string, isDefault?: FieldSupport['isDefault']): FieldSupport => ({
+  kind: 'rejected',
+  text,
+  isDefault,
+});
+
+/** The annotations that switch something on or off. A mistyped value must not count as either. */
+const SWITCHES =
+  /^(strimzi\.io\/(pause-reconciliation|managed|use-connector-resources|skip-broker-scaledown-check)|skarab\.io\/(restrict-users|allow-data-loss|drop-old-clients-ca))$/;
 
 /** Returns the same entries with `path` as a prefix. */
 export const nestedIn = (path: string, fieldSupport: FieldSupportMap): FieldSupportMap =>
@@ -63,33 +80,55 @@ export class FieldValidator {
       } else if (support === undefined)
         errors.add(`spec.${path} is unknown to this version of the operator; remove it.`);
       else if (support.kind === 'ignored') warnings.add(`spec.${path} has no effect. ${support.text}`);
-      else if (support.kind === 'rejected') errors.add(`spec.${path} is not supported. ${support.text}`);
+      else if (support.kind === 'rejected' && !isEmpty(value) && !support.isDefault?.(value, resource))
+        errors.add(`spec.${path} is not supported. ${support.text}`);
+
+      const { values } = this.#byPath.get(path) ?? {};
+      for (const one of [value].flat())
+        if (values?.includes(one as string) === false)
+          errors.add(`spec.${path} cannot be ${JSON.stringify(one)}. Use one of ${values.join(', ')}.`);
     };
     visit(resource.spec, '', undefined);
+    for (const [name, value] of Object.entries(resource.metadata.annotations ?? {}))
+      if (SWITCHES.test(name) && !/^(true|false)$/i.test(value))
+        errors.add(`The annotation ${name} must be true or false.`);
     return { warnings: [...warnings].map((message) => ({ reason: 'IgnoredField', message })), errors: [...errors] };
   }
 
   /**
-   * Compares the table with the CRD schema of `spec`. Returns one line for each field without an entry, and for each
-   * entry without a field.
+   * Compares the table with the CRD schema of `spec`. Returns one line for each field without an entry or with other
+   * values, and for each entry without a field.
    */
   compareWithSchema(schema: Schema): string[] {
     const unused = new Set(this.#byPath.keys());
-    const visit = ({ items, properties = items?.properties }: Schema, path: string, hasEntry: boolean): string[] => {
-      const isCovered = unused.delete(path) || hasEntry;
-      if (properties === undefined) return isCovered ? [] : [`${path} has no support level`];
-      return Object.entries(properties).flatMap(([name, field]) => visit(field, join(path, name), isCovered));
+    const visit = (field: Schema, path: string, inherited: FieldSupport | undefined): string[] => {
+      const { items, properties = items?.properties, enum: values = items?.enum } = field;
+      const support = this.#byPath.get(path) ?? inherited;
+      unused.delete(path);
+      if (properties !== undefined)
+        return Object.entries(properties).flatMap(([name, inner]) => visit(inner, join(path, name), support));
+      if (support === undefined) return [`${path} has no support level`];
+      const isChecked =
+        support.kind !== 'supported' ||
+        NOT_INTERPRETED.test(path) ||
+        isSame(values?.toSorted(), support.values?.toSorted());
+      return isChecked ? [] : [`${path} must declare the values ${values}`];
     };
-    return [...visit(schema, '', false), ...[...unused].map((path) => `${path} is not a field`)];
+    return [...visit(schema, '', undefined), ...[...unused].map((path) => `${path} is not a field`)];
   }
 }
+
+/** The fields with fixed values that the operator does not interpret. Kubernetes checks those that are passed on. */
+const NOT_INTERPRETED = /(ipFamilies|ipFamilyPolicy|externalTrafficPolicy|dnsPolicy|emptyDir\.medium|artifacts\.\w+)$/;
 
 /** The subset of an OpenAPI schema that is needed to list its fields. */
 export interface Schema {
   readonly properties?: Readonly<Record<string, Schema>> | undefined;
   readonly items?: Schema;
+  readonly enum?: readonly string[] | undefined;
 }
 
+const isEmpty = (value: unknown): boolean => value === '' || (Array.isArray(value) && value.length === 0);
 const join = (path: string, name: string): string => (path === '' ? name : `${path}.${name}`);
 
 const WORDS = { supported: 'supported', ignored: 'ignored', rejected: 'rejected' } as const;

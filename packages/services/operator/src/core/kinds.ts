@@ -1,5 +1,5 @@
 /** The built-in Kubernetes kinds that the operator uses, with only the fields that it reads. */
-import { type Condition, type DataObject, defineKind, type KubeObject, type StringMap } from './objects.ts';
+import { type Condition, type DataObject, defineKind, type Kind, type KubeObject, type StringMap } from './objects.ts';
 
 interface ContainerState {
   readonly running?: object;
@@ -8,7 +8,10 @@ interface ContainerState {
 }
 
 export interface Pod extends KubeObject {
-  readonly spec?: { readonly nodeName?: string };
+  readonly spec?: {
+    readonly nodeName?: string;
+    readonly containers?: readonly { readonly name?: string; readonly image?: string }[];
+  };
   readonly status?: {
     readonly phase?: string;
     readonly podIP?: string;
@@ -22,7 +25,12 @@ export interface Pod extends KubeObject {
 }
 
 export interface Pvc extends KubeObject {
-  readonly spec?: { readonly storageClassName?: string; readonly resources?: { readonly requests?: StringMap } };
+  readonly spec?: {
+    readonly storageClassName?: string;
+    readonly volumeName?: string;
+    readonly selector?: object;
+    readonly resources?: { readonly requests?: StringMap };
+  };
   readonly status?: { readonly phase?: string; readonly conditions?: readonly Condition[] };
 }
 
@@ -68,5 +76,10 @@ export const TLS_ROUTE = defineKind('gateway.networking.k8s.io/v1', 'TLSRoute');
 
 /** The API group and version of Strimzi's custom resources. */
 export const STRIMZI_API = 'kafka.strimzi.io/v1';
+/**
+ * Returns the version `v1beta2` of one of Strimzi's kinds, which the CRDs of Strimzi 0.49 to 0.51 serve beside `v1`.
+ */
+export const legacyKind = <Type extends KubeObject>(kind: Kind<Type>): Kind<Type> | undefined =>
+  kind.apiVersion === STRIMZI_API ? { ...kind, apiVersion: `${STRIMZI_API}beta2` } : undefined;
 /** Only Strimzi installs this CRD, so its presence shows that Strimzi is installed. */
 export const POD_SET = defineKind('core.strimzi.io/v1', 'StrimziPodSet');

@@ -7,6 +7,7 @@ import {
   annotationOf,
   type DataObject,
   digestOf,
+  isRecord,
   isSame,
   type KubeObject,
   labelOf,
@@ -25,6 +26,12 @@ export const CLUSTER_LABEL = 'strimzi.io/cluster';
  * `true`.
  */
 export const SERVED_LABEL = 'skarab.io/operator';
+/**
+ * The annotation of a topic, user or connector that names the parent in which the operator has something to clean up.
+ * It is set and removed with the finalizer, and so tells the operator's KafkaTopics from Strimzi's, which have the same
+ * finalizer.
+ */
+export const APPLIED_TO = 'skarab.io/applied-to';
 const MANAGER_LABEL = 'app.kubernetes.io/managed-by';
 const INSTANCE_LABEL = 'app.kubernetes.io/instance';
 /**
@@ -38,6 +45,24 @@ const REVISION = 'skarab.io/revision';
  * only the listed keys.
  */
 const KEYS = 'skarab.io/keys';
+/**
+ * An annotation with the digest of what the API server has made of the operator's last write, with its defaults and the
+ * changes of admission webhooks. Only objects that differ from the desired state have it.
+ */
+const ADMITTED = 'skarab.io/admitted';
+/** The annotation by which `kubectl rollout restart` restarts pods. Removing it would restart them again. */
+const RESTARTED_AT = 'kubectl.kubernetes.io/restartedAt';
+
+/**
+ * The annotations that stop Argo CD, Flux and Helm from deleting an object. Argo CD prunes every object that has the
+ * label `app.kubernetes.io/instance` of an application and no owner.
+ */
+const NOT_PRUNED = {
+  'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
+  'argocd.argoproj.io/compare-options': 'IgnoreExtraneous',
+  'kustomize.toolkit.fluxcd.io/prune': 'disabled',
+  'helm.sh/resource-policy': 'keep',
+};
 
 /**
  * Labels with these prefixes are not copied from a resource to its objects. A GitOps tool would delete an object that
@@ -72,16 +97,33 @@ export function isFromStrimzi(object: KubeObject, owner: KubeObject): boolean {
   );
 }
 
-/** Returns the objects that the operator or Strimzi has written for `owner`, keyed by `KIND/NAME`. */
+/**
+ * Whether the operator may manage an object for this resource. Backups often lack the annotations, so an object without
+ * an owner annotation is recognized by its owner reference or its labels. A PVC needs neither, because Strimzi's
+ * recovery procedure recreates PVCs with only their names.
+ */
+export function belongsTo(object: KubeObject, owner: KubeObject): boolean {
+  if (ownerOf(object) !== undefined) return isOwnedBy(object, owner);
+  const { name, ownerReferences = [] } = object.metadata;
+  if (isFromStrimzi(object, owner) || ownerReferences.some(({ uid }) => uid === owner.metadata.uid)) return true;
+
+  const cluster = labelOf(object, CLUSTER_LABEL);
+  if (object.kind === 'PersistentVolumeClaim' && cluster === undefined) return ownerReferences.length === 0;
+  if (object.kind !== 'PersistentVolumeClaim' && labelOf(object, 'strimzi.io/kind') !== owner.kind) return false;
+  return (owner.kind === 'KafkaUser' ? name : cluster) === owner.metadata.name;
+}
+
+/** Returns the objects that belong to `owner`, keyed by `KIND/NAME`. */
 export function belongingTo(owner: KubeObject, objects: readonly KubeObject[]): Map<string, KubeObject> {
-  const own = objects.filter((object) => isOwnedBy(object, owner) || isFromStrimzi(object, owner));
+  const own = objects.filter((object) => belongsTo(object, owner));
   return new Map(own.map((object) => [`${object.kind}/${object.metadata.name}`, object]));
 }
 
-/** @throws InvalidResourceError if neither this operator nor Strimzi has created the object for `owner`. */
+/** @throws InvalidResourceError if the object does not belong to `owner`. */
 export function checkOwner(object: KubeObject, owner: KubeObject): void {
-  if (isOwnedBy(object, owner) || isFromStrimzi(object, owner)) return;
-  const message = `The ${object.kind} ${object.metadata.name} exists and does not belong to this ${owner.kind}. Delete it, or choose another name.`;
+  if (belongsTo(object, owner)) return;
+  const restore = ownerOf(object) === undefined ? ' If it is from a backup, restore its labels too.' : '';
+  const message = `The ${object.kind} ${object.metadata.name} exists and does not belong to this ${owner.kind}.${restore} To keep both, give the ${owner.kind} another name.`;
   throw new InvalidResourceError(message, 'ObjectNotOwned');
 }
 
@@ -100,7 +142,8 @@ export function withOwnership<Type extends KubeObject>(object: Type, owner: Kube
     [INSTANCE_LABEL]: labelValue(name),
     [MANAGER_LABEL]: 'skarab-operator',
   };
-  const given = { ...object.metadata.annotations, [OWNER]: `${owner.kind}/${name}` };
+  const isKept = object.kind === 'PersistentVolumeClaim' || object.metadata.ownerReferences?.length === 0;
+  const given = { ...(isKept && NOT_PRUNED), ...object.metadata.annotations, [OWNER]: `${owner.kind}/${name}` };
 
   const annotations = {
     ...given,
@@ -115,17 +158,45 @@ export function withOwnership<Type extends KubeObject>(object: Type, owner: Kube
   return { ...object, metadata: { ...metadata, annotations: { ...annotations, [REVISION]: revision } } };
 }
 
+/** Returns the parts of an object that the operator manages, given the desired state. */
+function managedParts(object: KubeObject, wanted: KubeObject): object {
+  const { labels = {}, annotations = {}, finalizers = [] } = wanted.metadata;
+  const spec = (object as Manifest)['spec'];
+  return {
+    labels: Object.keys(labels)
+      .sort()
+      .map((key) => labelOf(object, key)),
+    annotations: Object.keys(annotations)
+      .sort()
+      .map((key) => annotationOf(object, key)),
+    finalizers: finalizers.map((name) => object.metadata.finalizers?.includes(name)),
+    owners: object.metadata.ownerReferences?.map(({ uid }) => uid) ?? [],
+    // Kubernetes itself completes the specs of pods and PVCs later, and most of their fields are immutable.
+    spec: wanted.kind === 'Pod' || wanted.kind === 'PersistentVolumeClaim' ? undefined : spec,
+  };
+}
+
 /**
- * Whether an object needs no update. It compares the digest of the previous desired state with that of the current
- * desired state. The actual fields are not compared, because an admission webhook may have changed them, which would
- * cause endless updates.
+ * Whether an object needs no update: it is the desired state, or what the API server has made of that state. So edits
+ * by others are reverted, while defaults and admission webhooks cause no endless updates.
  */
 export function isUpToDate(existing: KubeObject, wanted: KubeObject): boolean {
   return (
     annotationOf(existing, REVISION) === annotationOf(wanted, REVISION) &&
-    labelOf(existing, CLUSTER_LABEL) === labelOf(wanted, CLUSTER_LABEL) &&
-    isSame((existing as DataObject).data ?? {}, (wanted as DataObject).data ?? {})
+    isSame((existing as DataObject).data ?? {}, (wanted as DataObject).data ?? {}) &&
+    missingAdmission(existing, wanted) === undefined
   );
+}
+
+/**
+ * Returns the annotation that accepts `written` as the result of writing `wanted`, or undefined if the object needs
+ * none or already has it.
+ */
+export function missingAdmission(written: KubeObject, wanted: KubeObject): StringMap | undefined {
+  const parts = managedParts(written, wanted);
+  if (isSame(parts, managedParts(wanted, wanted))) return undefined;
+  const digest = digestOf(parts);
+  return annotationOf(written, ADMITTED) === digest ? undefined : { [ADMITTED]: digest };
 }
 
 /**
@@ -144,13 +215,34 @@ export function mergeUpdate(existing: KubeObject, wanted: KubeObject): Manifest 
     finalizers: [...new Set([existing, wanted].flatMap((object) => object.metadata.finalizers ?? []))],
   };
   const [before, after] = [existing, wanted].map((object) => (object as Manifest)['spec'] as Record<string, unknown>);
-  return { ...existing, ...wanted, metadata, spec: mergedSpec(wanted.kind, before!, after!) };
+  // Some load balancer controllers, such as kube-vip's, write the address into the spec. Reverting that would never
+  // end.
+  const isRepair = annotationOf(existing, REVISION) === annotationOf(wanted, REVISION);
+  const assigned = isRepair &&
+    after?.['type'] === 'LoadBalancer' && { loadBalancerIP: after['loadBalancerIP'] ?? before?.['loadBalancerIP'] };
+  return {
+    ...existing,
+    ...wanted,
+    metadata,
+    spec: assigned ? { ...after, ...assigned } : mergedSpec(wanted.kind, before!, after!),
+  };
 }
 
 function mergedSpec(kind: string, before: Record<string, unknown>, after: Record<string, unknown>): unknown {
   if (kind === 'Pod') return before;
   if (kind === 'Route') return { ...after, host: after['host'] ?? before['host'] };
+  if (kind === 'StatefulSet') return { ...after, template: withRestartTime(before['template'], after['template']) };
   if (kind !== 'PersistentVolumeClaim') return after;
   const volumeAttributesClassName = after['volumeAttributesClassName'] ?? before['volumeAttributesClassName'];
   return { ...before, resources: after['resources'], volumeAttributesClassName };
+}
+
+function withRestartTime(before: unknown, after: unknown): unknown {
+  const time = isRecord(before) ? annotationOf(before as Manifest, RESTARTED_AT) : undefined;
+  const { metadata } = after as Manifest;
+  if (time === undefined) return after;
+  return {
+    ...(after as Manifest),
+    metadata: { ...metadata, annotations: { ...metadata.annotations, [RESTARTED_AT]: time } },
+  };
 }

@@ -3,6 +3,7 @@
  */
 import { InvalidResourceError } from './conditions.ts';
 import { type FieldSupportMap, supported } from './field-support.ts';
+import type { Installation } from './installation.ts';
 import type { ObjectMeta, StringMap } from './objects.ts';
 
 export interface MetadataTemplate {
@@ -11,16 +12,31 @@ export interface MetadataTemplate {
 
 type Named = { readonly name: string } & Readonly<Record<string, unknown>>;
 
+interface SecurityContext {
+  readonly runAsUser?: number;
+  readonly runAsNonRoot?: boolean;
+  readonly seccompProfile?: object;
+}
+
+export interface Affinity {
+  readonly nodeAffinity?: {
+    readonly requiredDuringSchedulingIgnoredDuringExecution?: {
+      readonly nodeSelectorTerms?: readonly { readonly matchExpressions?: readonly object[] }[];
+    };
+  };
+}
+
 export interface PodTemplate extends MetadataTemplate {
   readonly tmpDirSizeLimit?: string;
   readonly volumes?: readonly Named[];
   readonly templatedVolumes?: readonly Named[];
-  readonly affinity?: object;
+  readonly affinity?: Affinity;
+  readonly securityContext?: SecurityContext;
 }
 
 export interface ContainerTemplate {
   readonly env?: readonly { readonly name: string; readonly value?: string }[];
-  readonly securityContext?: object;
+  readonly securityContext?: SecurityContext;
   readonly volumeMounts?: readonly { readonly name: string; readonly mountPath: string }[];
 }
 
@@ -31,7 +47,6 @@ export interface Probe {
 /** The pod template fields that are copied into the pod spec unchanged. */
 const PASSED_ON = [
   'imagePullSecrets',
-  'securityContext',
   'terminationGracePeriodSeconds',
   'affinity',
   'tolerations',
@@ -45,29 +60,38 @@ const PASSED_ON = [
   'hostUsers',
 ];
 
-export const POD_FIELDS: FieldSupportMap = { [`{metadata,${PASSED_ON},tmpDirSizeLimit,volumes}`]: supported() };
+export const POD_FIELDS: FieldSupportMap = {
+  [`{metadata,${PASSED_ON},securityContext,tmpDirSizeLimit,volumes}`]: supported(),
+};
 export const CONTAINER_FIELDS: FieldSupportMap = {
   '{env,securityContext}': supported(),
   volumeMounts: supported('The paths must be below /mnt.'),
 };
 
+/** Strimzi's images run as user 1001, so that ID keeps existing volumes readable. */
+const USER = { runAsUser: 1001, fsGroup: 1001, fsGroupChangePolicy: 'OnRootMismatch' };
+
 /**
- * The default security contexts, which meet the Pod Security Standard `restricted`. Strimzi's images run as user 1001,
- * so that ID keeps existing volumes readable.
+ * Returns the security contexts of a pod and its container. The defaults meet the Pod Security Standard `restricted`,
+ * and never override a template. The user stays unless a template names another, because it owns the existing files.
  */
-export const POD_SECURITY = {
-  runAsNonRoot: true,
-  runAsUser: 1001,
-  fsGroup: 1001,
-  fsGroupChangePolicy: 'OnRootMismatch',
-};
-export const CONTAINER_SECURITY = {
-  allowPrivilegeEscalation: false,
-  readOnlyRootFilesystem: true,
-  runAsNonRoot: true,
-  capabilities: { drop: ['ALL'] },
-  seccompProfile: { type: 'RuntimeDefault' },
-};
+export function securityContextsOf(
+  { leavesUser }: Installation,
+  { securityContext: pod = {} }: PodTemplate = {},
+  { securityContext: container }: ContainerTemplate = {},
+): { pod: object; container: object } {
+  const isRoot = (container?.runAsUser ?? pod.runAsUser) === 0;
+  const nonRoot = isRoot || pod.runAsNonRoot === false ? {} : { runAsNonRoot: true };
+  const defaults = {
+    allowPrivilegeEscalation: false,
+    readOnlyRootFilesystem: true,
+    ...nonRoot,
+    // Without its capabilities, root cannot write to the files of the former user.
+    ...(!isRoot && { capabilities: { drop: ['ALL'] } }),
+    ...(pod.seccompProfile === undefined && { seccompProfile: { type: 'RuntimeDefault' } }),
+  };
+  return { pod: { ...(!leavesUser && { ...nonRoot, ...USER }), ...pod }, container: container ?? defaults };
+}
 
 /** Returns the fields of a template that go into the spec of a pod as they are. */
 export const podFieldsOf = (template: PodTemplate = {}): object =>

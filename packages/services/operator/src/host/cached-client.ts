@@ -4,7 +4,7 @@
  */
 import { assert } from '@skarab/base';
 import type { Kind, KubeObject } from '../core/objects.ts';
-import { checkOwner, isUpToDate, mergeUpdate, withOwnership } from '../core/ownership.ts';
+import { checkOwner, isUpToDate, mergeUpdate, missingAdmission, withOwnership } from '../core/ownership.ts';
 import { Informer, type InformerContext, type OnChange } from './informer.ts';
 import type { KubernetesApi } from './kubernetes-api.ts';
 
@@ -47,6 +47,18 @@ export class CachedClient {
     return all.filter(({ metadata }) => metadata.namespace === namespace) as Type[];
   }
 
+  /** Returns the cached objects of a kind in all namespaces. There are none until the kind is watched. */
+  all<Type extends KubeObject>(kind: Kind<Type>): Type[] {
+    return [...(this.#informers.get(kind.kind)?.values() ?? [])].flatMap((informer) => [
+      ...informer.values(),
+    ]) as Type[];
+  }
+
+  /** Returns an object from the API server, even if it is cached. */
+  read<Type extends KubeObject>(kind: Kind<Type>, namespace: string, name: string): Promise<Type | undefined> {
+    return this.#context.api.get(kind, namespace, name);
+  }
+
   /**
    * Returns an object from the cache, or else from the API server. Use it for objects that may not be watched, such as
    * a Secret that a user has created.
@@ -60,6 +72,11 @@ export class CachedClient {
     return (known as Type | undefined) ?? this.#context.api.get(kind, namespace, name);
   }
 
+  /** Returns all objects of a kind in a namespace from the API server, including those that are not watched. */
+  async fetchAll<Type extends KubeObject>(kind: Kind<Type>, namespace: string): Promise<Type[]> {
+    return (await this.#context.api.list(kind, { namespace })).items;
+  }
+
   /**
    * Creates or updates an object for `owner`, in the owner's namespace and with the standard labels. It sends no
    * request if nothing has changed.
@@ -70,11 +87,15 @@ export class CachedClient {
   async apply<Type extends KubeObject>(kind: Kind<Type>, object: Type, owner: KubeObject): Promise<Type> {
     const wanted = withOwnership(object, owner);
     const existing = await this.fetch(kind, owner.metadata.namespace, object.metadata.name);
-    if (existing === undefined) return this.create(kind, wanted);
-    checkOwner(existing, owner);
-    return isUpToDate(existing, wanted)
-      ? existing
-      : this.replace(kind, mergeUpdate(existing, wanted) as KubeObject as Type);
+    if (existing !== undefined) checkOwner(existing, owner);
+    if (existing !== undefined && isUpToDate(existing, wanted)) return existing;
+
+    const written = await (existing === undefined
+      ? this.create(kind, wanted)
+      : this.replace(kind, mergeUpdate(existing, wanted) as KubeObject as Type));
+    const annotations = missingAdmission(written, wanted);
+    if (annotations === undefined) return written;
+    return this.patch(kind, written, { metadata: { uid: written.metadata.uid, annotations } });
   }
 
   async create<Type extends KubeObject>(kind: Kind<Type>, object: Type): Promise<Type> {
@@ -108,7 +129,8 @@ export class CachedClient {
   }
 
   #written<Type extends KubeObject>(kind: Kind, object: Type): Type {
-    this.#informerOf(kind, object.metadata.namespace)?.written(object);
+    const informer = this.#informerOf(kind, object.metadata.namespace);
+    if (informer?.kind.apiVersion === kind.apiVersion) informer.written(object);
     return object;
   }
 

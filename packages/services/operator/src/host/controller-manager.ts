@@ -2,18 +2,27 @@
  * Watches the kinds that the controllers need, and queues a resource for reconciliation whenever a change concerns it.
  */
 import { backoffMs, type Random, sleep } from '@skarab/base';
+import { KAFKA } from '../core/cluster/resources.ts';
 import type { Notice } from '../core/conditions.ts';
 import { FieldValidator } from '../core/field-support.ts';
 import type { Installation } from '../core/installation.ts';
-import { EVENT, POD, POD_SET } from '../core/kinds.ts';
-import { formatTimestamp, isSame, type Kind, type KubeObject, labelOf, type Resource } from '../core/objects.ts';
-import { CLUSTER_LABEL, ownerOf, SERVED_LABEL } from '../core/ownership.ts';
+import { EVENT, legacyKind, POD, POD_SET } from '../core/kinds.ts';
+import {
+  annotationOf,
+  formatTimestamp,
+  isSame,
+  type Kind,
+  type KubeObject,
+  labelOf,
+  type Resource,
+} from '../core/objects.ts';
+import { APPLIED_TO, CLUSTER_LABEL, ownerOf, SERVED_LABEL } from '../core/ownership.ts';
 import type { CachedClient } from './cached-client.ts';
 import type { ClusterConnections } from './cluster-connection.ts';
 import type { Controller, ReconcileContext } from './controller.ts';
 import type { InformerContext, OnChange } from './informer.ts';
 import type { Pki } from './pki.ts';
-import { runReconciliation } from './reconciliation.ts';
+import { type ReconciliationSummary, runReconciliation } from './reconciliation.ts';
 import { TerminatingNamespaces } from './terminating-namespaces.ts';
 import { WorkQueue } from './work-queue.ts';
 
@@ -24,7 +33,7 @@ export interface ManagerContext extends InformerContext {
   readonly pki: Pki;
   readonly request: ReconcileContext['request'];
   readonly random: Random;
-  onReconciled(kind: string, hasFailed: boolean): void;
+  onReconciled(resource: KubeObject, hasFailed: boolean): void;
 }
 
 const BACKOFF = { initialMs: 250, maxMs: 30_000 };
@@ -35,7 +44,12 @@ const STRIMZI_CHECK_MS = 10_000;
  * spec triggers one. A change of the status or the finalizers does not.
  */
 const triggeringMetadata = (object: KubeObject | undefined) =>
-  object && { ...object.metadata, resourceVersion: undefined, finalizers: undefined };
+  object && {
+    ...object.metadata,
+    resourceVersion: undefined,
+    finalizers: undefined,
+    annotations: { ...object.metadata.annotations, [APPLIED_TO]: undefined },
+  };
 const stateOf = (resource: Resource | undefined) => resource?.status?.conditions?.map(({ type }) => type);
 
 export class ControllerManager {
@@ -43,6 +57,7 @@ export class ControllerManager {
   readonly #queues: ReadonlyMap<Controller, WorkQueue>;
   readonly #terminating: TerminatingNamespaces;
   #hasStrimzi = true;
+  #hasLegacyApi = false;
 
   constructor(controllers: readonly Controller[], context: ManagerContext) {
     this.#context = context;
@@ -76,6 +91,13 @@ export class ControllerManager {
     if (!this.#context.signal.aborted) for (const queue of this.#queues.values()) queue.open();
   }
 
+  /** Returns the resources that this operator manages, in all its namespaces. */
+  served(): Resource[] {
+    return [...this.#queues.keys()].flatMap((controller) =>
+      this.#context.objects.all(controller.kind).filter((resource) => this.#isServed(resource, controller)),
+    );
+  }
+
   /** Waits for the running reconciliations to end. Abort the context's signal first. */
   async close(): Promise<void> {
     await Promise.all(this.#queues.values().map((queue) => queue.close()));
@@ -93,7 +115,7 @@ export class ControllerManager {
     const { objects } = this.#context;
     const object = (after ?? before)!;
     const { namespace, name } = object.metadata;
-    const owner = ownerOf(object);
+    const owner = ownerOf(object) ?? (before && ownerOf(before));
     const hasNewIntent = !isSame(triggeringMetadata(before), triggeringMetadata(after));
 
     for (const [controller, queue] of this.#queues) {
@@ -123,7 +145,9 @@ export class ControllerManager {
       !signal.aborted;
       await sleep(clock, STRIMZI_CHECK_MS, signal).catch(() => {})
     ) {
-      const found = await api.serves(POD_SET).catch(() => known);
+      const served = await Promise.all([api.serves(POD_SET), api.serves(legacyKind(KAFKA)!)]).catch(() => undefined);
+      const found = served?.[0];
+      this.#hasLegacyApi = served?.[1] ?? this.#hasLegacyApi;
       if (found === undefined || found === known) continue;
       if (found)
         logger.info({}, `Strimzi is installed, so only resources with the label ${SERVED_LABEL}=true are served`);
@@ -139,7 +163,7 @@ export class ControllerManager {
     const kind = controller?.parent;
     const parent =
       kind && this.#context.objects.get(kind, resource.metadata.namespace!, labelOf(resource, CLUSTER_LABEL) ?? '');
-    if (parent === undefined) return !this.#hasStrimzi;
+    if (parent === undefined) return !this.#hasStrimzi || annotationOf(resource, APPLIED_TO) !== undefined;
     return this.#isServed(
       parent,
       this.#queues.keys().find((one) => one.kind.kind === parent.kind),
@@ -155,33 +179,53 @@ export class ControllerManager {
       const resource = this.#context.objects.get(controller.kind, namespace, name);
       const count = (failures.get(key) ?? 0) + 1;
       failures.delete(key);
-      if (resource === undefined) return undefined;
-      if (this.#terminating.released.has(resource.metadata.uid) && !resource.metadata.deletionTimestamp)
+      if (this.#terminating.released.has(resource?.metadata.uid) && !resource?.metadata.deletionTimestamp)
         return undefined;
-      // Strimzi manages this resource. Check it again later, because this operator takes it over if Strimzi is
-      // uninstalled.
-      if (!this.#isServed(resource, controller)) return BACKOFF.maxMs;
 
-      const { requeueAfterMs, hasFailed } = await runReconciliation(
-        controller,
-        fieldSupport,
-        resource,
-        this.#createContext(resource),
-      );
-      this.#context.onReconciled(resource.kind, hasFailed);
-      if (!hasFailed) return requeueAfterMs;
+      const context = this.#createContext(namespace);
+      let summary: ReconciliationSummary;
+      if (resource !== undefined && this.#isServed(resource, controller)) {
+        const event = (notice: Notice, type = 'Normal') => this.#record(resource, notice, type);
+        const legacy = this.#hasLegacyApi ? legacyKind(controller.kind) : undefined;
+        summary = await runReconciliation(controller, fieldSupport, resource, { ...context, event }, legacy);
+        this.#context.onReconciled(resource, summary.hasFailed);
+      } else summary = await this.#leaveAlone(controller, name, resource, context);
+
+      if (!summary.hasFailed) return summary.requeueAfterMs;
       failures.set(key, count);
       return backoffMs(BACKOFF, count);
     });
   }
 
-  #createContext(resource: KubeObject): ReconcileContext {
+  /** Cleans up after a resource that is gone, or that Strimzi manages. It never rejects. */
+  async #leaveAlone(
+    controller: Controller,
+    name: string,
+    resource: KubeObject | undefined,
+    context: Omit<ReconcileContext, 'event'>,
+  ): Promise<ReconciliationSummary> {
+    try {
+      await controller.sweep?.(name, context);
+      // Strimzi would never remove this operator's finalizers.
+      if (resource !== undefined && annotationOf(resource, APPLIED_TO) !== undefined) {
+        const { resourceVersion, finalizers = [] } = resource.metadata;
+        const others = finalizers.filter((one) => !one.startsWith('skarab.io/'));
+        const metadata = { resourceVersion, finalizers: others, annotations: { [APPLIED_TO]: null } };
+        await context.objects.patch(controller.kind, resource, { metadata });
+      }
+      // Check the resource again later, because this operator takes it over if Strimzi is uninstalled.
+      return { requeueAfterMs: resource && BACKOFF.maxMs, hasFailed: false };
+    } catch (error) {
+      context.logger.warn({ kind: controller.kind.kind, name, error: (error as Error).message }, 'Cleanup failed');
+      return { requeueAfterMs: undefined, hasFailed: true };
+    }
+  }
+
+  #createContext(namespace: string): Omit<ReconcileContext, 'event'> {
     const { objects, installation, pki, clock, random, logger, signal, connections, request } = this.#context;
-    const namespace = resource.metadata.namespace!;
     const cluster = (name: string) => connections.to(namespace, name);
     const nodes = (name: string) => connections.nodes(namespace, name);
-    const event = (notice: Notice, type = 'Normal') => this.#record(resource, notice, type);
-    return { namespace, objects, installation, pki, clock, random, logger, signal, cluster, nodes, request, event };
+    return { namespace, objects, installation, pki, clock, random, logger, signal, cluster, nodes, request };
   }
 
   async #record({ apiVersion, kind, metadata }: KubeObject, { reason, message }: Notice, type: string): Promise<void> {

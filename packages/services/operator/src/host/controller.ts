@@ -47,6 +47,11 @@ export interface ReconcileResult {
   readonly status?: object | undefined;
   /** Whether NotReady only means that work is in progress. Its event then has the type Normal instead of Warning. */
   readonly isInProgress?: boolean | undefined;
+  /**
+   * Whether `status.observedGeneration` keeps its value. Tools take Ready with the latest generation to mean that a
+   * change is complete.
+   */
+  readonly isGenerationPending?: boolean | undefined;
   /** When to reconcile the resource again if nothing changes. Default: after two minutes. */
   readonly requeueAfterMs?: number | undefined;
 }
@@ -87,6 +92,11 @@ export interface Controller<Type extends Resource = Resource> {
   reconcile(resource: Type, context: ReconcileContext): Promise<ReconcileResult>;
   /** Does the upkeep that must go on while a resource is paused or invalid, such as recreating deleted pods. */
   maintain?(resource: Type, context: ReconcileContext): Promise<void>;
+  /**
+   * Cleans up for a name whose resource does not exist, or is not managed by this operator. It runs when a watch names
+   * such a resource. Errors are retried with backoff.
+   */
+  sweep?(name: string, context: Omit<ReconcileContext, 'event'>): Promise<void>;
   /**
    * Runs instead of `reconcile` while a resource is being deleted, and removes the controller's finalizer. It returns a
    * result if the cleanup has not finished yet.

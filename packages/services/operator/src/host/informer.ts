@@ -33,7 +33,7 @@ const versionOf = ({ metadata }: KubeObject): bigint => BigInt(metadata.resource
 export class Informer {
   /** Resolves when the initial list has filled the cache, or the kind has turned out not to be installed. */
   readonly synced: Promise<void>;
-  readonly #kind: Kind;
+  readonly kind: Kind;
   readonly #selection: Selection;
   readonly #context: InformerContext;
   readonly #onChange: OnChange;
@@ -42,7 +42,7 @@ export class Informer {
   #version: string | undefined;
 
   constructor(kind: Kind, selection: Selection, context: InformerContext, onChange: OnChange) {
-    this.#kind = kind;
+    this.kind = kind;
     this.#selection = selection;
     this.#context = context;
     this.#onChange = onChange;
@@ -85,13 +85,13 @@ export class Informer {
       const startMs = clock.monotonicMs();
       let backoff = BACKOFF;
       try {
-        if (this.#version === undefined && (await api.serves(this.#kind))) await this.#list();
+        if (this.#version === undefined && (await api.serves(this.kind))) await this.#list();
         onSynced();
         if (this.#version === undefined) backoff = MISSING_KIND;
         else await this.#watch(this.#version);
       } catch (error) {
         if (hasStatus(error, 410) || hasStatus(error, 404) || hasStatus(error, 504)) this.#version = undefined;
-        else if (!signal.aborted) logger.warn({ error: (error as Error).message }, `Cannot watch ${this.#kind.plural}`);
+        else if (!signal.aborted) logger.warn({ error: (error as Error).message }, `Cannot watch ${this.kind.plural}`);
       }
       // A watch that ends early counts as a failure, even without an error. Otherwise, the loop would spin instead of
       // backing off.
@@ -101,7 +101,7 @@ export class Informer {
   }
 
   async #list(): Promise<void> {
-    const { items, resourceVersion } = await this.#context.api.list(this.#kind, this.#selection);
+    const { items, resourceVersion } = await this.#context.api.list(this.kind, this.#selection);
     const listed = new Set(items.map(keyOf));
     for (const [key, object] of this.#objects)
       if (!listed.has(key) && versionOf(object) <= BigInt(resourceVersion)) this.deleted(object);
@@ -125,7 +125,7 @@ export class Informer {
 
     signal.addEventListener('abort', end);
     try {
-      await api.watch(this.#kind, this.#selection, version, onEvent, ended.signal);
+      await api.watch(this.kind, this.#selection, version, onEvent, ended.signal);
     } finally {
       timer.cancel();
       signal.removeEventListener('abort', end);

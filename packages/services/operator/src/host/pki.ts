@@ -44,11 +44,12 @@ export function parseSigner(key: string | undefined, certificates: string | unde
   try {
     const all = certificatesIn(certificates);
     const own = all.find((one) => one.checkPrivateKey(createPrivateKey(key)));
-    const chain = all.filter((one) => !one.checkIssued(one));
+    const ordered = own === undefined ? [] : [own, ...all.filter((one) => one !== own)];
+    const chain = ordered.filter((one) => !one.checkIssued(one));
     return (
       own && {
         ...certificateOf(own),
-        pem: [own, ...all.filter((one) => one !== own)].join(''),
+        pem: ordered.join(''),
         key,
         chain: chain.map(certificateOf),
       }

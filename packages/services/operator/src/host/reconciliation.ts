@@ -17,17 +17,21 @@ const INVALID_REQUEUE_MS = 30_000;
 export const PAUSE = 'strimzi.io/pause-reconciliation';
 
 export interface ReconciliationSummary {
-  readonly requeueAfterMs: number;
+  readonly requeueAfterMs: number | undefined;
   /** Whether the reconciliation has failed. It is then retried with backoff. */
   readonly hasFailed: boolean;
 }
 
-/** Reconciles one resource and writes its status. It never rejects. */
+/**
+ * Reconciles one resource and writes its status. It never rejects. `legacy` is the kind's version `v1beta2`, if the API
+ * server serves it.
+ */
 export async function runReconciliation(
   controller: Controller,
   fieldSupport: FieldValidator,
   resource: Resource,
   context: ReconcileContext,
+  legacy: Kind<Resource> | undefined,
 ): Promise<ReconciliationSummary> {
   const { warnings, errors } = fieldSupport.validate(resource);
   const report = async (result: ReconcileResult | undefined): Promise<void> => {
@@ -40,6 +44,11 @@ export async function runReconciliation(
   };
 
   try {
+    if (legacy !== undefined && (await rejectsHiddenFields(legacy, fieldSupport, resource, context))) {
+      // Any write of the resource through `v1` would drop those fields, so only the upkeep of its pods goes on.
+      if (controller.parent === undefined) await controller.maintain?.(resource, context);
+      return { requeueAfterMs: INVALID_REQUEUE_MS, hasFailed: false };
+    }
     const result = await callController(controller, resource, errors, context);
     await report(result);
     return { requeueAfterMs: result?.requeueAfterMs ?? RESYNC_MS, hasFailed: false };
@@ -55,6 +64,32 @@ export async function runReconciliation(
     }
     return { requeueAfterMs: RESYNC_MS, hasFailed: true };
   }
+}
+
+/**
+ * Rejects a resource that was written as `v1beta2` with fields that `v1` lacks, such as `pause: true` of a connector.
+ * The API server converts between the versions by dropping such fields. So the resource is read, and its status is
+ * written, as `v1beta2`.
+ */
+async function rejectsHiddenFields(
+  legacy: Kind<Resource>,
+  fieldSupport: FieldValidator,
+  { metadata, spec }: Resource,
+  { objects, namespace, clock }: ReconcileContext,
+): Promise<boolean> {
+  const stored = metadata.deletionTimestamp ? undefined : await objects.read(legacy, namespace, metadata.name);
+  const errors = stored === undefined || isSame(stored.spec, spec) ? [] : fieldSupport.validate(stored).errors;
+  if (stored === undefined || errors.length === 0) return false;
+
+  const message = `The resource has fields of v1beta2; skarab operator convert rewrites it. ${errors.join(' ')}`;
+  const conditions = withTimes(
+    [notReady({ reason: 'UnsupportedField', message })],
+    stored.status?.conditions ?? [],
+    clock.nowMs(),
+  );
+  const status = { ...stored.status, conditions, observedGeneration: stored.metadata.generation ?? 0 };
+  if (!isSame(status, stored.status)) await objects.replace(legacy, { ...stored, status }, 'status');
+  return true;
 }
 
 async function callController(
@@ -94,7 +129,8 @@ export async function writeStatus(
   const status = {
     ...(result.status ?? latest.status),
     conditions,
-    observedGeneration: resource.metadata.generation ?? 0,
+    observedGeneration:
+      (result.isGenerationPending ? latest.status?.observedGeneration : resource.metadata.generation) ?? 0,
   };
   if (isSame(status, latest.status)) return [];
   await context.objects.replace(kind, { ...latest, status }, 'status');

@@ -2,15 +2,16 @@
 import { CA_STATE_KEY, type CertificateAuthority } from '../core/cluster/certificate-authority.ts';
 import { CLUSTER_STATE_KEY, type ClusterState } from '../core/cluster/cluster-state.ts';
 import type { CaName, Names } from '../core/cluster/names.ts';
+import { KAFKA } from '../core/cluster/resources.ts';
 import { CONFIG_MAP, SECRET } from '../core/kinds.ts';
 import type { KubeObject } from '../core/objects.ts';
-import { ownerOf } from '../core/ownership.ts';
+import { belongsTo } from '../core/ownership.ts';
 import { secretText } from '../core/secrets.ts';
 import type { CachedClient } from './cached-client.ts';
 
 function parse<Value>(object: KubeObject | undefined, { cluster }: Names, text: string | undefined): Value | undefined {
-  const owner = object && ownerOf(object);
-  return owner?.kind === 'Kafka' && owner.name === cluster && text !== undefined ? JSON.parse(text) : undefined;
+  const owner = { apiVersion: KAFKA.apiVersion, kind: KAFKA.kind, metadata: { name: cluster } };
+  return object !== undefined && text !== undefined && belongsTo(object, owner) ? JSON.parse(text) : undefined;
 }
 
 export function readClusterState(objects: CachedClient, names: Names): ClusterState | undefined {

@@ -53,7 +53,7 @@ export class MemoryApi implements KubernetesApi {
   readonly missingKinds = new Set([POD_SET.kind]);
   /** Called before each request. A test throws from it to make the request fail. */
   onRequest: (verb: string, kind: Kind, subresource: string | undefined) => void = () => {};
-  /** Acts as an admission webhook: it can change each object that is created, or throw to reject it. */
+  /** Acts as an admission webhook: it can change each object that is created or replaced, or throw to reject it. */
   admit: (object: Manifest) => Manifest = (object) => object;
   /** While true, watches stay open but receive no events and never time out, like a dead connection. */
   dropsWatches = false;
@@ -118,7 +118,7 @@ export class MemoryApi implements KubernetesApi {
 
   async serves(kind: Kind): Promise<boolean> {
     this.#note('discover', kind, '');
-    return !this.missingKinds.has(kind.kind);
+    return !this.missingKinds.has(kind.kind) && !kind.apiVersion.endsWith('/v1beta2');
   }
 
   async get<Type extends KubeObject>(kind: Kind<Type>, namespace: string | undefined, name: string) {
@@ -182,7 +182,7 @@ export class MemoryApi implements KubernetesApi {
       throw new ApiError(409, 'the object has been modified');
     const next = subresource
       ? { ...before, status: (object as Manifest)['status'] }
-      : { ...(object as Manifest), status: before['status'] };
+      : { ...this.admit(object as Manifest), status: before['status'] };
     return this.#store(next, before) as KubeObject as Type;
   }
 

@@ -96,6 +96,13 @@ export class KafkaModel implements NodeClient {
     }
   }
 
+  /** Called before the operator's deletion of a pod erases the node's volumes. */
+  erase(id: number): void {
+    for (const { topic, partition, replicas, isr } of this.partitions)
+      if (replicas.includes(id) && isr.every((other) => other === id))
+        this.harms.push(`erasing node ${id} lost ${topic}-${partition}`);
+  }
+
   advance(nowMs: number): void {
     this.#nowMs = nowMs;
     const live = this.#liveVoters();

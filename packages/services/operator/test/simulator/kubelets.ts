@@ -7,7 +7,7 @@ import { getOrInsert } from '@skarab/base';
 import { parseProperties } from '@skarab/config';
 import { certificatesIn } from '@skarab/security';
 import { awaitsPlacement } from '../../src/core/cluster/pods.ts';
-import { CONFIG_MAP, POD, type Pod, PVC, SECRET } from '../../src/core/kinds.ts';
+import { CONFIG_MAP, POD, type Pod, PVC, type Pvc, SECRET } from '../../src/core/kinds.ts';
 import { isSame, type KubeObject } from '../../src/core/objects.ts';
 import { secretText } from '../../src/core/secrets.ts';
 import type { MemoryApi } from '../../src/testing/index.ts';
@@ -22,6 +22,8 @@ export const BROKEN_IMAGE = 'no/such:image';
 export const idOf = ({ metadata }: KubeObject): number => Number(metadata.name.split('-').at(-1));
 export const specOf = (pod: Pod): PodSpec => pod.spec as PodSpec;
 
+const isProbe = ({ metadata }: Pod): boolean => metadata.name.endsWith('-probe');
+
 export class Kubelets {
   /** The IDs of the nodes that have stopped, in groups of those that did so at the same time. */
   readonly rounds: number[][] = [];
@@ -29,8 +31,10 @@ export class Kubelets {
   readonly crashing = new Set<number>();
   readonly #api: MemoryApi;
   readonly #kafka: KafkaModel;
-  /** The directory ID of each formatted volume, by the UID of its PVC or pod. */
+  /** The directory ID of each formatted volume, by the name of its PersistentVolume, or the UID of its PVC or pod. */
   readonly #volumes = new Map<string, string>();
+  /** What a probe finds on each formatted volume, by the name of its PersistentVolume or the UID of its PVC. */
+  readonly files = new Map<string, string>();
   readonly #trusted = new Map<string, boolean>();
 
   constructor(api: MemoryApi, kafka: KafkaModel) {
@@ -39,19 +43,33 @@ export class Kubelets {
   }
 
   advance(nowMs: number): void {
-    const stopping = this.#api.all(POD).filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
+    for (const probe of this.#api.all(POD).filter(isProbe)) this.#probe(probe);
+    const pods = () => this.#api.all(POD).filter((pod) => !isProbe(pod));
+    const stopping = pods().filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
     if (stopping.length > 0) this.rounds.push(stopping.map(idOf));
     for (const pod of stopping) this.end(pod, false);
-    for (const pod of this.#api.all(POD)) this.#run(pod, nowMs);
+    for (const pod of pods()) this.#run(pod, nowMs);
     for (const pvc of this.#api.all(PVC)) this.#protect(pvc);
     this.#kafka.advance(nowMs);
     this.#checkTrust();
   }
 
   end(pod: Pod, isFault: boolean): void {
+    const pvc = this.#pvcOf(pod);
+    if (!isFault && (pvc === undefined || pvc.metadata.deletionTimestamp)) this.#kafka.erase(idOf(pod));
     this.#kafka.stop(idOf(pod), isFault);
     this.#api.remove(pod, true);
     for (const pvc of this.#api.all(PVC)) this.#protect(pvc);
+  }
+
+  #pvcOf(pod: Pod): Pvc | undefined {
+    return this.#api.find(PVC, pod.metadata.namespace, specOf(pod).volumes[0]!.persistentVolumeClaim?.claimName ?? '');
+  }
+
+  #probe(pod: Pod): void {
+    const message = this.files.get(this.#pvcOf(pod)?.spec?.volumeName ?? '');
+    const containerStatuses = [{ name: 'probe', state: { terminated: { ...(message && { message }) } } }];
+    this.#api.put({ ...pod, status: { phase: 'Succeeded', containerStatuses } });
   }
 
   /** A PVC is not deleted while a pod uses it. */
@@ -83,11 +101,19 @@ export class Kubelets {
     const { name, namespace, uid } = pod.metadata;
     const { data = {} } = this.#api.find(CONFIG_MAP, namespace, name)!;
     const config = parseProperties(data['server.config']!);
-    const pvc = this.#api.find(PVC, namespace, specOf(pod).volumes[0]!.persistentVolumeClaim?.claimName ?? '');
+    const pvc = this.#pvcOf(pod);
     const initialVoters = [...(data['initial.controllers'] ?? '').matchAll(/(\d+)@[^,]*:([^,]+)/g)].map(
       ([, id, directoryId]) => ({ id: Number(id), directoryId: directoryId! }),
     );
-    const volume = pvc?.metadata.uid ?? uid!;
+    const volume = pvc?.spec?.volumeName ?? pvc?.metadata.uid ?? uid!;
+    const version = config.has('controller.quorum.voters') ? 0 : 1;
+    const files = getOrInsert(
+      this.files,
+      volume,
+      () => `cluster.id=${data['cluster.id']}\nnode.id=${id}\n"data_version":${version}`,
+    );
+    if (data['cluster.id'] !== undefined && !files.includes(data['cluster.id']) && !files.includes('undefined'))
+      this.#kafka.harms.push(`node ${id} was started for another cluster`);
 
     const directoryId = getOrInsert(this.#volumes, volume, () => {
       const own = initialVoters.find((voter) => voter.id === id)?.directoryId;

@@ -116,9 +116,13 @@ export class World {
     return this.find(KAFKA, 'c')?.status?.conditions ?? [];
   }
 
-  /** The first condition, as `TYPE REASON: MESSAGE`. */
+  /** The condition Reconciling, or else the first condition, as `TYPE REASON: MESSAGE`. */
   get state(): string {
-    const { type = 'none', reason, message } = this.conditions[0] ?? {};
+    const {
+      type = 'none',
+      reason,
+      message,
+    } = this.conditions.find(({ type }) => type === 'Reconciling') ?? this.conditions[0] ?? {};
     return reason === undefined ? type : `${type} ${reason}: ${message}`;
   }
 
@@ -143,6 +147,15 @@ export class World {
       controllers: [kafkaController],
       connect: () => connections,
     };
+  }
+
+  /** The operator's metrics, as `NAME{LABEL=VALUE,…} VALUE`. */
+  get metrics(): string[] {
+    return [...this.#operator!.metrics.families()].flatMap(({ name, collectors }) =>
+      collectors
+        .flatMap((collect) => [...collect()])
+        .map(([labels, value]) => `${name}{${Object.entries(labels).map((pair) => pair.join('='))}} ${value}`),
+    );
   }
 
   /** Stops or starts the operator. */

@@ -20,7 +20,8 @@ const BATCH_BYTES = [65_536, 1024];
 
 const hasReady = (resource: Resource | undefined): boolean =>
   resource?.status?.observedGeneration === resource?.metadata.generation &&
-  resource?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
+  resource?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true &&
+  !resource.status.conditions.some(({ type }) => type === 'Reconciling');
 
 export const benchmark: RunCommand = async (context) => {
   const {

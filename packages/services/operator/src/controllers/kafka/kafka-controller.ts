@@ -9,7 +9,7 @@ import { Names } from '../../core/cluster/names.ts';
 import type { ClusterView, LiveState } from '../../core/cluster/observed.ts';
 import { KAFKA, type KafkaResource, POOL } from '../../core/cluster/resources.ts';
 import { buildClusterSpec, type ClusterSpec } from '../../core/cluster/spec/cluster-spec.ts';
-import { buildConditions, kafkaStatus, poolStatus } from '../../core/cluster/status.ts';
+import { buildConditions, kafkaStatus, poolStatus, RECONCILING } from '../../core/cluster/status.ts';
 import { POD_SET } from '../../core/kinds.ts';
 import { isAnnotated, labelOf } from '../../core/objects.ts';
 import { CLUSTER_LABEL } from '../../core/ownership.ts';
@@ -83,10 +83,10 @@ async function reconcile(resource: KafkaResource, context: ReconcileContext): Pr
     return decide(spec, clusterState, observed, attempts);
   });
 
-  const conditions = buildConditions(decision, { spec: spec! });
+  const conditions = buildConditions(decision, spec!, clock.nowMs());
   const [first] = decision.waits;
   const requeueAfterMs = first === undefined ? READY_MS : first.reason === 'StepFailed' ? FAILED_MS : WAITING_MS;
-  if (view === undefined) return { conditions, requeueAfterMs };
+  if (view === undefined) return { conditions, requeueAfterMs, isInProgress: requeueAfterMs === WAITING_MS };
 
   for (const pool of view.spec.pools.values())
     await writeStatus(POOL, pool.resource, { conditions: [], status: poolStatus(view, pool) }, context);
@@ -95,10 +95,11 @@ async function reconcile(resource: KafkaResource, context: ReconcileContext): Pr
     status: kafkaStatus(view, first === undefined),
     requeueAfterMs,
     isInProgress: requeueAfterMs === WAITING_MS,
+    isGenerationPending: conditions.some(({ type }) => type === RECONCILING),
   };
 }
 
-const CHANGED = { reason: 'Changed', message: 'The resource has just changed.' };
+const CHANGED = { reason: 'Changed', message: 'The resource has just changed.', graceMs: 60_000 };
 
 function isUnchanged(latest: KafkaResource | undefined, { metadata }: KafkaResource): boolean {
   const { uid, generation, deletionTimestamp } = latest?.metadata ?? {};

@@ -1,8 +1,10 @@
 /**
  * Collects the Kubernetes side of a cluster's observed state: its objects, certificate authorities and listener keys.
  */
+import { createPrivateKey } from 'node:crypto';
 import { randomUuid } from '@skarab/base';
 import { Cron } from 'croner';
+import { nodeOfPvc } from '../../core/cluster/decide/volume-probes.ts';
 import type { CaName } from '../../core/cluster/names.ts';
 import { type LiveState, NOTHING_OBSERVED, type ObservedCa, type ObservedState } from '../../core/cluster/observed.ts';
 import { awaitsPlacement } from '../../core/cluster/pods.ts';
@@ -11,12 +13,14 @@ import type { KafkaResource } from '../../core/cluster/resources.ts';
 import type { ClusterSpec } from '../../core/cluster/spec/cluster-spec.ts';
 import { InvalidResourceError } from '../../core/conditions.ts';
 import * as kinds from '../../core/kinds.ts';
-import { defineKind, type KubeObject } from '../../core/objects.ts';
+import { annotationOf, defineKind, type KubeObject } from '../../core/objects.ts';
 import { belongingTo, checkOwner, isFromStrimzi, isOwnedBy } from '../../core/ownership.ts';
 import { secretText } from '../../core/secrets.ts';
 import type { ReconcileContext } from '../../host/controller.ts';
 import { parseSigner } from '../../host/pki.ts';
 import { readCaState, readClusterState } from '../../host/stored-state.ts';
+
+const KEY_GENERATION = 'strimzi.io/ca-key-generation';
 
 export const DEPLOYMENT = defineKind('apps/v1', 'Deployment');
 export const OWNED_KINDS = [
@@ -79,8 +83,19 @@ export async function observe(spec: ClusterSpec, live: LiveState, context: Recon
     clients: await observeCa(spec, 'clients', context),
   };
   const isInMaintenanceWindow = isInWindow(spec.resource.spec?.maintenanceTimeWindows ?? [], context.clock.nowMs());
+  // PVCs that were recreated by hand have no labels, so they are not in the cache.
+  const pvcs = readClusterState(context.objects, spec.names)
+    ? []
+    : await context.objects.fetchAll(kinds.PVC, context.namespace);
+  const recreated = belongingTo(
+    spec.resource,
+    pvcs.filter((pvc) => nodeOfPvc(spec, pvc) !== undefined),
+  );
+  const observed = await observePods(spec.resource, context);
+
   return {
-    ...(await observePods(spec.resource, context)),
+    ...observed,
+    objects: recreated.size === 0 ? observed.objects : new Map([...recreated, ...observed.objects]),
     ...live,
     certificateAuthorities,
     listenerKeys,
@@ -94,8 +109,11 @@ async function observeCa(
   which: CaName,
   { objects, namespace }: ReconcileContext,
 ): Promise<ObservedCa> {
-  const state = readCaState(objects, names, which);
   const { isGenerated } = certificateAuthorities[which];
+  // Ignore a state that was restored from before a key replacement. It would make the nodes trust the old key again.
+  const stored = readCaState(objects, names, which);
+  const published = Number(annotationOf(objects.get(kinds.SECRET, namespace, names.ca(which).key), KEY_GENERATION));
+  const state = isGenerated && published > (stored?.keyGeneration ?? 0) ? undefined : stored;
   if (state !== undefined && isGenerated) return { state, given: undefined };
   const [key, certificate] = await Promise.all(
     [names.ca(which).key, names.ca(which).certificate].map((name) => objects.fetch(kinds.SECRET, namespace, name)),
@@ -103,7 +121,11 @@ async function observeCa(
   // Check the Secret's owner. Otherwise, anyone who can create a Secret of this name could plant a CA in a cluster that
   // is meant to generate its own.
   for (const secret of [key, certificate]) if (isGenerated && secret !== undefined) checkOwner(secret, resource);
-  return { state, given: parseSigner(secretText(key, 'ca.key'), secretText(certificate, 'ca.crt')) };
+  const given = parseSigner(secretText(key, 'ca.key'), secretText(certificate, 'ca.crt'));
+  const type = given && createPrivateKey(given.key).asymmetricKeyType;
+  if (type !== undefined && type !== 'rsa' && type !== 'ec')
+    throw new InvalidResourceError(`The key of the ${which} CA has the type ${type}. Use an RSA or EC key.`);
+  return { state: given === undefined ? stored : state, given };
 }
 
 async function readListenerKeys(

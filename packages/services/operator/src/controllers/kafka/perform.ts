@@ -1,14 +1,15 @@
 /** Carries out the actions of a `Step` that `decide` has returned. */
 import { CA_STATE_KEY, type CertificateAuthority } from '../../core/cluster/certificate-authority.ts';
-import { NOT_AFTER, SERIAL } from '../../core/cluster/decide/certificates.ts';
+import { CONTENT, NOT_AFTER, SERIAL } from '../../core/cluster/decide/certificates.ts';
 import type { Action, CertificateAction } from '../../core/cluster/decide/step.ts';
 import { Names, ORGANIZATION } from '../../core/cluster/names.ts';
+import { IMAGE, imageOf } from '../../core/cluster/pods.ts';
 import { NODE_KEY_FILE } from '../../core/cluster/render/node-config.ts';
 import type { KafkaResource } from '../../core/cluster/resources.ts';
 import { buildCaPolicy } from '../../core/cluster/spec/cluster-spec.ts';
-import { SECRET } from '../../core/kinds.ts';
-import { formatTimestamp, type ObjectMeta } from '../../core/objects.ts';
-import { checkOwner } from '../../core/ownership.ts';
+import { POD, type Pod, SECRET } from '../../core/kinds.ts';
+import { digestOf, formatTimestamp, labelOf, type ObjectMeta } from '../../core/objects.ts';
+import { CLUSTER_LABEL, checkOwner } from '../../core/ownership.ts';
 import { secretData, secretText } from '../../core/secrets.ts';
 import type { ReconcileContext } from '../../host/controller.ts';
 
@@ -20,19 +21,16 @@ import type { ReconcileContext } from '../../host/controller.ts';
  * @throws KafkaError
  */
 export async function perform(action: Action, resource: KafkaResource, context: ReconcileContext): Promise<boolean> {
-  const { objects, namespace } = context;
+  const { objects } = context;
   context.signal.throwIfAborted();
 
   switch (action.type) {
     case 'apply':
       await objects.apply(action.kind, action.object, resource);
       return false;
-    case 'create': {
-      const existing = await objects.fetch(action.kind, namespace, action.object.metadata.name);
-      if (existing !== undefined) checkOwner(existing, resource);
-      await objects.create(action.kind, action.object);
+    case 'create':
+      await createPod(action.object, resource, context);
       return false;
-    }
     case 'delete':
       await objects.delete(action.kind, action.object);
       return false;
@@ -55,6 +53,21 @@ export async function perform(action: Action, resource: KafkaResource, context: 
   }
 }
 
+async function createPod(pod: Pod, resource: KafkaResource, { objects, namespace }: ReconcileContext): Promise<void> {
+  const existing = await objects.fetch(POD, namespace, pod.metadata.name);
+  if (existing !== undefined) checkOwner(existing, resource);
+  // A pod that has lost the cluster label is missing only from the cache.
+  if (existing !== undefined && labelOf(existing, CLUSTER_LABEL) === undefined) {
+    await objects.patch(POD, existing, { metadata: { labels: { [CLUSTER_LABEL]: resource.metadata.name } } });
+    return;
+  }
+
+  // An admission webhook may replace the image, such as by that of a mirror. That is no reason for a restart.
+  const created = await objects.create(POD, pod);
+  if (imageOf(created) !== imageOf(pod))
+    await objects.patch(POD, created, { metadata: { annotations: { [IMAGE]: imageOf(created) } } });
+}
+
 async function buildSecret(
   action: CertificateAction,
   resource: KafkaResource,
@@ -67,9 +80,13 @@ async function buildSecret(
   if (action.type === 'publish') {
     // Keep the truststore password, because clients may have it in their configuration.
     const password = secretText(objects.get(SECRET, namespace, metadata.name), 'ca.password') ?? pki.password();
+    const store = pki.trustStore(action.bundle, password);
     return {
-      metadata,
-      values: { 'ca.crt': action.bundle, 'ca.p12': pki.trustStore(action.bundle, password), 'ca.password': password },
+      metadata: {
+        ...metadata,
+        annotations: { ...metadata.annotations, [CONTENT]: digestOf(store.toString('base64')) },
+      },
+      values: { 'ca.crt': action.bundle, 'ca.p12': store, 'ca.password': password },
     };
   }
 
@@ -81,7 +98,12 @@ async function buildSecret(
     hosts: action.hosts,
     validityMs,
   });
-  const annotations = { ...metadata.annotations, [SERIAL]: serial, [NOT_AFTER]: formatTimestamp(notAfterMs) };
+  const annotations = {
+    ...metadata.annotations,
+    [SERIAL]: serial,
+    [NOT_AFTER]: formatTimestamp(notAfterMs),
+    [CONTENT]: digestOf(chain),
+  };
 
   const values = {
     ...action.files,

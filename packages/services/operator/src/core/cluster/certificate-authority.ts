@@ -9,6 +9,7 @@
  */
 
 export interface Certificate {
+  /** The certificate. That of a CA which a user has provided may be followed by its issuers. */
   readonly pem: string;
   readonly notAfterMs: number;
 }
@@ -37,6 +38,23 @@ export interface CertificateAuthority {
 /** The key under which the CA's state Secret holds this value as JSON. */
 export const CA_STATE_KEY = 'ca-state.json';
 
-/** Returns the CA certificates that peers must trust, as concatenated PEM. The current one comes first. */
-export const trustBundleOf = ({ current, next, old }: CertificateAuthority): string =>
-  [current, ...(next ? [next] : []), ...old].map(({ pem }) => pem).join('');
+const signersOf = ({ current, next, old }: CertificateAuthority): Certificate[] => [
+  current,
+  ...(next ? [next] : []),
+  ...old,
+];
+
+/**
+ * Returns the CA certificates that nodes and the operator trust, as concatenated PEM. It leaves out the CAs above an
+ * intermediate CA: trusting the root would admit the certificates of all its other intermediate CAs.
+ */
+export const issuersOf = (ca: CertificateAuthority): string =>
+  signersOf(ca)
+    .map(({ pem }) => pem.split(/(?=-----BEGIN)/)[0])
+    .join('');
+
+/** Returns the CA certificates for clients, with their chains, as concatenated PEM. The current one comes first. */
+export const trustBundleOf = (ca: CertificateAuthority): string =>
+  signersOf(ca)
+    .map(({ pem }) => pem)
+    .join('');

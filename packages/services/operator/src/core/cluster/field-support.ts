@@ -1,5 +1,5 @@
 /** The support level of each field of Kafka and KafkaNodePool. */
-import { type FieldSupportMap, ignored, nestedIn, rejected, supported } from '../field-support.ts';
+import { type FieldSupportMap, ignored, nestedIn, oneOf, rejected, supported } from '../field-support.ts';
 import { CONTAINER_FIELDS, POD_FIELDS } from '../templates.ts';
 
 const NO_JVM = ignored("There is no JVM. A node sizes its memory from the container's memory limit.");
@@ -17,8 +17,10 @@ const NODE_TEMPLATE: FieldSupportMap = {
 };
 
 const LISTENER: FieldSupportMap = {
-  '{name,port,type,tls,networkPolicyPeers}': supported(),
-  'authentication.{type,sasl}': supported(),
+  '{name,port,tls,networkPolicyPeers}': supported(),
+  type: oneOf('internal,cluster-ip,nodeport,loadbalancer,ingress,route,tlsroute'),
+  'authentication.type': oneOf('tls,scram-sha-512,custom'),
+  'authentication.sasl': supported(),
   'authentication.listenerConfig': supported(
     "Strimzi's OAuth callback handler is mapped to the built-in one. Other Java classes are rejected.",
   ),
@@ -30,8 +32,11 @@ const LISTENER: FieldSupportMap = {
     supported(),
   'configuration.{class,externalTrafficPolicy,loadBalancerSourceRanges,allocateLoadBalancerNodePorts,createBootstrapService,finalizers,parentRefs}':
     supported(),
-  'configuration.{ipFamilyPolicy,ipFamilies,useServiceDnsDomain,preferredNodePortAddressType,publishNotReadyAddresses}':
-    supported(),
+  'configuration.{ipFamilyPolicy,ipFamilies,useServiceDnsDomain}': supported(),
+  'configuration.preferredNodePortAddressType': oneOf('ExternalDNS,ExternalIP,InternalDNS,InternalIP,Hostname'),
+  'configuration.publishNotReadyAddresses': supported(
+    "Unlike in Strimzi, it is true by default for each broker's own Service, because a broker serves before it is ready.",
+  ),
   'configuration.{maxConnections,maxConnectionCreationRate}': supported(),
 };
 
@@ -45,18 +50,24 @@ const KAFKA_SECTION: FieldSupportMap = {
   config: supported(
     'Dynamic configurations are applied without a restart. An invalid value is rejected, and changes nothing.',
   ),
-  'authorization.{type,superUsers,supportsAdminApi}': supported(),
+  'authorization.type': oneOf('simple,custom'),
+  'authorization.{superUsers,supportsAdminApi}': supported(),
   'authorization.authorizerClass': supported(
     "Kafka's StandardAuthorizer and the OpaAuthorizer. Others, such as KeycloakAuthorizer, are rejected.",
   ),
-  'rack.{type,topologyKey,envVarName}': supported(),
+  'rack.type': oneOf('topology-label,environment-variable'),
+  'rack.{topologyKey,envVarName}': supported(),
   brokerRackInitImage: NO_INIT,
   [`{livenessProbe,readinessProbe}.${PROBE}`]: supported('The probes never interrupt log recovery.'),
   jvmOptions: NO_JVM,
   jmxOptions: NO_JMX,
-  'metricsConfig.type': supported("Both types open port 9404, which has Skarab's metrics."),
+  'metricsConfig.type': oneOf(
+    'jmxPrometheusExporter,strimziMetricsReporter',
+    "Both types open port 9404, which has Skarab's metrics.",
+  ),
   'metricsConfig.{valueFrom,values}': ignored('All metrics are served, without rules or filters.'),
-  'logging.{type,loggers}': supported('Only the levels of loggers are read. A change restarts the nodes.'),
+  'logging.type': oneOf('inline,external'),
+  'logging.loggers': supported('Only the levels of loggers are read. A change restarts the nodes.'),
   'logging.valueFrom': ignored('Log4j configuration files are not read. Use the type inline.'),
   ...nestedIn('template', NODE_TEMPLATE),
   'template.{bootstrapService,brokersService,externalBootstrapService,externalBootstrapRoute,externalBootstrapIngress}':
@@ -67,13 +78,16 @@ const KAFKA_SECTION: FieldSupportMap = {
   ),
   'template.jmxSecret': NO_JMX,
   'template.clusterRoleBinding': ignored('Nodes need no RBAC permissions, so there is no binding.'),
-  'tieredStorage.{type,remoteStorageManager.className,remoteStorageManager.config}': supported(
+  'tieredStorage.type': oneOf('custom'),
+  'tieredStorage.remoteStorageManager.{className,config}': supported(
     "Aiven's RemoteStorageManager is built in. Other classes are rejected.",
   ),
   'tieredStorage.remoteStorageManager.classPath': ignored('No Java class is loaded.'),
-  'quotas.{type,producerByteRate,consumerByteRate,requestPercentage,controllerMutationRate}': supported(
+  'quotas.type': oneOf(
+    'kafka,strimzi',
     'The type kafka sets the default quotas of users. The type strimzi is rejected.',
   ),
+  'quotas.{producerByteRate,consumerByteRate,requestPercentage,controllerMutationRate}': supported(),
   'quotas.{excludedPrincipals,minAvailableBytesPerVolume,minAvailableRatioPerVolume}': rejected(
     "Strimzi's quotas plugin is not available. Use the type kafka.",
   ),
@@ -81,17 +95,20 @@ const KAFKA_SECTION: FieldSupportMap = {
 
 export const KAFKA_FIELDS: FieldSupportMap = {
   ...nestedIn('kafka', KAFKA_SECTION),
-  '{clusterCa,clientsCa}.{generateCertificateAuthority,generateSecretOwnerReference,validityDays,renewalDays,certificateExpirationPolicy}':
+  '{clusterCa,clientsCa}.{generateCertificateAuthority,generateSecretOwnerReference,validityDays,renewalDays}':
     supported(),
+  '{clusterCa,clientsCa}.certificateExpirationPolicy': oneOf('renew-certificate,replace-key'),
   maintenanceTimeWindows: supported('Certificates that still last for a day are only renewed in these windows.'),
   'entityOperator.{topicOperator,userOperator}.watchedNamespace': rejected(
-    'A resource cannot reach into another namespace. Put topics and users beside their Kafka.',
+    'It can only be the namespace of the Kafka. Put topics and users there.',
+    (value, { metadata }) => value === metadata.namespace,
   ),
   'entityOperator.userOperator.secretPrefix': rejected('The Secret of a user has the name of the user.'),
   'entityOperator.{topicOperator,userOperator}.{image,reconciliationIntervalMs,resources,livenessProbe,readinessProbe,logging,jvmOptions}':
     NO_POD,
   'entityOperator.{topicOperator.startupProbe,template}': NO_POD,
-  'cruiseControl.autoRebalance.mode': supported(
+  'cruiseControl.autoRebalance.mode': oneOf(
+    'add-brokers,remove-brokers',
     'The built-in rebalancer moves replicas to new brokers, and off brokers that are being removed.',
   ),
   'cruiseControl.autoRebalance.template': ignored('Scaling uses the default goals.'),
@@ -104,14 +121,17 @@ export const KAFKA_FIELDS: FieldSupportMap = {
   kafkaExporter: ignored('There is no such pod. The nodes serve consumer group offsets and lag at port 9404.'),
 };
 
-const VOLUME = '{type,id,sizeLimit,class,selector,volumeAttributesClass,deleteClaim}';
+const VOLUME = '{id,sizeLimit,class,selector,volumeAttributesClass,deleteClaim}';
 
 export const POOL_FIELDS: FieldSupportMap = {
-  '{replicas,roles}': supported('Brokers and controllers can be added and removed.'),
+  replicas: supported('Brokers and controllers can be added and removed.'),
+  roles: oneOf('broker,controller'),
+  'storage.type': oneOf('ephemeral,persistent-claim,jbod'),
+  'storage.volumes.type': oneOf('ephemeral,persistent-claim'),
   [`storage.${VOLUME}`]: supported(),
   [`storage.volumes.${VOLUME}`]: supported('A JBOD volume can be added, and removed once it is empty.'),
   'storage.{size,volumes.size}': supported('It can only grow.'),
-  'storage.{kraftMetadata,volumes.kraftMetadata}': supported('It cannot move to another volume later.'),
+  'storage.{kraftMetadata,volumes.kraftMetadata}': oneOf('shared', 'It cannot move to another volume later.'),
   resources: supported(),
   jvmOptions: NO_JVM,
   ...nestedIn('template', NODE_TEMPLATE),

@@ -29,12 +29,17 @@ export interface PartitionState {
   readonly minIsr: number;
 }
 
+export const partitionName = ({ topic, partition }: PartitionState): string => `${topic}-${partition}`;
+
 export interface BrokerState {
   readonly id: number;
   readonly isFenced: boolean;
   /** The broker's per-broker dynamic configurations; undefined if it does not respond. */
   readonly config?: StringMap | undefined;
-  /** The number of replicas in each log directory. It is read only if one of the broker's volumes is being removed. */
+  /**
+   * The number of replicas in each online log directory. It is read only if one of the broker's volumes is being
+   * removed.
+   */
   readonly replicaCounts?: Readonly<Record<string, number>> | undefined;
 }
 

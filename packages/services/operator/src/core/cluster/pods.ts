@@ -16,6 +16,13 @@ export const PLACEMENT = 'skarab.io/placement';
 /** A pod annotation that is set once the restarted broker has regained leadership of its preferred partitions. */
 export const LEADERSHIP_RESTORED = 'skarab.io/leads';
 
+/** Pod annotations with the roles and the image that the pod was created with. Anyone may edit its labels and image. */
+export const ROLES = 'skarab.io/roles';
+export const IMAGE = 'skarab.io/image';
+
+export const imageOf = (pod: Pod | undefined): string | undefined =>
+  pod?.spec?.containers?.find(({ name }) => name === 'kafka')?.image;
+
 export const podOf = ({ spec, observed }: PodView, node: NodeName): Pod | undefined =>
   find(observed, POD, spec.names.pod(node));
 
@@ -45,7 +52,15 @@ export const roleLabels = (roles: readonly Role[]): StringMap => ({
 
 /** Returns the roles with which the pod was started. */
 export const rolesOf = (pod: Pod | undefined): Role[] =>
-  (['broker', 'controller'] as const).filter((role) => labelOf(pod, `strimzi.io/${role}-role`) === 'true');
+  (['broker', 'controller'] as const).filter(
+    (role) => annotationOf(pod, ROLES)?.includes(role) ?? labelOf(pod, `strimzi.io/${role}-role`) === 'true',
+  );
+
+/** Whether the pod's container has ended, or Kubernetes reports why it cannot start it. */
+export function hasFailed(pod: Pod | undefined): boolean {
+  const { state, lastState } = containerStatusOf(pod) ?? {};
+  return (state?.terminated ?? lastState?.terminated ?? state?.waiting?.message) !== undefined;
+}
 
 /** Describes why a pod is not ready, as a phrase that follows "The pod NAME". */
 export function describeUnreadyPod(pod: Pod | undefined, container?: string): string {

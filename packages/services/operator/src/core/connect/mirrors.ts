@@ -10,7 +10,7 @@ import { CONFIG_PATH, MAIN_FILE, type Workload } from '../workload/render.ts';
 import type { ClientSpec } from '../workload/spec.ts';
 import { buildConnector, type Connector } from './connector.ts';
 import type { Mirror, MirrorResource } from './resources.ts';
-import { allowedConfig, CONNECT_WORKERS, MOUNTS, rackOf, workerProperties } from './workers.ts';
+import { allowedConfig, CONNECT_WORKERS, rackOf, workerProperties } from './workers.ts';
 
 const CLASSES = { sourceConnector: 'MirrorSourceConnector', checkpointConnector: 'MirrorCheckpointConnector' } as const;
 
@@ -88,13 +88,12 @@ export function buildMirrorMaker(
 
   const all = {
     ...files,
-    [MAIN_FILE]: workerProperties(
-      spec,
-      { ...target, config: { ...AS_BYTES, ...target.config } },
-      secrets,
-      warnings,
-      [MOUNTS, ...Object.keys(files).map((file) => `${CONFIG_PATH}/${file}`)].join(),
-    ),
+    // The connectors are part of this resource, so they may read all mounts and variables.
+    [MAIN_FILE]: {
+      'connector.allowed.paths': ['/mnt', ...Object.keys(files).map((file) => `${CONFIG_PATH}/${file}`)].join(),
+      'config.providers.strimzienv.param.allowlist.pattern': '.*',
+      ...workerProperties(spec, { ...target, config: { ...AS_BYTES, ...target.config } }, secrets, warnings),
+    },
   };
 
   const workload = {

@@ -1,6 +1,6 @@
 /** The resources KafkaConnect, KafkaConnector and KafkaMirrorMaker2. */
 import type { ConfigValues } from '../config-values.ts';
-import { type FieldSupportMap, ignored, nestedIn, rejected, supported } from '../field-support.ts';
+import { type FieldSupportMap, ignored, nestedIn, oneOf, rejected, supported } from '../field-support.ts';
 import { STRIMZI_API } from '../kinds.ts';
 import { defineKind, type Resource } from '../objects.ts';
 import { CONTAINER_FIELDS } from '../templates.ts';
@@ -71,10 +71,12 @@ const WORKERS: FieldSupportMap = {
   jvmOptions: ignored("There is no JVM. A worker sizes its memory from the container's memory limit."),
   '{jmxOptions,template.jmxSecret}': ignored('There is no JMX.'),
   metricsConfig: ignored("Skarab's metrics are always at /metrics of port 8083."),
-  tracing: supported(
+  'tracing.type': oneOf(
+    'opentelemetry',
     'Traces go to the collector that OTEL_EXPORTER_OTLP_ENDPOINT names in template.connectContainer.env.',
   ),
-  'rack.{type,envVarName}': supported(),
+  'rack.type': oneOf('topology-label,environment-variable'),
+  'rack.envVarName': supported(),
   '{rack.topologyKey,clientRackInitImage,template.initContainer,template.clusterRoleBinding}': ignored(
     'Workers do not read Kubernetes node labels. Use a rack of the type environment-variable.',
   ),
@@ -91,7 +93,8 @@ const GROUP: FieldSupportMap = {
 };
 
 const ANY_CONNECTOR: FieldSupportMap = {
-  '{tasksMax,config,state,autoRestart,listOffsets,alterOffsets}': supported(),
+  state: oneOf('running,paused,stopped'),
+  '{tasksMax,config,autoRestart,listOffsets,alterOffsets}': supported(),
   version: ignored('There is one version of each plugin.'),
 };
 

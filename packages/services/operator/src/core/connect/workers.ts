@@ -5,6 +5,7 @@ import { toConfigStrings } from '../config-values.ts';
 import { isAnnotated, type KubeObject, type StringMap } from '../objects.ts';
 import { buildSecurityConfig, prefixed, type Secrets } from '../workload/client.ts';
 import { allowedHostsConfig, type Component, MAIN_FILE, type Workload } from '../workload/render.ts';
+import { withConnectorAccess } from './connector-access.ts';
 import type { Build, ConnectResource, GroupSpec, WorkersSpec } from './resources.ts';
 
 export const CONNECT_WORKERS: Component = { suffix: 'connect', type: 'kafka-connect', command: 'connect', port: 8083 };
@@ -13,8 +14,6 @@ export const USES_RESOURCES = 'strimzi.io/use-connector-resources';
 const RESERVED =
   /^(group\.id$|(config|offset|status)\.storage\.topic$|ssl\.|sasl\.|security\.|listeners|rest\.|host\.name$|bootstrap\.servers$|config\.providers\.strimzi\w*\.class$)/;
 const TUNABLE = /^ssl\.(endpoint\.identification\.algorithm|cipher\.suites|protocol|enabled\.protocols)$/;
-/** The directory below which a pod template may mount volumes. */
-export const MOUNTS = '/mnt';
 const PROVIDERS = { strimzienv: 'EnvVar', strimzifile: 'File', strimzidir: 'Directory' };
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter';
 const FILE_CONNECTORS = /^connect-file\b/;
@@ -53,13 +52,7 @@ export const rackOf = ({ rack }: WorkersSpec): StringMap =>
  *
  * @throws the errors of `buildSecurityConfig`.
  */
-export function workerProperties(
-  spec: WorkersSpec,
-  group: GroupSpec,
-  secrets: Secrets,
-  warnings: Notice[],
-  paths = MOUNTS,
-): StringMap {
+export function workerProperties(spec: WorkersSpec, group: GroupSpec, secrets: Secrets, warnings: Notice[]): StringMap {
   if (spec.version !== undefined && spec.version !== KAFKA_VERSION)
     warnings.push({
       reason: 'KafkaVersion',
@@ -73,17 +66,7 @@ export function workerProperties(
   ]);
 
   return Object.assign(
-    // `connector.allowed.paths` also limits the config providers, so that no connector can read the worker's own
-    // credentials.
-    {
-      'connector.allowed.paths': paths,
-      // Let connectors read all environment variables, as Strimzi does. That is safe, because the workers get their own
-      // credentials from files.
-      'config.providers.strimzienv.param.allowlist.pattern': '.*',
-      'key.converter': JSON_CONVERTER,
-      'value.converter': JSON_CONVERTER,
-      ...rackOf(spec),
-    },
+    { 'key.converter': JSON_CONVERTER, 'value.converter': JSON_CONVERTER, ...rackOf(spec) },
     ...['', 'producer.', 'consumer.', 'admin.'].map((prefix) => prefixed(prefix, security)),
     config,
     Object.fromEntries(providers),
@@ -100,11 +83,11 @@ export function workerProperties(
 }
 
 /**
- * Checks the plugins in `spec.build`, and returns the worker properties that they need.
+ * Checks the plugins in `spec.build`, and returns whether they include Kafka's file connectors.
  *
  * @throws InvalidResourceError if a plugin is not built in.
  */
-function buildProperties(build: Build | undefined): StringMap {
+function hasFileConnectors(build: Build | undefined): boolean {
   const artifacts = (build?.plugins ?? []).flatMap(({ name, artifacts: parts }) =>
     parts.map(({ artifact, url = '' }) => {
       const file = artifact ?? url.split('?')[0]!.split('/').at(-1)!;
@@ -115,7 +98,7 @@ function buildProperties(build: Build | undefined): StringMap {
       );
     }),
   );
-  return artifacts.some((file) => FILE_CONNECTORS.test(file)) ? { 'file.connectors.directory': MOUNTS } : {};
+  return artifacts.some((file) => FILE_CONNECTORS.test(file));
 }
 
 export const usesConnectorResources = (connect: KubeObject): boolean => isAnnotated(connect, USES_RESOURCES);
@@ -123,11 +106,13 @@ export const usesConnectorResources = (connect: KubeObject): boolean => isAnnota
 /** @throws the errors of `buildSecurityConfig`. */
 export function connectWorkload(resource: ConnectResource, secrets: Secrets): Workload {
   const [spec, warnings] = [resource.spec!, []];
+  const usesFiles = hasFileConnectors(spec.build);
+  const worker = withConnectorAccess(workerProperties(spec, spec, secrets, warnings), spec.template?.connectContainer);
   const files = {
     [MAIN_FILE]: {
       ...allowedHostsConfig(resource, CONNECT_WORKERS),
-      ...buildProperties(spec.build),
-      ...workerProperties(spec, spec, secrets, warnings),
+      ...(usesFiles && { 'file.connectors.directory': worker['connector.allowed.paths'] ?? '' }),
+      ...worker,
     },
   };
   return {

@@ -1,5 +1,5 @@
 /** The resource KafkaRebalance. */
-import { type FieldSupportMap, supported } from '../field-support.ts';
+import { type FieldSupportMap, oneOf, supported } from '../field-support.ts';
 import { STRIMZI_API } from '../kinds.ts';
 import { defineKind, type Resource } from '../objects.ts';
 
@@ -33,7 +33,8 @@ export type RebalanceResource = Resource<RebalanceSpec, RebalanceStatus>;
 export const REBALANCE = defineKind<RebalanceResource>(STRIMZI_API, 'KafkaRebalance');
 
 export const REBALANCE_FIELDS: FieldSupportMap = {
-  '{mode,brokers,moveReplicasOffVolumes,rebalanceDisk,excludedTopics,replicaMovementStrategies}': supported(),
+  mode: oneOf('full,add-brokers,remove-brokers,remove-disks'),
+  '{brokers,moveReplicasOffVolumes,rebalanceDisk,excludedTopics,replicaMovementStrategies}': supported(),
   goals: supported('The hard goals apply too, even if they are not listed.'),
   skipHardGoalCheck: supported('Only the listed goals apply.'),
   '{concurrentPartitionMovementsPerBroker,concurrentIntraBrokerPartitionMovements,concurrentLeaderMovements}':

@@ -44,7 +44,7 @@ export function checkTopicOwnership(resource: TopicResource, all: readonly Topic
   const holder = conflictingResources(resource, all).find((other) => rankOf(other) < rankOf(resource));
   if (holder !== undefined)
     throw new InvalidResourceError(
-      `The KafkaTopic ${holder.metadata.name} manages the topic ${name}. Delete one of the two.`,
+      `The KafkaTopic ${holder.metadata.name} manages the topic ${name}. Change spec.topicName, or annotate one of the two with strimzi.io/managed=false.`,
       'ResourceConflict',
     );
 }

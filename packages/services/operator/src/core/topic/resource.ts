@@ -37,4 +37,6 @@ export const TOPIC_FIELDS: FieldSupportMap = {
 
 export const topicNameOf = ({ spec, metadata }: TopicResource): string => spec?.topicName ?? metadata.name;
 
-export const isManaged = (resource: TopicResource): boolean => annotationOf(resource, 'strimzi.io/managed') !== 'false';
+/** A mistyped value of the annotation counts as `false`, so that it never causes the deletion of a topic. */
+export const isManaged = (resource: TopicResource): boolean =>
+  (annotationOf(resource, 'strimzi.io/managed') ?? 'true').toLowerCase() === 'true';

@@ -18,6 +18,7 @@ export function buildAclBindings(username: string, rules: readonly AclRule[] = [
     const isCluster = resource.type === 'cluster';
     if (!isCluster && !resource.name)
       throw new InvalidResourceError(`An ACL for a ${resource.type} needs a name. Use "*" for all.`);
+    if (!Array.isArray(operations)) throw new InvalidResourceError('Each ACL needs a list of operations.');
     return operations.map((operation) => ({
       resourceType: snakeCase(resource.type).toUpperCase() as AclBinding['resourceType'],
       resourceName: isCluster ? 'kafka-cluster' : resource.name!,

@@ -2,15 +2,17 @@
 import type { AclBinding } from '@skarab/client';
 import type { KafkaResource } from '../cluster/resources.ts';
 import { InvalidResourceError } from '../conditions.ts';
-import { type DataObject, isAnnotated, labelOf } from '../objects.ts';
+import { annotationOf, type DataObject, labelOf } from '../objects.ts';
 import { CLUSTER_LABEL, ownerOf } from '../ownership.ts';
 
-/**
- * The annotation of a Kafka resource that prevents its KafkaUsers from becoming cluster administrators. Use it if
- * untrusted tenants write the KafkaUsers.
- */
+/** The annotation of a Kafka that turns these restrictions off with the value `false`. */
 const RESTRICT_USERS = 'skarab.io/restrict-users';
-const HARMLESS_ON_CLUSTER = ['DESCRIBE', 'IDEMPOTENT_WRITE'];
+/** The annotation of a Kafka that lists the KafkaUsers that may be cluster administrators, separated by commas. */
+const ADMIN_USERS = 'skarab.io/admin-users';
+/** CREATE on the cluster only allows creating topics, which an ACL on topics allows too. */
+const HARMLESS_ON_CLUSTER = ['DESCRIBE', 'DESCRIBE_CONFIGS', 'CREATE', 'IDEMPOTENT_WRITE'];
+
+const isRestricted = (kafka: KafkaResource): boolean => annotationOf(kafka, RESTRICT_USERS)?.toLowerCase() !== 'false';
 
 /**
  * Checks that a Secret is meant to hold a password. The password is copied into the user's Secret, so without this
@@ -26,25 +28,36 @@ export function checkPasswordSource(source: DataObject, user: string, kafka: Kaf
     throw new InvalidResourceError(
       `The Secret ${name} has the credentials of something else. Put the password into one of your own.`,
     );
-  if (isAnnotated(kafka, RESTRICT_USERS) && labelOf(source, CLUSTER_LABEL) !== kafka.metadata.name)
+  if (isRestricted(kafka) && labelOf(source, CLUSTER_LABEL) !== kafka.metadata.name)
     throw new InvalidResourceError(
       `To be used as a password, the Secret ${name} needs the label ${CLUSTER_LABEL}=${kafka.metadata.name}.`,
     );
 }
 
 /**
- * @throws InvalidResourceError if the Kafka restricts its users, and this user would become a cluster administrator.
+ * `name` is that of the KafkaUser, and `username` that of its principal.
+ *
+ * @throws InvalidResourceError if the user would become a cluster administrator without the Kafka's consent.
  */
-export function checkPrivileges(username: string, acls: readonly AclBinding[], kafka: KafkaResource): void {
-  if (!isAnnotated(kafka, RESTRICT_USERS)) return;
-  if (kafka.spec?.kafka.authorization?.superUsers?.includes(username))
+export function checkPrivileges(
+  name: string,
+  username: string,
+  acls: readonly AclBinding[],
+  kafka: KafkaResource,
+): void {
+  const admins = annotationOf(kafka, ADMIN_USERS)?.split(',') ?? [];
+  if (!isRestricted(kafka) || admins.some((admin) => admin.trim() === name)) return;
+  const advice = `To allow that, add ${name} to the annotation ${ADMIN_USERS} of the Kafka ${kafka.metadata.name}.`;
+  if (kafka.spec?.kafka.authorization?.superUsers?.some((one) => one.trim() === username))
+    throw new InvalidResourceError(`${username} is a super user. ${advice}`, 'Forbidden');
+
+  const privileged = acls.find(
+    ({ resourceType, operation, permissionType }) =>
+      resourceType === 'CLUSTER' && permissionType === 'ALLOW' && !HARMLESS_ON_CLUSTER.includes(operation),
+  );
+  if (privileged !== undefined)
     throw new InvalidResourceError(
-      `${username} is a super user, which ${RESTRICT_USERS} forbids. Choose another name.`,
-    );
-  const isPrivileged = ({ resourceType, operation, permissionType }: AclBinding): boolean =>
-    resourceType === 'CLUSTER' && permissionType === 'ALLOW' && !HARMLESS_ON_CLUSTER.includes(operation);
-  if (acls.some(isPrivileged))
-    throw new InvalidResourceError(
-      `${RESTRICT_USERS} allows only Describe and IdempotentWrite on the cluster. Remove the other ACLs.`,
+      `${privileged.operation} on the cluster makes the user an administrator. ${advice}`,
+      'Forbidden',
     );
 }

@@ -1,5 +1,5 @@
 /** The resource KafkaUser. */
-import { type FieldSupportMap, supported } from '../field-support.ts';
+import { type FieldSupportMap, oneOf, supported } from '../field-support.ts';
 import { STRIMZI_API } from '../kinds.ts';
 import { defineKind, type Resource } from '../objects.ts';
 import type { MetadataTemplate } from '../templates.ts';
@@ -34,12 +34,19 @@ export type UserResource = Resource<UserSpec, { readonly username?: string; read
 export const USER = defineKind<UserResource>(STRIMZI_API, 'KafkaUser');
 
 export const USER_FIELDS: FieldSupportMap = {
-  'authentication.{type,validityDays,renewalDays}': supported(),
-  'authentication.password': supported('A changed Secret is noticed within two minutes.'),
-  'authorization.{type,acls.type,acls.host,acls.operations}': supported(
-    'ACLs of the user that are not listed are deleted.',
+  'authentication.type': oneOf('tls,tls-external,scram-sha-512'),
+  'authentication.{validityDays,renewalDays}': supported(),
+  'authentication.password': supported(
+    'The Secret needs the label strimzi.io/cluster. A change to it is noticed within two minutes.',
   ),
-  'authorization.acls.resource.{type,name,patternType}': supported(),
+  'authorization.type': oneOf('simple', 'ACLs of the user that are not listed are deleted.'),
+  'authorization.acls.type': oneOf('allow,deny'),
+  'authorization.acls.operations': oneOf(
+    'Read,Write,Create,Delete,Alter,Describe,ClusterAction,AlterConfigs,DescribeConfigs,IdempotentWrite,All',
+  ),
+  'authorization.acls.resource.type': oneOf('topic,group,cluster,transactionalId'),
+  'authorization.acls.resource.patternType': oneOf('literal,prefix'),
+  'authorization.acls.{host,resource.name}': supported(),
   'quotas.{producerByteRate,consumerByteRate,requestPercentage,controllerMutationRate}': supported(),
   'template.secret': supported(),
 };

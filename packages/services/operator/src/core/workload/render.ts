@@ -11,7 +11,7 @@ import { DISRUPTION_BUDGET, NETWORK_POLICY, SERVICE, SERVICE_ACCOUNT } from '../
 import type { KubeObject, StringMap } from '../objects.ts';
 import { CLUSTER_LABEL } from '../ownership.ts';
 import { secretData } from '../secrets.ts';
-import { buildMetadata, CONTAINER_SECURITY, checkMounts, POD_SECURITY, podFieldsOf } from '../templates.ts';
+import { buildMetadata, checkMounts, podFieldsOf, securityContextsOf } from '../templates.ts';
 import { TOKEN_URL } from './client.ts';
 import { STATEFUL_SET, type WorkloadSpec } from './spec.ts';
 
@@ -179,7 +179,7 @@ function podSpec(workload: Workload, installation: Installation): object {
     ),
     enableServiceLinks: false,
     imagePullSecrets: installation.imagePullSecrets.map((secret) => ({ name: secret })),
-    securityContext: installation.leavesUser ? {} : POD_SECURITY,
+    securityContext: securityContextsOf(installation, template, containerTemplate(workload)).pod,
     ...podFieldsOf(template),
     containers: [renderContainer(workload, installation)],
     volumes: [
@@ -250,7 +250,7 @@ function renderContainer(workload: Workload, installation: Installation): object
     livenessProbe: { ...probe('/healthz', 10, 6), ...spec.livenessProbe },
     readinessProbe: { ...probe('/readyz', 2, 3), ...spec.readinessProbe },
     terminationMessagePolicy: 'FallbackToLogsOnError',
-    securityContext: template?.securityContext ?? CONTAINER_SECURITY,
+    securityContext: securityContextsOf(installation, spec.template?.pod, template).container,
     volumeMounts: [
       { name: 'config', mountPath: CONFIG_PATH },
       { name: 'strimzi-tmp', mountPath: '/tmp' },

@@ -4,7 +4,7 @@
  */
 import type { IpFamilies } from '../cluster/resources.ts';
 import type { ConfigValues } from '../config-values.ts';
-import { type FieldSupportMap, ignored, nestedIn, rejected, supported } from '../field-support.ts';
+import { type FieldSupportMap, ignored, nestedIn, oneOf, rejected, supported } from '../field-support.ts';
 import { defineKind, type KubeObject, type StringMap } from '../objects.ts';
 import {
   type ContainerTemplate,
@@ -68,9 +68,8 @@ export const STATEFUL_SET = defineKind<StatefulSet>('apps/v1', 'StatefulSet');
 export const CLIENT_FIELDS: FieldSupportMap = {
   bootstrapServers: supported(),
   'tls.trustedCertificates.{secretName,certificate,pattern}': supported('A changed Secret restarts the pods.'),
-  'authentication.{type,certificateAndKey,username,passwordSecret,sasl}': supported(
-    'A changed Secret restarts the pods.',
-  ),
+  'authentication.type': oneOf('tls,scram-sha-256,scram-sha-512,plain,custom'),
+  'authentication.{certificateAndKey,username,passwordSecret,sasl}': supported('A changed Secret restarts the pods.'),
   'authentication.config': supported(
     "Strimzi's OAuth callback handler with a client secret is mapped to the built-in one. Other Java classes are rejected.",
   ),
@@ -79,7 +78,8 @@ export const CLIENT_FIELDS: FieldSupportMap = {
 export const WORKLOAD_FIELDS: FieldSupportMap = {
   '{replicas,resources,livenessProbe,readinessProbe}': supported(),
   image: supported("It must be a Skarab image. A Strimzi image is replaced by the operator's own, with a warning."),
-  'logging.{type,loggers}': supported('Only rootLogger.level is read.'),
+  'logging.type': oneOf('inline,external'),
+  'logging.loggers': supported('Only rootLogger.level is read.'),
   'logging.valueFrom': ignored('Log4j configuration files are not read. Use the type inline.'),
   ...nestedIn('template.pod', {
     ...POD_FIELDS,

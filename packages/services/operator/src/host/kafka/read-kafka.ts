@@ -46,6 +46,7 @@ export async function readKafka(
   spec: ClusterSpec,
   clusterState: ClusterState,
   running: ReadonlySet<number>,
+  minIsrCache: Map<string, number>,
 ): Promise<KafkaState> {
   const { admin } = connection;
   const { nodes } = await admin.describeCluster({ ...LIMITS, includeFencedBrokers: true });
@@ -55,7 +56,9 @@ export async function readKafka(
     const losesVolume = clusterState.nodes.some((node) => node.id === id && removedVolumes(spec, node).length > 0);
     const own = await admin.describeConfigs({ type: 'BROKER', name: String(id) }, LIMITS).catch(() => undefined);
     const dirs = losesVolume ? await admin.describeLogDirs(id, LIMITS).catch(() => undefined) : undefined;
-    const counts = dirs?.logDirs.map(({ path, replicas, error }) => [path, error === undefined ? replicas.length : 0]);
+    const counts = dirs?.logDirs
+      .filter(({ error }) => error === undefined)
+      .map(({ path, replicas }) => [path, replicas.length]);
     return {
       id,
       isFenced,
@@ -70,7 +73,7 @@ export async function readKafka(
     admin.describeFeatures(LIMITS),
     clusterState.hasQuotas ? admin.describeQuotas({ entity: { user: null }, ...LIMITS }) : [],
   ]);
-  const partitions = await readPartitions(admin);
+  const partitions = await readPartitions(admin, minIsrCache);
   const isScaling = clusterState.nodes.some(
     (node) =>
       node.isLeaving || node.needsReplicas || node.roles.length > (spec.pools.get(node.pool)?.roles.length ?? 0),
@@ -123,21 +126,36 @@ function ignoringDeletedTopics<Result>(results: Promise<Result[]>): Promise<Resu
   });
 }
 
-async function readPartitions(admin: Admin): Promise<PartitionState[]> {
+/**
+ * Reads all partitions. `min.insync.replicas` can only block a restart while a replica is out of sync, so it comes from
+ * the cache `minimums` for all other topics.
+ */
+async function readPartitions(admin: Admin, minimums: Map<string, number>): Promise<PartitionState[]> {
   const names = (await admin.listTopics({ includeInternal: true, ...TOPIC_LIMITS })).map(({ name }) => name);
   if (names.length === 0) return [];
-  const queries = names.map((name) => ({ type: 'TOPIC' as const, name, configs: ['min.insync.replicas'] }));
-  const configs = await ignoringDeletedTopics(admin.describeConfigs(queries, TOPIC_LIMITS));
-  const minimums = new Map(configs.map(({ name, configs: [entry] }) => [name, Number(entry?.value ?? 1)]));
-  return (await ignoringDeletedTopics(admin.describeTopics(names, TOPIC_LIMITS))).flatMap(
-    ({ name: topic, partitions }) =>
-      partitions.map(({ partition, leader, replicas, inSyncReplicas: isr }) => ({
-        topic,
-        partition,
-        leader,
-        replicas,
-        isr,
-        minIsr: minimums.get(topic) ?? replicas.length,
-      })),
+  const topics = await ignoringDeletedTopics(admin.describeTopics(names, TOPIC_LIMITS));
+
+  const queries = topics
+    .filter(
+      ({ name, partitions }) =>
+        !minimums.has(name) || partitions.some((one) => one.inSyncReplicas.length < one.replicas.length),
+    )
+    .map(({ name }) => ({ type: 'TOPIC' as const, name, configs: ['min.insync.replicas'] }));
+  const configs = queries.length === 0 ? [] : await ignoringDeletedTopics(admin.describeConfigs(queries, TOPIC_LIMITS));
+  for (const {
+    name,
+    configs: [entry],
+  } of configs)
+    minimums.set(name, Number(entry?.value ?? 1));
+
+  return topics.flatMap(({ name: topic, partitions }) =>
+    partitions.map(({ partition, leader, replicas, inSyncReplicas: isr }) => ({
+      topic,
+      partition,
+      leader,
+      replicas,
+      isr,
+      minIsr: minimums.get(topic) ?? replicas.length,
+    })),
   );
 }

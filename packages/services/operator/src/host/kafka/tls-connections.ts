@@ -4,7 +4,7 @@ import { assert, type Clock, getOrInsert, type Logger, type Random, withDeadline
 import { type Admin, Kafka } from '@skarab/client';
 import { tlsDialer } from '@skarab/connections';
 import { Rebalancer } from '@skarab/rebalancer/engine';
-import { type CertificateAuthority, trustBundleOf } from '../../core/cluster/certificate-authority.ts';
+import { type CertificateAuthority, issuersOf } from '../../core/cluster/certificate-authority.ts';
 import type { ClusterState } from '../../core/cluster/cluster-state.ts';
 import type { KafkaAction } from '../../core/cluster/decide/step.ts';
 import {
@@ -36,6 +36,8 @@ export interface ConnectionContext {
   readonly random: Random;
   readonly logger: Logger;
 }
+
+const MIN_ISR_CACHE_MS = 120_000;
 
 export class TlsConnections implements ClusterConnections {
   readonly #context: ConnectionContext;
@@ -83,6 +85,7 @@ class TlsConnection implements ClusterConnection, NodeClient {
   #tls: SecureContext | undefined;
   #rebalancer: Rebalancer | undefined;
   #bootstraps = 0;
+  #minIsr = { byTopic: new Map<string, number>(), untilMs: 0 };
 
   constructor(names: Names, context: ConnectionContext) {
     this.#names = names;
@@ -137,7 +140,7 @@ class TlsConnection implements ClusterConnection, NodeClient {
     const { objects, pki, clock } = this.#context;
     const ca = readCaState(objects, this.#names, 'cluster');
     if (ca === undefined) return false;
-    const bundle = trustBundleOf(ca);
+    const bundle = issuersOf(ca);
     if (this.#certificate?.bundle !== bundle || clock.nowMs() > this.#certificate.untilMs) {
       const issued = pki.issue(ca.current, {
         commonName: OPERATOR_NAME,
@@ -145,7 +148,8 @@ class TlsConnection implements ClusterConnection, NodeClient {
         validityMs: 7 * DAY_MS,
       });
       const ready = issued.then(({ key, chain }) => {
-        if (this.#certificate?.ready === ready) this.#tls = createSecureContext({ ca: bundle, key, cert: chain });
+        if (this.#certificate?.ready === ready)
+          this.#tls = createSecureContext({ ca: bundle, key, cert: chain, allowPartialTrustChain: true });
       });
       this.#certificate = { bundle, untilMs: clock.nowMs() + DAY_MS, ready };
     }
@@ -160,7 +164,9 @@ class TlsConnection implements ClusterConnection, NodeClient {
     const ask = <State>(role: Role, read: () => Promise<State>): Promise<State | undefined> | undefined => {
       if (pods.some((pod) => rolesOf(pod).includes(role)))
         return read().catch((error: Error) => {
-          problem ??= error.message;
+          // The client knows no controller to send its request to while the quorum has no leader.
+          const isLeaderless = role === 'controller' && /node -1 /.test(error.message);
+          problem ??= isLeaderless ? 'the quorum has no leader' : error.message;
           return undefined;
         });
       problem ??= `no ${role} runs`;
@@ -172,7 +178,7 @@ class TlsConnection implements ClusterConnection, NodeClient {
     const ids = new Set(pods.map(idOf));
     const [quorum, kafka, serials] = await Promise.all([
       ask('controller', () => readQuorum(this.#controllers)),
-      ask('broker', () => readKafka(this, spec, clusterState, ids)),
+      ask('broker', () => readKafka(this, spec, clusterState, ids, this.#minIsrCache())),
       Promise.all(pods.map(async (pod) => [idOf(pod), await this.#serialOf(pod)] as const)),
     ]);
     return { quorum, kafka, problem, serials: new Map(serials) };
@@ -185,6 +191,12 @@ class TlsConnection implements ClusterConnection, NodeClient {
   /** Closes the Admin clients and the rebalancer. It never rejects. */
   async close(): Promise<void> {
     await Promise.allSettled([this.admin.close(), this.#controllers.close(), this.#rebalancer?.close()]);
+  }
+
+  #minIsrCache(): Map<string, number> {
+    const nowMs = this.#context.clock.monotonicMs();
+    if (nowMs >= this.#minIsr.untilMs) this.#minIsr = { byTopic: new Map(), untilMs: nowMs + MIN_ISR_CACHE_MS };
+    return this.#minIsr.byTopic;
   }
 
   /** Returns the cluster's pods in which Kafka has been started and that have an IP address. */

@@ -16,11 +16,10 @@
 
 import { isAnnotated } from '../../objects.ts';
 import { isBroker, isController, type NodeState } from '../cluster-state.ts';
-import type { ClusterView, PartitionState } from '../observed.ts';
+import { type ClusterView, partitionName } from '../observed.ts';
 import { podOf, rolesOf } from '../pods.ts';
-import { DELETE_POD_AND_PVC, pvcsOf } from './restart-reasons.ts';
+import { DELETE_POD_AND_PVC, reasonToKeepPod } from './volume-loss.ts';
 
-export const partitionName = ({ topic, partition }: PartitionState): string => `${topic}-${partition}`;
 export const majorityOf = (count: number): number => Math.floor(count / 2) + 1;
 
 /**
@@ -30,8 +29,7 @@ export const majorityOf = (count: number): number => Math.floor(count / 2) + 1;
 function losesVolume(view: ClusterView, node: NodeState): boolean {
   return (
     node.volumes.some(({ name, isPersistent }) => name === node.metadataVolume && !isPersistent) ||
-    isAnnotated(podOf(view, node), DELETE_POD_AND_PVC) ||
-    pvcsOf(view, node).some(({ metadata }) => metadata.deletionTimestamp !== undefined)
+    isAnnotated(podOf(view, node), DELETE_POD_AND_PVC)
   );
 }
 
@@ -42,6 +40,8 @@ function losesVolume(view: ClusterView, node: NodeState): boolean {
 export function reasonNotToStop(view: ClusterView, node: NodeState): string | undefined {
   const { quorum, kafka, problem } = view.observed;
   if (quorum === undefined || kafka === undefined) return `Kafka does not respond (${problem})`;
+  const reason = reasonToKeepPod(view, node);
+  if (reason !== undefined) return reason;
 
   const needed = kafka.partitions.find(({ replicas, isr, minIsr }) => {
     // The last condition skips partitions whose replicas are all in sync. Otherwise, a partition with no more replicas

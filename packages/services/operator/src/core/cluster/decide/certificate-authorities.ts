@@ -16,7 +16,7 @@
  * (30 by default), or until it expires.
  */
 import { SECRET } from '../../kinds.ts';
-import { annotationOf, isAnnotated, type ObjectMeta, type StringMap } from '../../objects.ts';
+import { annotationOf, digestOf, isAnnotated, type ObjectMeta, type StringMap } from '../../objects.ts';
 import { isUpToDate, withOwnership } from '../../ownership.ts';
 import { secretData, secretText } from '../../secrets.ts';
 import { buildMetadata, type MetadataTemplate } from '../../templates.ts';
@@ -25,8 +25,18 @@ import type { CaName } from '../names.ts';
 import { type ClusterView, find } from '../observed.ts';
 import { isReady, podOf } from '../pods.ts';
 import { rendered } from '../render/rendered.ts';
-import { isRenewalDue, relabel, usesNewestCertificate } from './certificates.ts';
-import { applySteps, type Phase, type Step, step, stepWithEvent, wait, warn } from './step.ts';
+import { CONTENT, isRenewalDue, relabel, usesNewestCertificate } from './certificates.ts';
+import {
+  applySteps,
+  type Phase,
+  progress,
+  REQUEST_GRACE_MS,
+  type Step,
+  step,
+  stepWithEvent,
+  wait,
+  warn,
+} from './step.ts';
 
 const FORCE_RENEW = 'strimzi.io/force-renew';
 const FORCE_REPLACE = 'strimzi.io/force-replace';
@@ -105,7 +115,11 @@ function* publish(view: ClusterView, which: CaName, state: CertificateAuthority)
   const { names, kafka, resource } = view.spec;
   const { key, certificate } = names.ca(which);
   const bundle = trustBundleOf(state);
-  const annotations = { 'strimzi.io/ca-cert-generation': String(state.certificateGeneration) };
+  const existing = find(view.observed, SECRET, certificate);
+  const annotations = {
+    'strimzi.io/ca-cert-generation': String(state.certificateGeneration),
+    [CONTENT]: digestOf(existing?.data?.['ca.p12']),
+  };
 
   const metadata = secretMetadata(
     view,
@@ -114,9 +128,8 @@ function* publish(view: ClusterView, which: CaName, state: CertificateAuthority)
     annotations,
     which === 'cluster' ? kafka.template?.clusterCaCert : undefined,
   );
-  const existing = find(view.observed, SECRET, certificate);
 
-  // The PKCS #12 truststore differs on every write because of its random salt, so only the PEM is compared.
+  // The PKCS #12 truststore differs on every write because of its random salt, so it is compared with its digest.
   const wanted = withOwnership(rendered(SECRET, metadata, { data: existing?.data }).object, resource);
   if (existing === undefined || secretText(existing, 'ca.crt') !== bundle || !isUpToDate(existing, wanted))
     yield step(`Write the Secret ${certificate}`, { type: 'publish', metadata, bundle });
@@ -174,9 +187,11 @@ export function* advanceCaReplacement(view: ClusterView): Phase {
 
   // A pod can be Ready and still not respond: Kubernetes needs most of a minute to notice that its host is gone.
   const silent = ready.filter(({ id }) => observed.serials.get(id) === '');
-  for (const node of silent) yield wait('Pods', `The pod ${spec.names.pod(node)} does not respond.`);
+  for (const node of silent)
+    yield progress('Pods', `The pod ${spec.names.pod(node)} does not respond.`, REQUEST_GRACE_MS);
   const named = ready.filter((node) => !silent.includes(node)).map((node) => spec.names.pod(node));
-  if (named.length > 0) yield wait('Certificates', `Waiting for ${named.join(', ')} to use the newest certificates.`);
+  if (named.length > 0)
+    yield progress('Certificates', `Waiting for ${named.join(', ')} to use the newest certificates.`);
   if (late.length > 0) return;
 
   for (const which of CA_NAMES) {

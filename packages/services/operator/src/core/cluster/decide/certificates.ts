@@ -7,12 +7,12 @@
 import { POD, SECRET } from '../../kinds.ts';
 import { annotationOf, type DataObject, digestOf, type ObjectMeta, type StringMap } from '../../objects.ts';
 import { secretText } from '../../secrets.ts';
-import { trustBundleOf } from '../certificate-authority.ts';
+import { issuersOf } from '../certificate-authority.ts';
 import { isBroker, type NodeState } from '../cluster-state.ts';
 import { type ClusterView, find } from '../observed.ts';
 import { isRunning, podOf } from '../pods.ts';
 import { subjectAltNames } from '../render/addresses.ts';
-import { listenerKeyFile } from '../render/node-config.ts';
+import { listenerKeyFile, NODE_KEY_FILE } from '../render/node-config.ts';
 import { rendered } from '../render/rendered.ts';
 import { DAY_MS } from '../spec/cluster-spec.ts';
 import { isSettled } from './restart-reasons.ts';
@@ -24,6 +24,8 @@ import { applySteps, type Phase, step } from './step.ts';
  */
 export const SERIAL = 'skarab.io/serial';
 export const NOT_AFTER = 'skarab.io/not-after';
+/** An annotation with a digest of the public part of a generated Secret, which reveals edits by others. */
+export const CONTENT = 'skarab.io/content';
 const INPUTS = 'skarab.io/inputs';
 const HOSTS = 'skarab.io/hosts';
 
@@ -56,9 +58,9 @@ function collectSecretInputs({ observed }: ClusterView, node: NodeState) {
     ...cluster.current,
     chain: cluster.current.chain.filter(({ notAfterMs }) => notAfterMs > observed.nowMs),
   };
-  const trust = { 'cluster-ca.crt': trustBundleOf(cluster), 'clients-ca.crt': trustBundleOf(clients) };
+  const trust = { 'cluster-ca.crt': issuersOf(cluster), 'clients-ca.crt': issuersOf(clients) };
   const keys = Object.fromEntries(own.map(([name, { key, chain }]) => [listenerKeyFile(name), `${key}\n${chain}`]));
-  const digest = digestOf([signer.chain, trust, own.map(([name, { chain }]) => [name, chain])]);
+  const digest = digestOf([signer.pem, signer.chain, trust, own.map(([name, { chain }]) => [name, chain])]);
   return { signer, files: { ...trust, ...keys }, digest };
 }
 
@@ -68,10 +70,15 @@ function collectSecretInputs({ observed }: ClusterView, node: NodeState) {
  */
 export function hasCurrentSecret(view: ClusterView, node: NodeState): boolean {
   const secret = secretOf(view, node);
-  const digest = collectSecretInputs(view, node)?.digest;
+  const inputs = collectSecretInputs(view, node);
+  const [key, chain] = ['key', 'crt'].map((part) => secretText(secret, `${view.spec.names.pod(node)}.${part}`));
   return (
-    digest !== undefined &&
-    annotationOf(secret, INPUTS) === digest &&
+    inputs !== undefined &&
+    annotationOf(secret, INPUTS) === inputs.digest &&
+    annotationOf(secret, CONTENT) === digestOf(chain) &&
+    Object.entries({ ...inputs.files, [NODE_KEY_FILE]: `${key}${chain}` }).every(
+      ([file, text]) => secretText(secret, file) === text,
+    ) &&
     new Set(subjectAltNames(view, node)).isSubsetOf(new Set(hostsIn(secret)))
   );
 }
@@ -113,7 +120,7 @@ export function* reconcileNodeSecret(view: ClusterView, node: NodeState): Phase 
   }
 
   const kept = Object.fromEntries(
-    [INPUTS, HOSTS, SERIAL, NOT_AFTER].map((key) => [key, annotationOf(secret, key) ?? '']),
+    [INPUTS, HOSTS, SERIAL, NOT_AFTER, CONTENT].map((key) => [key, annotationOf(secret, key) ?? '']),
   );
   yield* relabel(view, metadata(kept));
   const annotations = { [SERIAL]: kept[SERIAL]! };

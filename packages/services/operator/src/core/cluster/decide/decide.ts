@@ -8,20 +8,21 @@ import type { ClusterState } from '../cluster-state.ts';
 import type { ClusterView, ObservedState } from '../observed.ts';
 import type { ClusterSpec } from '../spec/cluster-spec.ts';
 import { advanceCaReplacement, maintainCas } from './certificate-authorities.ts';
-import { initialClusterState } from './identity.ts';
+import { initialClusterState, newestClusterState } from './identity.ts';
 import { desiredClusterState } from './membership.ts';
 import { deleteUnused, takeOver, writeObjects } from './objects.ts';
 import { launchPods } from './pod-creation.ts';
 import { propagateManualRolls, roll, writeDisruptionBudget } from './rolling-update.ts';
 import { rebalanceToNewBrokers, scaleDown } from './scale-down.ts';
 import { configure, upgradeMetadata } from './settings.ts';
-import { type Phase, type Step, saveAction, step, wait } from './step.ts';
+import { type Phase, progress, REQUEST_GRACE_MS, type Step, saveAction, step, type Wait } from './step.ts';
+import { deleteProbes, probeVolumes } from './volume-probes.ts';
 import { changeVoters } from './voters.ts';
 
 /** The next step, or the reasons to wait. A decision with neither means that the cluster is ready. */
 export interface Decision {
   readonly step?: Step;
-  readonly waits: readonly Notice[];
+  readonly waits: readonly Wait[];
   readonly warnings: readonly Notice[];
 }
 
@@ -42,7 +43,11 @@ export function decide(
   observed: ObservedState,
   attempts: Attempts,
 ): Decision {
-  const view = { spec, clusterState: clusterState ?? initialClusterState(spec, observed), observed };
+  const probing = clusterState === undefined ? [...probeVolumes(spec, observed)] : [];
+  if (probing.length > 0) return pickFirstStep(probing, attempts);
+
+  const known = clusterState ? newestClusterState(clusterState, observed) : initialClusterState(spec, observed);
+  const view = { spec, clusterState: known, observed };
   const wanted = desiredClusterState(view);
   const isCurrent = clusterState !== undefined && isSame(wanted, clusterState);
   return pickFirstStep(
@@ -52,6 +57,7 @@ export function decide(
 }
 
 function* phases(view: ClusterView): Phase {
+  yield* deleteProbes(view.observed);
   yield* maintainCas(view);
   yield* writeObjects(view);
   yield* takeOver(view);
@@ -60,12 +66,14 @@ function* phases(view: ClusterView): Phase {
   yield* writeDisruptionBudget(view);
   yield* changeVoters(view);
   const settings = [...configure(view)];
-  yield* settings;
+  yield* settings.filter((result) => 'actions' in result);
   yield* scaleDown(view);
   // Do not restart a pod that Strimzi started until the dynamic configurations are set in Kafka. This operator leaves
   // those configurations out of the files, so a restarted node would lose them.
-  yield* roll(view, settings.length === 0);
-  if (view.observed.problem !== undefined) yield wait('Kafka', `Kafka does not respond: ${view.observed.problem}.`);
+  yield* roll(view, !settings.some((result) => 'actions' in result));
+  yield* settings.filter((result) => !('actions' in result));
+  if (view.observed.problem !== undefined)
+    yield progress('Kafka', `Kafka does not respond: ${view.observed.problem}.`, REQUEST_GRACE_MS);
   yield* upgradeMetadata(view);
   yield* rebalanceToNewBrokers(view);
   yield* advanceCaReplacement(view);
@@ -77,7 +85,7 @@ function* phases(view: ClusterView): Phase {
  * precede it. A failed step does not block later steps.
  */
 export function pickFirstStep(results: Phase, attempts: Attempts): Decision {
-  const waits: Notice[] = [];
+  const waits: Wait[] = [];
   const warnings: Notice[] = [];
   for (const result of results) {
     if ('wait' in result) waits.push(result.wait);
@@ -85,9 +93,12 @@ export function pickFirstStep(results: Phase, attempts: Attempts): Decision {
     else {
       const error = attempts.get(result.text);
       if (error === undefined) return { step: result, waits, warnings };
+      // An election fails if its broker has just left an ISR. The next reconciliation tries again.
+      const isTransient = error === '' || result.actions.every(({ type }) => type === 'elect');
+      const grace = isTransient && { graceMs: REQUEST_GRACE_MS };
       if (error === '')
-        waits.push({ reason: 'Kafka', message: `Waiting for the effect of this step: ${result.text}.` });
-      else waits.unshift({ reason: 'StepFailed', message: `This step has failed: ${result.text}. ${error}` });
+        waits.push({ reason: 'Kafka', message: `Waiting for the effect of this step: ${result.text}.`, ...grace });
+      else waits.unshift({ reason: 'StepFailed', message: `This step has failed: ${result.text}. ${error}`, ...grace });
     }
   }
   return { waits, warnings };

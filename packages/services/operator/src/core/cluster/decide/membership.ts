@@ -107,7 +107,7 @@ function checkPvcs({ spec, clusterState, observed }: ClusterView, node: NodeStat
     const clusterId = clusterStateOnPvc(pvc)?.clusterId ?? clusterState.clusterId;
     if (clusterId !== clusterState.clusterId)
       throw dangerousChange(
-        `The PVC ${name} belongs to the cluster ${clusterId}, and not to ${clusterState.clusterId}. Delete it, or give the node another ID with strimzi.io/next-node-ids.`,
+        `The PVC ${name} belongs to the cluster ${clusterId}, and not to ${clusterState.clusterId}. Give the node another ID with strimzi.io/next-node-ids.`,
       );
 
     const size = pvc.spec?.resources?.requests?.['storage'];

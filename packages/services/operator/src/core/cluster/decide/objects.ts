@@ -17,12 +17,14 @@ import {
   applySteps,
   deleteAction,
   type Phase,
+  progress,
   renderClusterState,
   saveAction,
   step,
   stepWithEvent,
   wait,
 } from './step.ts';
+import { findLastCopy } from './volume-loss.ts';
 
 export function* writeObjects(view: ClusterView): Phase {
   const { names, kafka, pools } = view.spec;
@@ -40,7 +42,10 @@ export function* writeObjects(view: ClusterView): Phase {
 
     const configMap = renderConfigMap(view, node, pool);
     if (configMap === undefined)
-      yield wait('Addresses', `Waiting for Kubernetes to give the listeners of ${names.pod(node)} their addresses.`);
+      yield progress(
+        'Addresses',
+        `Waiting for Kubernetes to give the listeners of ${names.pod(node)} their addresses.`,
+      );
     const pvcs = renderPvcs(view, node, pool);
 
     // Skip PVCs that are being deleted. They linger while a pod uses them, but can no longer be resized.
@@ -139,5 +144,7 @@ export function deleteNodeObjectActions(view: ClusterView, node: NodeState): Act
     const object = find(view.observed, kind, view.spec.names.pod(node));
     return object === undefined ? [] : deleteAction(kind, object);
   });
-  return [...deletablePvcs(view, node).map((pvc) => deleteAction(PVC, pvc)), ...own];
+  // A broker can leave with replicas if the scale-down check is off. Its PVCs then stay if no other broker has them.
+  const pvcs = findLastCopy(view, node) === undefined ? deletablePvcs(view, node) : [];
+  return [...pvcs.map((pvc) => deleteAction(PVC, pvc)), ...own];
 }

@@ -7,9 +7,20 @@ import { canonicalJson, labelOf } from '../../objects.ts';
 import { isOwnedBy, withOwnership } from '../../ownership.ts';
 import type { NodeState } from '../cluster-state.ts';
 import { find, type PodView } from '../observed.ts';
-import { awaitsPlacement, LEADERSHIP_RESTORED, PLACEMENT, podOf, STARTED_WITH } from '../pods.ts';
+import {
+  awaitsPlacement,
+  IMAGE,
+  imageOf,
+  LEADERSHIP_RESTORED,
+  PLACEMENT,
+  podOf,
+  ROLES,
+  rolesOf,
+  STARTED_WITH,
+} from '../pods.ts';
 import { type NodePodTemplate, parsePodTemplate } from '../render/node.ts';
 import { deleteAction, type Phase, step, stepWithEvent, wait } from './step.ts';
+import { terminatingPvcOf } from './volume-loss.ts';
 
 /** How long the pods of a new cluster wait for each other to get IP addresses. */
 const INITIAL_PODS_WAIT_MS = 20_000;
@@ -27,7 +38,7 @@ export function* launchPods(view: PodView): Phase {
     const [pod, podTemplate] = [podOf(view, node), podTemplateOf(view, node)];
     if (podTemplate === undefined || pod?.metadata.deletionTimestamp !== undefined) continue;
     if (pod === undefined) yield* create(view, node, podTemplate);
-    else if (pod.status?.phase === 'Failed' || pod.status?.phase === 'Succeeded')
+    else if (/^(Failed|Succeeded)$/.test(pod.status?.phase ?? '') && terminatingPvcOf(view, node) === undefined)
       yield stepWithEvent(
         'Restart',
         `Replace ${pod.metadata.name}, which Kubernetes has ended`,
@@ -59,6 +70,8 @@ function* create(view: PodView, node: NodeState, podTemplate: NodePodTemplate): 
   const annotations = {
     ...metadata.annotations,
     [STARTED_WITH]: canonicalJson(podTemplate.digests),
+    [ROLES]: rolesOf(podTemplate.pod).join(),
+    [IMAGE]: imageOf(podTemplate.pod) ?? '',
     ...(view.clusterState.isNew
       ? { [LEADERSHIP_RESTORED]: 'true' }
       : !needsKubernetesNode(podTemplate) && { [PLACEMENT]: placementText({}) }),

@@ -1,22 +1,17 @@
 /** Determines why a node's pod must be restarted. */
-import { PVC, type Pvc } from '../../kinds.ts';
 import { annotationOf, isAnnotated, type StringMap } from '../../objects.ts';
 import type { NodeState } from '../cluster-state.ts';
-import { find, type PodView } from '../observed.ts';
-import { isReady, podOf, STARTED_WITH } from '../pods.ts';
+import type { PodView } from '../observed.ts';
+import { IMAGE, imageOf, isReady, podOf, STARTED_WITH } from '../pods.ts';
 import { podTemplateOf } from './pod-creation.ts';
+import { DELETE_POD_AND_PVC, pvcsOf } from './volume-loss.ts';
 
 export const MANUAL_ROLL = 'strimzi.io/manual-rolling-update';
-export const DELETE_POD_AND_PVC = 'strimzi.io/delete-pod-and-pvc';
 /**
  * How long a file system resize may be pending before the pod is restarted for it. The kubelet resizes most file
  * systems online.
  */
 const RESIZE_MS = 300_000;
-
-export function pvcsOf({ spec, observed }: PodView, node: NodeState): Pvc[] {
-  return node.volumes.flatMap(({ name }) => find(observed, PVC, spec.names.pvc(node, name)) ?? []);
-}
 
 /**
  * Returns why the pod needs a restart, as clauses that follow "because" in an event. The list is empty if the pod is up
@@ -43,11 +38,11 @@ export function reasonsToRestart(
   const reasons = changed
     .filter((part) => part !== 'pod' || !changed.includes('image'))
     .map((part) => `its ${part} has changed`);
+  if (imageOf(pod) !== (annotationOf(pod, IMAGE) ?? imageOf(pod))) reasons.push('its image was edited');
   for (const annotation of [MANUAL_ROLL, DELETE_POD_AND_PVC])
     if (isAnnotated(pod, annotation)) reasons.push(`it has the annotation ${annotation}`);
 
   for (const { metadata, status } of pvcsOf(view, node)) {
-    if (metadata.deletionTimestamp !== undefined) reasons.push(`its PVC ${metadata.name} is being deleted`);
     const sinceMs = Date.parse(
       status?.conditions?.find(({ type }) => type === 'FileSystemResizePending')?.lastTransitionTime ?? '',
     );

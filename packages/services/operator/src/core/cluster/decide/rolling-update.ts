@@ -23,6 +23,7 @@ import type { ClusterView } from '../observed.ts';
 import {
   awaitsPlacement,
   describeUnreadyPod,
+  hasFailed,
   isReady,
   isRunning,
   LEADERSHIP_RESTORED,
@@ -34,14 +35,28 @@ import { rendered } from '../render/rendered.ts';
 import { KAFKA, POOL } from '../resources.ts';
 import { describeOutage, reasonNotToStop } from './availability.ts';
 import { hasCurrentSecret } from './certificates.ts';
-import { DELETE_POD_AND_PVC, MANUAL_ROLL, pvcsOf, reasonsToRestart } from './restart-reasons.ts';
-import { type Action, applySteps, deleteAction, type Phase, type Step, step, stepWithEvent, wait } from './step.ts';
+import { MANUAL_ROLL, reasonsToRestart } from './restart-reasons.ts';
+import {
+  type Action,
+  applySteps,
+  deleteAction,
+  type Phase,
+  progress,
+  type Step,
+  step,
+  stepWithEvent,
+  wait,
+} from './step.ts';
+import { DELETE_POD_AND_PVC, pvcsOf, reasonToKeepPod, terminatingPvcOf } from './volume-loss.ts';
 
 /**
  * How long to wait for a restarted broker to rejoin the ISRs. Only partitions that have this broker as their preferred
  * leader count. A replica that needs longer may be broken, and must not block the rolling update forever.
  */
 const CATCH_UP_MS = 600_000;
+
+/** A pod that is older than this and not ready has a problem, and is not just starting. */
+const START_MS = 300_000;
 
 const activeNodes = ({ clusterState }: ClusterView): NodeState[] =>
   clusterState.nodes.filter(({ roles }) => roles.length > 0);
@@ -53,6 +68,7 @@ const activeNodes = ({ clusterState }: ClusterView): NodeState[] =>
  * - A pod is not ready.
  * - A pod needs a restart.
  * - Stopping one of the pods would make a partition or the quorum unavailable.
+ * - Deleting one of the pods would destroy records.
  */
 export function writeDisruptionBudget(view: ClusterView): Phase {
   const { names, kafka } = view.spec;
@@ -66,7 +82,7 @@ export function writeDisruptionBudget(view: ClusterView): Phase {
   const spec = {
     selector: { matchLabels: names.selector },
     minAvailable: nodes.length - (isOpen ? 1 : 0),
-    unhealthyPodEvictionPolicy: 'AlwaysAllow',
+    unhealthyPodEvictionPolicy: nodes.some((node) => terminatingPvcOf(view, node)) ? 'IfHealthyBudget' : 'AlwaysAllow',
   };
   return applySteps(view, [
     rendered(DISRUPTION_BUDGET, buildMetadata(names.component, names.labels(), template), { spec }),
@@ -102,14 +118,26 @@ export function* roll(view: ClusterView, isConfigured: boolean): Phase {
   const stale = nodes.filter((node) => reasonsToRestart(view, node).length > 0 && hasCurrentSecret(view, node));
   const unready = nodes.filter((node) => !isReady(podOf(view, node)));
 
+  for (const node of nodes) {
+    const [name, pvc] = [view.spec.names.pod(node), terminatingPvcOf(view, node)?.metadata.name];
+    if (pvc !== undefined && podOf(view, node) !== undefined && !isAnnotated(podOf(view, node), DELETE_POD_AND_PVC))
+      yield wait(
+        'VolumeMarkedForDeletion',
+        `The PVC ${pvc} is marked for deletion, and only the pod ${name} keeps it. Set the reclaim policy of its PersistentVolume to Retain now, and see "Recovery" in the manual.`,
+      );
+  }
+
   for (const node of unready) {
-    const pod = podOf(view, node);
+    const [name, pod] = [view.spec.names.pod(node), podOf(view, node)];
     const isRecovering = isRecoveringLogs(view, node);
-    if (stale.includes(node) && !isRecovering && mayReplaceUnready(view, node)) yield restartStep(view, [node]);
-    yield wait(
-      'Pods',
-      `The pod ${view.spec.names.pod(node)} ${isRecovering ? 'loads its logs' : describeUnreadyPod(pod)}.`,
-    );
+    if (stale.includes(node) && !isRecovering && mayReplaceUnready(view, node)) {
+      const reason = reasonToKeepPod(view, node);
+      yield reason === undefined
+        ? restartStep(view, [node])
+        : wait('LastCopy', `${name} needs a restart, but ${reason}.`);
+    }
+    const report = isRestarting(view, node, unready.length) ? progress : wait;
+    yield report('Pods', `The pod ${name} ${isRecovering ? 'loads its logs' : describeUnreadyPod(pod)}.`);
   }
 
   if (unready.length > 0) return;
@@ -121,7 +149,25 @@ export function* roll(view: ClusterView, isConfigured: boolean): Phase {
   const batch = nextRestartBatch(view, stale);
   if (batch.length > 0) return yield restartStep(view, batch);
   const next = stale.find(({ id }) => id !== view.observed.quorum?.leaderId) ?? stale[0]!;
-  yield wait('Availability', `${view.spec.names.pod(next)} needs a restart, but ${reasonNotToStop(view, next)}.`);
+  const message = `${view.spec.names.pod(next)} needs a restart, but ${reasonNotToStop(view, next)}.`;
+  const isLastCopy = view.observed.kafka !== undefined && reasonToKeepPod(view, next) !== undefined;
+  yield isLastCopy && !isCatchingUp(view) ? wait('LastCopy', message) : progress('Availability', message);
+}
+
+const isCatchingUp = ({ observed }: ClusterView): boolean =>
+  observed.kafka?.partitions.some(({ isr, replicas }) => isr.length < replicas.length) === true;
+
+/** Whether a pod that is not ready is going through a normal restart, which leaves the cluster available. */
+function isRestarting(view: ClusterView, node: NodeState, unreadyCount: number): boolean {
+  const { kafka, nowMs } = view.observed;
+  const isDown =
+    kafka === undefined
+      ? unreadyCount > 1 && unreadyCount * 2 >= activeNodes(view).length
+      : kafka.partitions.some(({ leader, replicas }) => leader === null && replicas.length > 1);
+  if (isDown) return false;
+  const pod = podOf(view, node);
+  if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return true;
+  return !hasFailed(pod) && nowMs < Date.parse(pod.metadata.creationTimestamp ?? '') + START_MS;
 }
 
 /**
@@ -169,7 +215,8 @@ function* restorePreferredLeaders(view: ClusterView, nodes: readonly NodeState[]
     const lost = preferred.filter(({ isr }) => isr.includes(node.id));
     const mayStillCatchUp = view.observed.nowMs < readySinceMs(pod) + CATCH_UP_MS;
     if (mayStillCatchUp && preferred.some(({ isr, leader }) => leader !== null && !isr.includes(node.id))) {
-      yield wait('Leaders', `Waiting for ${pod.metadata.name} to catch up, so that it can lead its partitions again.`);
+      const message = `Waiting for ${pod.metadata.name} to catch up, so that it can lead its partitions again.`;
+      yield progress('Leaders', message, CATCH_UP_MS);
       continue;
     }
 

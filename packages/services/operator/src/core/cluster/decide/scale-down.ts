@@ -18,17 +18,19 @@ import { POD } from '../../kinds.ts';
 import { isAnnotated } from '../../objects.ts';
 import { isBroker, isController, type NodeState, type VolumeState, withNode } from '../cluster-state.ts';
 import { logDirOf } from '../names.ts';
-import type { ClusterView, KafkaState } from '../observed.ts';
+import { type ClusterView, type KafkaState, partitionName } from '../observed.ts';
 import { isReady, podOf, rolesOf } from '../pods.ts';
 import type { ClusterSpec } from '../spec/cluster-spec.ts';
-import { partitionName } from './availability.ts';
 import { desiredRoles } from './membership.ts';
 import { deleteNodeObjectActions } from './objects.ts';
-import { deleteAction, type Phase, saveAction, step, stepWithEvent, wait } from './step.ts';
+import { deleteAction, type Phase, progress, saveAction, step, stepWithEvent, wait } from './step.ts';
+import { findLastCopy, reasonToKeepPod } from './volume-loss.ts';
 
 const CORDON = 'cordoned.log.dirs';
 /** The feature level of `metadata.version` 4.3-IV0, the first that supports `cordoned.log.dirs`. */
 const CORDON_LEVEL = 30;
+/** How long replicas may move before the Kafka is NotReady. */
+const MOVE_MS = 86_400_000;
 const SKIP_CHECK = 'strimzi.io/skip-broker-scaledown-check';
 
 export function removedVolumes({ pools }: ClusterSpec, node: NodeState): VolumeState[] {
@@ -105,11 +107,11 @@ function* dropRoles(view: ClusterView, kafka: KafkaState, node: NodeState, isVot
   if (losesBroker(view, node)) {
     const held = findHostedPartition(view, kafka, node.id);
     if (kafka.isMoving)
-      return yield wait('Rebalance', `Waiting for replicas to move before ${name} stops being a broker.`);
+      return yield progress('Rebalance', `Waiting for replicas to move before ${name} stops being a broker.`, MOVE_MS);
     if (held !== undefined) {
       const advice =
         'Move them with a KafkaRebalance of the mode remove-brokers, set spec.cruiseControl.autoRebalance, or restore the pool';
-      return yield wait(
+      return yield (view.spec.rebalances.includes('remove-brokers') ? progress : wait)(
         'BrokerNotEmpty',
         `${name} stays a broker, because it still has replicas, such as of ${partitionName(held)}. ${advice}.`,
       );
@@ -117,7 +119,7 @@ function* dropRoles(view: ClusterView, kafka: KafkaState, node: NodeState, isVot
   }
 
   if (isVoter && !isController({ roles }))
-    return yield wait('Quorum', `${name} stays until it has handed over its vote.`);
+    return yield progress('Quorum', `${name} stays until it has handed over its vote.`);
   const text = roles.length === 0 ? `Remove ${name}` : `Leave ${name} only the role ${roles}`;
   yield stepWithEvent('Scale', text, saveAction(view, withNode(view.clusterState, node.id, { roles })));
 }
@@ -127,7 +129,9 @@ function* dropVolumes(view: ClusterView, kafka: KafkaState, node: NodeState): Ph
   if (volume === undefined || node.isLeaving) return;
   const name = view.spec.names.pod(node);
   const counts = kafka.brokers.find(({ id }) => id === node.id)?.replicaCounts;
-  if (isBroker(node) && (counts === undefined || (counts[logDirOf(volume.name, node.id)] ?? 0) > 0)) {
+  // A failed log directory does not list its replicas. It may have the last copy of any partition that is offline.
+  const offline = kafka.partitions.filter(({ leader, replicas }) => leader === null && replicas.includes(node.id));
+  if (isBroker(node) && (counts === undefined || (counts[logDirOf(volume.name, node.id)] ?? offline.length) > 0)) {
     const advice = 'Empty it with a KafkaRebalance of the mode remove-disks, or restore the pool';
     return yield wait(
       'VolumeNotEmpty',
@@ -157,12 +161,15 @@ function* finishRemoval(view: ClusterView, kafka: KafkaState, node: NodeState): 
   }
 
   const isRemoved = node.roles.length === 0;
-  if (isRemoved && pod !== undefined && pod.metadata.deletionTimestamp === undefined)
-    yield step(`Delete the pod ${name}`, deleteAction(POD, pod));
-  else if (broker?.isFenced && (isRemoved ? pod === undefined : !rolesOf(pod).includes('broker')))
+  if (isRemoved && pod !== undefined && pod.metadata.deletionTimestamp === undefined) {
+    const reason = findLastCopy(view, node) && reasonToKeepPod(view, { ...node, roles: ['broker'] });
+    yield reason
+      ? wait('LastCopy', `${name} must stop, but ${reason}.`)
+      : step(`Delete the pod ${name}`, deleteAction(POD, pod));
+  } else if (broker?.isFenced && (isRemoved ? pod === undefined : !rolesOf(pod).includes('broker')))
     yield step(`Unregister broker ${node.id}`, { type: 'unregister', id: node.id });
   else if (broker !== undefined || (isRemoved && pod !== undefined))
-    yield wait('Scale', `Waiting for ${name} to stop.`);
+    yield progress('Scale', `Waiting for ${name} to stop.`);
   else if (isRemoved)
     yield step(
       `Forget ${name}`,
@@ -183,9 +190,10 @@ export function* rebalanceToNewBrokers(view: ClusterView): Phase {
     return;
 
   if (observed.kafka.isMoving)
-    return yield wait(
+    return yield progress(
       'Rebalance',
       `Waiting for other moves to end before the brokers ${brokers.join(', ')} get replicas.`,
+      MOVE_MS,
     );
 
   const done = saveAction(view, {

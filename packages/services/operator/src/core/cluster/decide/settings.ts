@@ -1,9 +1,20 @@
-/** Applies the changes that need no restart: dynamic broker configurations, default quotas, and `metadata.version`. */
-import { isSame } from '../../objects.ts';
+/**
+ * Applies the changes that need no restart: dynamic broker configurations, default quotas, and `metadata.version`.
+ *
+ * Removing a dynamic configuration uncovers the value in each node's file. So a change that removes one waits until all
+ * nodes run with their latest files, and is then applied in a single request.
+ *
+ * For example, `log.retention.ms` changes from a year to `${strimzienv:RETENTION}`, which only a file can have.
+ * Removing the dynamic value at once would leave the nodes with the default of seven days until their restart.
+ */
+import { annotationOf, isSame } from '../../objects.ts';
+import type { NodeState } from '../cluster-state.ts';
 import type { ClusterView, KafkaState } from '../observed.ts';
+import { podOf, STARTED_WITH } from '../pods.ts';
+import { parsePodTemplate, renderConfigMap } from '../render/node.ts';
 import { metadataVersionOf } from '../spec/versions.ts';
 import { isSettled } from './restart-reasons.ts';
-import { type Phase, saveAction, step, stepWithEvent, warn } from './step.ts';
+import { type Phase, progress, saveAction, step, stepWithEvent, warn } from './step.ts';
 
 /**
  * Kafka does not allow deleting these cluster-wide configurations while eligible leader replicas (ELR) are enabled.
@@ -34,6 +45,11 @@ export function* configure(view: ClusterView): Phase {
   const set = [...Object.entries(dynamic), ...restored].filter(([name, value]) => !isEqual(kafka.config[name], value));
 
   const remove = gone.filter((name) => name in kafka.config && !(name in UNDELETABLE));
+  if (remove.length + restored.length > 0 && !clusterState.nodes.every((node) => runsLatestFile(view, node)))
+    return yield progress(
+      'Configuration',
+      `Waiting for the nodes to restart before ${gone.join(', ')} can be removed.`,
+    );
   if (set.length + remove.length > 0) {
     const names = [...set.map(([name]) => name), ...remove].join(', ');
     return yield stepWithEvent('Configuration', `Change ${names} without a restart`, {
@@ -63,6 +79,16 @@ export function* configure(view: ClusterView): Phase {
   yield* setQuotas(view, kafka);
   if (clusterState.isNew && clusterState.initialVoters === undefined)
     yield step('Open the cluster to clients', saveAction(view, { ...clusterState, isNew: undefined }));
+}
+
+function runsLatestFile(view: ClusterView, node: NodeState): boolean {
+  const [pod, pool] = [podOf(view, node), view.spec.pools.get(node.pool)];
+  // The file of a node whose pool is gone no longer changes, so it may lack a value until the node has been removed.
+  if (pool === undefined) return false;
+  if (node.roles.length === 0) return pod === undefined;
+  const started = JSON.parse(annotationOf(pod, STARTED_WITH) ?? '{}').configuration;
+  const latest = parsePodTemplate(renderConfigMap(view, node, pool)?.object)?.digests['configuration'];
+  return started !== undefined && started === latest;
 }
 
 function* setQuotas(view: ClusterView, { defaultQuotas }: KafkaState): Phase {

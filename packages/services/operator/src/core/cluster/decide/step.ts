@@ -76,11 +76,22 @@ export interface Step {
   readonly reason?: string | undefined;
 }
 
+export interface Wait extends Notice {
+  /**
+   * Set if waiting is a normal part of a change, such as for a restarted pod. A cluster that was Ready stays so for
+   * this long.
+   */
+  readonly graceMs?: number;
+}
+
+/** The grace for single requests to Kafka, which often fail for a moment when a node restarts. */
+export const REQUEST_GRACE_MS = 60_000;
+
 /**
  * What a phase of `decide` yields: a step to take, a reason to wait, or a warning. Each phase checks its own
  * preconditions, because a step of an earlier phase may have failed.
  */
-export type PhaseResult = Step | { readonly wait: Notice } | { readonly warning: Notice };
+export type PhaseResult = Step | { readonly wait: Wait } | { readonly warning: Notice };
 export type Phase = Iterable<PhaseResult>;
 
 export const step = (text: string, ...actions: readonly Action[]): Step => ({ text, actions });
@@ -90,6 +101,9 @@ export const stepWithEvent = (reason: string, text: string, ...actions: readonly
   reason,
 });
 export const wait = (reason: string, message: string): PhaseResult => ({ wait: { reason, message } });
+export const progress = (reason: string, message: string, graceMs = 300_000): PhaseResult => ({
+  wait: { reason, message, graceMs },
+});
 export const warn = (reason: string, message: string): PhaseResult => ({ warning: { reason, message } });
 
 export function saveAction(view: ClusterView, clusterState: ClusterState): Action {

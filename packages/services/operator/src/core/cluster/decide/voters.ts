@@ -16,7 +16,7 @@ import type { ClusterView, QuorumMember } from '../observed.ts';
 import { isReady, podOf, rolesOf } from '../pods.ts';
 import { majorityOf } from './availability.ts';
 import { desiredRoles } from './membership.ts';
-import { type Phase, saveAction, step, stepWithEvent, wait } from './step.ts';
+import { type Phase, progress, saveAction, step, stepWithEvent } from './step.ts';
 
 export function* changeVoters(view: ClusterView): Phase {
   const { spec, clusterState } = view;
@@ -44,7 +44,7 @@ export function* changeVoters(view: ClusterView): Phase {
     if (voter !== undefined)
       yield stepWithEvent('Quorum', `Remove the vote that ${name} had with its lost volume`, removal(voter));
     else if (observer === undefined || !isReady(pod) || !rolesOf(pod).includes('controller'))
-      yield wait('Quorum', `Waiting for ${name} to catch up with the quorum.`);
+      yield progress('Quorum', `Waiting for ${name} to catch up with the quorum.`);
     else
       yield stepWithEvent('Quorum', `Make ${name} a voter`, {
         type: 'addVoter',
@@ -63,6 +63,9 @@ export function* changeVoters(view: ClusterView): Phase {
 
   const left = voters.filter((voter) => voter !== first && voter.isCaughtUp).length;
   if (left < majorityOf(voters.length - 1))
-    yield wait('Quorum', `Node ${first.id} keeps its vote until a majority of the other controllers has caught up.`);
+    yield progress(
+      'Quorum',
+      `Node ${first.id} keeps its vote until a majority of the other controllers has caught up.`,
+    );
   else yield stepWithEvent('Quorum', `Remove the vote of node ${first.id}`, removal(first));
 }

@@ -1,11 +1,12 @@
 /** Renders a node's ConfigMap and PVCs. */
 import { getOrInsert } from '@skarab/base';
-import { formatProperties } from '@skarab/config';
+import { formatProperties, parseProperties } from '@skarab/config';
 import { CONFIG_MAP, PVC } from '../../kinds.ts';
 import { canonicalJson, type DataObject, digestOf, type Manifest, type StringMap } from '../../objects.ts';
 import { buildMetadata } from '../../templates.ts';
 import { CLUSTER_STATE_ANNOTATION, isBroker, isController, type NodeState } from '../cluster-state.ts';
-import type { ClusterView } from '../observed.ts';
+import { type ClusterView, find } from '../observed.ts';
+import { spellingsOf } from '../spec/configuration.ts';
 import type { Pool } from '../spec/pools.ts';
 import { metadataVersionOf } from '../spec/versions.ts';
 import { addressKey } from './addresses.ts';
@@ -48,8 +49,9 @@ export function parsePodTemplate(configMap: DataObject | undefined): NodePodTemp
 /** Renders a node's ConfigMap. Returns undefined until Kubernetes has assigned all listener addresses. */
 export function renderConfigMap(view: ClusterView, node: NodeState, pool: Pool): Rendered | undefined {
   const { spec, clusterState } = view;
-  const config = nodeConfig(view, node);
-  if (config === undefined) return undefined;
+  const fixed = nodeConfig(view, node);
+  if (fixed === undefined) return undefined;
+  const config = { ...fixed, ...pendingDefaults(view, node, fixed) };
 
   const pod = renderPod(view, node, pool);
   const nodePorts = spec.kafka.listeners.filter(({ type }) => isBroker(node) && type === 'nodeport');
@@ -63,7 +65,8 @@ export function renderConfigMap(view: ClusterView, node: NodeState, pool: Pool):
   const digests = {
     image: digestOf(spec.image),
     configuration: digestOf([config, placement]),
-    pod: digestOf(pod['spec']),
+    // Sidecar injectors read labels and annotations only when a pod is created, and Helm charts put checksums there.
+    pod: digestOf([pod['spec'], buildMetadata('', {}, pool.template.pod)]),
   };
   const podTemplate: NodePodTemplate = { pod, digests, ...placement };
 
@@ -79,6 +82,26 @@ export function renderConfigMap(view: ClusterView, node: NodeState, pool: Pool):
     [POD_TEMPLATE_KEY]: canonicalJson(podTemplate),
   };
   return rendered(CONFIG_MAP, buildMetadata(spec.names.pod(node), spec.names.labels(node)), { data });
+}
+
+/**
+ * Returns the dynamic configurations that the node's file must have, because Kafka is not known to have them yet.
+ *
+ * For example, Strimzi keeps `log.retention.ms` only in the files. If a node started from a file without it before the
+ * operator has set it in Kafka, the node would delete all records that are older than the default of seven days.
+ */
+function pendingDefaults({ spec, clusterState, observed }: ClusterView, node: NodeState, fixed: StringMap): StringMap {
+  const pending = Object.entries(spec.configuration.dynamic).filter(
+    ([name]) => observed.kafka?.config[name] === undefined,
+  );
+  if (clusterState.isNew || pending.length === 0) return {};
+  const text = find(observed, CONFIG_MAP, spec.names.pod(node))?.data?.['server.config'];
+  const file = text === undefined ? undefined : parseProperties(text);
+  const isNeeded = ([name]: [string, string]): boolean =>
+    file === undefined
+      ? !clusterState.configKeys.includes(name)
+      : spellingsOf(name).some((one) => file.get(one) !== fixed[one]);
+  return Object.fromEntries(pending.filter(isNeeded));
 }
 
 export function renderPvcs({ spec, clusterState }: ClusterView, node: NodeState, pool: Pool): Rendered[] {
@@ -99,7 +122,8 @@ export function renderPvcs({ spec, clusterState }: ClusterView, node: NodeState,
           resources: { requests: { storage: storage.size } },
           storageClassName: storage.class,
           volumeAttributesClassName: storage.volumeAttributesClass,
-          selector: storage.selector && { matchLabels: storage.selector },
+          // Provisioners reject a PVC with a selector, even an empty one.
+          selector: Object.keys(storage.selector ?? {}).length > 0 ? { matchLabels: storage.selector } : undefined,
         },
       });
     });

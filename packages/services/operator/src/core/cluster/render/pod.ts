@@ -1,7 +1,7 @@
 /** Renders the Pod manifest of a Kafka node. */
 import { POD } from '../../kinds.ts';
 import type { Manifest, StringMap } from '../../objects.ts';
-import { buildMetadata, CONTAINER_SECURITY, POD_SECURITY, podFieldsOf } from '../../templates.ts';
+import { type Affinity, buildMetadata, podFieldsOf, securityContextsOf } from '../../templates.ts';
 import { isBroker, type NodeState } from '../cluster-state.ts';
 import { CONTROLLER_PORT, METRICS_PORT, mountPathOf, portName, REPLICATION_PORT } from '../names.ts';
 import type { ClusterView } from '../observed.ts';
@@ -51,7 +51,7 @@ export function renderPod(view: ClusterView, node: NodeState, pool: Pool): Manif
     enableServiceLinks: false,
     terminationGracePeriodSeconds: 120,
     imagePullSecrets: installation.imagePullSecrets.map((secret) => ({ name: secret })),
-    securityContext: installation.leavesUser ? {} : POD_SECURITY,
+    securityContext: securityContextsOf(installation, template, pool.template.kafkaContainer).pod,
     ...podFieldsOf(template),
     affinity: renderAffinity(view.spec, node, template?.affinity),
     containers: [renderContainer(view, node, pool)],
@@ -70,14 +70,23 @@ export function renderPod(view: ClusterView, node: NodeState, pool: Pool): Manif
 }
 
 /**
- * Returns the pod's affinity. With rack awareness, brokers prefer different racks, unless the template has its own
- * `podAntiAffinity`.
+ * Returns the pod's affinity. With rack awareness, brokers run only on machines that have the rack label, as in
+ * Strimzi. They also prefer different racks, unless the template has its own `podAntiAffinity`.
  */
-function renderAffinity({ kafka, names }: ClusterSpec, node: NodeState, own: object | undefined): object | undefined {
+function renderAffinity({ kafka, names }: ClusterSpec, node: NodeState, own: Affinity | undefined): object | undefined {
   const topologyKey = kafka.rack?.topologyKey;
   if (topologyKey === undefined || !isBroker(node)) return own;
   const term = { weight: 100, podAffinityTerm: { topologyKey, labelSelector: { matchLabels: names.selector } } };
-  return { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [term] }, ...own };
+  const given = own?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
+  const nodeSelectorTerms = (given.length > 0 ? given : [{}]).map((one) => ({
+    ...one,
+    matchExpressions: [...(one.matchExpressions ?? []), { key: topologyKey, operator: 'Exists' }],
+  }));
+  return {
+    podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [term] },
+    ...own,
+    nodeAffinity: { ...own?.nodeAffinity, requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
+  };
 }
 
 function renderContainer(view: ClusterView, node: NodeState, pool: Pool): object {
@@ -125,7 +134,7 @@ function renderContainer(view: ClusterView, node: NodeState, pool: Pool): object
     livenessProbe: { ...probe('/healthz', 10, 6), ...kafka.livenessProbe },
     readinessProbe: { ...probe('/readyz', 2, 3), ...kafka.readinessProbe },
     terminationMessagePolicy: 'FallbackToLogsOnError',
-    securityContext: template?.securityContext ?? CONTAINER_SECURITY,
+    securityContext: securityContextsOf(installation, pool.template.pod, template).container,
     volumeMounts: [
       ...node.volumes.map(({ name }) => ({ name, mountPath: mountPathOf(name) })),
       ...Object.entries(mounts).map(([name, mountPath]) => ({ name, mountPath })),

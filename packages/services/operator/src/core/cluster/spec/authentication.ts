@@ -26,6 +26,15 @@ const OAUTH_OPTIONS: Readonly<Record<string, (value: string) => StringMap>> = {
 const OTHER_ACCEPTED_OPTIONS =
   /^(unsecuredLogin.*|oauth\.(ssl\.truststore\.(location|type|password)|client\.id|check\.(audience|issuer|access\.token\.type)|enable\.metrics|config\.id|fail\.fast|http\.retr.*|(connect|read)\.timeout\.seconds|jwks\.refresh\.min\.pause\.seconds))$/;
 
+/** The options of Strimzi's OAuth handler that are accepted only with their default values. */
+const DEFAULT_OPTIONS: StringMap = {
+  'oauth.access.token.is.jwt': 'true',
+  'oauth.include.accept.header': 'true',
+  'oauth.jwks.ignore.key.use': 'false',
+  'oauth.jwks.expiry.seconds': '360',
+  'oauth.ssl.endpoint.identification.algorithm': 'https',
+};
+
 export const usesSasl = ({ authentication }: Listener): boolean =>
   authentication?.type === 'scram-sha-512' || (authentication?.type === 'custom' && authentication.sasl === true);
 
@@ -43,6 +52,13 @@ export function authenticationConfig({ name, authentication }: Listener, warning
   }
 
   const given = toConfigStrings(authentication.listenerConfig);
+  const saslKey = Object.keys(given).find((key) => /(^|\.)sasl\./.test(key));
+  if (saslKey !== undefined && authentication.sasl !== true)
+    throw new InvalidResourceError(
+      `The listener ${name} would not use ${saslKey}, and admit everyone. Set sasl: true.`,
+    );
+  if (authentication.sasl !== true && given['ssl.client.auth'] !== 'required')
+    warnings.push({ reason: 'Authentication', message: `The listener ${name} admits clients without credentials.` });
   const config =
     given[HANDLER] === STRIMZI_VALIDATOR ? { ...given, ...oauthConfig(name, given[JAAS] ?? '', warnings) } : given;
 
@@ -73,6 +89,8 @@ function oauthConfig(listener: string, jaas: string, warnings: Notice[]): String
     ]),
   );
 
+  for (const [key, value] of options) if (value.toLowerCase() === DEFAULT_OPTIONS[key]) options.delete(key);
+
   const invalid = (problem: string) =>
     new InvalidResourceError(`The OAuth configuration of the listener ${listener} ${problem}.`);
   const unknown = [...options.keys()].filter((key) => !(key in OAUTH_OPTIONS) && !OTHER_ACCEPTED_OPTIONS.test(key));
@@ -80,6 +98,9 @@ function oauthConfig(listener: string, jaas: string, warnings: Notice[]): String
     throw invalid(
       `cannot use ${unknown.join(', ')}. It only checks signed tokens against the keys of the issuer; remove these options if that suffices`,
     );
+
+  const mistyped = [...options].find(([key, value]) => key.startsWith('oauth.check.') && !/^(true|false)$/.test(value));
+  if (mistyped !== undefined) throw invalid(`needs true or false as ${mistyped[0]}`);
 
   if (!options.has('oauth.jwks.endpoint.uri')) throw invalid('needs oauth.jwks.endpoint.uri');
   if (!options.has('oauth.valid.issuer.uri') && options.get('oauth.check.issuer') !== 'false')

@@ -12,8 +12,8 @@ export interface Configuration {
   /** The static configurations. They are written to each node's file, so changing one restarts the nodes. */
   readonly fixed: StringMap;
   /**
-   * The configurations that are set as cluster-wide dynamic defaults. They are left out of the configuration files.
-   * Otherwise, removing one would bring back an older value from the file.
+   * The configurations that are set as cluster-wide dynamic defaults. They are left out of the configuration files
+   * once Kafka has them. Otherwise, removing one would bring back an older value from the file.
    */
   readonly dynamic: StringMap;
   /** The listener and tiered storage configurations, which only brokers get. */
@@ -67,14 +67,41 @@ export function buildBrokerConfig(kafka: KafkaSection, names: Names, warnings: N
   const own = Object.fromEntries(fixed);
   const configuration = {
     fixed: { ...own, ...authorization(kafka, names), ...providers(own['config.providers']) },
-    dynamic: Object.fromEntries(dynamic),
+    dynamic: { ...inMilliseconds(Object.fromEntries(given)), ...Object.fromEntries(dynamic) },
     brokerOnly: { ...listenerConfigs(kafka, warnings), ...tieredStorage(kafka) },
   };
-  check({ ...configuration.fixed, ...configuration.dynamic, ...tieredStorage(kafka) });
+  check({ ...configuration.fixed, ...Object.fromEntries(dynamic), ...tieredStorage(kafka) });
   return configuration;
 }
 
 const hasVariable = (value: string): boolean => value.includes('${');
+
+/**
+ * The dynamic configurations that have static synonyms, with the milliseconds of each synonym's unit. The synonyms are
+ * in the order of their precedence.
+ */
+const SYNONYMS: Readonly<Record<string, Readonly<Record<string, bigint>>>> = {
+  'log.retention.ms': { 'log.retention.minutes': 60_000n, 'log.retention.hours': 3_600_000n },
+  'log.roll.ms': { 'log.roll.hours': 3_600_000n },
+  'log.roll.jitter.ms': { 'log.roll.jitter.hours': 3_600_000n },
+};
+
+/** Returns all names under which a dynamic configuration can be set. */
+export const spellingsOf = (name: string): string[] => [name, ...Object.keys(SYNONYMS[name] ?? {})];
+
+/**
+ * Returns the dynamic equivalents of static synonyms such as `log.retention.hours`. A retention in any unit then
+ * changes in the same request as the cleanup policy, and not minutes later with a restart.
+ */
+function inMilliseconds(config: StringMap): StringMap {
+  const entries = Object.entries(SYNONYMS).flatMap(([name, units]) => {
+    const used = spellingsOf(name).find((one) => one in config) ?? name;
+    const text = config[used]?.trim() ?? '';
+    if (used === name || !/^[-+]?\d+$/.test(text)) return [];
+    return [[name, BigInt(text) < 0n ? '-1' : String(BigInt(text) * units[used]!)]];
+  });
+  return Object.fromEntries(entries);
+}
 
 function isDynamic(name: string, value: string): boolean {
   const key = brokerConfigDef.get(name);

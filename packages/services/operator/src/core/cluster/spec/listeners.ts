@@ -2,7 +2,7 @@
 import { InvalidResourceError } from '../../conditions.ts';
 import type { StringMap } from '../../objects.ts';
 import { METRICS_PORT, type Names, type NodeName } from '../names.ts';
-import type { Listener, ListenerConfiguration } from '../resources.ts';
+import type { Exposure, Listener, ListenerConfiguration } from '../resources.ts';
 
 type Type = Listener['type'];
 
@@ -31,6 +31,30 @@ const LISTENER_TYPES_BY_FIELD: { readonly [Field in keyof ListenerConfiguration]
   perBrokerLabelsTemplate: WITH_SERVICES,
 };
 
+/** The same for the fields of `bootstrap` and of each of the `brokers`. */
+const LISTENER_TYPES_BY_EXPOSURE: { readonly [Field in keyof Exposure]?: readonly Type[] } = {
+  host: ROUTED,
+  nodePort: ['nodeport', 'loadbalancer'],
+  loadBalancerIP: ['loadbalancer'],
+  externalIPs: ['nodeport'],
+  labels: WITH_SERVICES,
+  annotations: WITH_SERVICES,
+};
+
+/** Whether a value asks for nothing: it is missing, empty, or the default of `createBootstrapService`. */
+const isDefault = (field: string, value: unknown): boolean =>
+  value === undefined ||
+  (field === 'createBootstrapService' && value === true) ||
+  (typeof value === 'object' && Object.keys(value ?? {}).length === 0);
+
+function findMisplaced(type: Type, path: string, fields: object, typesByField: object): string | undefined {
+  const [field, types] =
+    Object.entries(typesByField).find(
+      ([name, allowed]) => !isDefault(name, Reflect.get(fields, name)) && !allowed.includes(type),
+    ) ?? [];
+  return field && `cannot have ${path}.${field}, which is for the types ${types.join(', ')}`;
+}
+
 export const isRouted = ({ type }: Listener): boolean => ROUTED.includes(type);
 
 /** @throws InvalidResourceError for the first invalid listener. */
@@ -46,13 +70,20 @@ function findProblem(listener: Listener, all: readonly Listener[]): string | und
   if (all.some((other) => other !== listener && (other.name === name || other.port === port)))
     return 'needs a name and a port of its own';
   if (port < 9092 || port === METRICS_PORT) return `needs a port from 9092 on, other than ${METRICS_PORT}`;
-  if (!tls && (isRouted(listener) || authentication?.type === 'tls' || configuration.brokerCertChainAndKey))
+  // The gateway of a TLSRoute can terminate TLS itself.
+  if (
+    !tls &&
+    (type === 'ingress' || type === 'route' || authentication?.type === 'tls' || configuration.brokerCertChainAndKey)
+  )
     return 'needs tls: true';
-  const misplaced = Object.entries(LISTENER_TYPES_BY_FIELD).find(
-    ([field, types]) => field in configuration && !types.includes(type),
-  );
-  if (misplaced !== undefined)
-    return `cannot have configuration.${misplaced[0]}, which is for the types ${misplaced[1].join(', ')}`;
+  const misplaced = [
+    findMisplaced(type, 'configuration', configuration, LISTENER_TYPES_BY_FIELD),
+    findMisplaced(type, 'configuration.bootstrap', configuration.bootstrap ?? {}, LISTENER_TYPES_BY_EXPOSURE),
+    ...(configuration.brokers ?? []).map((one) =>
+      findMisplaced(type, 'configuration.brokers', one, LISTENER_TYPES_BY_EXPOSURE),
+    ),
+  ].find((problem) => problem !== undefined);
+  if (misplaced !== undefined) return misplaced;
   if ((type === 'ingress' || type === 'tlsroute') && configuration.bootstrap?.host === undefined)
     return 'needs configuration.bootstrap.host';
   if (type === 'tlsroute' && !configuration.parentRefs?.length) return 'needs configuration.parentRefs';
