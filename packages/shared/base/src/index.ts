@@ -51,3 +51,4 @@ export { reasonInvalidTopicName } from './topic-name.ts';
 export { isUuid, METADATA_TOPIC_ID, randomUuid, type Uuid, uuidFromBytes, uuidToBytes, ZERO_UUID } from './uuid.ts';
 export { nextTurn, sleep, withDeadline } from './waiting.ts';
 export { withinCpuTime } from './within-cpu-time.ts';
+export { wrapWords } from './wrap-words.ts';

@@ -4,6 +4,7 @@
  *
  * Plain text without colours, at most 100 columns wide.
  */
+import { wrapWords } from '@skarab/base';
 import { envName, type Option, type Options } from './options.ts';
 
 export interface Documented {
@@ -23,11 +24,11 @@ const WIDTH = 100;
 
 export function renderHelp(command: Documented): string {
   const lines = [`${command.name} — ${command.summary}`, '', `Usage: ${command.name} ${command.usage}`.trimEnd(), ''];
-  for (const paragraph of command.description) lines.push(...wrap(paragraph, WIDTH), '');
+  for (const paragraph of command.description) lines.push(...wrapWords(paragraph, WIDTH), '');
   const options = Object.entries(command.options);
   if (options.length > 0) lines.push('Options:', ...renderTable(options.map(optionRow)), '');
   for (const { name, summary, options } of command.commands ?? [])
-    lines.push(...wrap(`${name}: ${summary}`, WIDTH), ...renderTable(Object.entries(options).map(optionRow)), '');
+    lines.push(...wrapWords(`${name}: ${summary}`, WIDTH), ...renderTable(Object.entries(options).map(optionRow)), '');
   if (command.examples.length > 0) lines.push('Examples:', ...command.examples.map((example) => `  ${example}`), '');
   return lines.join('\n');
 }
@@ -48,22 +49,9 @@ function optionRow([name, option]: [string, Option]): [string, string] {
 export function renderTable(rows: readonly (readonly [string, string])[]): string[] {
   const left = Math.min(34, Math.max(0, ...rows.map(([name]) => name.length)) + 2);
   return rows.flatMap(([name, text]) => {
-    const [first = '', ...rest] = wrap(text, WIDTH - left - 2);
+    const [first = '', ...rest] = wrapWords(text, WIDTH - left - 2);
     const indent = ' '.repeat(left + 2);
     if (name.length >= left) return [`  ${name}`, ...[first, ...rest].map((line) => indent + line)];
     return [`  ${name.padEnd(left)}${first}`, ...rest.map((line) => indent + line)];
   });
-}
-
-function wrap(text: string, width: number): string[] {
-  const lines: string[] = [];
-  let line = '';
-  for (const word of text.split(' ')) {
-    if (line !== '' && line.length + 1 + word.length > width) {
-      lines.push(line);
-      line = word;
-    } else line = line === '' ? word : `${line} ${word}`;
-  }
-  lines.push(line);
-  return lines;
 }
