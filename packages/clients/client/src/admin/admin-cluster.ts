@@ -16,7 +16,7 @@ import {
   newMetadataResponse,
 } from '@skarab/protocol';
 import type { CallLimits } from '../cluster/call-limits.ts';
-import { checkResponse, type PossibleFailure } from './response-errors.ts';
+import { checkResponse, isUnsupportedVersion, type PossibleFailure } from './response-errors.ts';
 
 /** Source: org.apache.kafka.common.requests.DescribeClusterRequest. */
 const EndpointType = { BROKER: 1, CONTROLLER: 2 } as const;
@@ -32,7 +32,8 @@ export interface AdminClusterOptions extends CallLimits {
 }
 
 export interface DescribeClusterOptions {
-  readonly includeFencedBrokers?: boolean | undefined;
+  /** Only Kafka 4.0 and later list fenced brokers. With `if-supported`, older clusters list the others. */
+  readonly includeFencedBrokers?: boolean | 'if-supported' | undefined;
   readonly includeAuthorizedOperations?: boolean | undefined;
 }
 
@@ -142,7 +143,10 @@ export class AdminCluster {
    * @throws TransportError
    */
   describeCluster(options?: DescribeClusterOptions): Promise<DescribeClusterResponse> {
-    return this.repeat(() => this.#describeCluster(options));
+    return this.repeat(() => this.#describeCluster(options)).catch((error: unknown) => {
+      if (options?.includeFencedBrokers !== 'if-supported' || !isUnsupportedVersion(error)) throw error;
+      return this.describeCluster({ ...options, includeFencedBrokers: false });
+    });
   }
 
   /**
@@ -183,7 +187,7 @@ export class AdminCluster {
       describeClusterApi,
       {
         endpointType: this.usesControllers ? EndpointType.CONTROLLER : EndpointType.BROKER,
-        includeFencedBrokers: options.includeFencedBrokers ?? false,
+        includeFencedBrokers: Boolean(options.includeFencedBrokers),
         includeClusterAuthorizedOperations: options.includeAuthorizedOperations ?? false,
       },
       this.requestTimeoutMs,

@@ -459,7 +459,9 @@ export class Admin implements AsyncDisposable {
 
   /** Returns the ID of the cluster and its brokers, or its controllers if this client uses `bootstrapControllers`. */
   describeCluster(
-    options: DescribeOptions & { readonly includeFencedBrokers?: boolean | undefined } & CallLimits = {},
+    options: DescribeOptions & {
+      readonly includeFencedBrokers?: boolean | 'if-supported' | undefined;
+    } & CallLimits = {},
   ): Promise<ClusterDescription> {
     return this.#one('cannot describe the cluster', options, 'describeCluster', options);
   }

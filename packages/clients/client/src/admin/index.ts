@@ -40,6 +40,7 @@ export {
   listShareGroupOffsets,
 } from './share-groups.ts';
 export { describeStreamsGroups } from './streams-groups.ts';
+export { describeTopicPages } from './topic-pages.ts';
 export { createPartitions, createTopics, deleteTopics, describeTopics, listTopics } from './topics.ts';
 export {
   abortTransaction,

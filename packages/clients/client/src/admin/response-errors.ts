@@ -23,3 +23,7 @@ export function checkResponse(errorCode: ErrorCode, errorMessage: string | null 
   const error = errorIn({ errorCode, errorMessage });
   if (error !== undefined) throw error;
 }
+
+/** Whether a request has failed because the broker is too old for its API, or for one of its fields. */
+export const isUnsupportedVersion = (error: unknown): boolean =>
+  error instanceof Error && 'code' in error && error.code === 'UNSUPPORTED_VERSION';

@@ -58,12 +58,8 @@ export class ClusterView {
 
   /** Describes the cluster. Fenced brokers are included if the cluster can list them, which requires Kafka 4.0. */
   description() {
-    const options = { includeAuthorizedOperations: true };
     return this.cached('cluster', () =>
-      this.admin.describeCluster({ ...options, includeFencedBrokers: true }).catch((error: { code?: string }) => {
-        if (!error.code?.startsWith('UNSUPPORTED')) throw error;
-        return this.admin.describeCluster(options);
-      }),
+      this.admin.describeCluster({ includeAuthorizedOperations: true, includeFencedBrokers: 'if-supported' }),
     );
   }
 
