@@ -85,6 +85,8 @@ export async function scratchDirectory(t: TestContext): Promise<string> {
 
 /** The programs installed by tests/interop/install. */
 export interface ThirdPartySoftware {
+  /** The class path of Kafka 3.9. */
+  readonly kafka3: string;
   readonly kcat: string;
   readonly python: string;
   readonly opa: string;
@@ -138,6 +140,7 @@ export async function requireThirdParty(t: SkippableTest, what: Software): Promi
 
   if (isInstalled) {
     return {
+      kafka3: join(cache, 'kafka-3', '*'),
       kcat: 'kcat',
       python: join(cache, 'python', 'bin', 'python'),
       opa: join(cache, 'opa', 'bin', 'opa'),

@@ -25,8 +25,8 @@ test('skarab rebalance shows a proposal, moves only after a yes, and can undo it
 
   const declined = await run('', 'no');
   assert.match(declined.stdout, /^3 +- +▒+·* 0 → 4 /m);
-  assert.match(declined.stdout, /^ReplicaDistributionGoal +3 problems +met /m);
-  assert.match(declined.stdout, /^orders-\d +1,2 → .* has 6 replicas, above the limit of 4/m);
+  assert.match(declined.stdout, /^ReplicaDistributionGoal +3 problems +met$/m);
+  assert.match(declined.stdout, /^orders-\d +1,2 → .*\n +.* has 6 replicas, above the limit of 4/m);
   assert.match(declined.stdout, /Nothing was moved/);
   assert.equal(JSON.parse((await run('--json --throttle 1.5MB', 'yes')).stdout).totals.replicaMoves, 4);
   assert.deepEqual(
@@ -57,6 +57,43 @@ test('skarab rebalance shows a proposal, moves only after a yes, and can undo it
   assert.equal((await run('undo --yes')).code, 0);
   assert.deepEqual(new Set(layout().map(({ replicas, leader }) => `${replicas} ${leader}`)), new Set(['1,2 1']));
   assert.equal((await cluster.messages('orders')).length, 6);
+});
+
+test('skarab rebalance applies a saved plan unless it is stale, and remembers a removed broker', async () => {
+  await using cluster = await startCluster({ brokers: 3 });
+  await using admin = (await cluster.client()).admin();
+  await admin.createTopics({ name: 'logs', assignment: [[1], [1], [1], [2]] });
+  await cluster.untilInSync(['logs']);
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'rebalance-'));
+  const [even, shrink, capacity] = ['even', 'shrink', 'capacity'].map((name) => join(directory.path, name));
+  const common = ['--bootstrap-server', cluster.bootstrapServers, '--set', 'metric.first.sample.ms=0'];
+  const run = async (words: string, ...input: string[]) => {
+    const result = await runProgram(program, ['rebalance', ...words.split(' '), ...common], { input });
+    const lines = (result.stdout + result.stderr).split('\n');
+    assert.deepEqual(
+      lines.filter((line) => line.length > 80 && !line.includes(directory.path)),
+      [],
+    );
+    return result;
+  };
+
+  await run(`--save ${even}`);
+  assert.equal((await run('remove 3 --yes')).code, 0);
+  const rejected = await run(`apply ${even} --yes`);
+  assert.deepEqual([rejected.code, /stale: broker 3 has been removed/.test(rejected.stderr)], [1, true]);
+
+  await run(`remove 2 --throttle 7M --save ${shrink}`);
+  const applied = await run(`apply ${shrink}`, 'yes');
+  assert.match(applied.stdout, /on the cluster \S+\sat\s127.*has succeeded/s);
+  assert.deepEqual(cluster.partitionState('logs', 3).replicas, [1]);
+  assert.match((await run('adjust --concurrency 2')).stderr, /No execution is running/);
+  assert.equal((await run('demote 1 --yes')).code, 1);
+
+  writeFileSync(capacity!, '{"brokerCapacities": [{"brokerId": "-1", "capacity": {"DISK": "5", "NW_IN": "1"}}]}');
+  const { brokers } = JSON.parse(
+    (await runProgram(program, ['rebalance', '--json', '--set', `capacity.config.file=${capacity}`, ...common])).stdout,
+  );
+  assert.deepEqual([brokers[0].diskCapacity, brokers[0].networkIn], [5 << 20, 1024]);
 });
 
 test('skarab rebalance explains mistakes in its arguments before it connects', async () => {

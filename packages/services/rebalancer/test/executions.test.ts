@@ -40,9 +40,7 @@ async function startSlowly(rebalancer: Rebalancer, { admin }: World) {
   return running;
 }
 
-/**
- * Lifts the throttle behind the rebalancer's back. It has reached its maximum, so the rebalancer does not set it again.
- */
+/** Lifts the throttle as an administrator would. The rebalancer leaves such a change alone. */
 async function letGo({ admin }: World): Promise<void> {
   const isAtMaximum = async () =>
     (await dynamicConfigs(admin, [])).some((line) => line.endsWith('leader.replication.throttled.rate=2'));
@@ -96,9 +94,9 @@ test('a stop takes the moves back, and puts the throttles back as they were', as
   await untilRestored();
 });
 
-test('another rebalancer continues after a crash, restores the throttles, and the first one does nothing more', async () => {
+test('another rebalancer continues after a crash, takes back the throttles, and the first one does nothing more', async () => {
   await using world = await unevenCluster(TWO);
-  const untilRestored = await withThrottles(world);
+  await withThrottles(world);
   const kafka = world.kafka.withProperties({
     'bootstrap.servers': world.cluster.bootstrapServers,
     'client.id': 'first',
@@ -119,7 +117,31 @@ test('another rebalancer continues after a crash, restores the throttles, and th
 
   await until(() => world.replicasOn(2) === 0, 'broker 2 is empty');
   assert.equal((await world.cluster.messages('orders')).length, 20);
-  await untilRestored();
+  const left = async () =>
+    (await dynamicConfigs(world.admin, [1])).filter((line) => /DYNAMIC.*(throttled|alter.log)/.test(line));
+  const isAsSet = (line: string) => /rate=1000000000$|replicas=9:9$/.test(line);
+  await until(async () => (await left()).every(isAsSet), "only the administrator's throttles are left");
+  assert.equal((await left()).length, 5);
+});
+
+test('a stop takes the moves back while the state topic is not writable, also from another rebalancer', async () => {
+  await using world = await unevenCluster(TWO);
+  await using rebalancer = new Rebalancer({ kafka: world.kafka, settings: QUICK });
+  await using other = new Rebalancer({ kafka: world.kafka, settings: QUICK });
+  const { ended } = await startSlowly(rebalancer, world);
+  world.cluster.faults.fail('Produce', 'NOT_ENOUGH_REPLICAS', Number.POSITIVE_INFINITY);
+  const stopping = other.executions.stop();
+  await until(
+    () =>
+      isDeepStrictEqual(
+        world.states().map(({ replicas }) => replicas),
+        TWO.assignment,
+      ),
+    'the moves are taken back',
+  );
+
+  world.cluster.faults.clear();
+  assert.deepEqual([await stopping, (await ended).state], [true, 'stopped']);
 });
 
 test('the status says that an execution was left open, until a rebalancer continues it', async () => {

@@ -41,7 +41,12 @@ test('gives every broker its minimum of leaders where that is possible, and with
 
   for (const [racks, sketches, minTopicLeaders, least] of cases) {
     const cluster = smallCluster(inRacks(racks), sketches);
-    const { moves } = proposeNow(cluster, request, { minLeaderTopics: 't|u', minTopicLeaders });
+    // Cruise Control's tests use no rack goal.
+    const { moves } = proposeNow(cluster, request, {
+      minLeaderTopics: 't|u',
+      minTopicLeaders,
+      allowsLowerRackSpread: true,
+    });
     for (const topic of afterMoves(cluster, moves).topics)
       for (const { id } of cluster.brokers)
         assert.ok(topic.partitions.filter(({ leader }) => leader === id).length >= least, `${racks} ${id}`);
@@ -142,5 +147,8 @@ test("empties a disk although another broker's volume is too full, and says how 
   const [first, second] = sketch.brokers;
   const cluster = { ...sketch, brokers: [first!, { ...second!, disks: [{ ...second!.disks[0]!, usedBytes: 900 }] }] };
   assert.equal(proposeNow(cluster, { kind: 'remove-disks', disks: [{ brokerId: 0, path: '/0' }] }).totals.diskMoves, 1);
-  assert.match(proposeNow(cluster, REBALANCE).moves[0]!.reasons[0]!.text, /are 90% full now, with all other files/);
+  assert.match(
+    proposeNow(cluster, REBALANCE).moves[0]!.reasons[0]!.text,
+    /are 90% full before any move, with all other files/,
+  );
 });

@@ -95,6 +95,29 @@ test("serves Strimzi's way from a proposal to its execution, and knows the task 
   assert.match(repeated.body.errorMessage, /has no such task/);
 });
 
+test('executes a reviewed proposal unless it is stale, changes its throttle, and remembers the removed broker', async () => {
+  await using world = await unevenCluster({ bytes: 100_000 });
+  await using service = await RebalancerServer.start({ kafka: world.kafka, port: 0, settings: QUICK });
+  const review = async (request: string) =>
+    `${request}&dryrun=false&proposal_id=${(await call(service, request)).body.proposalId}`;
+  const rebalance = await review('POST rebalance?json=true');
+  const { id } = await call(service, await review('POST remove_broker?json=true&brokerid=2&replication_throttle=2'));
+
+  const state = async () => (await call(service, 'GET state?json=true')).body.ExecutorState;
+  await until(async () => (await state()).latestExecution.throttle === 2, 'it runs with the reviewed throttle');
+  await call(service, 'POST admin?concurrent_partition_movements_per_broker=3');
+  assert.equal((await state()).maximumConcurrentPartitionMovementsPerBroker, 3);
+  await call(service, 'POST admin?replication_throttle=100000000');
+  assert.equal((await ended(service, id)).Status, 'Completed');
+
+  assert.match((await call(service, rebalance)).body.errorMessage, /stale: broker 2 has been removed/);
+  const onSecond = async (query: string) =>
+    (await call(service, `GET proposals?json=true${query}`)).body.loadAfterOptimization.brokers[1].Replicas;
+  assert.deepEqual([await onSecond(''), await onSecond('&exclude_recently_removed_brokers=false')], [0, 4]);
+  await call(service, 'POST admin?drop_recently_removed_brokers=2');
+  assert.equal(await onSecond(''), 4);
+});
+
 test('responds with 202 while it computes, and gives a repeated request the same task', async () => {
   await using world = await unevenCluster();
   const settings = { maxBlockMs: 1, maxActiveTasks: 1, firstSampleMs: 600_000 };
@@ -183,7 +206,7 @@ test('describes the cluster, and explains what is wrong with a request', async (
   );
 
   const { paths } = (await (await fetch(`${service.url}/openapi.json`)).json()) as { paths: object };
-  assert.equal(Object.keys(paths).filter((path) => path.startsWith('/kafkacruisecontrol/')).length, 15);
+  assert.equal(Object.keys(paths).filter((path) => path.startsWith('/kafkacruisecontrol/')).length, 16);
 
   await world.cluster.createTopic({ topic: 'a'.repeat(60), replicationFactor: 1 });
   const mistakes: [string, number, RegExp][] = [
@@ -237,5 +260,6 @@ test('requires authentication if the properties say so, and lets only admin.user
   assert.equal(await statusFor('bob', 'POST rebalance?json=true'), 200);
   assert.equal(await statusFor('bob', 'POST rebalance?dryrun=false'), 403);
   assert.equal(await statusFor('bob', 'POST stop_proposal_execution'), 403);
+  assert.equal(await statusFor('bob', 'POST admin?replication_throttle=1'), 403);
   assert.equal(await statusFor('alice', 'POST stop_proposal_execution'), 200);
 });

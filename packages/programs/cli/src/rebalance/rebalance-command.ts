@@ -11,16 +11,19 @@ export const rebalanceCommand: Command = {
   usage: '[OPERATION] [options]',
   description: [
     'Shows the load of each broker, the goals that are not met, and the moves that would meet them, each with its reason. It asks before it moves ' +
-      "anything, and throttles the moves by the clients' latency. It works with any Kafka since 4.0.",
+      "anything, and throttles the moves by the clients' latency. It works with JVM Kafka 3.9 and later too.",
     'Without an operation, it evens out the whole cluster. The operations are: add ID,… (fill new brokers); remove ID,… (empty brokers); demote ID,… ' +
       '(take their leaders); disks (even out the disks of each broker); remove-disks ID:PATH,…; fix-offline (replace replicas on dead brokers and ' +
       'failed disks); replication-factor N REGEX.',
-    'For the latest execution, wherever it was started: status; stop; resume (after a crash); undo. Ctrl+C stops too. The exit code is 1 if a ' +
-      'request is impossible, or if an execution has not made all its moves.',
+    'To review a plan first, save it with --save FILE, and execute it later with: apply FILE. A stale plan is rejected.',
+    'For the latest execution, wherever it was started: status; adjust (change --throttle or --concurrency); stop; resume (after a crash); undo. ' +
+      'Ctrl+C stops too. The exit code is 1 if a request is impossible, or if what it asks for is not true at the end.',
   ],
   examples: [
     'skarab rebalance --bootstrap-server kafka1:9092',
     'skarab rebalance remove 4 --throttle 50M',
+    'skarab rebalance --observe 600 --save plan.json',
+    'skarab rebalance apply plan.json',
     "skarab rebalance replication-factor 3 'orders.*' --json --yes",
   ],
   options,

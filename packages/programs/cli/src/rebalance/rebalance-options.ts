@@ -22,6 +22,9 @@ export const options = {
   },
   'exclude-brokers': { value: 'ID,…', help: 'Leave these brokers as they are.' },
   throttle: { value: 'BYTES', help: 'The most that a broker copies per second, such as 50M; 100M by default.' },
+  concurrency: { value: 'N', help: 'The most partitions that a broker sends or receives at a time; 10 by default.' },
+  observe: { value: 'SECONDS', help: 'Measure the traffic for this long, and plan for its peaks; 3 by default.' },
+  save: { value: 'FILE', noEnv: true, help: 'Write the proposal to this file for apply, and move nothing.' },
   'dry-run': { noEnv: true, help: 'Only show the proposal.' },
   yes: { short: 'y', noEnv: true, help: 'Execute the proposal without asking.' },
   verbose: { noEnv: true, help: 'List every move, not only the first 20.' },
@@ -34,19 +37,22 @@ export const options = {
 export type Values = OptionValues<typeof options>;
 
 /** The subcommands that act on an existing execution instead of requesting a new proposal. */
-const CONTROLS = ['status', 'stop', 'resume', 'undo'] as const;
+const CONTROLS = ['status', 'stop', 'resume', 'adjust', 'undo'] as const;
 export type Control = (typeof CONTROLS)[number];
 
-/**
- * The options that shape a proposal. An existing execution ignores them, because it keeps the goals and the throttle
- * that it started with.
- */
-const OF_PROPOSAL = ['goals', 'exclude-topics', 'exclude-brokers'];
-const UNUSED: Readonly<Record<Control, readonly string[]>> = {
-  status: [...OF_PROPOSAL, 'throttle'],
-  stop: [...OF_PROPOSAL, 'throttle', 'dry-run'],
-  resume: [...OF_PROPOSAL, 'throttle', 'dry-run'],
+/** What the operands ask for. `plan` is the path of a saved proposal. */
+export type Task = RebalanceRequest | Control | { readonly plan: string };
+
+/** The options that shape a new proposal, and those that only an execution which starts or is adjusted can use. */
+const OF_PROPOSAL = ['goals', 'exclude-topics', 'exclude-brokers', 'observe'];
+const OF_LIMITS = ['throttle', 'concurrency'];
+const UNUSED: Readonly<Record<Control | 'apply', readonly string[]>> = {
+  status: [...OF_PROPOSAL, ...OF_LIMITS, 'save'],
+  stop: [...OF_PROPOSAL, ...OF_LIMITS, 'save', 'dry-run'],
+  resume: [...OF_PROPOSAL, ...OF_LIMITS, 'save', 'dry-run'],
+  adjust: [...OF_PROPOSAL, 'save', 'dry-run'],
   undo: OF_PROPOSAL,
+  apply: [...OF_PROPOSAL, 'save'],
 };
 
 /**
@@ -72,17 +78,22 @@ const OPERATIONS: Readonly<Record<string, readonly [string[], (...operands: stri
  *
  * @throws UsageError
  */
-export function buildRequest(
-  [word, ...operands]: readonly string[],
-  values: Values,
-  args: readonly string[],
-): RebalanceRequest | Control {
+export function buildRequest([word, ...operands]: readonly string[], values: Values, args: readonly string[]): Task {
   if (values.yes && values['dry-run']) throw new UsageError('--yes and --dry-run exclude each other');
-  const control = CONTROLS.find((known) => known === word);
-  if (control !== undefined && operands.length > 0) throw new UsageError(`unexpected argument '${operands[0]}'`);
+  if (values.yes && values.save !== undefined) throw new UsageError('--yes and --save exclude each other');
+  if (values.observe !== undefined && !/^\d+$/.test(values.observe))
+    throw new UsageError(`invalid value '${values.observe}' for --observe; expected seconds, such as 600`);
+
+  const control = word === 'apply' ? word : CONTROLS.find((known) => known === word);
   const unused = control && UNUSED[control].find((name) => args.some((arg) => arg.split('=')[0] === `--${name}`));
   if (unused !== undefined) throw new UsageError(`--${unused} has no effect on ${control}`);
+  if (control === 'apply') {
+    if (operands.length !== 1) throw new UsageError('expected: skarab rebalance apply FILE');
+    return { plan: operands[0]! };
+  }
+  if (control !== undefined && operands.length > 0) throw new UsageError(`unexpected argument '${operands[0]}'`);
   if (control !== undefined) return control;
+
   const excluded = values['exclude-brokers'];
   return {
     operation: word === undefined ? { kind: 'rebalance' } : operationOf(word, operands),
@@ -95,7 +106,7 @@ export function buildRequest(
 function operationOf(word: string, operands: readonly string[]): Operation {
   if (!Object.hasOwn(OPERATIONS, word))
     throw new UsageError(
-      `unknown operation '${word}'; expected ${[...Object.keys(OPERATIONS), ...CONTROLS].join(', ')}`,
+      `unknown operation '${word}'; expected ${[...Object.keys(OPERATIONS), 'apply', ...CONTROLS].join(', ')}`,
     );
   const [expected, create] = OPERATIONS[word]!;
   if (operands.length !== expected.length)
@@ -116,16 +127,17 @@ function diskName(text: string): { brokerId: number; path: string } {
 }
 
 /**
- * Returns the rebalancer properties that `--set` and `--throttle` override.
+ * Returns the rebalancer properties that `--set`, `--concurrency` and `--throttle` override.
  *
  * @throws UsageError
  */
-export function parseOverrides({ set, throttle }: Values): [string, string][] {
+export function parseOverrides({ set, concurrency, throttle }: Values): [string, string][] {
   const overrides = set.map((text): [string, string] => {
     const [, name, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
     if (name === undefined) throw new UsageError(`invalid value '${text}' for --set; expected NAME=VALUE`);
     return [name, value!];
   });
+  if (concurrency !== undefined) overrides.push(['num.concurrent.partition.movements.per.broker', concurrency]);
   if (throttle === undefined) return overrides;
   const [, digits, unit = ''] = /^(\d+(?:\.\d+)?)(?:([KMG])i?)?B?$/i.exec(throttle) ?? [];
   if (digits === undefined)

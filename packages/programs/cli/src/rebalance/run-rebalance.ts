@@ -1,4 +1,5 @@
 /** The interactive flow of `skarab rebalance`. */
+import { readFileSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { nearest, sleep, systemClock } from '@skarab/base';
 import { Kafka } from '@skarab/client';
@@ -7,46 +8,66 @@ import { readClientProperties } from '@skarab/command-line/client-properties';
 import { misspelledName } from '@skarab/config';
 import { readSettings } from '@skarab/config/settings';
 import {
+  ADJUSTABLE,
   checkIgnoredSettings,
   clientProperties,
   type ExecutionStatus,
   engineSettings,
+  formatProgress,
   formatStatus,
+  hasEffect,
   hasEnded,
+  type Proposal,
+  parsePlan,
   proposalLines,
   RebalanceError,
   type RebalanceRequest,
   Rebalancer,
   type RunningExecution,
+  readCapacityFile,
+  wrapLine,
 } from '@skarab/rebalancer/engine';
-import { type Control, parseOverrides, type Values } from './rebalance-options.ts';
+import { type Control, parseOverrides, type Task, type Values } from './rebalance-options.ts';
 
 const LISTED_MOVES = 20;
 const REDRAW_MS = 200;
+const CAPACITY_FILE = 'capacity.config.file';
+const SAMPLE_MS = 10_000;
 
 /** Resolves with the exit code. */
-export async function runRebalance(
-  request: RebalanceRequest | Control,
-  values: Values,
-  context: ProgramContext,
-): Promise<number> {
-  await using rebalancer = openRebalancer(values, context);
-  const interrupted = context.endRequested.then(() => undefined);
-  if (request === 'status' || request === 'stop' || request === 'resume')
-    return await control(request, rebalancer, values, context);
+export async function runRebalance(task: Task, values: Values, context: ProgramContext): Promise<number> {
+  try {
+    return await runTask(task, values, context);
+  } catch (error) {
+    if (!(error instanceof RebalanceError)) throw error;
+    const [first, ...others] = error.message.split('\n');
+    context.stderr.write(`${[...wrapLine(`skarab rebalance: ${first}`), ...others].join('\n')}\n`);
+    return 1;
+  }
+}
 
-  const proposing = request === 'undo' ? rebalancer.proposeUndo() : rebalancer.propose(request);
-  const proposal = await Promise.race([proposing, interrupted]);
+async function runTask(task: Task, values: Values, context: ProgramContext): Promise<number> {
+  const wanted = typeof task === 'object' && 'plan' in task ? readPlan(task.plan) : task;
+  const saved = typeof wanted === 'object' && 'moves' in wanted ? wanted : undefined;
+  const { rebalancer: opened, address } = openRebalancer(values, context, saved);
+  await using rebalancer = opened;
+  const interrupted = context.endRequested.then(() => undefined);
+  if (wanted === 'adjust') return await adjust(rebalancer, values, context);
+  if (wanted === 'status' || wanted === 'stop' || wanted === 'resume')
+    return await control(wanted, rebalancer, values, context);
+
+  const proposal = await Promise.race([obtainProposal(wanted, rebalancer, values, context), interrupted]);
   if (proposal === undefined) return 1;
 
   const lines = values.json
     ? [JSON.stringify(proposal)]
     : proposalLines(proposal, values.verbose ? Infinity : LISTED_MOVES);
   context.stdout.write(`${lines.join('\n')}\n`);
-  if (proposal.moves.length === 0 || values['dry-run'] || (values.json && !values.yes)) return 0;
+  if (values.save !== undefined) return savePlan(proposal, values.save, context);
+  if (!hasEffect(proposal) || values['dry-run'] || (values.json && !values.yes)) return 0;
 
   await refuseIfOpen(rebalancer);
-  if (!values.yes && !(await Promise.race([isConfirmed(context), interrupted]))) {
+  if (!values.yes && !(await Promise.race([isConfirmed(proposal, address, context), interrupted]))) {
     context.stdout.write('Nothing was moved.\n');
     return 0;
   }
@@ -55,9 +76,70 @@ export async function runRebalance(
   return await follow(await rebalancer.execute(proposal, { origin }), rebalancer, values, context);
 }
 
-function openRebalancer(values: Values, { stderr }: ProgramContext): Rebalancer {
+async function obtainProposal(
+  wanted: RebalanceRequest | Proposal | 'undo',
+  rebalancer: Rebalancer,
+  { observe }: Values,
+  { stderr, endRequested }: ProgramContext,
+): Promise<Proposal> {
+  if (wanted === 'undo') return rebalancer.proposeUndo();
+  if ('moves' in wanted) {
+    await rebalancer.executions.checkPreconditions(wanted);
+    return wanted;
+  }
+
+  const progress = new Progress(stderr);
+  const ended = new AbortController();
+  void endRequested.then(() => ended.abort());
+  const totalMs = Number(observe ?? 0) * 1000;
+  const endMs = systemClock.monotonicMs() + totalMs;
+  const leftMs = (): number => Math.max(0, endMs - systemClock.monotonicMs());
+  while (leftMs() > 0 && !ended.signal.aborted) {
+    await rebalancer.sample();
+    progress.show(`Measuring the traffic: ${Math.ceil(leftMs() / 1000)} s left`, 1 - leftMs() / totalMs);
+    await sleep(systemClock, Math.min(SAMPLE_MS, leftMs()), ended.signal);
+  }
+  progress.clear();
+  return rebalancer.propose(wanted);
+}
+
+function readPlan(path: string): Proposal {
+  let json: string;
+  try {
+    json = readFileSync(path, 'utf8');
+  } catch (error) {
+    throw new UsageError(`cannot read the plan: ${(error as Error).message}`);
+  }
+  return parsePlan(json);
+}
+
+function savePlan(proposal: Proposal, path: string, { stderr }: ProgramContext): number {
+  try {
+    writeFileSync(path, `${JSON.stringify(proposal, null, 2)}\n`);
+  } catch (error) {
+    throw new UsageError(`cannot save the plan: ${(error as Error).message}`);
+  }
+  stderr.write(`The plan is saved. To execute it, run:\n  skarab rebalance apply ${path}\n`);
+  return 0;
+}
+
+async function adjust(rebalancer: Rebalancer, values: Values, { stdout }: ProgramContext): Promise<number> {
+  const nameOf = (key: (typeof ADJUSTABLE)[number]): string => engineSettings[key].kafkaName;
+  const given = new Map(parseOverrides(values));
+  const keys = ADJUSTABLE.filter((key) => given.has(nameOf(key)));
+  if (keys.length === 0) throw new UsageError('expected: skarab rebalance adjust --throttle BYTES, or --concurrency N');
+
+  const limits = await rebalancer.adjust(Object.fromEntries(keys.map((key) => [key, rebalancer.settings[key]])));
+  const entries = ADJUSTABLE.map((key) => [nameOf(key), limits[key]]);
+  const lines = ['The execution now has these limits:', ...entries.map((entry) => `  ${entry.join('=')}`)];
+  stdout.write(`${values.json ? JSON.stringify(Object.fromEntries(entries)) : lines.join('\n')}\n`);
+  return 0;
+}
+
+/** The settings of a `saved` plan override the file, and the options override both. */
+function openRebalancer(values: Values, { stderr }: ProgramContext, saved: Proposal | undefined) {
   const overrides = parseOverrides(values);
-  const names = Object.values(engineSettings).map(({ kafkaName }) => kafkaName);
+  const names = [...Object.values(engineSettings).map(({ kafkaName }) => kafkaName), CAPACITY_FILE];
   for (const [name] of overrides) {
     if (names.includes(name)) continue;
     const similar = nearest(name, names);
@@ -71,8 +153,13 @@ function openRebalancer(values: Values, { stderr }: ProgramContext): Rebalancer 
   }
   const client = new Map([...clientProperties(file), ...readClientProperties(values['command-config'])]);
   if (values['bootstrap-server'] !== undefined) client.set('bootstrap.servers', values['bootstrap-server']);
-  const settings = readSettings(engineSettings, new Map([...file, ...overrides]));
-  return new Rebalancer({ kafka: Kafka.fromProperties(client), settings });
+  const settings = readSettings(
+    engineSettings,
+    new Map([...file, ...Object.entries(saved?.settings ?? {}), ...overrides]),
+  );
+  const capacities = readCapacityFile(new Map([...file, ...overrides]).get(CAPACITY_FILE) ?? '');
+  const rebalancer = new Rebalancer({ kafka: Kafka.fromProperties(client), settings, capacities });
+  return { rebalancer, address: client.get('bootstrap.servers')! };
 }
 
 /**
@@ -88,14 +175,20 @@ async function refuseIfOpen({ executions }: Rebalancer): Promise<void> {
   throw new RebalanceError('BUSY', [advice, ...statusLines(status)].join('\n'));
 }
 
-async function isConfirmed({ stdout, readLines }: ProgramContext): Promise<boolean> {
-  stdout.write('\nExecute this proposal? Type yes to go on.\n');
+async function isConfirmed(
+  { moves, preconditions }: Proposal,
+  address: string,
+  { stdout, readLines }: ProgramContext,
+): Promise<boolean> {
+  const action = moves.length > 0 ? 'Execute this proposal on' : 'Remember this request for later proposals of';
+  const question = wrapLine(`${action} the cluster ${preconditions.clusterId} at ${address}?`);
+  stdout.write(`\n${question.join('\n')}\nType yes to go on.\n`);
   for await (const line of readLines()) return /^y(es)?$/i.test(line.trim());
   return false;
 }
 
 async function control(
-  word: Exclude<Control, 'undo'>,
+  word: Exclude<Control, 'undo' | 'adjust'>,
   rebalancer: Rebalancer,
   values: Values,
   context: ProgramContext,
@@ -133,16 +226,28 @@ async function follow(
   const ended = new AbortController();
   void context.endRequested.then(async () => {
     if (ended.signal.aborted) return;
-    progress.print('Stopping, and taking back the moves in flight. After a second Ctrl+C, run: skarab rebalance stop');
+    progress.print('Stopping, and taking back the moves in flight.');
+    progress.print('After a second Ctrl+C, run: skarab rebalance stop');
     await executions.stop().catch((error: Error) => progress.print(`Cannot stop: ${error.message}`));
   });
 
   const outcome = running.ended.finally(() => ended.abort());
   outcome.catch(() => {});
+  const shown = new Set<string>();
   while (!ended.signal.aborted) {
     const status = running.status();
     const { bytes, copiedBytes, moves, done } = status.progress;
-    if (!hasEnded(status)) progress.show(formatStatus(status), bytes === 0 ? done / moves : copiedBytes / bytes);
+    if (!hasEnded(status)) {
+      for (const note of status.notes) {
+        // Ignore the numbers, so that a note is not repeated whenever a rate in it changes.
+        const kind = note.replace(/[\d.]+ \w*B/g, '');
+        if (shown.has(kind)) continue;
+        shown.add(kind);
+        progress.clear();
+        context.stderr.write(`${wrapLine(note, '! ').join('\n')}\n`);
+      }
+      progress.show(formatProgress(status), bytes === 0 ? done / Math.max(1, moves) : copiedBytes / bytes);
+    }
     await sleep(systemClock, REDRAW_MS, ended.signal);
   }
 
@@ -156,8 +261,8 @@ async function follow(
 }
 
 const statusLines = (status: ExecutionStatus): string[] => [
-  formatStatus(status),
-  ...status.notes.map((note) => `! ${note}`),
+  ...wrapLine(formatStatus(status)),
+  ...status.notes.flatMap((note) => wrapLine(note, '! ')),
 ];
 
 function report(status: ExecutionStatus | undefined, { json }: Values, { stdout }: ProgramContext): void {

@@ -1,4 +1,4 @@
-import { integer, restricting, type SettingsOf, text } from '@skarab/config/settings';
+import { flag, integer, restricting, type SettingsOf, text } from '@skarab/config/settings';
 import { bytes } from './setting-types.ts';
 
 /** The settings for executing proposals. */
@@ -8,6 +8,11 @@ export const executionSettings = {
    * of a cluster must use the same topic.
    */
   stateTopic: text('state.topic', '__skarab_rebalancer'),
+  /**
+   * Whether a move may leave a partition in fewer racks, or with more replicas in one rack. You need it to give up a
+   * whole rack if there is no spare one.
+   */
+  allowsLowerRackSpread: flag('allow.lower.rack.spread', false),
   /** The maximum number of partitions that one broker sends or receives at a time. */
   movesPerBroker: restricting(integer('num.concurrent.partition.movements.per.broker', 10, 1)),
   /** The maximum number of partitions that move between brokers at a time, in the whole cluster. */
@@ -48,3 +53,13 @@ export const executionSettings = {
 };
 
 export type ExecutionSettings = SettingsOf<typeof executionSettings>;
+
+/** The settings that can be changed while an execution runs. */
+export const ADJUSTABLE = [
+  'maxThrottle',
+  'movesPerBroker',
+  'movesInCluster',
+  'diskMovesPerBroker',
+  'leaderMoves',
+] as const;
+export type Adjustment = { readonly [Name in (typeof ADJUSTABLE)[number]]?: number | undefined };

@@ -3,9 +3,9 @@
  * don't say which ACL is missing.
  */
 import { KafkaError } from '@skarab/base';
+import { describeTopicPages } from '@skarab/client/admin';
 import { addedBy, type Move } from '../core/proposal/proposal.ts';
 import type { HostContext } from './context.ts';
-import { describePages } from './read-topics.ts';
 
 /** The bit positions in an `authorizedOperations` field. Source: org.apache.kafka.common.acl.AclOperation. */
 const BITS = { Alter: 7, DescribeConfigs: 10, AlterConfigs: 11 } as const;
@@ -30,7 +30,7 @@ export async function checkAcls(context: HostContext, moves: readonly Move[]): P
   if (missing.length > 0) reject(`${missing.join(', ')} on the cluster`);
   const throttled = new Set(moves.filter((move) => addedBy(move).length > 0).map(({ topic }) => topic));
   if (throttled.size === 0) return;
-  for await (const { name, topicAuthorizedOperations } of describePages(context, []))
+  for await (const { name, topicAuthorizedOperations } of describeTopicPages(context.call, []))
     if (throttled.has(name!) && !allows(topicAuthorizedOperations, 'AlterConfigs'))
       reject(`AlterConfigs on the topic ${name}, which its throttle needs`);
 }

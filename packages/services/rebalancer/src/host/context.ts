@@ -2,6 +2,7 @@
 import { type Clock, type Logger, type Random, type Steps, TimeSlice } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 import type { AdminCluster } from '@skarab/client/admin';
+import type { Capacities } from '../core/cluster/capacities.ts';
 
 export interface HostContext {
   readonly kafka: Kafka;
@@ -13,6 +14,8 @@ export interface HostContext {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  readonly capacities: Capacities | undefined;
+  readonly diskCapacityThreshold: number;
 }
 
 /**

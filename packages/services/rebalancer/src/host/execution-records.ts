@@ -2,28 +2,25 @@
 import { type Clock, StateError, TimeSlice } from '@skarab/base';
 import type { ExecutionLimits } from '../core/execution/move-admission.ts';
 import type { ExecutionStatus } from '../core/execution/status.ts';
-import type { Proposal } from '../core/proposal/proposal.ts';
-import { type Lease, publishedStatus } from './lease.ts';
-import type { StateStore } from './state-store.ts';
+import type { Adjustment } from '../core/execution-settings.ts';
+import type { Proposal, RememberedBrokers } from '../core/proposal/proposal.ts';
+import { NONE_REMEMBERED, rememberAfter } from '../core/proposal/remembered-brokers.ts';
+import { type Lease, type LeaseStore, publishedStatus } from './lease.ts';
 
 /** The stored record of the latest execution. */
-export interface ExecutionRecord {
+export interface ExecutionRecord extends RememberedBrokers {
   readonly status: ExecutionStatus;
   readonly limits: ExecutionLimits;
   /** The number of records into which the proposal's JSON is split. */
   readonly parts: number;
   /** The final statuses of earlier executions, newest first. */
   readonly earlier: readonly ExecutionStatus[];
-  /**
-   * The brokers that earlier executions have removed. `demotedBrokers` are the brokers that earlier executions have
-   * demoted. A broker is dropped from these lists when it is given replicas or leaders again.
-   */
-  readonly removedBrokers: readonly number[];
-  readonly demotedBrokers: readonly number[];
 }
 
 const EXECUTION = 'execution';
 const STOP = 'stop';
+const ADJUSTMENT = 'adjustment';
+const FORGOTTEN = 'forgotten';
 const MAX_EARLIER = 25;
 /**
  * The number of characters in one record of a proposal. It stays far below `message.max.bytes`, even after JSON
@@ -31,12 +28,34 @@ const MAX_EARLIER = 25;
  */
 const PART_LENGTH = 200_000;
 
-export const latestExecution = (store: StateStore): ExecutionRecord | undefined => store.get(EXECUTION);
+/** Returns the record of the latest execution, without the brokers that have been forgotten since. */
+export function latestExecution(store: LeaseStore): ExecutionRecord | undefined {
+  const record = store.get<ExecutionRecord>(EXECUTION);
+  const forgotten = record && forgottenOf(store, record.status.id);
+  if (record === undefined || forgotten === undefined) return record;
+  return {
+    ...record,
+    removedBrokers: record.removedBrokers.filter((id) => !forgotten.removedBrokers.includes(id)),
+    demotedBrokers: record.demotedBrokers.filter((id) => !forgotten.demotedBrokers.includes(id)),
+  };
+}
+
+function forgottenOf(store: LeaseStore, id: string): RememberedBrokers | undefined {
+  const stored = store.get<RememberedBrokers & { id: string }>(FORGOTTEN);
+  return stored?.id === id ? stored : undefined;
+}
+
+/** Forgets brokers that the execution `id` remembers. This has a record of its own, so that it needs no lease. */
+export function forgetBrokers(store: LeaseStore, id: string, brokers: RememberedBrokers): Promise<void> {
+  const before = forgottenOf(store, id) ?? NONE_REMEMBERED;
+  const merge = (field: keyof RememberedBrokers): number[] => [...new Set([...before[field], ...brokers[field]])];
+  return store.put(FORGOTTEN, { id, removedBrokers: merge('removedBrokers'), demotedBrokers: merge('demotedBrokers') });
+}
 
 /**
  * Returns the status of the latest execution, including the progress that its rebalancer has published with the lease.
  */
-export function latestStatus(store: StateStore): ExecutionStatus | undefined {
+export function latestStatus(store: LeaseStore): ExecutionStatus | undefined {
   const status = latestExecution(store)?.status;
   if (status?.state !== 'running') return status;
   const published = publishedStatus(store);
@@ -44,9 +63,22 @@ export function latestStatus(store: StateStore): ExecutionStatus | undefined {
   return { ...current, state: isStopRequested(store, status.id) ? 'stopping' : 'running' };
 }
 
-export const isStopRequested = (store: StateStore, id: string): boolean => store.get(STOP) === id;
+export const isStopRequested = (store: LeaseStore, id: string): boolean => store.get(STOP) === id;
 
-export const requestStop = (store: StateStore, id: string): Promise<void> => store.put(STOP, id);
+export const requestStop = (store: LeaseStore, id: string): Promise<void> => store.put(STOP, id);
+
+function adjustmentOf(store: LeaseStore, id: string): Adjustment {
+  const stored = store.get<{ id: string; limits: Adjustment }>(ADJUSTMENT);
+  return stored?.id === id ? stored.limits : {};
+}
+
+/** Returns an execution's limits, including the changes since its start. */
+export const currentLimits = (store: LeaseStore, { status, limits }: ExecutionRecord): ExecutionLimits =>
+  Object.assign({ ...limits }, adjustmentOf(store, status.id));
+
+/** `changes` must have no undefined values. */
+export const requestAdjustment = (store: LeaseStore, id: string, changes: Adjustment): Promise<void> =>
+  store.put(ADJUSTMENT, { id, limits: { ...adjustmentOf(store, id), ...changes } });
 
 export const saveEnd = (lease: Lease, record: ExecutionRecord): Promise<void> => lease.put(EXECUTION, record);
 
@@ -65,17 +97,6 @@ export async function saveStart(
   let parts = 0;
   for (const part of serializeProposal(proposal)) await lease.put(`proposal/${status.id}/${parts++}`, part);
   const previous = latestExecution(lease.store);
-  const { operation, namedBrokers, brokers } = proposal;
-
-  const listed = (kind: string, before: readonly number[] | undefined, field: 'replicas' | 'leaders'): number[] => {
-    const gaining = brokers.filter((broker) => broker.after[field] > broker.before[field]).map(({ id }) => id);
-    return [
-      ...new Set([
-        ...(before ?? []).filter((id) => !gaining.includes(id)),
-        ...(operation === kind ? namedBrokers : []),
-      ]),
-    ];
-  };
 
   const record: ExecutionRecord = {
     status,
@@ -85,8 +106,7 @@ export async function saveStart(
       previous === undefined
         ? []
         : [{ ...previous.status, notes: previous.status.notes.slice(0, 3) }, ...previous.earlier].slice(0, MAX_EARLIER),
-    removedBrokers: listed('remove-brokers', previous?.removedBrokers, 'replicas'),
-    demotedBrokers: listed('demote-brokers', previous?.demotedBrokers, 'leaders'),
+    ...rememberAfter(proposal, previous ?? NONE_REMEMBERED),
   };
 
   await lease.put(EXECUTION, record);
@@ -114,7 +134,7 @@ function* serializeProposal({ moves, ...head }: Proposal): Generator<string> {
  * @throws StateError if a part is missing.
  */
 export async function loadProposal(
-  store: StateStore,
+  store: LeaseStore,
   record: ExecutionRecord,
   clock: Clock,
   hasMoves = true,

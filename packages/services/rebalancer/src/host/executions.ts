@@ -2,24 +2,32 @@
  * Starts, resumes and stops executions. A cluster has at most one execution at a time, no matter how many rebalancers
  * run.
  */
-import { ConcurrencyLimit, StateError } from '@skarab/base';
+import { ConcurrencyLimit, KafkaError, StateError, sleep } from '@skarab/base';
 import { OnDemand } from '@skarab/service';
 import { Execution } from '../core/execution/execution.ts';
 import type { ExecutionLimits } from '../core/execution/move-admission.ts';
 import { type ExecutionStatus, hasEnded, type Origin } from '../core/execution/status.ts';
-import type { Proposal } from '../core/proposal/proposal.ts';
-import { RebalanceError } from '../core/rebalance-error.ts';
+import { initialThrottle } from '../core/execution/throttle.ts';
+import type { Adjustment } from '../core/execution-settings.ts';
+import { findStaleness } from '../core/proposal/preconditions.ts';
+import type { Proposal, RememberedBrokers } from '../core/proposal/proposal.ts';
+import { NONE_REMEMBERED } from '../core/proposal/remembered-brokers.ts';
+import { invalidRequest, RebalanceError, stale } from '../core/rebalance-error.ts';
 import { checkAcls, explainMissingAcls } from './acls.ts';
-import type { HostContext } from './context.ts';
+import { finishInSlices, type HostContext } from './context.ts';
+import { connectCluster, type ExecutionContext } from './execution-cluster.ts';
 import {
+  currentLimits,
   type ExecutionRecord,
+  forgetBrokers,
   latestExecution,
   latestStatus,
   loadProposal,
+  requestAdjustment,
   requestStop,
   saveStart,
 } from './execution-records.ts';
-import { Executor } from './executor.ts';
+import { cancelMoves, Executor } from './executor.ts';
 import { busy, Lease, seemsAbandoned } from './lease.ts';
 import { readTopics } from './read-topics.ts';
 import { StateStore } from './state-store.ts';
@@ -40,8 +48,11 @@ export interface RunningExecution {
 const ABANDONED =
   'No rebalancer is working on it, and its throttles stay. Run skarab rebalance resume, or skarab rebalance stop.';
 
+/** How long a stop tries to reach an execution in another process. */
+const STOP_TIMEOUT_MS = 60_000;
+
 export class Executions {
-  readonly #context: HostContext;
+  readonly #context: HostContext & ExecutionContext;
   readonly #limits: ExecutionLimits;
   readonly #signal: AbortSignal;
   readonly #store: OnDemand<StateStore>;
@@ -52,7 +63,7 @@ export class Executions {
 
   /** When `signal` is aborted, a running execution is left open for another rebalancer to resume. */
   constructor(context: HostContext, limits: ExecutionLimits, signal: AbortSignal) {
-    this.#context = context;
+    this.#context = { ...context, cluster: connectCluster(context) };
     this.#limits = limits;
     this.#signal = signal;
     this.#store = new OnDemand(() => StateStore.open(context, limits.stateTopic));
@@ -60,14 +71,15 @@ export class Executions {
 
   /**
    * Starts executing a proposal. Resolves once the execution has been stored in the state topic.
-   * Code path: rebalance, step 3 — checks the rebalancer's ACLs, acquires the lease, and stores the proposal in the
-   * state topic.
+   * Code path: rebalance, step 3 — checks the rebalancer's ACLs, acquires the lease, checks the proposal's
+   * preconditions, and stores the proposal in the state topic.
    *
-   * @throws RebalanceError BUSY.
+   * @throws RebalanceError BUSY or STALE.
    * @throws KafkaError
    */
   start(proposal: Proposal, id: string, origin: Origin, limits: ExecutionLimits): Promise<RunningExecution> {
     return this.#run(async () => {
+      await this.#checkClusterId(proposal);
       await checkAcls(this.#context, proposal.moves);
       const store = (await this.#open()) ?? (await this.#create(proposal));
       const throwIfRunning = (): void => {
@@ -78,6 +90,7 @@ export class Executions {
 
       return this.#underLease(store, async (lease) => {
         throwIfRunning();
+        await this.checkPreconditions(proposal);
         const { progress } = new Execution(proposal.moves, limits, 0);
         const { operation, totals } = proposal;
         const startedMs = this.#context.clock.nowMs();
@@ -87,7 +100,7 @@ export class Executions {
           origin,
           startedMs,
           progress,
-          throttle: 0,
+          throttle: initialThrottle(limits),
           leftMs: totals.estimatedMs,
           notes: [],
         };
@@ -95,6 +108,21 @@ export class Executions {
         return new Executor(this.#context, lease, record, proposal);
       });
     }).catch(explainMissingAcls(this.#limits.stateTopic)) as Promise<RunningExecution>;
+  }
+
+  /**
+   * Checks that the cluster is still as the proposal assumes. `start` does this too.
+   *
+   * @throws RebalanceError STALE.
+   * @throws KafkaError
+   */
+  async checkPreconditions(proposal: Proposal): Promise<void> {
+    const { cluster, clock } = this.#context;
+    await this.#checkClusterId(proposal);
+    const remembered = (await this.latest()) ?? NONE_REMEMBERED;
+    const steps = findStaleness(proposal, await cluster.read(), remembered, this.#limits.diskCapacityThreshold);
+    const change = await finishInSlices(steps, clock, this.#signal);
+    if (change !== undefined) throw stale(change);
   }
 
   /**
@@ -109,12 +137,12 @@ export class Executions {
       const store = await this.#open();
       if (store === undefined) return undefined;
       const isOpen = latestExecution(store)?.status.state === 'running';
-      if (!isOpen && !(await hasThrottlesToRestore(this.#context, store))) return undefined;
+      if (!isOpen && !(await hasThrottlesToRestore(this.#context.cluster, store))) return undefined;
       return this.#underLease(store, async (lease) => {
         const record = latestExecution(store);
         if (record?.status.state === 'running')
           return new Executor(this.#context, lease, record, await loadProposal(store, record, this.#context.clock));
-        await new Throttles(this.#context, lease).restore();
+        await new Throttles(this.#context.cluster, lease).restore();
         return undefined;
       });
     });
@@ -126,11 +154,58 @@ export class Executions {
    * @throws KafkaError
    */
   async stop(): Promise<boolean> {
+    const own = this.#executor;
+    if (own !== undefined && !hasEnded(own.status)) {
+      own.stop();
+      // If this write fails, the executor repeats it.
+      await requestStop(await this.#store.get(), own.status.id).catch(() => {});
+      return true;
+    }
+
     const store = await this.#open();
-    const status = store && latestStatus(store);
-    if (status === undefined || hasEnded(status)) return false;
-    await requestStop(store!, status.id);
-    return true;
+    const record = store && latestExecution(store);
+    if (record === undefined || hasEnded(record.status)) return false;
+
+    const { clock } = this.#context;
+    for (const endMs = clock.monotonicMs() + STOP_TIMEOUT_MS; ; await sleep(clock, 1000, this.#signal)) {
+      try {
+        await requestStop(store!, record.status.id);
+        return true;
+      } catch (error) {
+        if (!(error instanceof KafkaError && error.retriable) || this.#signal.aborted) throw error;
+        await cancelMoves(this.#context, await this.loadProposal(record), record);
+        if (clock.monotonicMs() < endMs) continue;
+        const advice =
+          'The moves in flight are cancelled. Stop again when that topic is writable, or others will start.';
+        throw new StateError(`The stop cannot be stored in ${this.#limits.stateTopic}: ${error.message}. ${advice}`);
+      }
+    }
+  }
+
+  /**
+   * Changes the throttle or the concurrency of the open execution, whichever rebalancer runs it. Resolves with the new
+   * limits. `Rebalancer.adjust` validates the changes first.
+   *
+   * @throws RebalanceError if no execution is open.
+   * @throws KafkaError
+   */
+  async adjust(changes: Adjustment): Promise<ExecutionLimits> {
+    const store = await this.#open();
+    const record = store && latestExecution(store);
+    if (record === undefined || hasEnded(record.status)) throw invalidRequest('No execution is running');
+    await requestAdjustment(store!, record.status.id, changes);
+    return currentLimits(store!, record);
+  }
+
+  /**
+   * Lets later proposals use brokers again that were removed or demoted.
+   *
+   * @throws KafkaError
+   */
+  async forget(brokers: RememberedBrokers): Promise<void> {
+    const store = await this.#open();
+    const record = store && latestExecution(store);
+    if (record !== undefined) await forgetBrokers(store!, record.status.id, brokers);
   }
 
   /**
@@ -140,12 +215,14 @@ export class Executions {
    */
   async latest(): Promise<ExecutionRecord | undefined> {
     const store = await this.#open();
-    const record = store && latestExecution(store);
-    if (record === undefined) return undefined;
+    const stored = store && latestExecution(store);
+    if (stored === undefined) return undefined;
+    const record = { ...stored, limits: currentLimits(store!, stored) };
     const status = latestStatus(store!)!;
     const own = this.#executor?.status;
     if (hasEnded(status)) return { ...record, status };
-    if (own?.id === status.id) return { ...record, status: { ...own, state: status.state } };
+    if (own?.id === status.id)
+      return { ...record, status: { ...own, state: own.state === 'stopping' ? own.state : status.state } };
     const notes = seemsAbandoned(store!, this.#context.clock.nowMs()) ? [ABANDONED, ...status.notes] : status.notes;
     return { ...record, status: { ...status, notes } };
   }
@@ -163,6 +240,12 @@ export class Executions {
   async close(): Promise<void> {
     await this.#starting.run(() => this.#released);
     await this.#store.close();
+  }
+
+  async #checkClusterId({ preconditions }: Proposal): Promise<void> {
+    const { clusterId } = await this.#context.call().describeCluster();
+    if (clusterId !== preconditions.clusterId)
+      throw stale(`it is for the cluster ${preconditions.clusterId}, and this is ${clusterId}`);
   }
 
   /** Runs the executor that `prepare` returns, unless this process is already running an executor. */

@@ -27,18 +27,25 @@ interface LeaseRecord {
   readonly status?: ExecutionStatus | undefined;
 }
 
+/** What a lease and its holder need of the state store. */
+export type LeaseStore = Pick<
+  StateStore,
+  'writer' | 'isUsable' | 'get' | 'versionOf' | 'refresh' | 'put' | 'deleteObsolete'
+>;
+type LeaseContext = Pick<HostContext, 'clock' | 'logger'>;
+
 const NAME = 'lease';
 
 export const busy = (): RebalanceError =>
   new RebalanceError('BUSY', 'Another execution is in progress. Wait for its end, or stop it');
 
 /** Returns the progress that the holder of the lease has last published. */
-export function publishedStatus(store: StateStore): ExecutionStatus | undefined {
+export function publishedStatus(store: LeaseStore): ExecutionStatus | undefined {
   return store.get<LeaseRecord>(NAME)?.status;
 }
 
 /** Returns whether the lease has no holder, or its holder seems to have crashed. */
-export function seemsAbandoned(store: StateStore, nowMs: number): boolean {
+export function seemsAbandoned(store: LeaseStore, nowMs: number): boolean {
   const lease = store.get<LeaseRecord>(NAME);
   return lease === undefined || lease.holder === null || nowMs - lease.writtenMs > lease.periodMs;
 }
@@ -46,8 +53,8 @@ export function seemsAbandoned(store: StateStore, nowMs: number): boolean {
 export class Lease {
   /** The execution status to publish with the next renewal. */
   status: ExecutionStatus | undefined;
-  readonly store: StateStore;
-  readonly #context: HostContext;
+  readonly store: LeaseStore;
+  readonly #context: LeaseContext;
   readonly #periodMs: number;
   readonly #released = new AbortController();
   #renewedMs = Number.NEGATIVE_INFINITY;
@@ -59,7 +66,12 @@ export class Lease {
    * @throws RebalanceError BUSY if it was renewed.
    * @throws KafkaError
    */
-  static async acquire(context: HostContext, store: StateStore, periodMs: number, signal: AbortSignal): Promise<Lease> {
+  static async acquire(
+    context: LeaseContext,
+    store: LeaseStore,
+    periodMs: number,
+    signal: AbortSignal,
+  ): Promise<Lease> {
     const { clock } = context;
     await store.refresh();
     const version = store.versionOf(NAME);
@@ -78,7 +90,7 @@ export class Lease {
     return lease;
   }
 
-  private constructor(context: HostContext, store: StateStore, periodMs: number) {
+  private constructor(context: LeaseContext, store: LeaseStore, periodMs: number) {
     this.#context = context;
     this.store = store;
     this.#periodMs = periodMs;
@@ -101,6 +113,17 @@ export class Lease {
     const leftMs = this.#renewedMs + this.#periodMs * 0.9 - this.#context.clock.monotonicMs();
     if (leftMs <= 0) throw new KafkaError('STATE_UNAVAILABLE', 'The lease is renewed too slowly', { retriable: true });
     return leftMs;
+  }
+
+  /**
+   * Like `confirm`, but without a renewal. It is only for taking moves back, which must work while the state topic is
+   * not writable. That does no harm even if another rebalancer has taken over unnoticed.
+   *
+   * @throws KafkaError if another rebalancer is known to have taken the lease.
+   */
+  confirmWithoutRenewal(): number {
+    if (this.store.isUsable) this.#check();
+    return this.#periodMs;
   }
 
   /**

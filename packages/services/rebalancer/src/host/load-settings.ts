@@ -9,4 +9,9 @@ export const loadSettings = {
   firstSampleMs: integer('metric.first.sample.ms', 3000),
   /** Rates are averaged over about this much time. */
   windowMs: integer('partition.metrics.window.ms', 300_000, 1),
+  /**
+   * Proposals use each partition's highest byte rates of at least this much time, and at most twice as much. With 0,
+   * they use the mean rates.
+   */
+  peakMs: integer('partition.metrics.peak.retention.ms', 86_400_000),
 };

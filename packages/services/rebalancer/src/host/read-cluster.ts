@@ -9,6 +9,7 @@ import {
   newListOffsetsPartition,
 } from '@skarab/protocol';
 import { BROKER_COUNTERS, LOAD_REQUEST, PARTITION_COUNTERS, readCounters } from '@skarab/protocol/load-report';
+import { type Capacity, limitDisk } from '../core/cluster/capacities.ts';
 import type { BrokerState, ClusterSnapshot, DiskState, PartitionState, TopicState } from '../core/cluster/snapshot.ts';
 import { finishInSlices, type HostContext } from './context.ts';
 import { readTopics } from './read-topics.ts';
@@ -38,7 +39,7 @@ const [LATEST, EARLIEST] = [-1n, -2n];
  * @throws KafkaError if the cluster is unreachable, or the rebalancer lacks a permission.
  */
 export async function readCluster(context: HostContext, selection?: Selection): Promise<ClusterSnapshot> {
-  const { brokers: nodes } = await context.call().describeCluster({ includeFencedBrokers: true });
+  const { clusterId, brokers: nodes } = await context.call().describeCluster({ includeFencedBrokers: 'if-supported' });
   const topics = await readTopics(context, selection && [...selection.partitions.keys()]);
   const byName = new Map(topics.map((topic) => [topic.name, topic]));
   const { holders, led } = await finishInSlices(indexByBroker(topics, selection), context.clock);
@@ -53,19 +54,20 @@ export async function readCluster(context: HostContext, selection?: Selection): 
     });
 
   const read = async ({ brokerId: id, host, rack, isFenced }: (typeof nodes)[number]): Promise<BrokerState> => {
-    const broker = { id, host, rack, isAlive: !isFenced, disks: [] };
+    const capacity = context.capacities?.get(id) ?? context.capacities?.get(-1) ?? {};
+    const { networkIn, networkOut } = capacity;
+    const broker = { id, host, rack, isAlive: !isFenced, disks: [], networkIn, networkOut };
     if (isFenced || (selection !== undefined && !selection.brokers.has(id) && !holders.has(id))) return broker;
-    const logs = await ifItResponds(readLogs(context, id, byName, selection));
+    const logs = await ifItResponds(readLogs(context, id, byName, selection, capacity));
     if (logs === undefined) return broker;
-    if (logs.counters === undefined && selection === undefined)
-      await ifItResponds(readOffsets(context, id, led.get(id)));
+    if (logs.counters === undefined) await ifItResponds(readOffsets(context, id, led.get(id)));
     return { ...broker, ...logs, latencyMs: await ifItResponds(probe(context, id)) };
   };
 
   const brokers = await Promise.all(nodes.map((node) => limit.run(() => read(node))));
   for (const id of holders.difference(new Set(brokers.map((broker) => broker.id))))
     brokers.push({ id, host: '', rack: null, isAlive: false, disks: [] });
-  return { brokers: brokers.sort((a, b) => a.id - b.id), topics, observedMs: 0, readMs };
+  return { clusterId, brokers: brokers.sort((a, b) => a.id - b.id), topics, observedMs: 0, readMs };
 }
 
 /** Returns the IDs of the brokers that have replicas, and the partitions that each broker leads. */
@@ -87,14 +89,16 @@ function* indexByBroker(topics: readonly TopicState[], selection: Selection | un
  * and counters.
  */
 async function readLogs(
-  { call }: HostContext,
+  { call, diskCapacityThreshold }: HostContext,
   broker: number,
   topics: ReadonlyMap<string, TopicState>,
   selection: Selection | undefined,
+  capacity: Capacity,
 ): Promise<Pick<BrokerState, 'disks' | 'counters' | 'unknownReplicas'>> {
   const wanted =
     selection && [...selection.partitions].map(([topic, indexes]) => ({ topic, partitions: [...indexes] }));
-  const request = { topics: wanted ?? null, unknownTaggedFields: LOAD_REQUEST };
+  // A configured disk size applies to the sum of all logs, so all must be listed then.
+  const request = { topics: capacity.disk === undefined ? (wanted ?? null) : null, unknownTaggedFields: LOAD_REQUEST };
   const response = await call(BROKER_TIMEOUT_MS).sendOnce(broker, describeLogDirsApi, request);
   checkResponse(response.errorCode);
   let unknownReplicas = 0;
@@ -113,7 +117,12 @@ async function readLogs(
     }
   }
 
-  return { disks: response.results.map(diskOf), counters: readCounters(BROKER_COUNTERS, response), unknownReplicas };
+  const disks = response.results.map((result) => {
+    let logBytes = 0;
+    for (const { partitions } of result.topics) for (const entry of partitions) logBytes += Number(entry.partitionSize);
+    return limitDisk(diskOf(result), capacity, response.results.length, logBytes, diskCapacityThreshold);
+  });
+  return { disks, counters: readCounters(BROKER_COUNTERS, response), unknownReplicas };
 }
 
 function diskOf({ logDir: path, errorCode, isCordoned, totalBytes, usableBytes }: DescribeLogDirsResult): DiskState {

@@ -1,12 +1,7 @@
 /** Reads the topics of a snapshot, in pages, so that no response blocks the event loop for long. */
 import { getOrInsert, KafkaError } from '@skarab/base';
-import { checkResponse, describeConfigs, listReassignments } from '@skarab/client/admin';
-import {
-  type DescribeTopicPartitionsResponseCursor,
-  describeTopicPartitionsApi,
-  ErrorCode,
-  newDescribeTopicPartitionsRequest,
-} from '@skarab/protocol';
+import { checkResponse, describeConfigs, describeTopicPages, listReassignments } from '@skarab/client/admin';
+import { ErrorCode } from '@skarab/protocol';
 import type { PartitionState, TopicState } from '../core/cluster/snapshot.ts';
 import { chunksOf, type HostContext } from './context.ts';
 
@@ -27,7 +22,7 @@ export async function readTopics(context: HostContext, names?: readonly string[]
   const topics = new Map<string, TopicState & { partitions: PartitionState[] }>();
 
   for (const chunk of names === undefined ? [[]] : chunksOf(names.toSorted(), TOPICS_PER_REQUEST)) {
-    for await (const { name, topicId: id, partitions, errorCode } of describePages(context, chunk)) {
+    for await (const { name, topicId: id, partitions, errorCode } of describeTopicPages(context.call, chunk)) {
       if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) continue;
       checkResponse(errorCode);
       const topic = getOrInsert(topics, id, () => ({ name: name!, id, minInSyncReplicas: 1, partitions: [] }));
@@ -53,19 +48,6 @@ export async function readTopics(context: HostContext, names?: readonly string[]
   const whole = [...topics.values()].filter(({ partitions }) => partitions[0] !== undefined);
   for (const chunk of chunksOf(whole, TOPICS_PER_REQUEST)) await readMinInSync(context, chunk);
   return whole;
-}
-
-/** Yields the topic entries of all DescribeTopicPartitions pages. If `names` is empty, it describes all topics. */
-export async function* describePages({ call }: HostContext, names: readonly string[]) {
-  let cursor: DescribeTopicPartitionsResponseCursor | null = null;
-  do {
-    const first: string = cursor?.topicName ?? '';
-    const topics = names.filter((name) => name >= first).map((name) => ({ name }));
-    const request = newDescribeTopicPartitionsRequest({ topics, cursor });
-    const response = await call().send(describeTopicPartitionsApi, request);
-    yield* response.topics;
-    cursor = response.nextCursor;
-  } while (cursor !== null);
 }
 
 async function readMinInSync({ call }: HostContext, topics: readonly TopicState[]): Promise<void> {

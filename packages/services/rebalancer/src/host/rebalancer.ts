@@ -3,6 +3,7 @@
 import {
   type Clock,
   ConcurrencyLimit,
+  KafkaError,
   type Logger,
   type Random,
   silentLogger,
@@ -15,14 +16,17 @@ import { type JavaPattern, PatternLimitError } from '@skarab/base/java-regex';
 import type { Kafka } from '@skarab/client';
 import { AdminCluster } from '@skarab/client/admin';
 import { type OptionsOf, resolveSettings, type SettingsOf } from '@skarab/config/settings';
+import type { Capacities } from '../core/cluster/capacities.ts';
+import { withKnownRacks } from '../core/cluster/racks.ts';
 import { deriveRates } from '../core/cluster/rates.ts';
 import type { ClusterSnapshot } from '../core/cluster/snapshot.ts';
 import type { Origin } from '../core/execution/status.ts';
-import { executionSettings } from '../core/execution-settings.ts';
+import { type Adjustment, executionSettings } from '../core/execution-settings.ts';
 import { goalSettings } from '../core/goal-settings.ts';
 import { resolveGoalName, type TopicMatcher } from '../core/goals/catalogue.ts';
 import type { Proposal } from '../core/proposal/proposal.ts';
 import { type ProposalInputs, propose } from '../core/proposal/propose.ts';
+import { NONE_REMEMBERED } from '../core/proposal/remembered-brokers.ts';
 import type { RebalanceRequest } from '../core/proposal/request.ts';
 import { invalidRequest, RebalanceError } from '../core/rebalance-error.ts';
 import { compilePattern } from '../core/setting-types.ts';
@@ -40,6 +44,8 @@ export const engineSettings = { ...goalSettings, ...executionSettings, ...loadSe
 export interface RebalancerOptions {
   readonly kafka: Kafka;
   readonly settings?: OptionsOf<typeof engineSettings> | undefined;
+  /** The result of `readCapacityFile`. */
+  readonly capacities?: Capacities | undefined;
   readonly logger?: Logger | undefined;
   readonly clock?: Clock | undefined;
   readonly random?: Random | undefined;
@@ -93,6 +99,7 @@ export class Rebalancer implements AsyncDisposable {
   constructor({
     kafka,
     settings = {},
+    capacities,
     logger = silentLogger,
     clock = systemClock,
     random = systemRandom,
@@ -104,7 +111,8 @@ export class Rebalancer implements AsyncDisposable {
     const { signal } = this.#closed;
     const call = (timeoutMs = CALL_TIMEOUT_MS) =>
       access.limited({ timeoutMs: Math.min(timeoutMs, CALL_TIMEOUT_MS), signal });
-    this.#context = { kafka, call, clock, random, logger };
+    const { diskCapacityThreshold } = this.settings;
+    this.#context = { kafka, call, clock, random, logger, capacities, diskCapacityThreshold };
     this.#disconnect = close;
     this.executions = new Executions(this.#context, this.#limits({}), signal);
   }
@@ -124,7 +132,7 @@ export class Rebalancer implements AsyncDisposable {
   sample(): Promise<ClusterSnapshot> {
     const { clock } = this.#context;
     const { signal } = this.#closed;
-    const { firstSampleMs, windowMs } = this.settings;
+    const { firstSampleMs, windowMs, peakMs } = this.settings;
     return this.#sampling
       .run(async () => {
         let previous = this.#latest;
@@ -132,9 +140,10 @@ export class Rebalancer implements AsyncDisposable {
           previous = await readCluster(this.#context);
           await sleep(clock, Math.max(0, previous.readMs + firstSampleMs - clock.monotonicMs()), signal);
         }
-        const snapshot = await readCluster(this.#context);
+        const read = await readCluster(this.#context);
+        const snapshot = { ...read, brokers: withKnownRacks(read.brokers, previous?.brokers ?? []) };
         if (previous !== undefined && firstSampleMs > 0)
-          await finishInSlices(deriveRates(previous, snapshot, windowMs), clock, signal);
+          await finishInSlices(deriveRates(previous, snapshot, windowMs, peakMs), clock, signal);
         this.#latest = snapshot;
         return snapshot;
       }, signal)
@@ -159,12 +168,22 @@ export class Rebalancer implements AsyncDisposable {
    * @throws KafkaError
    */
   propose(request: RebalanceRequest, settings: OptionsOf<typeof executionSettings> = {}): Promise<Proposal> {
-    return this.withSample((snapshot) => {
+    return this.withSample(async (snapshot) => {
+      // A proposal needs no state topic. If it cannot be read, the execution checks the remembered brokers later.
+      const record = await this.executions.latest().catch((error: unknown) => {
+        if (error instanceof KafkaError) return error;
+        throw error;
+      });
       const inputs = {
         ...this.buildInputs(snapshot, request),
         settings: { ...this.settings, ...this.#limits(settings) },
+        remembered: record instanceof KafkaError ? NONE_REMEMBERED : (record ?? NONE_REMEMBERED),
       };
-      return finishInSlices(propose(inputs), this.#context.clock, this.#closed.signal);
+
+      const proposal = await finishInSlices(propose(inputs), this.#context.clock, this.#closed.signal);
+      if (!(record instanceof KafkaError)) return proposal;
+      const warning = `It is unknown which brokers were removed or demoted earlier: ${record.message}`;
+      return { ...proposal, warnings: [...proposal.warnings, warning] };
     });
   }
 
@@ -179,21 +198,34 @@ export class Rebalancer implements AsyncDisposable {
    * @throws RebalanceError
    * @throws KafkaError
    */
-  async proposeUndo(): Promise<Proposal> {
+  async proposeUndo(settings: OptionsOf<typeof executionSettings> = {}): Promise<Proposal> {
     const record = await this.executions.latest();
     if (record === undefined) throw invalidRequest('There has been no execution to undo');
     const { moves } = await this.executions.loadProposal(record);
-    return this.propose({ operation: { kind: 'undo', moves } });
+    return this.propose({ operation: { kind: 'undo', moves }, removedBrokers: [], demotedBrokers: [] }, settings);
   }
 
   /**
    * Starts to execute a proposal.
    *
-   * @throws RebalanceError BUSY.
+   * @throws RebalanceError BUSY, or STALE if the cluster has changed since the proposal.
    * @throws KafkaError
    */
   execute(proposal: Proposal, { origin, id = this.newId(), settings = {} }: ExecuteOptions): Promise<RunningExecution> {
     return this.executions.start(proposal, id, origin, this.#limits(settings));
+  }
+
+  /**
+   * Changes the throttle or the concurrency of the running execution, and resolves with its new limits.
+   *
+   * @throws ConfigError for an invalid value.
+   * @throws RebalanceError if no execution is running.
+   * @throws KafkaError
+   */
+  async adjust(changes: Adjustment): Promise<Required<Adjustment>> {
+    const given = Object.fromEntries(Object.entries(changes).filter(([, value]) => value !== undefined));
+    this.#limits(given);
+    return this.executions.adjust(given);
   }
 
   /** Returns a random UUID. */

@@ -11,7 +11,7 @@ import { buildBrokerReport, loadOf } from '../core/proposal/reports.ts';
 import { finishInSlices } from '../host/context.ts';
 import { topicMatcher } from '../host/rebalancer.ts';
 import { buildClusterStateResponse } from './cluster-state.ts';
-import { COMMON, count, flag, ids, onlyIf, SAMPLING, text } from './parameters.ts';
+import { COMMON, count, flag, ids, SAMPLING, text } from './parameters.ts';
 import { KIB, loadJson, MIB } from './proposal-json.ts';
 import { linesResponse, listResponse, respond } from './responses.ts';
 import type { RestContext } from './rest-context.ts';
@@ -29,8 +29,8 @@ const PARTITIONS = {
   allow_capacity_estimation,
   resource: text('What the partitions are sorted by: disk, cpu, nw_in or nw_out. Default: disk.'),
   min_valid_partition_ratio: text('All partitions are used with any value.'),
-  avg_load: flag('The load is a moving mean with either value.'),
-  max_load: onlyIf(false, 'only the mean of the load is kept'),
+  avg_load: flag('The load is a moving mean with either value, unless max_load is set.'),
+  max_load: flag('Whether the network loads are the remembered peaks. Default: false.'),
   entries: count('The maximum number of partitions to list.'),
   topic: TOPIC,
   partition: text('A partition, or a range such as 0-9.'),
@@ -53,9 +53,14 @@ const SORTED_BY = new Map<string, Resource>([
 
 export function loadRoutes({ route, rebalancer, context }: RestContext): DeclaredRoute[] {
   const inSlices = <Result>(work: Steps<Result>) => finishInSlices(work, context.clock);
-  const withModel = <Result>(use: (model: ClusterModel, snapshot: ClusterSnapshot) => Steps<Result>): Promise<Result> =>
+  const withModel = <Result>(
+    use: (model: ClusterModel, snapshot: ClusterSnapshot) => Steps<Result>,
+    usesPeaks = false,
+  ): Promise<Result> =>
     rebalancer.withSample(async (snapshot) =>
-      inSlices(use(await inSlices(buildModel(snapshot, NO_RESTRICTIONS, rebalancer.settings)), snapshot)),
+      inSlices(
+        use(await inSlices(buildModel(snapshot, { ...NO_RESTRICTIONS, usesPeaks }, rebalancer.settings)), snapshot),
+      ),
     );
 
   return [
@@ -78,7 +83,13 @@ export function loadRoutes({ route, rebalancer, context }: RestContext): Declare
       'Lists the partitions by their load',
       { query: PARTITIONS, returns: ANY_OBJECT },
       async (_, { query }) =>
-        asIs(listResponse({}, 'records', await withModel((model, snapshot) => partitionLoads(model, snapshot, query)))),
+        asIs(
+          listResponse(
+            {},
+            'records',
+            await withModel((model, snapshot) => partitionLoads(model, snapshot, query), query.max_load),
+          ),
+        ),
     ),
     route(
       'GET /kafka_cluster_state',

@@ -3,7 +3,20 @@ import { HttpError, type HttpRequest } from '@skarab/http';
 import { ANY_OBJECT, asIs, check, type DeclaredRoute, mapOf, noted, object, type QueryOf } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { DiskName, Operation } from '../core/proposal/request.ts';
-import { BROKERS, COMMON, count, DEMOTION, EXECUTION, flag, PROPOSAL, THROTTLED, text } from './parameters.ts';
+import {
+  BROKERS,
+  COMMON,
+  count,
+  DEMOTION,
+  EXECUTION,
+  flag,
+  ids,
+  LIMITS,
+  PROPOSAL,
+  parseLimits,
+  THROTTLED,
+  text,
+} from './parameters.ts';
 import { respond } from './responses.ts';
 import { checkAdmin, type RestContext } from './rest-context.ts';
 import { runTask } from './run-task.ts';
@@ -83,7 +96,43 @@ export function operationRoutes(rest: RestContext): DeclaredRoute[] {
     post('topic_configuration', 'Changes the replication factor of topics', FACTOR, factorChange),
     post('undo', 'Reverses the latest execution', {}, () => 'undo'),
     stopRoute(rest),
+    adminRoute(rest),
   ];
+}
+
+function adminRoute(rest: RestContext): DeclaredRoute {
+  const changeable = {
+    ...LIMITS,
+    drop_recently_removed_brokers: ids('Removed brokers that may get replicas again.'),
+    drop_recently_demoted_brokers: ids('Demoted brokers that may get leaders again.'),
+  };
+
+  return rest.route(
+    'POST /admin',
+    'Changes the limits of the running execution, or forgets removed and demoted brokers',
+    { query: { ...COMMON, ...changeable }, returns: ANY_OBJECT },
+    async (request, { query }) => {
+      checkAdmin(rest, request);
+      const { drop_recently_removed_brokers: removedBrokers = [], drop_recently_demoted_brokers: demotedBrokers = [] } =
+        query;
+      const changes = parseLimits(query);
+      const body: Record<string, string> = {};
+
+      if (Object.values(changes).some((value) => value !== undefined)) {
+        const { maxThrottle, movesPerBroker } = await rest.rebalancer.adjust(changes);
+        body['ongoingConcurrencyChangeRequest'] =
+          `At most ${maxThrottle} bytes per second and ${movesPerBroker} moves per broker.`;
+      }
+      if (removedBrokers.length + demotedBrokers.length > 0) {
+        await rest.rebalancer.executions.forget({ removedBrokers, demotedBrokers });
+        body['dropRecentBrokersRequest'] = 'The brokers have been forgotten.';
+      }
+
+      if (Object.keys(body).length === 0)
+        throw new HttpError(400, `The request must set one of ${Object.keys(changeable).join(', ')}`);
+      return asIs(respond(query, body));
+    },
+  );
 }
 
 function stopRoute(rest: RestContext): DeclaredRoute {

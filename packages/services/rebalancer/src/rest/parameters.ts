@@ -1,6 +1,7 @@
 /** The query parameters of Cruise Control's API. A request with any other parameter is rejected. */
 import { describedAs, noted, type QueryOf, type Schema } from '@skarab/http/api';
 import * as v from 'valibot';
+import type { Adjustment } from '../core/execution-settings.ts';
 
 const TRUTH = describedAs(
   v.boolean(),
@@ -73,15 +74,13 @@ export const PROPOSAL = {
   excluded_topics: text('A regular expression for topics that stay as they are.'),
   excluded_brokers: ids('Brokers that stay as they are.'),
   destination_broker_ids: ids('The only brokers that may get replicas.'),
-  exclude_recently_removed_brokers: flag('Whether brokers that were removed earlier get no replicas. Default: false.'),
-  exclude_recently_demoted_brokers: flag('Whether brokers that were demoted earlier get no leaders. Default: false.'),
+  exclude_recently_removed_brokers: flag('Whether brokers that were removed earlier get no replicas. Default: true.'),
+  exclude_recently_demoted_brokers: flag('Whether brokers that were demoted earlier get no leaders. Default: true.'),
   kafka_assigner: onlyIf(false, 'that mode does not exist'),
 };
 
-export const EXECUTION = {
-  ...PROPOSAL,
-  dryrun: flag('With false, the proposal is executed. Default: true.'),
-  stop_ongoing_execution: flag('Whether a running execution is stopped first. Default: false.'),
+/** The limits that `admin` can also change while an execution runs. */
+export const LIMITS = {
   concurrent_partition_movements_per_broker: count('How many partitions a broker sends or receives at a time.'),
   max_partition_movements_in_cluster: count('How many partitions move at a time.'),
   concurrent_intra_broker_partition_movements: count("How many replicas move between a broker's disks at a time."),
@@ -89,8 +88,29 @@ export const EXECUTION = {
   broker_concurrent_leader_movements: count(
     'How many leaders of one broker change at a time. It limits the whole cluster.',
   ),
-  execution_progress_check_interval_ms: count('The longest time between two checks of the progress.'),
   replication_throttle: count('The upper limit of the replication throttle, in bytes per second.'),
+};
+
+export const parseLimits = (query: Partial<QueryOf<typeof LIMITS>>): Adjustment => ({
+  movesPerBroker: query.concurrent_partition_movements_per_broker,
+  movesInCluster: query.max_partition_movements_in_cluster,
+  diskMovesPerBroker: query.concurrent_intra_broker_partition_movements,
+  leaderMoves: least(query.concurrent_leader_movements, query.broker_concurrent_leader_movements),
+  maxThrottle: query.replication_throttle,
+});
+
+const least = (a: number | undefined, b: number | undefined): number | undefined =>
+  a && b ? Math.min(a, b) : (a ?? b);
+
+export const EXECUTION = {
+  ...PROPOSAL,
+  ...LIMITS,
+  dryrun: flag('With false, the proposal is executed. Default: true.'),
+  proposal_id: text(
+    'The proposalId of an earlier dry run. That proposal is used instead of a new one, unless it is stale.',
+  ),
+  stop_ongoing_execution: flag('Whether a running execution is stopped first. Default: false.'),
+  execution_progress_check_interval_ms: count('The longest time between two checks of the progress.'),
   replica_movement_strategies: words('Which partitions move first.'),
 };
 

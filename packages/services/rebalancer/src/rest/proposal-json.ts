@@ -79,8 +79,10 @@ export function loadJson(brokers: readonly BrokerReport[], when: 'before' | 'aft
       Replicas: sum('replicas'),
       Leaders: sum('leaders'),
       DiskCapacityMB: capacity / MIB,
-      NetworkInCapacity: (those.length * settings.networkInCapacity) / KIB,
-      NetworkOutCapacity: (those.length * settings.networkOutCapacity) / KIB,
+      NetworkInCapacity:
+        those.reduce((total, { networkIn = settings.networkInCapacity }) => total + networkIn, 0) / KIB,
+      NetworkOutCapacity:
+        those.reduce((total, { networkOut = settings.networkOutCapacity }) => total + networkOut, 0) / KIB,
       NumCore: those.length,
     };
   };

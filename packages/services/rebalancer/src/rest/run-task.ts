@@ -1,12 +1,15 @@
 /** Serves a REST request that computes a proposal and, unless it is a dry run, executes the proposal. */
 import { KafkaError, sleep, withDeadline } from '@skarab/base';
+import { readSettings } from '@skarab/config/settings';
 import { HttpError, type HttpRequest, type HttpResponse, json } from '@skarab/http';
 import { type ExecutionStatus, hasEnded } from '../core/execution/status.ts';
+import { ADJUSTABLE, executionSettings } from '../core/execution-settings.ts';
 import type { Proposal } from '../core/proposal/proposal.ts';
 import { proposalLines } from '../core/proposal/proposal-text.ts';
+import { hasEffect } from '../core/proposal/remembered-brokers.ts';
 import { type Operation, type Priority, type RebalanceRequest, STRATEGIES } from '../core/proposal/request.ts';
-import { RebalanceError } from '../core/rebalance-error.ts';
-import type { ExecutionQuery } from './parameters.ts';
+import { invalidRequest, RebalanceError } from '../core/rebalance-error.ts';
+import { type ExecutionQuery, parseLimits } from './parameters.ts';
 import { moveJson, optimizationJson } from './proposal-json.ts';
 import { errorBody, linesResponse, listResponse, respond, TASK_HEADER, withHeaders } from './responses.ts';
 import { checkAdmin, type RestContext } from './rest-context.ts';
@@ -41,10 +44,7 @@ export async function runTask(
   };
   const id = rebalancer.newId();
 
-  const work = async (): Promise<Proposal> => {
-    const proposal = await proposeAndExecute(rest, query, operation, priorities, { ...asked, id });
-    return query.verbose ? proposal : { ...proposal, moves: proposal.moves.slice(0, LISTED_MOVES) };
-  };
+  const work = () => proposeAndExecute(rest, query, operation, priorities, { ...asked, id });
 
   const known = tasks.find(asked);
   // If the client names an unknown task that executes moves, do not start it again. The task may already have run,
@@ -74,31 +74,43 @@ async function proposeAndExecute(
   { id, url, client }: Pick<UserTask, 'id' | 'url' | 'client'>,
 ): Promise<Proposal> {
   const { rebalancer, monitor } = rest;
-  const settings = {
-    movesPerBroker: query.concurrent_partition_movements_per_broker,
-    movesInCluster: query.max_partition_movements_in_cluster,
-    diskMovesPerBroker: query.concurrent_intra_broker_partition_movements,
-    leaderMoves: least(query.concurrent_leader_movements, query.broker_concurrent_leader_movements),
-    checkIntervalMs: query.execution_progress_check_interval_ms,
-    maxThrottle: query.replication_throttle,
-  };
+  const settings = { ...parseLimits(query), checkIntervalMs: query.execution_progress_check_interval_ms };
   if (query.dryrun === false) await untilIdle(rest, query.stop_ongoing_execution === true);
   else if (isStopping(monitor.execution?.status)) await whileStopping(rest).catch(() => {});
 
   const proposal =
-    operation === 'undo'
-      ? await rebalancer.proposeUndo()
-      : await rebalancer.propose({ ...(await buildRequest(rest, query)), operation, priorities }, settings);
-  if (query.dryrun === false && proposal.moves.length > 0) {
+    findReviewed(rest, query.proposal_id, operation) ??
+    (operation === 'undo'
+      ? await rebalancer.proposeUndo(settings)
+      : await rebalancer.propose({ ...buildRequest(query), operation, priorities }, settings));
+  if (query.dryrun === false && hasEffect(proposal)) {
     const origin = { client, url: url.slice(0, 2000), reason: query.reason?.slice(0, 1000) ?? 'No reason provided' };
-    monitor.follow(await rebalancer.execute(proposal, { id, origin, settings }));
+    // A reviewed proposal keeps the limits of its dry run, unless this request sets others.
+    const planned = readSettings(executionSettings, new Map(Object.entries(proposal.settings)));
+    const limits = Object.fromEntries(ADJUSTABLE.map((name) => [name, settings[name] ?? planned[name]]));
+    monitor.follow(await rebalancer.execute(proposal, { id, origin, settings: { ...settings, ...limits } }));
   }
 
   return proposal;
 }
 
-const least = (a: number | undefined, b: number | undefined): number | undefined =>
-  a && b ? Math.min(a, b) : (a ?? b);
+/**
+ * Returns the proposal of an earlier dry run, if the request names one.
+ *
+ * @throws RebalanceError if this instance does not have it, or if it is for another operation.
+ */
+function findReviewed(
+  { tasks }: RestContext,
+  id: string | undefined,
+  operation: Operation | 'undo',
+): Proposal | undefined {
+  if (id === undefined) return undefined;
+  const task = tasks.all.find((one) => one.id === id && !one.executes);
+  if (task?.outcome === undefined || task.outcome instanceof Error)
+    throw invalidRequest(`This instance no longer has the proposal ${id}. Ask for a new proposal`);
+  if (task.body !== JSON.stringify(operation)) throw invalidRequest(`The proposal ${id} is for another operation`);
+  return task.outcome;
+}
 
 const isStopping = (status: ExecutionStatus | undefined): boolean => status?.state === 'stopping';
 
@@ -128,19 +140,14 @@ async function whileStopping({ rebalancer, context: { clock } }: RestContext): P
   }
 }
 
-async function buildRequest(
-  { rebalancer }: RestContext,
-  query: ExecutionQuery,
-): Promise<Omit<RebalanceRequest, 'operation'>> {
-  const { exclude_recently_removed_brokers: skipsRemoved, exclude_recently_demoted_brokers: skipsDemoted } = query;
-  const record = skipsRemoved || skipsDemoted ? await rebalancer.executions.latest() : undefined;
+function buildRequest(query: ExecutionQuery): Omit<RebalanceRequest, 'operation'> {
   return {
     goals: query.goals?.length ? query.goals : undefined,
     skipsHardGoals: query.skip_hard_goal_check,
     excludedTopics: query.excluded_topics,
     excludedBrokers: query.excluded_brokers,
-    removedBrokers: skipsRemoved ? record?.removedBrokers : undefined,
-    demotedBrokers: skipsDemoted ? record?.demotedBrokers : undefined,
+    removedBrokers: query.exclude_recently_removed_brokers === false ? [] : undefined,
+    demotedBrokers: query.exclude_recently_demoted_brokers === false ? [] : undefined,
     destinations: query.destination_broker_ids,
   };
 }
@@ -170,6 +177,6 @@ function buildResponse({ rebalancer, context }: RestContext, task: UserTask, que
   }
   if (outcome instanceof Error) return json(500, errorBody(messageOf(outcome)));
   if (!query.json) return linesResponse(proposalLines(outcome, query.verbose ? Infinity : LISTED_MOVES));
-  const body = optimizationJson(outcome, rebalancer.settings);
+  const body = { ...optimizationJson(outcome, rebalancer.settings), proposalId: task.id };
   return query.verbose ? listResponse(body, 'proposals', outcome.moves.values().map(moveJson)) : respond(query, body);
 }

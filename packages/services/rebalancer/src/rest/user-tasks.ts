@@ -11,6 +11,8 @@ export interface UserTask {
   /** The request's method and URL. */
   readonly url: string;
   readonly client: string;
+  /** The requested operation as JSON. It distinguishes requests that have the same URL but different bodies. */
+  readonly body: string;
   /** Whether the task executes its proposal (`dryrun=false`). */
   readonly executes: boolean;
   readonly startMs: number;
@@ -21,11 +23,9 @@ export interface UserTask {
   isDelivered: boolean;
 }
 
-interface TaskRequest extends Pick<UserTask, 'url' | 'client' | 'executes'> {
+interface TaskRequest extends Pick<UserTask, 'url' | 'client' | 'executes' | 'body'> {
   /** The `User-Task-ID` header of the request, if it has one. */
   readonly id: string | undefined;
-  /** The requested operation as JSON. It distinguishes requests that have the same URL but different bodies. */
-  readonly body: string;
 }
 
 const MAX_ENDED = 25;
@@ -35,7 +35,7 @@ const MAX_MOVES = 100_000;
 const UNCLAIMED_MS = 60_000;
 
 export class UserTasks {
-  readonly #tasks = new Map<string, UserTask & { readonly body: string; endMs?: number }>();
+  readonly #tasks = new Map<string, UserTask & { endMs?: number }>();
   readonly #clock: Clock;
   readonly #maxActive: number;
 

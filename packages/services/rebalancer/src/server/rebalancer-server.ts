@@ -11,6 +11,7 @@ import {
 } from '@skarab/service';
 import { anomalySettings } from '../core/anomaly-settings.ts';
 import { rebalancerService } from '../definition.ts';
+import { capacitySettings, readCapacityFile } from '../host/capacity-file.ts';
 import { CLIENT_PREFIX, clientProperties } from '../host/client-properties.ts';
 import { engineSettings, Rebalancer } from '../host/rebalancer.ts';
 import { renderError } from '../rest/responses.ts';
@@ -19,7 +20,7 @@ import { registerMetrics } from './metrics.ts';
 import { Monitor } from './monitor.ts';
 import { rebalancerSettings } from './rebalancer-settings.ts';
 
-const allSettings = { ...engineSettings, ...anomalySettings, ...rebalancerSettings };
+const allSettings = { ...engineSettings, ...capacitySettings, ...anomalySettings, ...rebalancerSettings };
 
 interface RebalancerServerOptions extends ServiceOptions {
   readonly settings?: OptionsOf<typeof allSettings> | undefined;
@@ -49,7 +50,12 @@ function createServiceLogic(
   context: ServiceContext,
 ): ServiceLogic {
   const settings = resolveSettings(allSettings, given);
-  const rebalancer = new Rebalancer({ ...context, kafka, settings });
+  const rebalancer = new Rebalancer({
+    ...context,
+    kafka,
+    settings,
+    capacities: readCapacityFile(settings.capacityFile),
+  });
   const monitor = new Monitor(rebalancer, settings, context);
   registerMetrics(context, rebalancer, monitor);
   return {

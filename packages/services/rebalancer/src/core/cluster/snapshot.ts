@@ -1,6 +1,7 @@
 /** What the rebalancer knows about a cluster at one moment. Sizes are in bytes, and rates in bytes per second. */
 
 export interface ClusterSnapshot {
+  readonly clusterId?: string;
   /** Sorted by ID. It includes unregistered brokers that are still in some partition's replica list. */
   readonly brokers: readonly BrokerState[];
   readonly topics: readonly TopicState[];
@@ -17,6 +18,9 @@ export interface BrokerState {
   readonly isAlive: boolean;
   /** The broker's log directories; empty if it is dead or has not responded. */
   readonly disks: readonly DiskState[];
+  /** The configured network capacity; `networkOut` is the outbound one. Undefined if the settings apply. */
+  readonly networkIn?: number | undefined;
+  readonly networkOut?: number | undefined;
   /** The load counters, which only Skarab brokers report. The load of other brokers is estimated. */
   readonly counters?: BrokerCounters | undefined;
   /**
@@ -74,6 +78,16 @@ export interface PartitionState {
   offsets?: { readonly start: number; readonly end: number } | undefined;
   /** The partition's traffic per second; undefined if there is none. */
   rates?: Traffic | undefined;
+  peaks?: Peaks | undefined;
+}
+
+/** The highest byte rates of a partition in the current period and in the one before it. */
+export interface Peaks {
+  readonly period: number;
+  readonly bytesIn: number;
+  readonly bytesOut: number;
+  readonly earlierIn: number;
+  readonly earlierOut: number;
 }
 
 /** The log of one replica on one disk. */
@@ -112,6 +126,16 @@ export function sizeOf({ logs }: PartitionState): number {
   let largest = 0;
   for (const { size } of logs) largest = Math.max(largest, size);
   return largest;
+}
+
+/** Returns the partition's traffic, with the highest byte rates that are remembered. */
+export function peakRatesOf({ rates = NO_TRAFFIC, peaks }: PartitionState): Traffic {
+  if (peaks === undefined) return rates;
+  return {
+    ...rates,
+    bytesIn: Math.max(rates.bytesIn, peaks.bytesIn, peaks.earlierIn),
+    bytesOut: Math.max(rates.bytesOut, peaks.bytesOut, peaks.earlierOut),
+  };
 }
 
 export function logOn({ logs }: PartitionState, brokerId: number, isFuture = false): LogState | undefined {

@@ -7,7 +7,7 @@ import { executionSettings } from '../execution-settings.ts';
 import type { BrokerReport, Move } from '../proposal/proposal.ts';
 import { Execution } from './execution.ts';
 import { timeLeftMs } from './status.ts';
-import { ThrottleRate, withEntries } from './throttle.ts';
+import { ThrottleRate } from './throttle.ts';
 
 const LIMITS = { ...resolveSettings(executionSettings, {}), diskCapacityThreshold: 0.8 };
 const { stallMs, deadBrokerMs } = LIMITS;
@@ -115,19 +115,14 @@ test('cancels a move that makes no progress', () => {
 });
 
 test("the throttle falls while a broker's latency is high, but not below what producers append, and rises again", () => {
-  const rate = new ThrottleRate(
-    { ...LIMITS, maxThrottle: 1600, minThrottle: 10 },
-    [{ id: 0, latencyMs: 5 } as BrokerReport],
-    0,
-  );
+  const limits = { ...LIMITS, maxThrottle: 1600, minThrottle: 10 };
+  const rate = new ThrottleRate(limits, [{ id: 0, latencyMs: 5 } as BrokerReport], 0);
   const [broker] = smallCluster([{}], []).brokers;
-  const moves = [{ ...computeMove(0, [0], [1]), bytesIn: 100 }];
   const rates = [25, 26, 90, 90, 90, 5, 5].map((latencyMs, second) => {
-    rate.follow([{ ...broker!, latencyMs }], moves, (second + 1) * 1000);
+    rate.follow(limits, [{ ...broker!, latencyMs }], 100, (second + 1) * 1000);
     return rate.value;
   });
   assert.deepEqual(rates, [1000, 500, 250, 150, 150, 188, 235]);
-  assert.deepEqual([withEntries('*', ['0:1']), withEntries('0:1, 5:2', ['0:1', '1:1'])], ['*', '0:1,5:2,1:1']);
 });
 
 test('the time left follows the speed so far, but not a burst that is faster than the throttle', () => {

@@ -14,12 +14,16 @@
  * - If the ISR is [1, 4] when a user stops the execution, the move is not cancelled, because that would remove replica
  *   4 and leave only [1].
  * - If another tool reassigns the partition, the move fails, and the partition is left alone.
+ * - If broker 4 has come back in the rack of broker 1, the move does not start.
  */
 import type { Steps } from '@skarab/base';
-import type { ClusterSnapshot } from '../cluster/snapshot.ts';
+import type { BrokerLocation } from '../cluster/racks.ts';
+import { type ClusterSnapshot, freeBytesOn, sizeOf } from '../cluster/snapshot.ts';
 import { addedBy, type Move, nameOf, type ReplicaDisk } from '../proposal/proposal.ts';
+import { type ForeignRates, NO_FOREIGN_RATES } from './bandwidth.ts';
 import { type ExecutionLimits, MoveAdmission } from './move-admission.ts';
 import { ClusterView, type MovePhase } from './phase.ts';
+import { findRackRegression, isRackChecked } from './rack-check.ts';
 
 /** The requests that the executor is to send next, once it has set the throttles. */
 export interface ExecutionStep {
@@ -38,7 +42,11 @@ export interface ExecutionStep {
   readonly reverted: Move[];
   readonly reassignments: Move[];
   readonly cancellations: Move[];
+  /** The cancelled moves whose partitions must get their old replica order back. */
+  readonly reorders: Move[];
   readonly elections: Move[];
+  /** How many bytes per second newly produced records use up of the throttle where that rate is highest. */
+  producerRate: number;
 }
 
 export interface Progress {
@@ -54,6 +62,9 @@ export interface Progress {
   readonly copiedBytes: number;
 }
 
+/** `cancelled` means that the partition is back on its old replicas and in their order, after a cancellation. */
+type TrackedPhase = MovePhase | 'cancelled';
+
 type MoveResult = 'done' | 'obsolete' | 'failed' | 'cancelled';
 
 /**
@@ -62,6 +73,8 @@ type MoveResult = 'done' | 'obsolete' | 'failed' | 'cancelled';
  */
 interface MoveState {
   isRequested?: boolean;
+  /** The partition's size when the move was requested. */
+  size?: number;
   /** Whether the controller has accepted the move's reassignment. */
   isStarted?: boolean;
   /**
@@ -71,7 +84,13 @@ interface MoveState {
   unexpectedSinceMs?: number | undefined;
   outageMs?: number | undefined;
   leastMissing?: number;
-  phase?: MovePhase;
+  phase?: TrackedPhase;
+  /** Whether a cancellation may have been sent. */
+  isCancelling?: boolean;
+  /** Whether the move waits for a new start after its cancellation. */
+  isDeferred?: boolean;
+  /** Since when the other moves and the producers have left this move too little of the throttle. */
+  starvedSinceMs?: number | undefined;
   /**
    * The failure that caused the move to be cancelled. Undefined if the move is cancelled because the execution was
    * stopped.
@@ -92,13 +111,19 @@ interface StepContext {
 const LOOKAHEAD = 1000;
 /** How long the metadata of a broker may lag behind the controller. */
 const STALE_METADATA_MS = 5000;
+/** A move in flight is starved below this headroom. It is less than a start needs, so that moves do not flap. */
+const STARVING_HEADROOM = 1.15;
 const MAX_NOTES = 100;
 const MOVES_PER_STEP = 128;
 
 export class Execution {
   /** One sentence for each move that has failed or become obsolete, up to `MAX_NOTES`. */
   readonly notes: string[] = [];
-  readonly #limits: ExecutionLimits;
+  /** The limits can be replaced between two steps. */
+  limits: ExecutionLimits;
+  /** A sentence about the first move that the latest step has found blocked. */
+  blocked: string | undefined;
+  readonly #brokers: readonly BrokerLocation[];
   readonly #open: Map<Move, MoveState>;
   readonly #counts = { done: 0, obsolete: 0, failed: 0, cancelled: 0 };
   readonly #moves: number;
@@ -114,8 +139,10 @@ export class Execution {
    */
   #watchesAll = true;
 
-  constructor(moves: readonly Move[], limits: ExecutionLimits, nowMs: number) {
-    this.#limits = limits;
+  /** `brokers` are those of the proposal. */
+  constructor(moves: readonly Move[], limits: ExecutionLimits, nowMs: number, brokers: readonly BrokerLocation[] = []) {
+    this.#brokers = brokers;
+    this.limits = limits;
     this.#open = new Map(moves.map((move) => [move, {}]));
     this.#moves = moves.length;
     this.#bytes = moves.reduce((sum, move) => sum + bytesOf(move), 0);
@@ -126,6 +153,10 @@ export class Execution {
     return this.#open.size === 0;
   }
 
+  get isStopping(): boolean {
+    return this.#isStopping;
+  }
+
   get progress(): Progress {
     const copiedBytes = Math.min(this.#bytes, this.#settledBytes + this.#inFlightBytes);
     return { moves: this.#moves, ...this.#counts, inFlight: this.#inFlight, bytes: this.#bytes, copiedBytes };
@@ -133,7 +164,7 @@ export class Execution {
 
   /** Returns the moves whose partitions the next snapshot must include. */
   watched(): Move[] {
-    const count = this.#watchesAll || this.#isStopping ? this.#open.size : this.#limits.movesInCluster + LOOKAHEAD;
+    const count = this.#watchesAll || this.#isStopping ? this.#open.size : this.limits.movesInCluster + LOOKAHEAD;
     return this.#open.keys().take(count).toArray();
   }
 
@@ -145,10 +176,15 @@ export class Execution {
   /**
    * Decides the next requests. `moves` must come from `watched`, and `snapshot` must have been read after that call.
    * Code path: rebalance, step 4 — reads each move's progress from a new snapshot, and starts the moves that have disk
-   * space and enough in-sync replicas.
+   * space and enough in-sync replicas, and keep their rack spread.
    */
-  *step(moves: readonly Move[], snapshot: ClusterSnapshot, nowMs: number): Steps<ExecutionStep> {
-    const view = new ClusterView(snapshot);
+  *step(
+    moves: readonly Move[],
+    snapshot: ClusterSnapshot,
+    nowMs: number,
+    foreign: ForeignRates = NO_FOREIGN_RATES,
+  ): Steps<ExecutionStep> {
+    const view = new ClusterView(snapshot, this.#brokers);
     const step = {
       copying: [],
       hasDiskMoves: false,
@@ -156,17 +192,21 @@ export class Execution {
       reverted: [],
       reassignments: [],
       cancellations: [],
+      reorders: [],
       elections: [],
+      producerRate: 0,
     };
 
-    const phases: [Move, MovePhase][] = [];
+    const phases: [Move, TrackedPhase][] = [];
     for (const move of moves) {
       phases.push([move, this.#observe(move, view, nowMs)]);
       if (phases.length % MOVES_PER_STEP === 0) yield;
     }
 
-    const isStalled = nowMs - this.#progressMs >= this.#limits.stallMs;
-    const context: StepContext = { view, admission: new MoveAdmission(view, this.#limits), step, nowMs, isStalled };
+    const isStalled = nowMs - this.#progressMs >= this.limits.stallMs;
+    const admission = new MoveAdmission(view, this.limits, foreign);
+    const context: StepContext = { view, admission, step, nowMs, isStalled };
+    this.blocked = undefined;
     this.#watchesAll = false;
     this.#inFlight = 0;
     this.#inFlightBytes = 0;
@@ -183,7 +223,24 @@ export class Execution {
     }
 
     if (isStalled) this.#progressMs = nowMs;
+    step.producerRate = admission.bandwidth.highestUse;
     return step;
+  }
+
+  /** Returns the reassignment requests of a step that are still right. `snapshot` needs disks, but no logs. */
+  recheck(step: ExecutionStep, snapshot: ClusterSnapshot) {
+    const view = new ClusterView(snapshot);
+    const hasRoom = (move: Move): boolean =>
+      move.copies.every((copy) => {
+        const [disk, size] = [view.diskOf(copy), this.#open.get(move)?.size ?? 0];
+        return disk !== undefined && (size === 0 || freeBytesOn(disk, this.limits.diskCapacityThreshold) >= size);
+      });
+    const starting = this.#isStopping ? [] : step.reassignments.filter(hasRoom);
+    return {
+      reassignments: starting.filter((move) => view.phaseOf(move) === 'pending' && view.mayStart(move)),
+      cancellations: step.cancellations.filter((move) => view.phaseOf(move) === 'reassigning' && view.mayCancel(move)),
+      reorders: step.reorders.filter((move) => view.phaseOf(move) === 'reordered'),
+    };
   }
 
   onReassigned(move: Move): void {
@@ -192,8 +249,9 @@ export class Execution {
   }
 
   onCancelled(move: Move): void {
-    const { failure } = this.#open.get(move) ?? {};
-    this.#settle(move, failure === undefined ? 'cancelled' : 'failed', failure);
+    const { failure, isDeferred } = this.#open.get(move) ?? {};
+    if (isDeferred && failure === undefined && !this.#isStopping) this.#open.set(move, {});
+    else this.#settle(move, failure === undefined ? 'cancelled' : 'failed', failure);
   }
 
   /** Fails a move because the cluster has rejected one of its requests with a non-retriable error. */
@@ -202,18 +260,13 @@ export class Execution {
   }
 
   /**
-   * Returns the move's phase, and records when the move last made progress.
-   *
-   * If a started move looks pending again, its phase is `changed`. This may only be stale metadata, so it is tolerated
-   * for a while.
+   * Returns the move's phase, and records when the move last made progress. The phase `changed` may only be due to
+   * stale metadata, so it is tolerated for a while.
    */
-  #observe(move: Move, view: ClusterView, nowMs: number): MovePhase {
+  #observe(move: Move, view: ClusterView, nowMs: number): TrackedPhase {
     const moveState = this.#open.get(move)!;
-    let phase = view.phaseOf(move);
-    if (phase === 'changed' || (phase === 'pending' && moveState.isStarted)) {
-      moveState.unexpectedSinceMs ??= nowMs;
-      phase = 'changed';
-    } else moveState.unexpectedSinceMs = undefined;
+    const phase = this.#interpret(view.phaseOf(move), moveState);
+    moveState.unexpectedSinceMs = phase === 'changed' ? (moveState.unexpectedSinceMs ?? nowMs) : undefined;
     if (phase === 'reassigning') moveState.isStarted = true;
     if (phase !== moveState.phase && !isWaiting(phase)) this.#progressMs = nowMs;
     if (phase !== moveState.phase) moveState.leastMissing = Number.POSITIVE_INFINITY;
@@ -225,16 +278,31 @@ export class Execution {
     return phase;
   }
 
-  #follow(move: Move, phase: MovePhase, context: StepContext): void {
+  /** Decides who is responsible if a partition has its old replicas: this execution, or another tool. */
+  #interpret(phase: MovePhase, moveState: MoveState): TrackedPhase {
+    if (phase !== 'pending' && phase !== 'reordered') return phase;
+    // A rebalancer that has crashed between a cancellation and the reordering leaves this state.
+    if (phase === 'reordered' && moveState.phase === undefined)
+      Object.assign(moveState, { isCancelling: true, isDeferred: true });
+    if (moveState.isCancelling || (moveState.isStarted && this.#isStopping))
+      return phase === 'pending' ? 'cancelled' : phase;
+    return phase === 'reordered' || moveState.isStarted ? 'changed' : phase;
+  }
+
+  #follow(move: Move, phase: TrackedPhase, context: StepContext): void {
     const { view, admission, step, nowMs } = context;
     const moveState = this.#open.get(move)!;
     if (phase === 'done') this.#settle(move, 'done');
+    else if (phase === 'cancelled') this.onCancelled(move);
+    else if (phase === 'reordered') step.reorders.push(move);
     else if (phase === 'deleted') this.#settle(move, 'obsolete', 'its topic was deleted');
     else if (phase === 'taken-over') this.#settle(move, 'failed', 'another tool is reassigning it');
     else if (phase === 'changed' && nowMs - moveState.unexpectedSinceMs! >= STALE_METADATA_MS)
       this.#settle(move, 'failed', `another tool has assigned it to ${view.partitionOf(move)!.replicas.join(',')}`);
     else if (phase === 'electing') this.#elect(move, context);
     else {
+      const isStarved = phase === 'reassigning' && !admission.bandwidth.fits(view.demandsOf(move), STARVING_HEADROOM);
+      moveState.starvedSinceMs = isStarved ? (moveState.starvedSinceMs ?? nowMs) : undefined;
       this.#inFlight++;
       this.#inFlightBytes += Math.max(0, bytesOf(move) - missingOf(move, view));
       admission.take(move, phase === 'moving-disks');
@@ -245,10 +313,18 @@ export class Execution {
   }
 
   #cancelIfNeeded(move: Move, isBetweenDisks: boolean, context: StepContext): void {
-    const { view, step, isStalled } = context;
-    const failure = this.#lastingOutage(move, context) ?? (isStalled ? 'it has made no progress' : undefined);
-    if (failure === undefined && !this.#isStopping) return;
-    if (failure !== undefined) this.#open.get(move)!.failure = failure;
+    const { view, admission, step, isStalled, nowMs } = context;
+    const moveState = this.#open.get(move)!;
+    const tooLow = isBetweenDisks ? undefined : admission.bandwidth.findTooLow(view.demandsOf(move));
+    if (tooLow !== undefined) this.blocked ??= `${nameOf(move)} cannot catch up: ${tooLow}.`;
+    const stall = isStalled ? (tooLow ?? 'it has made no progress') : undefined;
+    const failure = this.#lastingOutage(move, context) ?? admission.findOverfullDisk(move) ?? stall;
+
+    // If the producers' rate has risen or the throttle was lowered, take some moves back, so that the others can end.
+    const isDeferred = nowMs - (moveState.starvedSinceMs ?? nowMs) >= this.limits.stallMs / 4;
+    if (failure === undefined && !isDeferred && !this.#isStopping) return;
+    if (failure !== undefined) moveState.failure = failure;
+    moveState.isDeferred = isDeferred;
 
     if (isBetweenDisks) {
       // A broker deletes its future replica when it is told to keep the replica in its current log directory.
@@ -257,13 +333,23 @@ export class Execution {
         if (path !== undefined) step.placements.push([move, { brokerId, path }]);
       }
       step.reverted.push(move);
-    } else if (view.mayCancel(move)) step.cancellations.push(move);
-    else if (isStalled)
+    } else if (view.mayCancel(move)) {
+      moveState.isCancelling = true;
+      step.cancellations.push(move);
+      if (isDeferred && failure === undefined) this.#restartProgress(nowMs);
+    } else if (isStalled)
       this.#settle(
         move,
         'failed',
         `${failure}; its reassignment goes on, because too few of the old replicas are in sync`,
       );
+  }
+
+  /** Gives the moves that remain in flight a new start, because they have fallen behind while they were starved. */
+  #restartProgress(nowMs: number): void {
+    if (this.#progressMs === nowMs) return;
+    this.#progressMs = nowMs;
+    for (const moveState of this.#open.values()) moveState.leastMissing = Number.POSITIVE_INFINITY;
   }
 
   #elect(move: Move, context: StepContext): void {
@@ -274,7 +360,7 @@ export class Execution {
     if (failure !== undefined) this.#settle(move, 'failed', failure);
     else if (!view.partitionOf(move)!.isr.includes(move.leader)) {
       if (this.#isStopping) this.#settle(move, 'cancelled');
-    } else if (step.elections.length < this.#limits.leaderMoves) {
+    } else if (step.elections.length < this.limits.leaderMoves) {
       this.#inFlight++;
       admission.take(move, false);
       step.elections.push(move);
@@ -289,7 +375,8 @@ export class Execution {
     else if (failure !== undefined) this.#settle(move, 'failed', failure);
     else if (moveState.outageMs === undefined) {
       const ignored = isStalled && moveState.isRequested ? 'the cluster does not start it' : undefined;
-      const obstacle = findBlocker(move, isBetweenDisks, context) ?? ignored;
+      const obstacle = findBlocker(move, isBetweenDisks, context, this.limits) ?? ignored;
+      if (obstacle !== undefined) this.blocked ??= `${nameOf(move)} is waiting: ${obstacle}.`;
       if (obstacle !== undefined && isStalled) this.#settle(move, 'failed', obstacle);
       else if (obstacle !== undefined || !admission.admits(move, isBetweenDisks)) admission.postpone(move);
       else this.#start(move, isBetweenDisks, context);
@@ -297,7 +384,7 @@ export class Execution {
   }
 
   #start(move: Move, isBetweenDisks: boolean, { view, admission, step }: StepContext): void {
-    this.#open.get(move)!.isRequested = true;
+    Object.assign(this.#open.get(move)!, { isRequested: true, size: sizeOf(view.partitionOf(move)!) });
     this.#inFlight++;
     admission.take(move, isBetweenDisks);
     if (isBetweenDisks) step.hasDiskMoves = true;
@@ -316,7 +403,7 @@ export class Execution {
     const moveState = this.#open.get(move)!;
     const outage = view.outage(move);
     moveState.outageMs = outage === undefined ? undefined : (moveState.outageMs ?? nowMs);
-    return outage !== undefined && nowMs - moveState.outageMs! >= this.#limits.deadBrokerMs ? outage : undefined;
+    return outage !== undefined && nowMs - moveState.outageMs! >= this.limits.deadBrokerMs ? outage : undefined;
   }
 
   #settle(move: Move, outcome: MoveResult, note?: string): void {
@@ -329,15 +416,26 @@ export class Execution {
 }
 
 /** Returns why a move could not start even if no other move were in flight, or undefined if it could. */
-function findBlocker(move: Move, isBetweenDisks: boolean, { view, admission }: StepContext): string | undefined {
+function findBlocker(
+  move: Move,
+  isBetweenDisks: boolean,
+  { view, admission }: StepContext,
+  limits: ExecutionLimits,
+): string | undefined {
   const state = view.partitionOf(move)!;
   if (!isBetweenDisks && !view.mayStart(move)) return 'it would have too few replicas in sync';
+  const regression = isRackChecked(move, limits) ? findRackRegression(move, view.racks) : undefined;
+  if (!isBetweenDisks && regression !== undefined) return regression;
+  const cordoned = view.misplaced(move).find((copy) => view.diskOf(copy)!.isCordoned);
+  if (cordoned !== undefined) return `the disk ${cordoned.path} of broker ${cordoned.brokerId} is cordoned`;
   const silent = view.misplaced(move).find(({ brokerId }) => view.pathOf(state, brokerId) === undefined);
   if (isBetweenDisks && silent !== undefined) return `broker ${silent.brokerId} does not report its replica`;
-  return admission.findFullDisk(move);
+  const demands = isBetweenDisks ? [] : view.demandsOf(move);
+  const { bandwidth } = admission;
+  return admission.findFullDisk(move) ?? bandwidth.findTooLow(demands) ?? bandwidth.findTooHigh(demands);
 }
 
-const isWaiting = (phase: MovePhase): boolean => phase === 'pending' || phase === 'disks-pending';
+const isWaiting = (phase: TrackedPhase): boolean => phase === 'pending' || phase === 'disks-pending';
 const bytesOf = ({ size, copies }: Move): number => size * copies.length;
 const missingOf = (move: Move, view: ClusterView): number =>
   move.copies.reduce((sum, copy) => sum + view.missingOn(move, copy), 0);

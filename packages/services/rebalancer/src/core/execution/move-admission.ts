@@ -1,6 +1,6 @@
 /**
- * Decides whether another move may start in one step of an execution, given the concurrency limits and the free disk
- * space.
+ * Decides whether another move may start in one step of an execution, given the concurrency limits, the throttle and
+ * the free disk space.
  *
  * A disk's reported usage does not include the bytes that moves in flight have yet to copy. For example, a disk has 50
  * GiB free below its threshold, and a 40 GiB partition has copied 10 GiB to it so far. 30 GiB are then reserved, so
@@ -12,6 +12,7 @@ import type { ExecutionSettings } from '../execution-settings.ts';
 import { formatBytes } from '../format.ts';
 import { diskKey } from '../proposal/order.ts';
 import { addedBy, type Move } from '../proposal/proposal.ts';
+import { Bandwidth, type ForeignRates } from './bandwidth.ts';
 import type { ClusterView } from './phase.ts';
 
 export interface ExecutionLimits extends ExecutionSettings {
@@ -19,6 +20,7 @@ export interface ExecutionLimits extends ExecutionSettings {
 }
 
 export class MoveAdmission {
+  readonly bandwidth: Bandwidth;
   readonly #view: ClusterView;
   readonly #limits: ExecutionLimits;
   readonly #taken = new Map<string, number>();
@@ -29,7 +31,8 @@ export class MoveAdmission {
    */
   readonly #promised = new Map<string, number>();
 
-  constructor(view: ClusterView, limits: ExecutionLimits) {
+  constructor(view: ClusterView, limits: ExecutionLimits, foreign: ForeignRates) {
+    this.bandwidth = new Bandwidth(limits.maxThrottle, foreign);
     this.#view = view;
     this.#limits = limits;
   }
@@ -37,6 +40,7 @@ export class MoveAdmission {
   /** Counts a move in flight against the concurrency limits, and reserves the disk space that it still needs. */
   take(move: Move, isBetweenDisks: boolean): void {
     for (const [limitKey] of this.#limitsFor(move, isBetweenDisks)) add(this.#taken, limitKey, 1);
+    if (!isBetweenDisks) this.bandwidth.take(this.#view.demandsOf(move));
     for (const copy of move.copies) add(this.#reserved, diskKey(copy), this.#view.missingOn(move, copy));
   }
 
@@ -55,10 +59,21 @@ export class MoveAdmission {
     return copy && `the disk ${copy.path} of broker ${copy.brokerId} has no room for ${missing}`;
   }
 
+  /** Describes a disk that has filled up to its threshold while a move is still copying to it. */
+  findOverfullDisk(move: Move): string | undefined {
+    const copy = move.copies.find((one) => {
+      const disk = this.#view.diskOf(one);
+      const isOverfull = disk !== undefined && freeBytesOn(disk, this.#limits.diskCapacityThreshold) < 0;
+      return isOverfull && this.#view.missingOn(move, one) > 0;
+    });
+    return copy && `the disk ${copy.path} of broker ${copy.brokerId} has filled up`;
+  }
+
   /** Returns whether the move can start now. */
   admits(move: Move, isBetweenDisks: boolean): boolean {
     if (this.#limitsFor(move, isBetweenDisks).some(([limitKey, most]) => (this.#taken.get(limitKey) ?? 0) >= most))
       return false;
+    if (!isBetweenDisks && !this.bandwidth.fits(this.#view.demandsOf(move))) return false;
     const claimed = (key: string): number => (this.#reserved.get(key) ?? 0) + (this.#promised.get(key) ?? 0);
     return this.#tooFull(move, claimed) === undefined;
   }

@@ -2,6 +2,7 @@
  * Determines a move's phase from the cluster's state alone. That is why an execution can resume after a restart without
  * storing the progress of each move.
  */
+import { type BrokerLocation, racksOf, withKnownRacks } from '../cluster/racks.ts';
 import {
   type BrokerState,
   type ClusterSnapshot,
@@ -14,6 +15,7 @@ import {
   targetReplicasOf,
 } from '../cluster/snapshot.ts';
 import { addedBy, type Move, type ReplicaDisk } from '../proposal/proposal.ts';
+import { type Demand, demandsOf } from './bandwidth.ts';
 
 /**
  * The phases of a move. The normal phases come first, in order, from `pending` to `done`. The last three phases mean
@@ -26,20 +28,30 @@ export type MovePhase =
   | 'moving-disks'
   | 'electing'
   | 'done'
+  /** The partition has its old replicas, in the order that a cancellation of the move leaves. */
+  | 'reordered'
   | 'deleted'
   /** The partition is being reassigned to other replicas than the move's target. */
   | 'taken-over'
   /** The partition's replicas are neither the move's source nor its target. */
   | 'changed';
 
+/** Rates that were measured for a shorter time are too uncertain, so the proposal's rates are used instead. */
+const MIN_OBSERVED_MS = 5000;
+
 /** A cluster snapshot with lookups by broker ID and topic ID. */
 export class ClusterView {
+  readonly racks: ReadonlyMap<number, string>;
   readonly #brokers: ReadonlyMap<number, BrokerState>;
   readonly #topics: ReadonlyMap<string, ClusterSnapshot['topics'][number]>;
+  readonly #hasRates: boolean;
 
-  constructor({ brokers, topics }: ClusterSnapshot) {
+  /** `earlier` provides the racks of brokers that are down and no longer listed. */
+  constructor({ brokers, topics, observedMs }: ClusterSnapshot, earlier: readonly BrokerLocation[] = []) {
     this.#brokers = new Map(brokers.map((broker) => [broker.id, broker]));
     this.#topics = new Map(topics.map((topic) => [topic.id, topic]));
+    this.#hasRates = observedMs >= MIN_OBSERVED_MS;
+    this.racks = racksOf([...withKnownRacks(brokers, earlier), ...earlier.filter(({ id }) => !this.#brokers.has(id))]);
   }
 
   /**
@@ -71,11 +83,12 @@ export class ClusterView {
     if (state === undefined) return 'deleted';
     const { replicas, reassignment, leader } = state;
     if (reassignment !== undefined) return isSameList(targetReplicasOf(state), move.to) ? 'reassigning' : 'taken-over';
-    if (!isSameList(replicas, move.to)) {
-      // Ignore the order of the replicas, because a cancelled reassignment may reorder the old replicas.
-      const isAsBefore = replicas.length === move.from.length && replicas.every((id) => move.from.includes(id));
-      return isAsBefore ? 'pending' : 'changed';
-    }
+    if (!isSameList(replicas, move.to))
+      return isSameList(replicas, move.from)
+        ? 'pending'
+        : isLeftByCancellation(replicas, move)
+          ? 'reordered'
+          : 'changed';
     const misplaced = this.misplaced(move);
     if (misplaced.some(({ brokerId }) => logOn(state, brokerId, true) !== undefined)) return 'moving-disks';
     if (misplaced.length > 0) return 'disks-pending';
@@ -93,7 +106,15 @@ export class ClusterView {
     const state = this.partitionOf(move)!;
     const isFuture = this.pathOf(state, copy.brokerId) !== copy.path;
     const isThere = this.pathOf(state, copy.brokerId, isFuture) === copy.path;
-    return sizeOf(state) - (isThere ? logOn(state, copy.brokerId, isFuture)!.size : 0);
+    // If the leader has not reported its log, the partition's size is unknown, and not zero.
+    const size = Math.max(sizeOf(state), logOn(state, state.leader) === undefined ? move.size : 0);
+    return size - (isThere ? logOn(state, copy.brokerId, isFuture)!.size : 0);
+  }
+
+  /** Returns what the move's newly produced records need of the throttles. */
+  demandsOf(move: Move): Demand[] {
+    const { leader, rates } = this.partitionOf(move)!;
+    return demandsOf(move, leader, this.#hasRates ? (rates?.bytesIn ?? 0) : move.bytesIn);
   }
 
   /**
@@ -124,10 +145,19 @@ export class ClusterView {
   }
 
   mayStart(move: Move): boolean {
-    return this.staysInSync(move, move.to, addedBy(move).length);
+    const { from, to, topicId } = move;
+    const hasEnough = to.length >= Math.min(from.length, this.#topics.get(topicId)!.minInSyncReplicas);
+    return hasEnough && this.staysInSync(move, to, addedBy(move).length);
   }
 
   mayCancel(move: Move): boolean {
     return this.staysInSync(move, move.from, 0);
   }
+}
+
+/** After a cancellation, the replicas that the move would have kept come first, in the order of its target. */
+function isLeftByCancellation(replicas: readonly number[], { from, to }: Move): boolean {
+  const kept = to.filter((id) => from.includes(id));
+  const isSameSet = replicas.length === from.length && replicas.every((id) => from.includes(id));
+  return isSameSet && isSameList(replicas.slice(0, kept.length), kept);
 }

@@ -8,8 +8,8 @@ export interface ExecutionStatus {
   /** Who started the execution, and why. */
   readonly origin: Origin;
   /**
-   * The state of the execution. It is `succeeded` only if every move was completed and all throttles have been
-   * restored. Moves of deleted topics do not count.
+   * The state of the execution. It is `succeeded` only if every move was completed, what the request has asked for is
+   * true, and all throttles have been taken back. Moves of deleted topics do not count.
    */
   readonly state: 'running' | 'stopping' | 'succeeded' | 'stopped' | 'failed';
   /** The start time, in milliseconds since the epoch. */
@@ -56,6 +56,12 @@ export function formatStatus(status: ExecutionStatus): string {
   const counts = `${done} of ${formatCount(moves, 'move')}${failed === 0 ? '' : `, ${failed} failed`}`;
   if (hasEnded(status)) return `The execution has ${state}: ${counts}, ${formatBytes(copiedBytes)} copied.`;
   const copied = `${formatBytes(copiedBytes)} of ${formatBytes(bytes)}, throttle ${formatBytes(throttle)}/s`;
-  // The least important part comes last, because a narrow terminal cuts off the end of the line.
   return `${state === 'running' ? 'Running' : 'Stopping'}: ${counts}, about ${formatDuration(leftMs)} left, ${copied}`;
+}
+
+/** Formats the progress in at most 56 characters, which fit beside a progress bar in 80 columns. */
+export function formatProgress({ state, progress, throttle, leftMs }: ExecutionStatus): string {
+  const moves = `${progress.done}/${progress.moves}`;
+  if (state !== 'running') return `Stopping: ${moves} done, ${progress.inFlight} in flight`;
+  return `Running: ${moves}, ${formatDuration(leftMs)} left, max ${formatBytes(throttle)}/s`;
 }

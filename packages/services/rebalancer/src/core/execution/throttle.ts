@@ -13,29 +13,32 @@
 import { getOrInsert } from '@skarab/base';
 import type { BrokerState } from '../cluster/snapshot.ts';
 import type { ExecutionSettings } from '../execution-settings.ts';
+import { formatRate } from '../format.ts';
 import { addedBy, type BrokerReport, type Move } from '../proposal/proposal.ts';
-import type { ExecutionStep } from './execution.ts';
+import { demandsOf, type ForeignRates, HEADROOM } from './bandwidth.ts';
 
-export const REPLICATION_RATES = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate'];
-export const DISK_RATE = 'replica.alter.log.dirs.io.max.bytes.per.second';
-export const LEADER_REPLICAS = 'leader.replication.throttled.replicas';
-export const FOLLOWER_REPLICAS = 'follower.replication.throttled.replicas';
+export const RATES = [
+  'leader.replication.throttled.rate',
+  'follower.replication.throttled.rate',
+  'replica.alter.log.dirs.io.max.bytes.per.second',
+];
+const LEADER_REPLICAS = 'leader.replication.throttled.replicas';
+const FOLLOWER_REPLICAS = 'follower.replication.throttled.replicas';
+export const LISTS = [LEADER_REPLICAS, FOLLOWER_REPLICAS];
 
 const GROWTH = 1.25;
-/** The throttle is at least this multiple of the producers' rate. Otherwise a new replica would never catch up. */
-const HEADROOM = 1.5;
+
+export const initialThrottle = ({ maxThrottle }: ExecutionSettings): number => Math.ceil(maxThrottle / 2);
 
 export class ThrottleRate {
   /** The current throttle, in bytes per second. */
   value: number;
-  readonly #settings: ExecutionSettings;
   readonly #limitsMs: ReadonlyMap<number, number>;
   #changedMs: number;
 
   /** `brokers` provides each broker's latency from before the execution, as the baseline. */
   constructor(settings: ExecutionSettings, brokers: readonly BrokerReport[], nowMs: number) {
-    this.#settings = settings;
-    this.value = Math.ceil(settings.maxThrottle / 2);
+    this.value = initialThrottle(settings);
     this.#limitsMs = new Map(
       brokers.map(({ id, latencyMs = 0 }) => [id, Math.max(latencyMs * 2, latencyMs + settings.latencyToleranceMs)]),
     );
@@ -44,59 +47,47 @@ export class ThrottleRate {
 
   /**
    * Halves the rate if any of the `brokers` is slow, and otherwise raises it by 25%. The rate changes at most once per
-   * check interval.
+   * check interval, except that a lower maximum applies at once. `producerRate` is the step's.
    */
-  follow(brokers: readonly BrokerState[], copying: readonly Move[], nowMs: number): void {
-    const { minThrottle, maxThrottle, checkIntervalMs } = this.#settings;
+  follow(settings: ExecutionSettings, brokers: readonly BrokerState[], producerRate: number, nowMs: number): void {
+    const { minThrottle, maxThrottle, checkIntervalMs } = settings;
+    this.value = Math.min(this.value, maxThrottle);
     if (nowMs - this.#changedMs < checkIntervalMs) return;
     this.#changedMs = nowMs;
     const isSlow = brokers.some(({ id, latencyMs = 0 }) => latencyMs > (this.#limitsMs.get(id) ?? Infinity));
-    const wanted = Math.max(this.value * (isSlow ? 0.5 : GROWTH), minThrottle, highestProducerRate(copying) * HEADROOM);
+    const wanted = Math.max(this.value * (isSlow ? 0.5 : GROWTH), minThrottle, producerRate * HEADROOM);
     this.value = Math.ceil(Math.min(wanted, maxThrottle));
   }
 }
 
 /**
- * Returns how much of the throttle is used up by newly produced records, on the broker where that rate is highest.
- * These records must be replicated to the new replicas too. For a leader, the rate includes what it sends to all its
- * followers.
+ * Returns the replicas to throttle as `PARTITION:BROKER` entries, keyed by `TOPIC_ID CONFIG`. All old replicas get the
+ * leader throttle, because any of them may become the leader during the move.
  */
-function highestProducerRate(copying: readonly Move[]): number {
-  const rates = new Map<number, number>();
-  const add = (id: number, rate: number) => rates.set(id, (rates.get(id) ?? 0) + rate);
+export function throttledReplicas(copying: readonly Move[]): Map<string, string[]> {
+  const lists = new Map<string, string[]>();
   for (const move of copying) {
-    const added = addedBy(move);
-    add(move.oldLeader, move.bytesIn * (move.from.length - 1 + added.length));
-    for (const id of added) add(id, move.bytesIn);
+    const add = (config: string, ids: readonly number[]) =>
+      getOrInsert(lists, `${move.topicId} ${config}`, () => []).push(...ids.map((id) => `${move.partition}:${id}`));
+    add(LEADER_REPLICAS, move.from);
+    add(FOLLOWER_REPLICAS, addedBy(move));
   }
-  return Math.max(0, ...rates.values());
+  return lists;
 }
 
-/** The throttled replicas of one topic, as `PARTITION:BROKER` entries such as `3:1`. */
-export interface ThrottledReplicas {
-  readonly topicId: string;
-  readonly leaders: string[];
-  readonly followers: string[];
-}
-
-/**
- * Returns the replicas to throttle, by topic. All old replicas get the leader throttle, because any of them may become
- * the leader during the move.
- */
-export function throttledReplicas({ copying }: ExecutionStep): Map<string, ThrottledReplicas> {
-  const topics = new Map<string, ThrottledReplicas>();
-  for (const move of copying) {
-    const { topicId, partition } = move;
-    const { leaders, followers } = getOrInsert(topics, move.topic, () => ({ topicId, leaders: [], followers: [] }));
-    leaders.push(...move.from.map((id) => `${partition}:${id}`));
-    followers.push(...addedBy(move).map((id) => `${partition}:${id}`));
-  }
-  return topics;
-}
-
-/** Adds entries to a topic's original list of throttled replicas. The wildcard `*` already covers them. */
-export function withEntries(original: string | null, entries: readonly string[]): string {
-  if (original?.trim() === '*') return original;
-  const own = (original ?? '').split(',').flatMap((entry) => entry.trim() || []);
-  return [...new Set([...own, ...entries])].join(',');
+/** Returns a sentence about a rate that somebody else has set and that slows down the moves, if there is one. */
+export function describeForeignRate(
+  copying: readonly Move[],
+  foreign: ForeignRates,
+  maxThrottle: number,
+): string | undefined {
+  const slowed = copying
+    .flatMap((move) => demandsOf(move))
+    .find(({ side, brokerId }) => foreign.rateOf(side, brokerId) < maxThrottle);
+  if (slowed === undefined) return undefined;
+  const { side, brokerId } = slowed;
+  return (
+    `Broker ${brokerId} copies at most ${formatRate(foreign.rateOf(side, brokerId))}, because another tool has set ` +
+    `${side}.replication.throttled.rate. Remove that configuration if it is no longer needed.`
+  );
 }

@@ -14,16 +14,14 @@ function capacityBounds(model: ClusterModel, resource: Resource, limitOf: (broke
   return { resource, lower: new Float64Array(upper.length), upper, isAroundMean: false };
 }
 
-/**
- * Returns a goal with the same `limit` for every broker. `setting` names the setting that the error message advises
- * raising.
- */
-export function capacityGoal(model: ClusterModel, resource: Resource, limit: number, setting: string): LoadBoundsGoal {
-  return new LoadBoundsGoal(
-    model,
-    capacityBounds(model, resource, () => limit),
-    `Add brokers, or raise ${setting}.`,
-  );
+/** `setting` names the setting that the error message advises raising. */
+export function capacityGoal(
+  model: ClusterModel,
+  resource: Resource,
+  limitOf: (broker: Broker) => number,
+  setting: string,
+): LoadBoundsGoal {
+  return new LoadBoundsGoal(model, capacityBounds(model, resource, limitOf), `Add brokers, or raise ${setting}.`);
 }
 
 /**
@@ -60,8 +58,8 @@ export class DiskCapacityGoal extends LoadBoundsGoal {
     const total = state.disks.reduce((sum, { totalBytes }) => sum + totalBytes, 0);
     const used = state.disks.reduce((sum, { usedBytes }) => sum + usedBytes, 0);
     const stored = formatBytes(this.model.load(broker, Resource.DISK));
-    const volumes = `its ${formatBytes(total)} are ${formatPercent(used / Math.max(1, total))} full now, with all other files`;
-    return `broker ${state.id} stores ${stored}, but has room for only ${formatBytes(bound)} of replicas: ${volumes}`;
+    const volumes = `its volumes have ${formatBytes(total)}, and are ${formatPercent(used / Math.max(1, total))} full before any move, with all other files`;
+    return `broker ${state.id} would store ${stored}, but has room for only ${formatBytes(bound)} of replicas (${volumes})`;
   }
 
   #fits(replica: number, broker: number, leaving: number): boolean {

@@ -25,7 +25,12 @@ type GoalFactory = (model: ClusterModel, settings: GoalSettings, matching: Topic
 const networkOutCapacity =
   (resource: Resource): GoalFactory =>
   (model, { networkOutCapacity: capacity, networkOutCapacityThreshold: threshold }) =>
-    capacityGoal(model, resource, capacity * threshold, 'network.outbound.capacity.bytes.per.second');
+    capacityGoal(
+      model,
+      resource,
+      ({ state }) => (state.networkOut ?? capacity) * threshold,
+      'network.outbound.capacity.bytes.per.second',
+    );
 
 export const GOALS: Readonly<Record<string, GoalFactory>> = {
   RackAwareGoal: (model) => new RackGoal(model, true),
@@ -33,13 +38,18 @@ export const GOALS: Readonly<Record<string, GoalFactory>> = {
   MinTopicLeadersPerBrokerGoal: (model, { minLeaderTopics, minTopicLeaders }, matching) =>
     new MinTopicLeadersGoal(model, matching(minLeaderTopics), minTopicLeaders),
   ReplicaCapacityGoal: (model, { maxReplicas }) =>
-    capacityGoal(model, Resource.REPLICAS, maxReplicas, 'max.replicas.per.broker'),
+    capacityGoal(model, Resource.REPLICAS, () => maxReplicas, 'max.replicas.per.broker'),
   DiskCapacityGoal: (model) => new DiskCapacityGoal(model),
   NetworkInboundCapacityGoal: (model, { networkInCapacity: capacity, networkInCapacityThreshold: threshold }) =>
-    capacityGoal(model, Resource.NETWORK_IN, capacity * threshold, 'network.inbound.capacity.bytes.per.second'),
+    capacityGoal(
+      model,
+      Resource.NETWORK_IN,
+      ({ state }) => (state.networkIn ?? capacity) * threshold,
+      'network.inbound.capacity.bytes.per.second',
+    ),
   NetworkOutboundCapacityGoal: networkOutCapacity(Resource.NETWORK_OUT),
   CpuCapacityGoal: (model, { cpuCapacityThreshold }) =>
-    capacityGoal(model, Resource.CPU, WHOLE_CPU * cpuCapacityThreshold, 'cpu.capacity.threshold'),
+    capacityGoal(model, Resource.CPU, () => WHOLE_CPU * cpuCapacityThreshold, 'cpu.capacity.threshold'),
   ReplicaDistributionGoal: (model, { replicaBalance }) => distributionGoal(model, Resource.REPLICAS, replicaBalance, 0),
   PotentialNwOutGoal: networkOutCapacity(Resource.POTENTIAL_OUT),
   DiskUsageDistributionGoal: (model, { diskBalance, diskMinGap }) =>

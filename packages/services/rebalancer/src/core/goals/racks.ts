@@ -1,7 +1,10 @@
 /**
  * Spreads the replicas of each partition over the racks. It measures a partition's rack collisions: the number of pairs
  * of its replicas that share a rack. A replica that must leave its broker counts as being in no rack.
+ *
+ * A broker that is down or excluded cannot receive replicas, but it keeps those that it has, and they count.
  */
+import { getOrInsert } from '@skarab/base';
 import type { Action } from '../model/action.ts';
 import { type ClusterModel, NONE, ReplicaFlag } from '../model/model.ts';
 import { type BrokerGoal, type BrokerProblem, NO_PROBLEMS } from './goal.ts';
@@ -14,10 +17,10 @@ export class RackGoal implements BrokerGoal {
   readonly #model: ClusterModel;
   readonly #rackOf: Int32Array;
   /**
-   * The number of rack collisions that cannot be avoided, indexed by replication factor. It is undefined in strict
-   * mode, which allows no collisions.
+   * The number of rack collisions that cannot be avoided, indexed by partition. It is undefined in strict mode, which
+   * allows no collisions.
    */
-  readonly #least: readonly number[] | undefined;
+  readonly #least: Float64Array | undefined;
 
   /** With `isStrict`, no two replicas may share a rack. Otherwise they are spread as evenly as the racks allow. */
   constructor(model: ClusterModel, isStrict: boolean) {
@@ -37,13 +40,13 @@ export class RackGoal implements BrokerGoal {
     for (let replica = model.firstReplica[partition + 1]! - 1; replica >= model.firstReplica[partition]!; replica--) {
       const broker = model.brokerOf[replica]!;
       if (model.has(replica, ReplicaFlag.PINNED) || this.#neighbours(replica, broker) === 0) continue;
-      const { id, rack } = model.brokers[broker]!.state;
+      const { state, rackName } = model.brokers[broker]!;
       problems.push({
         broker,
         isShortage: false,
         amount: () => (model.brokerOf[replica] === broker ? this.#excess(partition, 0) : 0),
         text: () =>
-          `the replica of ${model.nameOf(partition)} on broker ${id} shares the rack ${rack} with another one`,
+          `the replica of ${model.nameOf(partition)} on broker ${state.id} shares the rack ${rackName} with another one`,
         candidates: () => [replica],
       });
     }
@@ -56,9 +59,11 @@ export class RackGoal implements BrokerGoal {
   }
 
   #changeOf(replica: number, from: number, to: number): number {
-    const before = this.#model.has(replica, ReplicaFlag.MUST_LEAVE) ? 0 : this.#neighbours(replica, from);
+    const mustLeave = this.#model.has(replica, ReplicaFlag.MUST_LEAVE);
+    const before = mustLeave ? 0 : this.#neighbours(replica, from);
     const added = this.#neighbours(replica, to) - before;
-    if (added === 0) return 0;
+    // A replica that could stay must never add a collision, even if the partition is better spread than it has to be.
+    if (added === 0 || (added > 0 && !mustLeave)) return added;
     const partition = this.#model.partitionOf[replica]!;
     return this.#excess(partition, added) - this.#excess(partition, 0);
   }
@@ -95,24 +100,42 @@ export class RackGoal implements BrokerGoal {
         if ((flags[one]! & flags[other]! & ReplicaFlag.PINNED) === 0) pairs++;
       }
     }
-    // If the partition has more replicas than there are brokers that can receive replicas, the minimum is unknown. No
-    // collision counts as avoidable then.
-    const least = this.#least === undefined ? 0 : (this.#least[end - start] ?? Number.POSITIVE_INFINITY);
+    const least = this.#least?.[partition] ?? 0;
     return Math.max(0, pairs - least);
   }
 }
 
 /**
- * Computes the fewest possible rack collisions for each replication factor. It fills the racks round-robin: a replica
- * placed in round n shares its rack with n - 1 others.
+ * Computes the fewest possible rack collisions for each partition. The replicas on frozen brokers stay, and each of the
+ * others goes to the rack that has the fewest so far.
+ *
+ * If too few brokers can receive replicas, the minimum is unknown. It is then infinite, so that no collision counts as
+ * avoidable.
  */
-function minRackCollisions({ brokers }: ClusterModel): number[] {
+function minRackCollisions({ brokers, partitions, firstReplica, brokerOf }: ClusterModel): Float64Array {
   const racks = Map.groupBy(
     brokers.filter(({ isMember, disks }) => isMember && disks.some(({ canReceive }) => canReceive)),
     ({ rack }) => rack,
   );
-  const rounds = [...racks.values()].flatMap((members) => members.map((_, round) => round)).sort((a, b) => a - b);
-  const least = [0];
-  for (const round of rounds) least.push(least.at(-1)! + round);
-  return least;
+
+  const compute = (count: number, frozenRacks: readonly number[]): number => {
+    const costs = [...racks].flatMap(([rack, members]) => {
+      const frozen = frozenRacks.filter((other) => other === rack).length;
+      return members.map((_, round) => frozen + round);
+    });
+    if (costs.length < count) return Number.POSITIVE_INFINITY;
+    return costs
+      .sort((a, b) => a - b)
+      .slice(0, count)
+      .reduce((sum, cost) => sum + cost, 0);
+  };
+
+  const known = new Map<string, number>();
+  return Float64Array.from(partitions, (_, partition) => {
+    const frozenRacks: number[] = [];
+    for (let replica = firstReplica[partition]!; replica < firstReplica[partition + 1]!; replica++)
+      if (brokers[brokerOf[replica]!]!.isFrozen) frozenRacks.push(brokers[brokerOf[replica]!]!.rack);
+    const count = firstReplica[partition + 1]! - firstReplica[partition]! - frozenRacks.length;
+    return getOrInsert(known, `${count} ${frozenRacks}`, () => compute(count, frozenRacks));
+  });
 }

@@ -2,6 +2,7 @@
  * The brokers and disks of a cluster model, with the restrictions that the request places on them. Brokers and disks
  * are identified by their indexes in the model.
  */
+import { racksOf } from '../cluster/racks.ts';
 import type { BrokerState, DiskState } from '../cluster/snapshot.ts';
 
 /** The restrictions that a request places on brokers, as sets of broker IDs. */
@@ -30,8 +31,10 @@ export interface Disk {
 export interface Broker {
   readonly index: number;
   readonly state: BrokerState;
-  /** A number that identifies the rack. Each broker without a rack counts as its own rack. */
+  /** A number that identifies the rack. A broker whose rack is unknown counts as its own rack. */
   readonly rack: number;
+  /** The name that `racksOf` gives the rack; undefined if it is unknown. */
+  readonly rackName: string | undefined;
   readonly disks: readonly Disk[];
   /** Whether the broker is being removed, and so must lose all its replicas. */
   readonly isLeaving: boolean;
@@ -52,11 +55,13 @@ const UNASSIGNED_BROKER: BrokerState = { id: -1, host: '', rack: null, isAlive: 
 /** Returns the model's brokers in the order of `states`, followed by the placeholder broker for unassigned replicas. */
 export function buildBrokers(states: readonly BrokerState[], roles: BrokerRoles): Broker[] {
   const racks = new Map<string, number>();
+  const rackNames = racksOf(states);
   let diskCount = 0;
 
   return [...states, UNASSIGNED_BROKER].map((state, index) => {
-    const { id, rack } = state;
-    if (rack !== null && !racks.has(rack)) racks.set(rack, index);
+    const { id } = state;
+    const rack = rackNames.get(id);
+    if (rack !== undefined && !racks.has(rack)) racks.set(rack, index);
     const disks = state.disks.map((disk): Disk => {
       const isLeaving = roles.isDiskLeaving(id, disk.path);
       const canReceive = disk.isOnline && !disk.isCordoned && !isLeaving;
@@ -69,7 +74,8 @@ export function buildBrokers(states: readonly BrokerState[], roles: BrokerRoles)
     return {
       index,
       state,
-      rack: rack === null ? index : racks.get(rack)!,
+      rack: rack === undefined ? index : racks.get(rack)!,
+      rackName: rack,
       disks,
       isLeaving,
       isFrozen,

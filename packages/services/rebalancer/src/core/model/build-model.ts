@@ -36,6 +36,8 @@ export interface OptimizationOptions extends BrokerRoles {
   readonly placements: ReadonlyMap<PartitionState, Placement>;
   /** Whether the replicas on failed disks must leave their brokers. */
   readonly movesOffline: boolean;
+  /** Whether the network loads are those of each partition's peak, and not its mean. */
+  readonly usesPeaks: boolean;
 }
 
 /** The options that model the cluster as it is, without restrictions or changes. */
@@ -50,6 +52,7 @@ export const NO_RESTRICTIONS: OptimizationOptions = {
   demoting: new Set(),
   placements: new Map(),
   movesOffline: false,
+  usesPeaks: false,
 };
 
 const PARTITIONS_PER_STEP = 256;
@@ -76,7 +79,14 @@ export function* buildModel(
     for (const state of topic.partitions) {
       const partition = model.partitions.push(state) - 1;
       model.topicOf[partition] = index;
-      writeWeights(model.weights, partition * ROWS * RESOURCES, state, replicasOf(state, options).length, cpuCapacity);
+      writeWeights(
+        model.weights,
+        partition * ROWS * RESOURCES,
+        state,
+        replicasOf(state, options).length,
+        cpuCapacity,
+        options.usesPeaks,
+      );
       addReplicas(model, partition, topic, options, byId);
       // A disk's limit is its free space plus the size of the replicas that it already holds.
       for (const { broker, disk, isFuture } of state.logs)
@@ -114,7 +124,13 @@ function addReplicas(
   model.firstReplica[partition + 1] = first + replicas.length;
   model.preferredOf[partition] = first;
   model.leaderOf[partition] = first + (leader === NO_BROKER ? 0 : Math.max(0, replicas.indexOf(leader)));
-  const isExcluded = options.excludedTopics.has(topic.name) || options.pinned.has(state) || state.leader === NO_BROKER;
+  // While the rack of one replica is unknown, any move of another replica might lead into that rack.
+  const hasUnknownRack = replicas.some((id) => byId.get(id)!.isFrozen && byId.get(id)!.rackName === undefined);
+  const isExcluded =
+    options.excludedTopics.has(topic.name) ||
+    options.pinned.has(state) ||
+    state.leader === NO_BROKER ||
+    (hasUnknownRack && options.demoting.size === 0);
 
   for (const [position, id] of replicas.entries()) {
     const replica = first + position;

@@ -3,7 +3,14 @@
  * order of the moves.
  */
 import type { Steps } from '@skarab/base';
-import { type ClusterSnapshot, NO_TRAFFIC, type PartitionState, sizeOf, type Traffic } from '../cluster/snapshot.ts';
+import {
+  type ClusterSnapshot,
+  NO_TRAFFIC,
+  type PartitionState,
+  peakRatesOf,
+  sizeOf,
+  type Traffic,
+} from '../cluster/snapshot.ts';
 
 export const Resource = {
   REPLICAS: 0,
@@ -73,10 +80,13 @@ export function writeWeights(
   state: PartitionState,
   replicaCount: number,
   cpuCapacity: number,
+  usesPeaks: boolean,
 ): void {
   const { rates = NO_TRAFFIC } = state;
-  const bytesIn = Math.round(rates.bytesIn);
-  const bytesOut = Math.round(rates.bytesOut) + bytesIn * (replicaCount - 1);
+  // The CPU load stays a mean, because the CPU capacity is estimated from mean rates.
+  const network = usesPeaks ? peakRatesOf(state) : rates;
+  const bytesIn = Math.round(network.bytesIn);
+  const bytesOut = Math.round(network.bytesOut) + bytesIn * (replicaCount - 1);
 
   const set = (resource: Resource, follower: number, leader: number): void => {
     weights[at + Row.FOLLOWER * RESOURCES + resource] = follower;

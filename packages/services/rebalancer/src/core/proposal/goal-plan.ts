@@ -1,8 +1,9 @@
 /** Decides which goals an operation optimizes, in which order, and which movements they may use. */
 import type { Steps } from '@skarab/base';
+import type { ExecutionSettings } from '../execution-settings.ts';
 import type { GoalSettings } from '../goal-settings.ts';
 import { GOALS, resolveGoalName, type TopicMatcher } from '../goals/catalogue.ts';
-import { demotionGoal } from '../goals/demotion.ts';
+import { DEMOTION, demotionGoal } from '../goals/demotion.ts';
 import { evacuationGoal } from '../goals/evacuation.ts';
 import type { RankedGoal } from '../goals/goal.ts';
 import type { ClusterModel } from '../model/model.ts';
@@ -12,7 +13,6 @@ import { EVERYTHING, ONLY_LEADERS, onlyMovingReplicas, ontoBrokers } from '../se
 import type { GoalPlan } from '../search/search.ts';
 import type { RebalanceRequest } from './request.ts';
 
-export const DEMOTION = 'DemotionGoal';
 const DISK_CAPACITY = 'IntraBrokerDiskCapacityGoal';
 const DISK_DISTRIBUTION = 'IntraBrokerDiskUsageDistributionGoal';
 /**
@@ -20,6 +20,7 @@ const DISK_DISTRIBUTION = 'IntraBrokerDiskUsageDistributionGoal';
  * replicas in one rack.
  */
 const ALWAYS_HARD = 'RackAwareGoal';
+export const RACK_DISTRIBUTION = 'RackAwareDistributionGoal';
 
 /**
  * Returns the operation's goals as `[name, isHard]` pairs, hard goals first.
@@ -58,6 +59,22 @@ function resolveDiskGoalNames(goals: readonly string[]): [string, boolean][] {
 
 /** @throws RebalanceError if a goal is unknown, or does not suit the operation. */
 export function* buildGoalPlan(
+  model: ClusterModel,
+  request: RebalanceRequest,
+  settings: GoalSettings & ExecutionSettings,
+  matching: TopicMatcher,
+): Steps<GoalPlan> {
+  const plan = yield* planRequestedGoals(model, request, settings, matching);
+  const hasRackGoal = plan.goals.some(({ name, isHard }) => isHard && [ALWAYS_HARD, RACK_DISTRIBUTION].includes(name));
+  const hasRacks = new Set(model.brokers.map(({ rack }) => rack)).size < model.brokers.length;
+  if (hasRackGoal || !hasRacks || settings.allowsLowerRackSpread) return plan;
+
+  // A request without a hard rack goal does not repair the spread, but must not make it worse either.
+  const guard = { name: RACK_DISTRIBUTION, isHard: false, goal: GOALS[RACK_DISTRIBUTION]!(model, settings, matching) };
+  return { ...plan, guards: [guard] };
+}
+
+function* planRequestedGoals(
   model: ClusterModel,
   request: RebalanceRequest,
   settings: GoalSettings,

@@ -42,7 +42,8 @@ export function* buildOptimizationOptions(
   const others = snapshot.brokers.flatMap(({ id }) =>
     disks.length > 0 && !disks.some(({ brokerId }) => brokerId === id) ? [id] : [],
   );
-  const excluded = new Set([...excludedBrokers, ...removedBrokers, ...others].filter((id) => !named.includes(id)));
+  const removed = removedBrokers.filter((id) => !destinations?.includes(id));
+  const excluded = new Set([...excludedBrokers, ...removed, ...others].filter((id) => !named.includes(id)));
   const demoted = demotedBrokers.filter((id) => !named.includes(id));
 
   return {
@@ -54,8 +55,9 @@ export function* buildOptimizationOptions(
     excludedTopics: new Set([...matching(settings.excludedTopics), ...matching(request.excludedTopics ?? '')]),
     pinned: yield* skippedByDemotion(snapshot, operation),
     demoting: new Set(operation.kind === 'demote-brokers' ? named : []),
-    placements: yield* buildPlacements(snapshot, operation, leaving, settings.stateTopic, matching),
+    placements: yield* buildPlacements(snapshot, operation, { leaving, excluded }, settings.stateTopic, matching),
     movesOffline: operation.kind === 'fix-offline-replicas',
+    usesPeaks: true,
   };
 }
 
@@ -84,7 +86,7 @@ function leavingBrokers({ brokers }: ClusterSnapshot, operation: Operation): rea
 function* buildPlacements(
   snapshot: ClusterSnapshot,
   operation: Operation,
-  leaving: ReadonlySet<number>,
+  { leaving, excluded }: Pick<OptimizationOptions, 'leaving' | 'excluded'>,
   stateTopic: string,
   matching: TopicMatcher,
 ): Steps<ReadonlyMap<PartitionState, Placement>> {
@@ -104,8 +106,10 @@ function* buildPlacements(
 
   // Lower the state topic's replication factor if necessary, so that this topic does not prevent the removal of
   // brokers.
-  const remaining = snapshot.brokers.filter(({ id, isAlive }) => isAlive && !leaving.has(id)).length;
   const own = snapshot.topics.find(({ name }) => name === stateTopic)?.partitions[0];
+  const remaining = snapshot.brokers.filter(
+    ({ id, isAlive }) => !leaving.has(id) && (own?.replicas.includes(id) || (isAlive && !excluded.has(id))),
+  ).length;
   if (leaving.size > 0 && remaining > 0 && own !== undefined && own.replicas.length > remaining)
     factors.set(stateTopic, remaining);
   return yield* factorPlacements(snapshot, factors, leaving);

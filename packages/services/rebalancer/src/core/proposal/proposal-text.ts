@@ -1,11 +1,13 @@
 /**
  * Formats a proposal for the terminal: a table of brokers with load bars, the goals before and after, and the moves
- * with their reasons.
+ * with their reasons. No line is wider than 80 columns.
  */
+import { wrapWords } from '@skarab/base';
 import { formatBytes, formatCount, formatDuration, formatPercent, formatRate } from '../format.ts';
 import { type BrokerLoad, type BrokerReport, type GoalState, type Move, nameOf, type Proposal } from './proposal.ts';
 
 const BAR_WIDTH = 10;
+const WIDTH = 80;
 
 interface Column {
   readonly title: string;
@@ -32,7 +34,8 @@ const LOAD_NOTES: Readonly<Record<Proposal['load'], readonly string[]>> = {
 /** Returns the lines of the report, without line breaks. At most `maxMoves` moves are listed. */
 export function proposalLines(proposal: Proposal, maxMoves: number): string[] {
   const { brokers, goals, moves, load, warnings } = proposal;
-  const goalRows = goals.map(({ name, isHard, before, after }) => [
+  const open = goals.filter(({ before, after }) => before.problems + after.problems > 0);
+  const goalRows = open.map(({ name, isHard, before, after }) => [
     name + (isHard ? ' (hard)' : ''),
     stateText(before),
     stateText(after),
@@ -43,12 +46,15 @@ export function proposalLines(proposal: Proposal, maxMoves: number): string[] {
     .map((move) => [nameOf(move), changeText(move), formatBytes(move.size * move.copies.length), reasonsText(move)]);
 
   const sections = [
-    [...brokerLines(brokers), ...LOAD_NOTES[load]],
-    table([['Goal', 'Before', 'After', 'Largest problem'], ...goalRows]),
-    moveRows.length === 0 ? [] : table([['Partition', 'Change', 'Copies', 'Why'], ...moveRows]),
+    [...brokerLines(brokers), ...LOAD_NOTES[load].flatMap((note) => wrapLine(note))],
+    open.length === 0 ? [] : explainedTable([['Goal', 'Before', 'After', ''], ...goalRows]),
+    open.length === goals.length
+      ? []
+      : [`Met before and after: ${goals.length - open.length} of ${formatCount(goals.length, 'goal')}.`],
+    moveRows.length === 0 ? [] : explainedTable([['Partition', 'Change', 'Copies', ''], ...moveRows]),
     moves.length > maxMoves && maxMoves > 0 ? [`… and ${formatCount(moves.length - maxMoves, 'further move')}.`] : [],
-    warnings.map((warning) => `! ${warning}`),
-    [summaryText(proposal)],
+    warnings.flatMap((warning) => wrapLine(warning, '! ')),
+    wrapLine(summaryText(proposal)),
   ];
   return sections.filter((lines) => lines.length > 0).flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]));
 }
@@ -70,7 +76,7 @@ export function brokerLines(brokers: readonly BrokerReport[]): string[] {
       return hasBar ? `${bar(before, after, largest[index]!)} ${change}` : (broker.isEstimated ? '~' : '') + change;
     }),
   ]);
-  return table([['Broker', 'Rack', ...COLUMNS.map(({ title }) => title)], ...rows]);
+  return splitTable([['Broker', 'Rack', ...COLUMNS.map(({ title }) => title)], ...rows]);
 }
 
 function bar(before: number, after: number, largest: number): string {
@@ -109,6 +115,32 @@ function summaryText({ moves, totals, goals }: Proposal): string {
   ];
   const details = parts.length === 0 ? '' : `: ${parts.join(', ')}`;
   return `${formatCount(moves.length, 'partition')} would change${details}. That takes about ${formatDuration(estimatedMs)}.`;
+}
+
+/** Wraps a text at 80 columns. The first line starts with `prefix`, and the others are indented as far. */
+export function wrapLine(text: string, prefix = ''): string[] {
+  const width = WIDTH - prefix.length;
+  // Also break a word that is longer than a line, as a topic name can be.
+  const lines = wrapWords(text, width).flatMap((line) => line.match(new RegExp(`.{1,${width}}`, 'g')) ?? ['']);
+  return lines.map((line, index) => (index === 0 ? prefix : ' '.repeat(prefix.length)) + line);
+}
+
+/** Divides the columns among as many tables as the width requires. Each table repeats the first column. */
+function splitTable(rows: readonly (readonly string[])[]): string[] {
+  const count = rows[0]!.length;
+  const upTo = (end: number): string[] => table(rows.map((row) => row.slice(0, end)));
+  let end = count;
+  while (end > 2 && upTo(end).some((line) => line.length > WIDTH)) end--;
+  const lines = upTo(end).flatMap((line) => (line.length > WIDTH ? wrapLine(line) : line));
+  return end === count ? lines : [...lines, '', ...splitTable(rows.map((row) => [row[0]!, ...row.slice(end)]))];
+}
+
+/** Returns a table whose last column is an explanation, which is printed below its row. */
+function explainedTable(rows: readonly (readonly string[])[]): string[] {
+  return table(rows.map((row) => row.slice(0, -1))).flatMap((line, index) => [
+    ...(line.length > WIDTH ? wrapLine(line.replace(/ +/g, ' ')) : [line]),
+    ...(rows[index]!.at(-1) === '' ? [] : wrapLine(rows[index]!.at(-1)!, '    ')),
+  ]);
 }
 
 function table(rows: readonly (readonly string[])[]): string[] {

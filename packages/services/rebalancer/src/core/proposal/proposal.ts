@@ -12,6 +12,15 @@ export interface Proposal {
    * The brokers that must have no replicas after the execution. If an entry has a `path`, only that disk must be empty.
    */
   readonly emptied: readonly { readonly brokerId: number; readonly path?: string }[];
+  /** The replication factors that topics must have after the execution, by topic ID. */
+  readonly replicationFactors: Readonly<Record<string, number>>;
+  /** The partitions that demoted brokers may still lead, because the request leaves them out. */
+  readonly sparedPartitions: readonly string[];
+  readonly preconditions: Preconditions;
+  /**
+   * The throttle and the other limits that the proposal assumes, by property name. A saved plan is applied with them.
+   */
+  readonly settings: Readonly<Record<string, string>>;
   /** The moves, in an order in which no disk exceeds its limit. */
   readonly moves: readonly Move[];
   readonly totals: Totals;
@@ -24,6 +33,21 @@ export interface Proposal {
   readonly demotedBrokers: readonly number[];
   /** Sentences about what the proposal leaves out or cannot guarantee. */
   readonly warnings: readonly string[];
+}
+
+/** The brokers that earlier executions have removed or demoted. */
+export interface RememberedBrokers {
+  readonly removedBrokers: readonly number[];
+  readonly demotedBrokers: readonly number[];
+}
+
+/** What the cluster was like when the proposal was computed. */
+export interface Preconditions extends RememberedBrokers {
+  readonly clusterId: string;
+  /** The rack of each live broker, by broker ID. */
+  readonly liveBrokers: Readonly<Record<string, string | null>>;
+  /** For each topic ID, the number of partitions and a hash of their replica lists. */
+  readonly assignments: Readonly<Record<string, readonly [number, number]>>;
 }
 
 /** Everything that changes about one partition. */
@@ -95,6 +119,9 @@ export interface BrokerReport {
   readonly latencyMs: number | undefined;
   /** The total size of the broker's volumes, or 0 if it is unknown. */
   readonly diskCapacity: number;
+  /** The network capacities from the capacity file, if it has any for this broker. */
+  readonly networkIn?: number | undefined;
+  readonly networkOut?: number | undefined;
   readonly hasFailedDisk: boolean;
   readonly before: BrokerLoad;
   readonly after: BrokerLoad;

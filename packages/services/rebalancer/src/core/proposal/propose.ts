@@ -1,21 +1,43 @@
 /** Turns a snapshot and a request into a proposal. */
-import type { Steps } from '@skarab/base';
-import { type ClusterSnapshot, NO_BROKER } from '../cluster/snapshot.ts';
-import type { ExecutionSettings } from '../execution-settings.ts';
+import { listed, type Steps } from '@skarab/base';
+import { racksOf } from '../cluster/racks.ts';
+import { type ClusterSnapshot, NO_BROKER, type PartitionState } from '../cluster/snapshot.ts';
+import { DEMOTION_ADVICE, findStillLed } from '../execution/outcome.ts';
+import { findRackRegression, isRackChecked } from '../execution/rack-check.ts';
+import { ADJUSTABLE, type ExecutionSettings, executionSettings } from '../execution-settings.ts';
 import { formatBytes, formatCount } from '../format.ts';
 import type { GoalSettings } from '../goal-settings.ts';
 import type { TopicMatcher } from '../goals/catalogue.ts';
+import { DEMOTION, relieveDemoted } from '../goals/demotion.ts';
 import { buildModel, type OptimizationOptions } from '../model/build-model.ts';
 import type { ClusterModel, Reason } from '../model/model.ts';
 import { impossible } from '../rebalance-error.ts';
 import { EVACUATION, evacuateDisks } from '../search/disk-search.ts';
 import { search } from '../search/search.ts';
-import { buildGoalPlan, DEMOTION } from './goal-plan.ts';
+import { buildGoalPlan, RACK_DISTRIBUTION } from './goal-plan.ts';
 import { computeMoves } from './moves.ts';
 import { buildOptimizationOptions } from './optimization-options.ts';
 import { orderMoves } from './order.ts';
-import { type BrokerLoad, type GoalReport, type GoalState, nameOf, type Proposal } from './proposal.ts';
-import { buildBrokerReport, collectWarnings, computeTotals, evaluateGoal, loadOf, loadSourceOf } from './reports.ts';
+import { buildPreconditions } from './preconditions.ts';
+import {
+  type BrokerLoad,
+  type GoalReport,
+  type GoalState,
+  type Move,
+  nameOf,
+  type Proposal,
+  type RememberedBrokers,
+} from './proposal.ts';
+import { NONE_REMEMBERED } from './remembered-brokers.ts';
+import {
+  buildBrokerReport,
+  collectWarnings,
+  computeTotals,
+  evaluateGoal,
+  loadOf,
+  loadSourceOf,
+  warnOfThrottle,
+} from './reports.ts';
 import type { Operation, RebalanceRequest } from './request.ts';
 
 /** Everything that a proposal depends on. */
@@ -24,6 +46,8 @@ export interface ProposalInputs {
   readonly request: RebalanceRequest;
   readonly settings: GoalSettings & ExecutionSettings;
   readonly matching: TopicMatcher;
+  /** Default: no brokers. */
+  readonly remembered?: RememberedBrokers;
 }
 
 /** The goal violations and broker loads of a model at one point of the search. */
@@ -33,8 +57,8 @@ interface Assessment {
 }
 
 /**
- * The maximum number of search attempts. If an attempt produces moves that wait for each other's disk space, their
- * partitions are pinned and the search is repeated.
+ * The maximum number of search attempts. If an attempt produces moves that wait for each other's disk space or make the
+ * rack spread worse, their partitions are pinned and the search is repeated.
  */
 const MAX_ATTEMPTS = 6;
 const BALANCING_OPERATIONS: readonly Operation['kind'][] = ['rebalance', 'rebalance-disks', 'add-brokers'];
@@ -47,8 +71,11 @@ const BALANCING_OPERATIONS: readonly Operation['kind'][] = ['rebalance', 'rebala
  * @throws RebalanceError
  */
 export function* propose(given: ProposalInputs): Steps<Proposal> {
-  const inputs = { ...given, snapshot: withoutStateTopic(given) };
-  const { snapshot, request, settings, matching } = inputs;
+  const { settings, matching, remembered = NONE_REMEMBERED } = given;
+  const { removedBrokers = remembered.removedBrokers, demotedBrokers = remembered.demotedBrokers } = given.request;
+  const request = { ...given.request, removedBrokers, demotedBrokers };
+  const snapshot = withoutStateTopic(given);
+  const inputs = { ...given, snapshot, request };
   const { operation, priorities = [] } = request;
   const requested = yield* buildOptimizationOptions(snapshot, request, settings, matching);
   const pinned = new Set(requested.pinned);
@@ -64,11 +91,13 @@ export function* propose(given: ProposalInputs): Steps<Proposal> {
     const moves = yield* computeMoves(model, options, reasonOf(operation));
     if (moves.length === 0) yield* checkEmpty(snapshot, options.leaving);
     const { ordered, stuck } = yield* orderMoves(moves, snapshot, settings.diskCapacityThreshold, priorities);
+    const regressions = yield* findRackRegressions(moves, inputs);
 
-    if (stuck.length === 0) {
+    if (stuck.length + regressions.length === 0) {
       const { loads } = before;
-      return {
-        ...describeRequest(model, operation, options),
+      return yield* checkDemotion(snapshot, {
+        ...describeRequest(model, inputs, requested),
+        preconditions: yield* buildPreconditions(snapshot, remembered),
         moves: ordered,
         totals: yield* computeTotals(ordered, settings),
         goals,
@@ -76,19 +105,58 @@ export function* propose(given: ProposalInputs): Steps<Proposal> {
           .slice(0, -1)
           .map((one) => buildBrokerReport(one, loads[one.index]!, loadOf(model, one.index))),
         load: loadSourceOf(snapshot),
-        warnings: yield* collectWarnings(model),
-      };
+        warnings: [...(yield* collectWarnings(model, request)), ...warnOfThrottle(ordered, settings)],
+      });
     }
 
     const topics = new Map(snapshot.topics.map((topic) => [topic.id, topic]));
     const pinnedBefore = pinned.size;
-    for (const [{ topicId, partition }] of stuck) pinned.add(topics.get(topicId)!.partitions[partition]!);
+    for (const [{ topicId, partition }] of [...stuck, ...regressions])
+      pinned.add(topics.get(topicId)!.partitions[partition]!);
     if (attempt < MAX_ATTEMPTS && pinned.size > pinnedBefore) continue;
 
+    if (regressions.length > 0) throw rackRegression(...regressions[0]!);
     const [move, { brokerId, path }] = stuck[0]!;
     const problem = `the disk ${path} of broker ${brokerId} has no room for the ${formatBytes(move.size)} of ${nameOf(move)}`;
     throw impossible({ goal: 'DiskCapacityGoal', brokerId }, problem, 'Add disks, or raise disk.capacity.threshold.');
   }
+}
+
+function* findRackRegressions(moves: readonly Move[], { snapshot, settings }: ProposalInputs): Steps<[Move, string][]> {
+  const racks = racksOf(snapshot.brokers);
+  const found: [Move, string][] = [];
+  for (const [index, move] of moves.entries()) {
+    const regression = isRackChecked(move, settings) ? findRackRegression(move, racks) : undefined;
+    if (regression !== undefined) found.push([move, regression]);
+    if (index % 512 === 0) yield;
+  }
+  return found;
+}
+
+function rackRegression(move: Move, regression: string): Error {
+  return impossible(
+    { goal: RACK_DISTRIBUTION, brokerId: move.from.find((id) => !move.to.includes(id)) },
+    `${nameOf(move)} would move from ${move.from.join()} to ${move.to.join()}, so ${regression}`,
+    'Start or add a broker in that rack. To give up the rack, set allow.lower.rack.spread=true.',
+  );
+}
+
+/**
+ * Adds a warning if a demoted broker would keep some leaders.
+ *
+ * @throws RebalanceError if no move helps. Users take a proposal without moves as proof that a broker leads nothing.
+ */
+function* checkDemotion(snapshot: ClusterSnapshot, proposal: Proposal): Steps<Proposal> {
+  const { namedBrokers, moves, warnings } = proposal;
+  const stillLed = yield* findStillLed(proposal, snapshot);
+  if (stillLed.length === 0) return proposal;
+  const relieved = moves.filter(({ to, leader }) => !namedBrokers.includes(leader) && !namedBrokers.includes(to[0]!));
+  const led = [...new Set(stillLed).difference(new Set(relieved.map(nameOf)))];
+  if (led.length === 0) return proposal;
+
+  const problem = `a demoted broker would still lead ${listed(led, ', ')}`;
+  if (moves.length === 0) throw impossible({ goal: DEMOTION, brokerId: namedBrokers[0] }, problem, DEMOTION_ADVICE);
+  return { ...proposal, warnings: [...warnings, `The execution will fail, because ${problem}. ${DEMOTION_ADVICE}`] };
 }
 
 /**
@@ -155,6 +223,7 @@ function* optimize(
   const plan = yield* buildGoalPlan(model, request, settings, matching);
   yield* evacuateDisks(model);
   yield* search(model, plan);
+  if (request.operation.kind !== 'undo') yield* relieveDemoted(model);
 
   const reports: GoalReport[] = [];
   for (const ranked of plan.goals) {
@@ -162,12 +231,22 @@ function* optimize(
     const after = yield* evaluateGoal(model, goal);
     if (after.worst !== undefined && isHard && plan.isOptimized(ranked)) {
       const { brokerId, text } = after.worst;
-      throw impossible({ goal: name, brokerId: brokerId === NO_BROKER ? undefined : brokerId }, text, goal.advice);
+      throw impossible(
+        { goal: name, brokerId: brokerId === NO_BROKER ? undefined : brokerId },
+        text,
+        goal.advice + describeRemoved(model, request),
+      );
     }
     reports.push({ name, isHard, before: before.goals.get(name)!, after });
   }
 
   return reports;
+}
+
+/** Explains why a live broker takes no replicas, because that can be the reason for a rejection. */
+function describeRemoved({ brokers }: ClusterModel, { removedBrokers = [] }: RebalanceRequest): string {
+  const unused = brokers.find(({ state, isFrozen }) => isFrozen && state.isAlive && removedBrokers.includes(state.id));
+  return unused === undefined ? '' : ` Broker ${unused.state.id} was removed earlier; add it to use it again.`;
 }
 
 /** Returns the reason to show for changes that come from the operation itself, and not from the search. */
@@ -177,7 +256,26 @@ function reasonOf({ kind }: Operation): Reason {
   return { goal: EVACUATION, text: 'the replication factor is lowered' };
 }
 
-function describeRequest(model: ClusterModel, operation: Operation, options: OptimizationOptions) {
+function describeRequest(model: ClusterModel, inputs: ProposalInputs, options: OptimizationOptions) {
+  const { snapshot, request, settings, matching } = inputs;
+  const { operation } = request;
+  const factors = (operation.kind === 'change-replication-factor' ? operation.changes : []).flatMap(
+    ({ topics, factor }) => {
+      const names = matching(topics);
+      return snapshot.topics.filter(({ name }) => names.has(name)).map(({ id }) => [id, factor]);
+    },
+  );
+
+  const isSpared = (state: PartitionState): boolean =>
+    options.pinned.has(state) && (options.demoting.has(state.leader) || options.demoting.has(state.replicas[0]!));
+  const spared = (options.pinned.size === 0 ? [] : snapshot.topics).flatMap(({ name, partitions }) =>
+    partitions.filter(isSpared).map(({ partition }) => `${name}-${partition}`),
+  );
+
+  const limits = ([...ADJUSTABLE, 'allowsLowerRackSpread'] as const).map((name) => [
+    executionSettings[name].kafkaName,
+    String(settings[name]),
+  ]);
   const disks = model.disks
     .filter(({ isLeaving }) => isLeaving)
     .map(({ broker, state }) => ({ brokerId: model.brokers[broker]!.state.id, path: state.path }));
@@ -185,6 +283,9 @@ function describeRequest(model: ClusterModel, operation: Operation, options: Opt
     operation: operation.kind,
     namedBrokers: 'brokers' in operation ? operation.brokers : [],
     emptied: [...[...options.leaving].map((brokerId) => ({ brokerId })), ...disks],
+    replicationFactors: Object.fromEntries(factors),
+    sparedPartitions: spared,
+    settings: Object.fromEntries(limits),
     excludedTopics: [...options.excludedTopics],
     excludedBrokers: [...options.excluded],
     demotedBrokers: [...options.demoted],

@@ -1,13 +1,23 @@
 /** Computes the goal states, broker loads, totals and warnings that a proposal reports. */
-import { listed, type Steps } from '@skarab/base';
+import { getOrInsert, listed, type Steps } from '@skarab/base';
 import { type ClusterSnapshot, isEstimated, NO_BROKER } from '../cluster/snapshot.ts';
+import { Bandwidth, demandsOf, HEADROOM, keyOf, NO_FOREIGN_RATES } from '../execution/bandwidth.ts';
 import type { ExecutionSettings } from '../execution-settings.ts';
-import { formatCount } from '../format.ts';
+import { formatCount, formatRate } from '../format.ts';
 import type { Goal, Problem } from '../goals/goal.ts';
 import type { Broker } from '../model/brokers.ts';
 import type { ClusterModel } from '../model/model.ts';
 import { Resource, WHOLE_CPU } from '../model/resources.ts';
-import type { BrokerLoad, BrokerReport, GoalState, Move, Proposal, Totals } from './proposal.ts';
+import {
+  type BrokerLoad,
+  type BrokerReport,
+  type GoalState,
+  type Move,
+  nameOf,
+  type Proposal,
+  type Totals,
+} from './proposal.ts';
+import type { RebalanceRequest } from './request.ts';
 
 const CHECKS_PER_STEP = 64;
 /**
@@ -45,7 +55,7 @@ export function loadOf(model: ClusterModel, broker: number): BrokerLoad {
 }
 
 export function buildBrokerReport({ state }: Broker, before: BrokerLoad, after: BrokerLoad): BrokerReport {
-  const { id, host, rack, isAlive, counters, latencyMs, disks } = state;
+  const { id, host, rack, isAlive, counters, latencyMs, disks, networkIn, networkOut } = state;
   return {
     id,
     host,
@@ -54,6 +64,8 @@ export function buildBrokerReport({ state }: Broker, before: BrokerLoad, after: 
     isEstimated: counters === undefined,
     latencyMs,
     diskCapacity: disks.reduce((sum, { totalBytes }) => sum + totalBytes, 0),
+    networkIn,
+    networkOut,
     hasFailedDisk: disks.some(({ isOnline }) => !isOnline),
     before,
     after,
@@ -67,13 +79,15 @@ export function loadSourceOf(snapshot: ClusterSnapshot): Proposal['load'] {
 
 /**
  * Counts the moves and estimates the execution time. The broker that has the most bytes to send, receive or copy
- * determines that time.
+ * determines that time. The producers use up a part of its throttle.
  */
 export function* computeTotals(moves: readonly Move[], settings: ExecutionSettings): Steps<Totals> {
   const totals = { replicaMoves: 0, replicaBytes: 0, diskMoves: 0, diskBytes: 0, leaderMoves: 0, estimatedMs: 0 };
+  const spareRates = yield* computeSpareRates(moves, settings);
   const busyMs = new Map<string, number>();
   const spend = (who: string, size: number, atOnce: number): void => {
-    const total = (busyMs.get(who) ?? 0) + (size / settings.maxThrottle) * 1000 + BATCH_MS / atOnce;
+    const total =
+      (busyMs.get(who) ?? 0) + (size / (spareRates.get(who) ?? settings.maxThrottle)) * 1000 + BATCH_MS / atOnce;
     busyMs.set(who, total);
     totals.estimatedMs = Math.max(totals.estimatedMs, Math.ceil(total));
   };
@@ -90,8 +104,8 @@ export function* computeTotals(moves: readonly Move[], settings: ExecutionSettin
       } else {
         totals.replicaMoves++;
         totals.replicaBytes += size;
-        spend(`in ${brokerId}`, size, settings.movesPerBroker);
-        spend(`out ${oldLeader}`, size, settings.movesPerBroker);
+        spend(`follower ${brokerId}`, size, settings.movesPerBroker);
+        spend(`leader ${oldLeader}`, size, settings.movesPerBroker);
       }
     }
 
@@ -101,8 +115,53 @@ export function* computeTotals(moves: readonly Move[], settings: ExecutionSettin
   return totals;
 }
 
-export function* collectWarnings(model: ClusterModel): Steps<string[]> {
+/** Estimates how much of each throttle is left for copying old records, keyed by `keyOf`. */
+function* computeSpareRates(
+  moves: readonly Move[],
+  { maxThrottle, movesPerBroker }: ExecutionSettings,
+): Steps<Map<string, number>> {
+  const sums = new Map<string, { count: number; rate: number }>();
+  for (const [index, move] of moves.entries()) {
+    for (const demand of demandsOf(move)) {
+      const sum = getOrInsert(sums, keyOf(demand), () => ({ count: 0, rate: 0 }));
+      sum.count++;
+      sum.rate += demand.rate;
+    }
+    if (index % 512 === 0) yield;
+  }
+
+  return new Map(
+    [...sums].map(([key, { count, rate }]) => {
+      const together = Math.min((rate / count) * Math.min(count, movesPerBroker), maxThrottle / HEADROOM);
+      return [key, Math.max(maxThrottle - Math.max(together, rate / count), maxThrottle / 100)];
+    }),
+  );
+}
+
+/** Returns a warning if some moves could never catch up with their producers. */
+export function warnOfThrottle(moves: readonly Move[], { maxThrottle }: ExecutionSettings): string[] {
+  const bandwidth = new Bandwidth(maxThrottle, NO_FOREIGN_RATES);
+  const stuck = moves.filter((move) => move.bytesIn > 0 && bandwidth.findTooLow(demandsOf(move)) !== undefined);
+  if (stuck.length === 0) return [];
+  const needed = stuck.reduce((most, move) => Math.max(most, demandsOf(move)[0]!.rate), 0) * HEADROOM;
+  return [
+    `The throttle is too low for the new records of ${listed(stuck.map(nameOf), ', ')}. Raise it to ${formatRate(needed)}.`,
+  ];
+}
+
+export function* collectWarnings(
+  model: ClusterModel,
+  { removedBrokers, demotedBrokers }: RebalanceRequest,
+): Steps<string[]> {
   const warnings: string[] = [];
+  for (const { state, isFrozen, isMember, canLead } of model.brokers) {
+    const advice = `To use it again, add it: skarab rebalance add ${state.id}`;
+    if (isFrozen && state.isAlive && removedBrokers?.includes(state.id))
+      warnings.push(`Broker ${state.id} was removed earlier, so it gets no replicas. ${advice}`);
+    if (isMember && !canLead && demotedBrokers?.includes(state.id))
+      warnings.push(`Broker ${state.id} was demoted earlier, so it gets no leaders. ${advice}`);
+  }
+
   for (const { state, isFrozen, index } of model.brokers) {
     const { id, isAlive, disks, unknownReplicas = 0 } = state;
     if (isFrozen && !isAlive && model.load(index, Resource.REPLICAS) > 0)

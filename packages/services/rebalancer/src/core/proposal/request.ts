@@ -60,9 +60,9 @@ export interface RebalanceRequest {
   readonly excludedTopics?: string | undefined;
   /** Brokers that neither gain nor lose replicas and leaders. */
   readonly excludedBrokers?: readonly number[] | undefined;
-  /** Brokers that an earlier execution has removed. They are treated as excluded, but need not exist any more. */
+  /** Brokers that are treated as excluded, but need not exist. Default: those that earlier executions have removed. */
   readonly removedBrokers?: readonly number[] | undefined;
-  /** Brokers that gain no leaders. */
+  /** Brokers that gain no leaders. Default: those that earlier executions have demoted. */
   readonly demotedBrokers?: readonly number[] | undefined;
   /** The only brokers that may gain replicas. Default: all. */
   readonly destinations?: readonly number[] | undefined;

@@ -27,6 +27,8 @@ export interface GoalPlan {
    */
   readonly isOptimized: (goal: RankedGoal) => boolean;
   readonly scope: Scope;
+  /** Goals that no action may make worse, although they are neither optimized nor reported. */
+  readonly guards?: readonly RankedGoal[];
 }
 
 const CHECKS_PER_STEP = 64;
@@ -39,15 +41,16 @@ const MIN_GAIN_FRACTION = 0.25;
 const isBrokerGoal = (ranked: RankedGoal): ranked is RankedGoal<BrokerGoal> => ranked.goal.level === 'brokers';
 const isDiskGoal = (ranked: RankedGoal): ranked is RankedGoal<DiskGoal> => ranked.goal.level === 'disks';
 
-export function* search(model: ClusterModel, { goals, isOptimized, scope }: GoalPlan): Steps<void> {
+export function* search(model: ClusterModel, { goals, isOptimized, scope, guards = [] }: GoalPlan): Steps<void> {
   const brokerGoals = goals.filter(isBrokerGoal);
+  const guarded = [...guards.filter(isBrokerGoal), ...brokerGoals];
   const diskGoals = goals.filter(isDiskGoal);
   const allBounds = brokerGoals.flatMap(({ goal: { bounds } }) => (bounds?.isAroundMean ? [bounds] : []));
   const finder = new ActionFinder(model, new BalanceScorer(model, allBounds));
   for (let hasChanged = true; hasChanged; ) {
     hasChanged = false;
     for (const ranked of brokerGoals.filter(isOptimized))
-      if (yield* improve(model, finder, ranked, brokerGoals, scope)) hasChanged = true;
+      if (yield* improve(model, finder, ranked, guarded, scope)) hasChanged = true;
     for (const [rank, ranked] of diskGoals.entries()) {
       const protectedGoals = diskGoals.slice(0, rank).map(({ goal }) => goal);
       if (isOptimized(ranked) && (yield* improveDisks(model, ranked, protectedGoals))) hasChanged = true;

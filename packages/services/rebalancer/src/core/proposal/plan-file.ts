@@ -1,0 +1,85 @@
+/** Reads a saved proposal. People can edit the file, so everything that an execution relies on is validated. */
+import * as v from 'valibot';
+import { invalidRequest } from '../rebalance-error.ts';
+import { addedBy, type Move, nameOf, type Proposal } from './proposal.ts';
+
+const WHOLE = v.pipe(v.number(), v.integer(), v.minValue(0));
+const AMOUNT = v.pipe(v.number(), v.minValue(0));
+const IDS = v.array(WHOLE);
+const NAMES = v.array(v.string());
+const DISKS = v.array(v.object({ brokerId: WHOLE, path: v.string() }));
+const REPLICAS = v.pipe(
+  IDS,
+  v.check((ids) => ids.length > 0 && new Set(ids).size === ids.length, 'expected different broker IDs'),
+);
+const NUMBERS = v.record(v.string(), v.number());
+const GOAL_STATE = v.object({ problems: WHOLE });
+
+const PLAN = v.object({
+  operation: v.string(),
+  namedBrokers: IDS,
+  emptied: v.array(v.object({ brokerId: WHOLE, path: v.optional(v.string()) })),
+  replicationFactors: NUMBERS,
+  sparedPartitions: NAMES,
+  preconditions: v.object({
+    clusterId: v.string(),
+    liveBrokers: v.record(v.string(), v.nullable(v.string())),
+    removedBrokers: IDS,
+    demotedBrokers: IDS,
+    assignments: v.record(v.string(), v.tuple([WHOLE, WHOLE])),
+  }),
+  settings: v.record(v.string(), v.string()),
+  moves: v.array(
+    v.object({
+      topic: v.string(),
+      topicId: v.string(),
+      partition: WHOLE,
+      from: REPLICAS,
+      to: REPLICAS,
+      oldLeader: v.number(),
+      leader: v.number(),
+      copies: DISKS,
+      drops: DISKS,
+      size: AMOUNT,
+      bytesIn: AMOUNT,
+      reasons: v.array(v.object({ text: v.string() })),
+    }),
+  ),
+  totals: NUMBERS,
+  goals: v.array(v.object({ name: v.string(), before: GOAL_STATE, after: GOAL_STATE })),
+  brokers: v.array(
+    v.object({ id: WHOLE, host: v.string(), rack: v.nullable(v.string()), before: NUMBERS, after: NUMBERS }),
+  ),
+  load: v.picklist(['measured', 'estimated', 'none']),
+  excludedTopics: NAMES,
+  excludedBrokers: IDS,
+  demotedBrokers: IDS,
+  warnings: NAMES,
+});
+
+/** @throws RebalanceError if the JSON is no valid proposal. */
+export function parsePlan(json: string): Proposal {
+  const reject = (problem: string): never => {
+    throw invalidRequest(`The file is not a valid plan: ${problem}. Save a new one with --save`);
+  };
+
+  const { issues } = v.safeParse(v.pipe(v.string(), v.parseJson(), PLAN), json, { abortEarly: true });
+  if (issues !== undefined) reject(`${v.getDotPath(issues[0]) ?? 'its content'}: ${issues[0].message}`);
+
+  const proposal: Proposal = JSON.parse(json);
+  const names = new Set<string>();
+  for (const move of proposal.moves) {
+    const problem = names.has(nameOf(move)) ? 'is listed twice' : findContradiction(move);
+    if (problem !== undefined) reject(`${nameOf(move)} ${problem}`);
+    names.add(nameOf(move));
+  }
+  return proposal;
+}
+
+function findContradiction(move: Move): string | undefined {
+  const { to, copies, leader, oldLeader } = move;
+  const receivers = copies.map(({ brokerId }) => brokerId);
+  if (addedBy(move).some((id) => !receivers.includes(id)) || receivers.some((id) => !to.includes(id)))
+    return 'has copies that do not match its new replicas';
+  return leader === oldLeader || leader === to[0] ? undefined : 'has a new leader that is not its first replica';
+}
