@@ -25,19 +25,24 @@ test('the console shows the proposal of the rebalancer, starts its moves, shows 
   const properties = { 'read.only': 'false', 'rebalancer.url': rebalancer.url };
   await using server = await startConsole(cluster.bootstrapServers, properties);
   const visitor = new Visitor(server);
-  await visitor.until<RebalanceProposal>('rebalance/proposal', ({ replicaMoves, brokers }) => {
+  let reviewed: string | undefined;
+  await visitor.until<RebalanceProposal>('rebalance/proposal', ({ id, replicaMoves, brokers }) => {
+    reviewed = id;
     const { before, after } = brokers.find(({ id }) => id === 2)!.replicas;
     assert.ok(replicaMoves > 0 && after > before);
   });
 
   // No new replica can catch up, so the moves stay in progress.
   cluster.faults.fail('AlterPartition', 'OPERATION_NOT_ATTEMPTED', Number.POSITIVE_INFINITY);
-  await visitor.call('POST', 'rebalance');
+  await visitor.call('POST', `rebalance?proposal=${reviewed}`);
   await visitor.until<RebalanceProgress>('rebalance', ({ isRunning, moves, finishedMoves }) =>
     assert.ok(isRunning && moves > finishedMoves),
   );
   await visitor.call('DELETE', 'rebalance');
   await visitor.until<RebalanceProgress>('rebalance', ({ isRunning }) => assert.ok(!isRunning));
+
+  await admin.deleteTopics('orders');
+  await assert.rejects(visitor.call('POST', `rebalance?proposal=${reviewed}`), /stale/);
 });
 
 test('the console says how much of a tiered topic is only in the object store, and searches these records', async () => {

@@ -17,7 +17,8 @@ const LOADS = [
   ['leaders', 'Leaders', count],
 ] as const;
 
-const send = (method: string, outcome: string) => () => request(method, urlOf(['rebalance'])).then(() => outcome);
+const send = (method: string, outcome: string, proposal?: string) => () =>
+  request(method, urlOf(['rebalance'], { proposal })).then(() => outcome);
 
 /** Bar charts of each broker's load, now and after the proposed moves. */
 const LoadCharts = ({ brokers }: Pick<RebalanceProposal, 'brokers'>) => (
@@ -48,7 +49,7 @@ const LoadCharts = ({ brokers }: Pick<RebalanceProposal, 'brokers'>) => (
 );
 
 function Proposal({ proposal, isAllowed }: { readonly proposal: RebalanceProposal; readonly isAllowed: boolean }) {
-  const { replicaMoves, leaderMoves, bytesToMove, balance, goals, brokers } = proposal;
+  const { id, replicaMoves, leaderMoves, bytesToMove, balance, goals, brokers } = proposal;
   const hasMoves = replicaMoves + leaderMoves > 0;
   const moves = [
     ...(replicaMoves > 0 ? [`${counted(replicaMoves, 'replica')} with ${size(bytesToMove)}`] : []),
@@ -66,8 +67,8 @@ function Proposal({ proposal, isAllowed }: { readonly proposal: RebalanceProposa
             title="Start the rebalance?"
             look="primary"
             isAllowed={isAllowed && hasMoves}
-            run={send('POST', 'The rebalance has started.')}
-            effect={`This moves about ${moves}. The plan is computed again from the current load. Copying uses network and disk bandwidth, and you can stop it at any time.`}
+            run={send('POST', 'The rebalance has started.', id)}
+            effect={`This moves ${moves}. ${id ? 'Nothing moves if the cluster has changed since this proposal.' : 'The plan is computed again from the current load.'} Copying uses network and disk bandwidth, and you can stop it at any time.`}
           />
         </div>
       </div>

@@ -78,6 +78,8 @@ export interface PluginSetting {
  * `POST C/rebalance` starts a rebalance, and `DELETE` stops it.
  */
 export interface RebalanceProposal {
+  /** Pass it as `proposal` to execute exactly these moves. Undefined with Cruise Control, which computes new ones. */
+  readonly id?: string | undefined;
   readonly replicaMoves: number;
   readonly leaderMoves: number;
   readonly bytesToMove: number;

@@ -4,11 +4,14 @@
  */
 import { json, type Route } from '@skarab/http';
 import { asIs } from '@skarab/http/api';
+import * as v from 'valibot';
 import type { RebalanceProgress, RebalanceProposal } from '../api/services.ts';
 import { ConsoleError } from '../host/console-error.ts';
 import { type Api, type RequestContext, typed } from './api.ts';
 
 const MIB = 1 << 20;
+/** The rebalancer holds each request for ten seconds by default. */
+const MAX_POLLS = 5;
 
 interface Load {
   readonly brokers: readonly {
@@ -19,6 +22,8 @@ interface Load {
   }[];
 }
 interface Optimization {
+  /** Cruise Control has no such field. */
+  readonly proposalId?: string;
   readonly summary: Readonly<
     Record<
       'numReplicaMovements' | 'numLeaderMovements' | 'dataToMoveMB' | `onDemandBalancednessScore${'Before' | 'After'}`,
@@ -49,6 +54,7 @@ async function call<Result>({ cluster, view }: RequestContext, method: string, e
 }
 
 function proposalOf({
+  proposalId,
   summary,
   goalSummary,
   loadBeforeOptimization,
@@ -64,6 +70,7 @@ function proposalOf({
   });
 
   return {
+    id: proposalId,
     replicaMoves: summary.numReplicaMovements,
     leaderMoves: summary.numLeaderMovements,
     bytesToMove: summary.dataToMoveMB * MIB,
@@ -109,9 +116,21 @@ export function rebalanceRoutes({ route }: Api): Route[] {
         };
       },
     ),
-    route('POST /rebalance', 'Starts a rebalance', {}, async (context) => {
-      await context.change(undefined, () => call(context, 'POST', 'rebalance?dryrun=false&'));
-    }),
+    route(
+      'POST /rebalance',
+      'Starts a rebalance',
+      { query: { proposal: v.optional(v.string()) } },
+      async (context, { query }) => {
+        const reviewed = query.proposal === undefined ? '' : `proposal_id=${encodeURIComponent(query.proposal)}&`;
+        await context.change(undefined, async () => {
+          // Wait for the task's result, because the rebalancer may still reject the proposal as stale.
+          const start = (task?: string) => call(context, 'POST', `rebalance?dryrun=false&${reviewed}`, task);
+          let response = await start();
+          for (let poll = 0; response.status === 202 && poll < MAX_POLLS; poll++)
+            response = await start(String(response.headers['user-task-id']));
+        });
+      },
+    ),
     route('DELETE /rebalance', 'Stops a rebalance', {}, async (context) => {
       await context.change(undefined, () => call(context, 'POST', 'stop_proposal_execution?'));
     }),
