@@ -40,6 +40,21 @@ test('nothing moves before the approval; then the broker is emptied', async (t) 
   assert.notEqual((await view.reaches(REBALANCE, 'r', /^ProposalReady/)).status?.sessionId, status?.sessionId);
 });
 
+test('an approval does not count for a proposal that has become stale', async (t) => {
+  const view = await start(t);
+  await view.admin.createTopics({ name: 'changing', assignment: [[3], [1]] });
+  view.put(REBALANCE, 'r', { mode: 'remove-brokers', brokers: [3] });
+  const { status } = await view.reaches(REBALANCE, 'r', /^ProposalReady/);
+  await view.admin.alterPartitionReassignments({ topic: 'changing', partition: 1, replicas: [2] });
+
+  view.annotate(REBALANCE, 'r', { [COMMAND]: 'approve' });
+  const isRenewed = () => ![undefined, status?.sessionId].includes(view.find(REBALANCE, 'r')?.status?.sessionId);
+  await until(isRenewed, 'a new proposal');
+  await view.reaches(REBALANCE, 'r', /^ProposalReady/);
+  assert.deepEqual(await replicasOf(view, 'changing'), [3]);
+  await view.admin.deleteTopics('changing');
+});
+
 test('a wrong request is NotReady with the reason, and a template does nothing', async (t) => {
   const view = await start(t);
   view.put(
@@ -90,6 +105,11 @@ test('a throttled move keeps its throttles and a Ready topic, survives a restart
 
 test('a new number of replicas is reached by the rebalancer', async (t) => {
   const view = await start(t);
+  // The earlier tests have removed broker 3.
+  const annotations = { 'strimzi.io/rebalance-auto-approval': 'true' };
+  view.put(REBALANCE, 'r', { mode: 'add-brokers', brokers: [3] }, { annotations });
+  await view.reaches(REBALANCE, 'r');
+
   view.put(TOPIC, 'a.b', { replicas: 1 });
   await view.reaches(TOPIC, 'a.b');
   await cluster.produce('a.b', ['a']);

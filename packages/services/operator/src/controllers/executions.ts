@@ -2,7 +2,7 @@
  * Executes rebalance proposals on behalf of KafkaRebalance and KafkaTopic resources. A cluster runs one execution at a
  * time, and stores its progress in a topic.
  */
-import type { ExecutionStatus, RebalanceRequest, Rebalancer } from '@skarab/rebalancer/engine';
+import type { ExecutionStatus, Proposal, RebalanceRequest, Rebalancer } from '@skarab/rebalancer/engine';
 import { InvalidResourceError } from '../core/conditions.ts';
 import type { KubeObject } from '../core/objects.ts';
 import type { ClusterConnection } from '../host/cluster-connection.ts';
@@ -41,8 +41,10 @@ export async function computeProposal(connection: ClusterConnection, request: Re
 }
 
 /**
- * Computes a proposal and starts executing it, unless another execution is in progress or no replica has to move.
+ * Computes a proposal and starts executing it, unless another execution is in progress or it would change nothing.
+ * `approved` are the preconditions of the proposal that a user has seen.
  *
+ * @throws RebalanceError STALE if they no longer hold.
  * @throws the errors of `computeProposal`.
  */
 export async function startExecution(
@@ -51,13 +53,14 @@ export async function startExecution(
   id: string,
   request: RebalanceRequest,
   settings?: Limits,
+  approved?: Proposal['preconditions'],
 ): Promise<'started' | 'busy' | 'needless'> {
   if ((await followExecution(connection))?.isOpen) return 'busy';
   const proposal = await computeProposal(connection, request, settings);
-  if (proposal.moves.length === 0) return 'needless';
+  if (!(await import('@skarab/rebalancer/engine')).hasEffect(proposal)) return 'needless';
   const origin = { client: 'skarab-operator', reason: `${kind} ${metadata.name}` };
   const running = await (await connection.rebalancer())
-    .execute(proposal, { id, origin, settings })
+    .execute({ ...proposal, preconditions: approved ?? proposal.preconditions }, { id, origin, settings })
     .catch(ignoring('BUSY'));
   // The failure can be ignored here: the execution stays open, and `followExecution` resumes it.
   running?.ended.catch(() => {});

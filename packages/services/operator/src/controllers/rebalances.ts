@@ -7,7 +7,7 @@ import { InvalidResourceError, type Notice, notReady } from '../core/conditions.
 import { CONFIG_MAP } from '../core/kinds.ts';
 import { isAnnotated, type StringMap } from '../core/objects.ts';
 import { COMMAND, decideRebalance, type State, stateOf } from '../core/rebalance/decide.ts';
-import { progressReport, proposalReport } from '../core/rebalance/reports.ts';
+import { preconditionsIn, progressReport, proposalReport } from '../core/rebalance/reports.ts';
 import { buildRebalanceRequest, limitsOf } from '../core/rebalance/request.ts';
 import { REBALANCE, REBALANCE_FIELDS, type RebalanceResource } from '../core/rebalance/resource.ts';
 import type { ClusterConnection } from '../host/cluster-connection.ts';
@@ -91,7 +91,7 @@ async function advance(
     case 'propose':
       return propose(resource, connection, context);
     case 'start':
-      return start(resource, connection);
+      return start(resource, connection, context);
     case 'follow':
       return { ...inState('Rebalancing'), requeueAfterMs: CHECK_MS };
     case 'stop':
@@ -125,17 +125,36 @@ async function propose(
 }
 
 /**
- * Starts an approved rebalance. The moves are computed again, because the cluster may have changed since the proposal.
+ * Starts an approved rebalance. The moves are computed again from the current load. If brokers or assignments have
+ * changed since the proposal, the approval no longer counts, and a new proposal is computed.
  */
-async function start(resource: RebalanceResource, connection: ClusterConnection): Promise<ReconcileResult> {
-  const { spec, status } = resource;
+async function start(
+  resource: RebalanceResource,
+  connection: ClusterConnection,
+  context: ReconcileContext,
+): Promise<ReconcileResult> {
+  const { spec, status, metadata } = resource;
+  const restart = (message: string) => ({
+    ...inState('PendingProposal', { reason: 'StaleProposal', message }),
+    status: {},
+    requeueAfterMs: 0,
+  });
+  const approved = preconditionsIn(context.objects.get(CONFIG_MAP, context.namespace, metadata.name)?.data);
+  if (approved === undefined) return restart('The ConfigMap of the proposal is missing or has been changed.');
+
+  const request = buildRebalanceRequest(spec, (await loadEngine()).STRATEGIES);
   const started = await startExecution(
     connection,
     resource,
     status!.sessionId!,
-    buildRebalanceRequest(spec, (await loadEngine()).STRATEGIES),
+    request,
     limitsOf(spec),
-  );
+    approved,
+  ).catch((error: Error & { code?: string }) => {
+    if (error.code !== 'STALE') throw error;
+    return error;
+  });
+  if (started instanceof Error) return restart(started.message);
   if (started === 'needless') return { ...inState('Ready'), requeueAfterMs: 0 };
   const notice =
     started === 'busy' ? { reason: 'Waiting', message: 'Waiting for another rebalance to finish.' } : undefined;

@@ -3,8 +3,12 @@ import type { ExecutionStatus, Proposal } from '@skarab/rebalancer/engine';
 import type { StringMap } from '../objects.ts';
 
 const MIB = 1 << 20;
+const PRECONDITIONS = 'preconditions.json';
+/** A ConfigMap holds 1 MiB, and each topic takes about 45 bytes. */
+const MAX_TOPICS = 15_000;
 
-export function proposalReport({ brokers, warnings }: Proposal): StringMap {
+export function proposalReport({ brokers, warnings, preconditions }: Proposal): StringMap {
+  const assignments = Object.fromEntries(Object.entries(preconditions.assignments).slice(0, MAX_TOPICS));
   const loads = brokers.map(({ id, before, after }) => {
     const pair = (field: keyof typeof before, unit = 1) => {
       const [from, to] = [before[field] / unit, after[field] / unit];
@@ -25,9 +29,19 @@ export function proposalReport({ brokers, warnings }: Proposal): StringMap {
 
   return {
     'brokerLoad.json': JSON.stringify(Object.fromEntries(loads)),
+    [PRECONDITIONS]: JSON.stringify({ ...preconditions, assignments }),
     warnings: warnings.join('\n'),
     completedByteMovementPercentage: '0',
   };
+}
+
+/** Returns the preconditions that `proposalReport` has stored, or undefined if they are missing or no JSON. */
+export function preconditionsIn(report: StringMap | undefined): Proposal['preconditions'] | undefined {
+  try {
+    return JSON.parse(report?.[PRECONDITIONS] ?? '');
+  } catch {
+    return undefined;
+  }
 }
 
 export function progressReport({ state, leftMs, progress }: ExecutionStatus): StringMap {

@@ -34,8 +34,12 @@ export async function performAction(
     }
     case 'removeVoter':
       return controllers.removeRaftVoter({ nodeId: action.id, directoryId: action.directoryId }, LIMITS);
-    case 'unregister':
-      return admin.unregisterBroker(action.id, LIMITS);
+    case 'unregister': {
+      await admin.unregisterBroker(action.id, LIMITS);
+      // A later node may get the same ID, and must not count as removed.
+      const { executions } = await connection.rebalancer();
+      return executions.forget({ removedBrokers: [action.id], demotedBrokers: [action.id] });
+    }
     case 'elect':
       return admin.electLeaders('PREFERRED', action.partitions, LIMITS);
     case 'upgrade':
