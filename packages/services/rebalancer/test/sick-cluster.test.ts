@@ -308,6 +308,15 @@ test('busy partitions move although the producers speed up and the throttle is l
   }
 });
 
+test('busy partitions move although the network carries less than the throttle', async () => {
+  const world = new World(1);
+  for (const state of world.cluster.partitions)
+    Object.assign(state, { bytesIn: 50_000, size: 1e6, replicas: [0], isr: [0], leader: 0 });
+  world.cluster.efficiency = 0.3;
+  const { state, notes } = await world.finish(world.propose({ kind: 'remove-brokers', brokers: [0] })!);
+  assert.deepEqual([state, notes], ['succeeded', []]);
+});
+
 test('an execution does not succeed if another tool undoes one of its moves before the end', async () => {
   const world = new World(1);
   const proposal = world.propose({ kind: 'rebalance' })!;

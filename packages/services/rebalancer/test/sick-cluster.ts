@@ -43,6 +43,8 @@ export class SickCluster implements ExecutionCluster {
   readonly ballast = new Map<number, number>();
   diskBytes = 1e9;
   lossRate = 0;
+  /** The share of a leader's throttle that its network really carries. */
+  efficiency = 1;
   /** Whether brokers that are down are not listed, as in Kafka 3. */
   hidesDead = false;
   mayStart = true;
@@ -73,7 +75,10 @@ export class SickCluster implements ExecutionCluster {
       const received = moving!.adding.map(
         (id) => this.rateOf(RATES[1]!, id) / copying.filter((other) => other.moving!.adding.includes(id)).length,
       );
-      return Math.min((this.rateOf(RATES[0]!, leader) - toOthers) / sent.length / moving!.adding.length, ...received);
+      return Math.min(
+        (this.rateOf(RATES[0]!, leader) * this.efficiency - toOthers) / sent.length / moving!.adding.length,
+        ...received,
+      );
     });
 
     for (const [index, state] of copying.entries()) {

@@ -3,7 +3,7 @@
  * the old records, and only the rest of the throttle lets it catch up.
  *
  * For example, ten partitions that each get 150 kB/s leave a broker whose throttle is 1 MB/s. Together they would never
- * catch up. So four start, which leaves 400 kB/s for their old records.
+ * catch up. So three start, which leaves 550 kB/s for their old records.
  */
 import { formatRate } from '../format.ts';
 import { addedBy, type Move } from '../proposal/proposal.ts';
@@ -22,7 +22,7 @@ export interface ForeignRates {
 export const NO_FOREIGN_RATES: ForeignRates = { rateOf: () => Number.POSITIVE_INFINITY, isInUse: () => false };
 
 /** A move starts only while the throttle is this multiple of the producers' rate, or if it is the only one. */
-export const HEADROOM = 1.5;
+export const HEADROOM = 2;
 
 export interface Demand {
   readonly side: Side;
@@ -46,9 +46,12 @@ export function demandsOf(move: Move, leader = move.oldLeader, bytesIn = move.by
 export class Bandwidth {
   readonly #maxThrottle: number;
   readonly #foreign: ForeignRates;
+  readonly #reachable: number;
   readonly #used = new Map<string, number>();
 
-  constructor(maxThrottle: number, foreign: ForeignRates) {
+  /** `reachable` is the rate that moves can share, if that has turned out to be less than the throttle. */
+  constructor(maxThrottle: number, foreign: ForeignRates, reachable = Number.POSITIVE_INFINITY) {
+    this.#reachable = reachable;
     this.#maxThrottle = maxThrottle;
     this.#foreign = foreign;
   }
@@ -66,7 +69,8 @@ export class Bandwidth {
   fits(demands: readonly Demand[], headroom = HEADROOM): boolean {
     return demands.every((demand) => {
       const used = this.#usedOf(demand);
-      return used === 0 || demand.rate === 0 || (used + demand.rate) * headroom <= this.#limitOf(demand);
+      const limit = Math.min(this.#limitOf(demand), this.#reachable);
+      return used === 0 || demand.rate === 0 || (used + demand.rate) * headroom <= limit;
     });
   }
 

@@ -105,6 +105,7 @@ interface StepContext {
   readonly step: ExecutionStep;
   readonly nowMs: number;
   readonly isStalled: boolean;
+  readonly isOutrun: boolean;
 }
 
 /** How many upcoming moves each snapshot covers, in addition to the maximum number in flight. */
@@ -112,7 +113,7 @@ const LOOKAHEAD = 1000;
 /** How long the metadata of a broker may lag behind the controller. */
 const STALE_METADATA_MS = 5000;
 /** A move in flight is starved below this headroom. It is less than a start needs, so that moves do not flap. */
-const STARVING_HEADROOM = 1.15;
+const STARVING_HEADROOM = 1.3;
 const MAX_NOTES = 100;
 const MOVES_PER_STEP = 128;
 
@@ -132,6 +133,9 @@ export class Execution {
   #inFlightBytes = 0;
   #inFlight = 0;
   #progressMs: number;
+  /** The rate that busy moves can really share. A slow network or disk can make it less than the throttle. */
+  #reachableRate = Number.POSITIVE_INFINITY;
+  #producerRate = 0;
   #isStopping = false;
   /**
    * Whether the next step checks all moves. The first step does, because a previous rebalancer may have started any of
@@ -204,8 +208,12 @@ export class Execution {
     }
 
     const isStalled = nowMs - this.#progressMs >= this.limits.stallMs;
-    const admission = new MoveAdmission(view, this.limits, foreign);
-    const context: StepContext = { view, admission, step, nowMs, isStalled };
+    // If the producers outrun the moves although the throttle should suffice, try half as many moves.
+    const isOutrun =
+      nowMs - this.#progressMs >= this.limits.stallMs / 3 && this.#producerRate * 20 >= this.limits.maxThrottle;
+    if (isOutrun) this.#reachableRate = Math.min(this.#reachableRate, this.#producerRate * 0.75);
+    const admission = new MoveAdmission(view, this.limits, foreign, this.#reachableRate);
+    const context: StepContext = { view, admission, step, nowMs, isStalled, isOutrun };
     this.blocked = undefined;
     this.#watchesAll = false;
     this.#inFlight = 0;
@@ -224,6 +232,7 @@ export class Execution {
 
     if (isStalled) this.#progressMs = nowMs;
     step.producerRate = admission.bandwidth.highestUse;
+    this.#producerRate = step.producerRate;
     return step;
   }
 
@@ -321,7 +330,9 @@ export class Execution {
     const failure = this.#lastingOutage(move, context) ?? admission.findOverfullDisk(move) ?? stall;
 
     // If the producers' rate has risen or the throttle was lowered, take some moves back, so that the others can end.
-    const isDeferred = nowMs - (moveState.starvedSinceMs ?? nowMs) >= this.limits.stallMs / 4;
+    const { starvedSinceMs } = moveState;
+    const isDeferred =
+      starvedSinceMs !== undefined && (context.isOutrun || nowMs - starvedSinceMs >= this.limits.stallMs / 4);
     if (failure === undefined && !isDeferred && !this.#isStopping) return;
     if (failure !== undefined) moveState.failure = failure;
     moveState.isDeferred = isDeferred;
@@ -409,6 +420,7 @@ export class Execution {
   #settle(move: Move, outcome: MoveResult, note?: string): void {
     if (!this.#open.delete(move)) return;
     this.#counts[outcome]++;
+    if (outcome === 'done') this.#reachableRate *= 1.25;
     if (outcome === 'done') this.#settledBytes += bytesOf(move);
     else this.#bytes -= bytesOf(move);
     if (note !== undefined && this.notes.length < MAX_NOTES) this.notes.push(`${nameOf(move)} was not moved: ${note}.`);

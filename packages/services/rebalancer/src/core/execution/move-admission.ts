@@ -31,8 +31,8 @@ export class MoveAdmission {
    */
   readonly #promised = new Map<string, number>();
 
-  constructor(view: ClusterView, limits: ExecutionLimits, foreign: ForeignRates) {
-    this.bandwidth = new Bandwidth(limits.maxThrottle, foreign);
+  constructor(view: ClusterView, limits: ExecutionLimits, foreign: ForeignRates, reachableRate: number) {
+    this.bandwidth = new Bandwidth(limits.maxThrottle, foreign, reachableRate);
     this.#view = view;
     this.#limits = limits;
   }

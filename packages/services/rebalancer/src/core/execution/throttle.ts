@@ -15,7 +15,7 @@ import type { BrokerState } from '../cluster/snapshot.ts';
 import type { ExecutionSettings } from '../execution-settings.ts';
 import { formatRate } from '../format.ts';
 import { addedBy, type BrokerReport, type Move } from '../proposal/proposal.ts';
-import { demandsOf, type ForeignRates, HEADROOM } from './bandwidth.ts';
+import { demandsOf, type ForeignRates } from './bandwidth.ts';
 
 export const RATES = [
   'leader.replication.throttled.rate',
@@ -27,6 +27,8 @@ const FOLLOWER_REPLICAS = 'follower.replication.throttled.replicas';
 export const LISTS = [LEADER_REPLICAS, FOLLOWER_REPLICAS];
 
 const GROWTH = 1.25;
+/** The throttle is at least this multiple of the producers' rate. Otherwise a new replica would never catch up. */
+const MIN_HEADROOM = 1.5;
 
 export const initialThrottle = ({ maxThrottle }: ExecutionSettings): number => Math.ceil(maxThrottle / 2);
 
@@ -55,7 +57,7 @@ export class ThrottleRate {
     if (nowMs - this.#changedMs < checkIntervalMs) return;
     this.#changedMs = nowMs;
     const isSlow = brokers.some(({ id, latencyMs = 0 }) => latencyMs > (this.#limitsMs.get(id) ?? Infinity));
-    const wanted = Math.max(this.value * (isSlow ? 0.5 : GROWTH), minThrottle, producerRate * HEADROOM);
+    const wanted = Math.max(this.value * (isSlow ? 0.5 : GROWTH), minThrottle, producerRate * MIN_HEADROOM);
     this.value = Math.ceil(Math.min(wanted, maxThrottle));
   }
 }

@@ -138,9 +138,9 @@ test("the estimate includes the producers' traffic, and a throttle below that tr
   const rates = { bytesIn: 150_000, bytesOut: 0, appends: 0, records: 0 };
   const cluster = smallCluster(times(2, { disks: [1e12] }), times(10, { replicas: [1], size: 1e6, rates }));
   const proposeWith = (maxThrottle: number) => proposeNow(cluster, remove(1), { maxThrottle });
-  assert.ok(proposeWith(1e6).totals.estimatedMs > 25_000);
+  assert.ok(proposeWith(1e6).totals.estimatedMs > 20_000);
   assert.deepEqual(proposeWith(1e6).warnings, []);
-  assert.match(proposeWith(1e5).warnings.join(), /throttle is too low.*Raise it to 220 KiB\/s/);
+  assert.match(proposeWith(1e5).warnings.join(), /throttle is too low.*Raise it to 293 KiB\/s/);
 });
 
 test("plans for a peak that has passed, within each broker's own network capacity, until the peak is forgotten", () => {
