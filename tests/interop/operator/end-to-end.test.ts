@@ -32,6 +32,8 @@ test('the operator on Kubernetes', { timeout: 1_700_000 }, async (t) => {
     assert.deepEqual(await Promise.all(answers), ['no', 'yes', 'no']);
   });
 
+  const readySince = () => cluster.read('kafka/shop', '.status.conditions[?(@.type=="Ready")].lastTransitionTime');
+  const firstReady = await readySince();
   const { failures, pauseMs } = await cluster.underLoad(async () => {
     await t.test('a new configuration and new keys of both CAs restart no pod, and fail no client', async () => {
       const before = await uids();
@@ -78,6 +80,10 @@ test('the operator on Kubernetes', { timeout: 1_700_000 }, async (t) => {
       assert.doesNotMatch(await cluster.tool('metadata-quorum', 'describe --status'), /CurrentVoters:.*"id": 3/);
       assert.equal((await uids()).length, 3);
     });
+  });
+
+  await t.test('the Kafka has been Ready all the time', async () => {
+    assert.equal(await readySince(), firstReady, await kubernetes.kubectl('events', '--for=kafka/shop'));
   });
 
   await t.test('no write has failed, and every acknowledged record is there', async () => {

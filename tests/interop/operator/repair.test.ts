@@ -67,18 +67,37 @@ test('the operator repairs and recovers a cluster', { timeout: 1_700_000 }, asyn
   });
 
   await t.test('a field that only v1beta2 shows is rejected', async (t) => {
-    const crd = 'crd/kafkatopics.kafka.strimzi.io';
-    const kafkaCrd = 'crd/kafkas.kafka.strimzi.io';
     const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
-    for (const name of [crd, kafkaCrd]) {
-      const [current] = (await get(name)).spec.versions;
-      const legacy = { name: 'v1beta2', served: true, storage: name === crd, schema, subresources: { status: {} } };
-      await patch(name, { spec: { versions: [{ ...current, storage: !legacy.storage }, legacy] } });
-      t.after(async () => {
-        await kubernetes.kubectl('delete', 'kafkatopics', '--all');
-        await patch(name, { spec: { versions: [current, { ...legacy, storage: false, served: false }] } });
-      });
-    }
+    const value = { name: 'v1beta2', served: true, storage: false, schema, subresources: { status: {} } };
+    const change = (plural: string, ...operations: object[]) =>
+      kubernetes.kubectl(
+        'patch',
+        `crd/${plural}.kafka.strimzi.io`,
+        '--type=json',
+        `--patch=${JSON.stringify(operations)}`,
+      );
+    const storeIn = (index: number) =>
+      change(
+        'kafkatopics',
+        ...[0, 1].map((one) => ({ op: 'replace', path: `/spec/versions/${one}/storage`, value: one === index })),
+      );
+
+    // As with the CRDs of Strimzi 0.49 to 0.51, objects are stored as v1beta2.
+    for (const plural of ['kafkas', 'kafkatopics'])
+      await change(plural, { op: 'add', path: '/spec/versions/1', value });
+    await storeIn(1);
+    t.after(async () => {
+      await kubernetes.kubectl('delete', 'kafkatopics', '--all');
+      await storeIn(0);
+      await kubernetes.kubectl(
+        'patch',
+        'crd/kafkatopics.kafka.strimzi.io',
+        '--subresource=status',
+        '--type=merge',
+        '--patch={"status":{"storedVersions":["v1"]}}',
+      );
+      for (const plural of ['kafkas', 'kafkatopics']) await change(plural, { op: 'remove', path: '/spec/versions/1' });
+    });
     await kubernetes.kubectl('delete', 'pods', '--selector=app.kubernetes.io/name=skarab-operator');
 
     const metadata = { name: 'old', labels: { 'strimzi.io/cluster': 'shop' } };
