@@ -37,6 +37,8 @@ const withOauth = (options: string) => {
 
 test('what is wrong, or would weaken security if it were dropped, is refused with its name', () => {
   const cases: readonly (readonly [RegExp, object, object?, object?])[] = [
+    [/mean log\.retention\.hours/, { config: { 'log.retention.hour': 8760 } }],
+    [/mean log\.retention\.ms/, { config: { 'retention.ms': -1 } }],
     [/version 3\.9\.0/, { version: '3.9.0' }],
     [/metadataVersion 4\.9/, { metadataVersion: '4.9' }],
     [/num\.partitions/, { config: { 'num.partitions': 0 } }],

@@ -50,6 +50,20 @@ test('a retention that moves between a dynamic value and a variable never falls 
   await world.until(() => world.kafka.isServing(0));
 });
 
+test('deletion begins only after all nodes have the retention of the same change', async (t) => {
+  const configOf = (policy: string, variable: string) => ({
+    kafka: { config: { 'log.cleanup.policy': policy, 'log.retention.ms': `$\{strimzienv:${variable}}` } },
+  });
+  const world = await World.withCluster(t, configOf('compact', 'HOUR'), {}, CALM);
+  const { config, processes } = world.kafka;
+  world.applyKafka(configOf('delete', 'YEAR'));
+  await world.until(() => config['log.cleanup.policy'] === 'delete');
+  assert.deepEqual(
+    [...processes.values()].map((one) => /YEAR/.test(one.config.get('log.retention.ms')!)),
+    [true, true, true],
+  );
+});
+
 test('a pod whose PVC is marked for deletion is neither restarted nor evicted, even if it is broken', async (t) => {
   const world = await World.withCluster(t, {}, {}, CALM);
   const pvc = world.find(PVC, 'data-c-a-1')!;

@@ -19,7 +19,7 @@ import { secretData, secretText } from '../src/core/secrets.ts';
 import { buildSecurityConfig } from '../src/core/workload/client.ts';
 import { BRIDGE, GATEWAY, SCHEMA_REGISTRY } from '../src/core/workload/services.ts';
 import { STATEFUL_SET } from '../src/core/workload/spec.ts';
-import { NAMESPACE, Tenants } from './tenants.ts';
+import { becomes, NAMESPACE, Tenants } from './tenants.ts';
 
 const broker = await startBroker();
 after(() => broker.close());
@@ -200,8 +200,17 @@ for (const { kind, suffix, clientPrefix } of [SCHEMA_REGISTRY, GATEWAY]) {
     assert.deepEqual(view.api.writes.slice(writes), []);
 
     view.api.put(buildAuthenticationConfig('changed'));
-    await view.reaches(kind, 's', /^NotReady Pods/);
+    await becomes(
+      async () => view.find(kind, 's')!.status?.conditions?.map(({ type }) => type),
+      ['Ready', 'Reconciling'],
+    );
     assert.equal(view.find(STATEFUL_SET, name)?.metadata.generation, 2);
+
+    const containerStatuses = [{ name, state: { waiting: { message: 'Back-off' } } }];
+    const metadata = { namespace: NAMESPACE, name: `${name}-0`, labels: { 'strimzi.io/cluster': 's' } };
+    view.api.put({ apiVersion: 'v1', kind: 'Pod', metadata, status: { containerStatuses } });
+    await view.reconcile(kind, 's');
+    await view.reaches(kind, 's', /^NotReady Pods .*Back-off/);
   });
 }
 

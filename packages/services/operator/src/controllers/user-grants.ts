@@ -36,7 +36,7 @@ export function hasAcls({ spec }: KafkaResource): boolean {
   return type === 'simple' || supportsAdminApi === true;
 }
 
-function grantListOf(kafka: KubeObject, objects: CachedClient): DataObject | undefined {
+export function grantListOf(kafka: KubeObject, objects: CachedClient): DataObject | undefined {
   const list = objects.get(CONFIG_MAP, kafka.metadata.namespace!, listNameOf(kafka.metadata.name));
   return list !== undefined && belongsTo(list, kafka) ? list : undefined;
 }

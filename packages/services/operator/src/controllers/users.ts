@@ -11,7 +11,15 @@ import { checkPrivileges } from '../core/user/privilege-checks.ts';
 import { USER, USER_FIELDS, type UserResource, usernameOf } from '../core/user/resource.ts';
 import type { Controller, ReconcileContext, ReconcileResult } from '../host/controller.ts';
 import { Finalizer, requireCluster } from './child-resources.ts';
-import { hasAcls, recordGrant, revokeUnclaimed, setPassword, setQuotas, usersToCheck } from './user-grants.ts';
+import {
+  grantListOf,
+  hasAcls,
+  recordGrant,
+  revokeUnclaimed,
+  setPassword,
+  setQuotas,
+  usersToCheck,
+} from './user-grants.ts';
 import { writeUserSecret } from './user-secret.ts';
 
 const FINALIZER = new Finalizer(USER, 'skarab.io/user-operator');
@@ -52,7 +60,12 @@ export const userController: Controller<UserResource> = {
     // The cluster's list of principals may have been deleted just before the user.
     const kafka = context.objects.get(KAFKA, context.namespace, annotationOf(resource, APPLIED_TO) ?? '');
     const username = resource.status?.username;
-    if (kafka !== undefined && !kafka.metadata.deletionTimestamp && username !== undefined)
+    if (
+      kafka !== undefined &&
+      !kafka.metadata.deletionTimestamp &&
+      username !== undefined &&
+      !grantListOf(kafka, context.objects)
+    )
       await recordGrant(kafka, { username, hasAcls: false }, context);
     await revokeUnclaimed(resource.metadata.name, context);
     await FINALIZER.set(resource, false, context);

@@ -3,11 +3,12 @@
  * StatefulSet.
  */
 
-import { describeUnreadyPod, isReady } from '../core/cluster/pods.ts';
-import { notReady, READY, warning } from '../core/conditions.ts';
+import { describeUnreadyPod, isReady, isStarting } from '../core/cluster/pods.ts';
+import { warning } from '../core/conditions.ts';
 import { DISRUPTION_BUDGET, NETWORK_POLICY, POD, SECRET, SERVICE, SERVICE_ACCOUNT } from '../core/kinds.ts';
 import { annotationOf, type Condition, isSame, type Kind, type Resource } from '../core/objects.ts';
 import { isFromStrimzi, isOwnedBy } from '../core/ownership.ts';
+import { GRACE_MS, readinessConditions, type Wait } from '../core/readiness.ts';
 import { type Secrets, secretNamesOf } from '../core/workload/client.ts';
 import {
   checkWorkload,
@@ -85,7 +86,7 @@ export async function runWorkload(workload: Workload, context: ReconcileContext)
   if (policy !== undefined && (isOwnedBy(policy, resource) || isFromStrimzi(policy, resource)))
     await objects.delete(NETWORK_POLICY, policy);
 
-  const message = describeRolloutWait(workload, objects.get(STATEFUL_SET, namespace, name), context);
+  const wait = findRolloutWait(workload, objects.get(STATEFUL_SET, namespace, name), context);
   const image = isStrimziImage(spec.image)
     ? [{ reason: 'Image', message: `${spec.image} is not a Skarab image, so the pods run ${installation.image}.` }]
     : [];
@@ -94,10 +95,14 @@ export async function runWorkload(workload: Workload, context: ReconcileContext)
     .join();
 
   return {
-    isReady: message === undefined,
+    isReady: wait === undefined,
     isInProgress: true,
     conditions: [
-      message === undefined ? READY : notReady({ reason: 'Pods', message }),
+      ...readinessConditions(
+        wait ? [wait] : [],
+        (resource as Resource).status?.conditions ?? [],
+        context.clock.nowMs(),
+      ),
       ...[...workload.warnings, ...image].map(warning),
     ],
     status: {
@@ -105,7 +110,7 @@ export async function runWorkload(workload: Workload, context: ReconcileContext)
       replicas: spec.replicas,
       labelSelector,
     },
-    requeueAfterMs: message === undefined ? undefined : STARTING_CHECK_MS,
+    requeueAfterMs: wait === undefined ? undefined : STARTING_CHECK_MS,
   };
 }
 
@@ -123,11 +128,11 @@ async function writeFiles(workload: Workload, { objects, namespace, random }: Re
   return revision;
 }
 
-function describeRolloutWait(
+function findRolloutWait(
   workload: Workload,
   set: StatefulSet | undefined,
-  { objects, namespace }: ReconcileContext,
-): string | undefined {
+  { objects, namespace, clock }: ReconcileContext,
+): Wait | undefined {
   const { observedGeneration, replicas = 0, readyReplicas = 0, updatedReplicas = 0 } = set?.status ?? {};
   const wanted = workload.spec.replicas;
   if (
@@ -137,14 +142,20 @@ function describeRolloutWait(
     return undefined;
 
   const name = nameOf(workload.resource, workload);
+  const wait = (message: string, isNormal: boolean): Wait => ({
+    reason: 'Pods',
+    message,
+    graceMs: isNormal ? GRACE_MS : undefined,
+  });
   for (let index = 0; index < wanted; index++) {
     const pod = objects.get(POD, namespace, `${name}-${index}`);
     if (pod?.metadata.ownerReferences?.[0]?.kind === 'StrimziPodSet')
-      return `Delete the StrimziPodSet ${name}, so that its pods are replaced.`;
-    if (!isReady(pod)) return `The pod ${name}-${index} ${describeUnreadyPod(pod, name)}.`;
+      return wait(`Delete the StrimziPodSet ${name}, so that its pods are replaced.`, false);
+    if (!isReady(pod))
+      return wait(`The pod ${name}-${index} ${describeUnreadyPod(pod, name)}.`, isStarting(pod, clock.nowMs(), name));
   }
 
-  return `Waiting for the StatefulSet ${name} to update its pods.`;
+  return wait(`Waiting for the StatefulSet ${name} to update its pods.`, true);
 }
 
 export const serviceController = (service: ServiceKind): Controller<ServiceResource> => ({

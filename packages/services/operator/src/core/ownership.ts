@@ -89,9 +89,12 @@ export const isOwnedBy = (object: KubeObject, owner: KubeObject): boolean =>
   annotationOf(object, OWNER) === `${owner.kind}/${owner.metadata.name}`;
 
 /** Whether Strimzi has written the object for this resource. */
-export function isFromStrimzi(object: KubeObject, owner: KubeObject): boolean {
+export const isFromStrimzi = (object: KubeObject, owner: KubeObject): boolean =>
+  isLabelledBy('strimzi-', object, owner);
+
+function isLabelledBy(manager: string, object: KubeObject, owner: KubeObject): boolean {
   return (
-    labelOf(object, MANAGER_LABEL)?.startsWith('strimzi-') === true &&
+    labelOf(object, MANAGER_LABEL)?.startsWith(manager) === true &&
     labelOf(object, 'strimzi.io/kind') === owner.kind &&
     labelOf(object, INSTANCE_LABEL) === labelValue(owner.metadata.name)
   );
@@ -105,7 +108,8 @@ export function isFromStrimzi(object: KubeObject, owner: KubeObject): boolean {
 export function belongsTo(object: KubeObject, owner: KubeObject): boolean {
   if (ownerOf(object) !== undefined) return isOwnedBy(object, owner);
   const { name, ownerReferences = [] } = object.metadata;
-  if (isFromStrimzi(object, owner) || ownerReferences.some(({ uid }) => uid === owner.metadata.uid)) return true;
+  if (isFromStrimzi(object, owner) || isLabelledBy('skarab-operator', object, owner)) return true;
+  if (ownerReferences.some(({ uid }) => uid === owner.metadata.uid)) return true;
 
   const cluster = labelOf(object, CLUSTER_LABEL);
   if (object.kind === 'PersistentVolumeClaim' && cluster === undefined) return ownerReferences.length === 0;

@@ -47,11 +47,6 @@ export interface ReconcileResult {
   readonly status?: object | undefined;
   /** Whether NotReady only means that work is in progress. Its event then has the type Normal instead of Warning. */
   readonly isInProgress?: boolean | undefined;
-  /**
-   * Whether `status.observedGeneration` keeps its value. Tools take Ready with the latest generation to mean that a
-   * change is complete.
-   */
-  readonly isGenerationPending?: boolean | undefined;
   /** When to reconcile the resource again if nothing changes. Default: after two minutes. */
   readonly requeueAfterMs?: number | undefined;
 }

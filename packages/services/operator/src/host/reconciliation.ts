@@ -5,6 +5,7 @@
 import { InvalidResourceError, notReady, PAUSED, warning, withTimes } from '../core/conditions.ts';
 import type { FieldValidator } from '../core/field-support.ts';
 import { isAnnotated, isSame, type Kind, type Resource } from '../core/objects.ts';
+import { RECONCILING } from '../core/readiness.ts';
 import type { Controller, ReconcileContext, ReconcileResult } from './controller.ts';
 import { hasStatus } from './kubernetes-api.ts';
 
@@ -126,11 +127,12 @@ export async function writeStatus(
 
   const previous = latest.status?.conditions ?? [];
   const conditions = withTimes(result.conditions ?? previous, previous, context.clock.nowMs());
+  // Tools take Ready with the latest generation to mean that a change is complete.
+  const isPending = conditions.some(({ type }) => type === RECONCILING);
   const status = {
     ...(result.status ?? latest.status),
     conditions,
-    observedGeneration:
-      (result.isGenerationPending ? latest.status?.observedGeneration : resource.metadata.generation) ?? 0,
+    observedGeneration: (isPending ? latest.status?.observedGeneration : resource.metadata.generation) ?? 0,
   };
   if (isSame(status, latest.status)) return [];
   await context.objects.replace(kind, { ...latest, status }, 'status');

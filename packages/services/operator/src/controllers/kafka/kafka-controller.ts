@@ -9,7 +9,7 @@ import { Names } from '../../core/cluster/names.ts';
 import type { ClusterView, LiveState } from '../../core/cluster/observed.ts';
 import { KAFKA, type KafkaResource, POOL } from '../../core/cluster/resources.ts';
 import { buildClusterSpec, type ClusterSpec } from '../../core/cluster/spec/cluster-spec.ts';
-import { buildConditions, kafkaStatus, poolStatus, RECONCILING } from '../../core/cluster/status.ts';
+import { buildConditions, kafkaStatus, poolStatus } from '../../core/cluster/status.ts';
 import { POD_SET } from '../../core/kinds.ts';
 import { isAnnotated, labelOf } from '../../core/objects.ts';
 import { CLUSTER_LABEL } from '../../core/ownership.ts';
@@ -95,7 +95,6 @@ async function reconcile(resource: KafkaResource, context: ReconcileContext): Pr
     status: kafkaStatus(view, first === undefined),
     requeueAfterMs,
     isInProgress: requeueAfterMs === WAITING_MS,
-    isGenerationPending: conditions.some(({ type }) => type === RECONCILING),
   };
 }
 

@@ -43,9 +43,8 @@ export const OWNED_KINDS = [
 export async function observePods(resource: KafkaResource, context: ReconcileContext): Promise<ObservedState> {
   const { objects, namespace, clock, random } = context;
   const kubernetesNodes = new Map<string, kinds.KubernetesNode>();
-  for (const pod of objects
-    .list(kinds.POD, namespace)
-    .filter((one) => isOwnedBy(one, resource) && awaitsPlacement(one))) {
+  const unplaced = objects.list(kinds.POD, namespace).filter((pod) => isOwnedBy(pod, resource) && awaitsPlacement(pod));
+  for (const pod of unplaced) {
     const { rackLabel, addressTypes = {} } =
       parsePodTemplate(objects.get(kinds.CONFIG_MAP, namespace, pod.metadata.name)) ?? {};
     const name = rackLabel !== undefined || Object.keys(addressTypes).length > 0 ? pod.spec?.nodeName : undefined;

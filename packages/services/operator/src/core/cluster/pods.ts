@@ -2,6 +2,7 @@
 import { parseProperties } from '@skarab/config';
 import { POD, type Pod } from '../kinds.ts';
 import { annotationOf, labelOf, type StringMap } from '../objects.ts';
+import { GRACE_MS } from '../readiness.ts';
 import type { NodeName } from './names.ts';
 import { find, type PodView } from './observed.ts';
 import type { Role } from './resources.ts';
@@ -56,10 +57,12 @@ export const rolesOf = (pod: Pod | undefined): Role[] =>
     (role) => annotationOf(pod, ROLES)?.includes(role) ?? labelOf(pod, `strimzi.io/${role}-role`) === 'true',
   );
 
-/** Whether the pod's container has ended, or Kubernetes reports why it cannot start it. */
-export function hasFailed(pod: Pod | undefined): boolean {
-  const { state, lastState } = containerStatusOf(pod) ?? {};
-  return (state?.terminated ?? lastState?.terminated ?? state?.waiting?.message) !== undefined;
+/** Whether a pod that is not ready is merely being replaced or starting, and has not failed. */
+export function isStarting(pod: Pod | undefined, nowMs: number, container?: string): boolean {
+  if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return true;
+  const { state, lastState } = containerStatusOf(pod, container) ?? {};
+  const hasFailed = (state?.terminated ?? lastState?.terminated ?? state?.waiting?.message) !== undefined;
+  return !hasFailed && nowMs < Date.parse(pod.metadata.creationTimestamp ?? '') + GRACE_MS;
 }
 
 /** Describes why a pod is not ready, as a phrase that follows "The pod NAME". */

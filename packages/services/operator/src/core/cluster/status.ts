@@ -1,6 +1,7 @@
 /** Builds the status of a Kafka and of its KafkaNodePools. */
-import { notReady, READY, warning } from '../conditions.ts';
-import { type Condition, formatTimestamp } from '../objects.ts';
+import { warning } from '../conditions.ts';
+import type { Condition } from '../objects.ts';
+import { readinessConditions } from '../readiness.ts';
 import { trustBundleOf } from './certificate-authority.ts';
 import type { Decision } from './decide/decide.ts';
 import type { ClusterView } from './observed.ts';
@@ -10,36 +11,9 @@ import type { ClusterSpec } from './spec/cluster-spec.ts';
 import type { Pool } from './spec/pools.ts';
 import { KAFKA_VERSION, metadataVersionOf } from './spec/versions.ts';
 
-/** The NotReady condition lists at most this many of the reasons to wait. */
-const MAX_WAITS = 3;
-
-/** The type of the condition that says what a Ready cluster is waiting for. The name is that of Kubernetes' kstatus. */
-export const RECONCILING = 'Reconciling';
-
-/**
- * Returns the conditions of a Kafka. As in Strimzi, a cluster that is Ready stays so during a normal change, such as a
- * rolling restart. It becomes NotReady if anything fails, or a step of the change takes too long.
- */
 export function buildConditions({ waits, warnings }: Decision, spec: ClusterSpec, nowMs: number): Condition[] {
-  const others = [...spec.warnings, ...warnings].map(warning);
-  const ordered = waits.toSorted((a, b) => Number(a.graceMs !== undefined) - Number(b.graceMs !== undefined));
-  if (ordered[0] === undefined) return [READY, ...others];
-
-  const { reason, graceMs = 0 } = ordered[0];
-  const message = [...new Set(ordered.map((wait) => wait.message))].slice(0, MAX_WAITS).join(' ');
-  const previous = spec.resource.status?.conditions ?? [];
-  // Only a message about pods shows progress by changing. The others can also change while nothing advances.
-  const same = previous.find(
-    (one) =>
-      one.type === RECONCILING &&
-      one.reason === reason &&
-      (reason !== 'Pods' || one.message?.startsWith(ordered[0]!.message)),
-  );
-  const lastTransitionTime = same?.lastTransitionTime ?? formatTimestamp(nowMs);
-  const wasReady = previous.some(({ type, status }) => type === READY.type && status === READY.status);
-  if (!wasReady || graceMs === 0 || nowMs >= Date.parse(lastTransitionTime) + graceMs)
-    return [notReady({ reason, message }), ...others];
-  return [READY, { type: RECONCILING, status: 'True', reason, message, lastTransitionTime }, ...others];
+  const readiness = readinessConditions(waits, spec.resource.status?.conditions ?? [], nowMs);
+  return [...readiness, ...[...spec.warnings, ...warnings].map(warning)];
 }
 
 export function kafkaStatus(view: ClusterView, isReady: boolean): KafkaStatus {

@@ -4,6 +4,7 @@
  */
 import type { Notice } from '../../conditions.ts';
 import { isSame } from '../../objects.ts';
+import type { Wait } from '../../readiness.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import type { ClusterView, ObservedState } from '../observed.ts';
 import type { ClusterSpec } from '../spec/cluster-spec.ts';
@@ -15,7 +16,7 @@ import { launchPods } from './pod-creation.ts';
 import { propagateManualRolls, roll, writeDisruptionBudget } from './rolling-update.ts';
 import { rebalanceToNewBrokers, scaleDown } from './scale-down.ts';
 import { configure, upgradeMetadata } from './settings.ts';
-import { type Phase, progress, REQUEST_GRACE_MS, type Step, saveAction, step, type Wait } from './step.ts';
+import { type Phase, progress, REQUEST_GRACE_MS, type Step, saveAction, step } from './step.ts';
 import { deleteProbes, probeVolumes } from './volume-probes.ts';
 import { changeVoters } from './voters.ts';
 

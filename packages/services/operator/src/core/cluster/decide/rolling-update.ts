@@ -23,9 +23,9 @@ import type { ClusterView } from '../observed.ts';
 import {
   awaitsPlacement,
   describeUnreadyPod,
-  hasFailed,
   isReady,
   isRunning,
+  isStarting,
   LEADERSHIP_RESTORED,
   podOf,
   readySinceMs,
@@ -54,9 +54,6 @@ import { DELETE_POD_AND_PVC, pvcsOf, reasonToKeepPod, terminatingPvcOf } from '.
  * leader count. A replica that needs longer may be broken, and must not block the rolling update forever.
  */
 const CATCH_UP_MS = 600_000;
-
-/** A pod that is older than this and not ready has a problem, and is not just starting. */
-const START_MS = 300_000;
 
 const activeNodes = ({ clusterState }: ClusterView): NodeState[] =>
   clusterState.nodes.filter(({ roles }) => roles.length > 0);
@@ -164,10 +161,7 @@ function isRestarting(view: ClusterView, node: NodeState, unreadyCount: number):
     kafka === undefined
       ? unreadyCount > 1 && unreadyCount * 2 >= activeNodes(view).length
       : kafka.partitions.some(({ leader, replicas }) => leader === null && replicas.length > 1);
-  if (isDown) return false;
-  const pod = podOf(view, node);
-  if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return true;
-  return !hasFailed(pod) && nowMs < Date.parse(pod.metadata.creationTimestamp ?? '') + START_MS;
+  return !isDown && isStarting(podOf(view, node), nowMs);
 }
 
 /**

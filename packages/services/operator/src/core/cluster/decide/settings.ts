@@ -22,6 +22,8 @@ import { type Phase, progress, saveAction, step, stepWithEvent, warn } from './s
  */
 const UNDELETABLE: Readonly<Record<string, string>> = { 'min.insync.replicas': '1' };
 
+const POLICY = 'log.cleanup.policy';
+
 /** Compares two configuration values loosely, because Kafka normalizes them: it returns `0.5` for `.50`. */
 function isEqual(a: string | undefined, b: string): boolean {
   const plain = (text: string): string => text.toLowerCase().replaceAll(' ', '');
@@ -45,13 +47,16 @@ export function* configure(view: ClusterView): Phase {
   const set = [...Object.entries(dynamic), ...restored].filter(([name, value]) => !isEqual(kafka.config[name], value));
 
   const remove = gone.filter((name) => name in kafka.config && !(name in UNDELETABLE));
-  if (remove.length + restored.length > 0 && !clusterState.nodes.every((node) => runsLatestFile(view, node)))
-    return yield progress(
-      'Configuration',
-      `Waiting for the nodes to restart before ${gone.join(', ')} can be removed.`,
-    );
+  const names = [...set.map(([name]) => name), ...remove].join(', ');
+  // Deletion must not begin under the old retention of a file.
+  const beginsDeletion = set.some(
+    ([name, value]) =>
+      name === POLICY && value.includes('delete') && kafka.config[POLICY]?.includes('delete') === false,
+  );
+  const dependsOnFiles = remove.length + restored.length > 0 || beginsDeletion;
+  if (names !== '' && dependsOnFiles && !clusterState.nodes.every((node) => runsLatestFile(view, node)))
+    return yield progress('Configuration', `Waiting for the nodes to restart before ${names} can change.`);
   if (set.length + remove.length > 0) {
-    const names = [...set.map(([name]) => name), ...remove].join(', ');
     return yield stepWithEvent('Configuration', `Change ${names} without a restart`, {
       type: 'configure',
       set: Object.fromEntries(set),

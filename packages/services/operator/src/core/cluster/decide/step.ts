@@ -7,6 +7,7 @@ import { INSTALLATION_KEY } from '../../installation.ts';
 import { CONFIG_MAP } from '../../kinds.ts';
 import { canonicalJson, type Kind, type KubeObject, type ObjectMeta, type StringMap } from '../../objects.ts';
 import { isUpToDate, withOwnership } from '../../ownership.ts';
+import { GRACE_MS, type Wait } from '../../readiness.ts';
 import type { CertificateAuthority, Signer } from '../certificate-authority.ts';
 import { CLUSTER_STATE_KEY, type ClusterState } from '../cluster-state.ts';
 import type { CaName } from '../names.ts';
@@ -76,14 +77,6 @@ export interface Step {
   readonly reason?: string | undefined;
 }
 
-export interface Wait extends Notice {
-  /**
-   * Set if waiting is a normal part of a change, such as for a restarted pod. A cluster that was Ready stays so for
-   * this long.
-   */
-  readonly graceMs?: number;
-}
-
 /** The grace for single requests to Kafka, which often fail for a moment when a node restarts. */
 export const REQUEST_GRACE_MS = 60_000;
 
@@ -101,7 +94,7 @@ export const stepWithEvent = (reason: string, text: string, ...actions: readonly
   reason,
 });
 export const wait = (reason: string, message: string): PhaseResult => ({ wait: { reason, message } });
-export const progress = (reason: string, message: string, graceMs = 300_000): PhaseResult => ({
+export const progress = (reason: string, message: string, graceMs = GRACE_MS): PhaseResult => ({
   wait: { reason, message, graceMs },
 });
 export const warn = (reason: string, message: string): PhaseResult => ({ warning: { reason, message } });

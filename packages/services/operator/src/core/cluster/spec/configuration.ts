@@ -1,6 +1,6 @@
 /** Builds the shared broker configuration of a cluster's nodes from the Kafka resource. */
 import { ConfigError } from '@skarab/base';
-import { BrokerConfig, brokerConfigDef, inertReason } from '@skarab/config';
+import { BrokerConfig, brokerConfigDef, inertReason, isBrokerConfig, misspelledName } from '@skarab/config';
 import { InvalidResourceError, type Notice } from '../../conditions.ts';
 import { toConfigStrings } from '../../config-values.ts';
 import type { StringMap } from '../../objects.ts';
@@ -61,6 +61,8 @@ export function buildBrokerConfig(kafka: KafkaSection, names: Names, warnings: N
     return reason === undefined && value !== OAUTH_PRINCIPALS;
   });
 
+  for (const [name] of given) checkName(name, warnings);
+
   const { fixed = [], dynamic = [] } = Object.groupBy(given, ([name, value]) =>
     isDynamic(name, value) ? 'dynamic' : 'fixed',
   );
@@ -72,6 +74,22 @@ export function buildBrokerConfig(kafka: KafkaSection, names: Names, warnings: N
   };
   check({ ...configuration.fixed, ...Object.fromEntries(dynamic), ...tieredStorage(kafka) });
   return configuration;
+}
+
+/**
+ * Warns of a name that Kafka does not know, but that resembles one of its own. Other unknown names may be for plugins.
+ *
+ * @throws InvalidResourceError if the default that would apply instead deletes records.
+ */
+function checkName(name: string, warnings: Notice[]): void {
+  if (isBrokerConfig(name)) return;
+  const names = brokerConfigDef.keys.map((key) => key.name);
+  const meant = names.find((one) => one === `log.${name}`) ?? misspelledName(name, names);
+  if (meant === undefined) return;
+  const message = `Kafka has no configuration ${name}. Did you mean ${meant}?`;
+  if (/^log\.(local\.)?(retention|cleanup)\./.test(meant))
+    throw new InvalidResourceError(message, 'InvalidConfigurationException');
+  warnings.push({ reason: 'IgnoredConfiguration', message });
 }
 
 const hasVariable = (value: string): boolean => value.includes('${');
