@@ -49,7 +49,7 @@ export class Kubelets {
     if (stopping.length > 0) this.rounds.push(stopping.map(idOf));
     for (const pod of stopping) this.end(pod, false);
     for (const pod of pods()) this.#run(pod, nowMs);
-    for (const pvc of this.#api.all(PVC)) this.#protect(pvc);
+    this.protectVolumes();
     this.#kafka.advance(nowMs);
     this.#checkTrust();
   }
@@ -59,6 +59,10 @@ export class Kubelets {
     if (!isFault && (pvc === undefined || pvc.metadata.deletionTimestamp)) this.#kafka.erase(idOf(pod));
     this.#kafka.stop(idOf(pod), isFault);
     this.#api.remove(pod, true);
+    this.protectVolumes();
+  }
+
+  protectVolumes(): void {
     for (const pvc of this.#api.all(PVC)) this.#protect(pvc);
   }
 

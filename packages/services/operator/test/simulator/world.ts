@@ -223,6 +223,7 @@ export class World {
       await nextTurn();
       this.clock.runSoon();
       await nextTurn();
+      this.kubelets.protectVolumes();
     }
   }
 }
