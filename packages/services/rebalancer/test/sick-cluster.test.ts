@@ -247,7 +247,10 @@ async function runSickExecution(seed: number): Promise<string> {
 async function checkStop(world: World): Promise<void> {
   const { cluster } = world;
   world.isWritable = world.random.int(2) === 0;
-  world.process!.executor!.stop();
+  // Let the lease run out, so that it cannot cover the cancellations.
+  for (let second = 0; !world.isWritable && second < 15; second++) await world.second();
+  if (world.process?.executor === undefined) return;
+  world.process.executor.stop();
   cluster.mayStart = false;
   for (let second = 0; second < STOP_SECONDS; second++) await world.second();
   assert.deepEqual(cluster.partitions.filter(({ moving }) => moving?.isForeign === false).map(nameOf), []);

@@ -7,7 +7,7 @@ import type { ClusterSnapshot, TopicState } from '../src/core/cluster/snapshot.t
 import type { Move } from '../src/core/proposal/proposal.ts';
 import type { ConfigChange, ExecutionCluster, Resource } from '../src/host/execution-cluster.ts';
 
-export const MIN_IN_SYNC = 2;
+const MIN_IN_SYNC = 2;
 const SIDES = ['leader', 'follower'] as const;
 export const RATES = SIDES.map((side) => `${side}.replication.throttled.rate`);
 export const LISTS = SIDES.map((side) => `${side}.replication.throttled.replicas`);

@@ -35,7 +35,7 @@ export const text = (note: string) => optional(note, v.pipe(v.string(), v.maxLen
 export const BROKERS = noted('The brokers. Separate their IDs with commas.', IDS);
 
 /** Defines a boolean Cruise Control parameter of which only one value is supported. */
-export const onlyIf = (value: boolean, why: string) =>
+const onlyIf = (value: boolean, why: string) =>
   optional(
     `Only ${value} is supported.`,
     describedAs(
