@@ -58,10 +58,8 @@ test('deletion begins only after all nodes have the retention of the same change
   const { config, processes } = world.kafka;
   world.applyKafka(configOf('delete', 'YEAR'));
   await world.until(() => config['log.cleanup.policy'] === 'delete');
-  assert.deepEqual(
-    [...processes.values()].map((one) => /YEAR/.test(one.config.get('log.retention.ms')!)),
-    [true, true, true],
-  );
+  const retentions = new Set(processes.values().map((one) => one.config.get('log.retention.ms')));
+  assert.match([...retentions].join(), /^[^,]*YEAR.$/);
 });
 
 test('a pod whose PVC is marked for deletion is neither restarted nor evicted, even if it is broken', async (t) => {
