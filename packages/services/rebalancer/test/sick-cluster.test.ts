@@ -320,6 +320,20 @@ test('busy partitions move although the network carries less than the throttle',
   assert.deepEqual([state, notes], ['succeeded', []]);
 });
 
+test('a stop cancels long moves although the lease cannot be renewed', async () => {
+  const world = new World(1);
+  for (const state of world.cluster.partitions) state.size = 5e7;
+  world.launch(world.propose({ kind: 'remove-brokers', brokers: [0] })!);
+  const isMoving = () => world.cluster.partitions.some(({ moving }) => moving !== undefined);
+  while (!isMoving()) await world.second();
+
+  world.isWritable = false;
+  for (let second = 0; second < 15; second++) await world.second();
+  world.process!.executor!.stop();
+  for (let second = 0; second < 12; second++) await world.second();
+  assert.equal(isMoving(), false);
+});
+
 test('an execution does not succeed if another tool undoes one of its moves before the end', async () => {
   const world = new World(1);
   const proposal = world.propose({ kind: 'rebalance' })!;
