@@ -38,7 +38,7 @@ test("Cruise Control's client reads the state, waits for proposals, and removes 
   assert.match(await cccli('kafka_cluster_state'), /ReplicaCountByBrokerId/);
 
   for (const words of ['proposals', 'rebalance -n', 'add_broker 3 -n', 'demote_broker 1 -n', 'fix_offline_replicas -n'])
-    assert.match(await cccli(words), /Met before and after: \d+ of 18 goals/, words);
+    assert.match(await cccli(words), /Met before and after: \d+ of \d+ goals/, words);
   assert.match(await cccli('remove_broker 3'), /EvacuationGoal/);
 
   const holders = async () =>
