@@ -12,6 +12,7 @@ export type {
 } from './contract/plugin.ts';
 export {
   defineSink,
+  type PositionReset,
   type SinkConnector,
   type SinkOffsetChange,
   type SinkTask,
@@ -46,6 +47,7 @@ export type {
   ConnectRecord,
   Data,
   Header,
+  LogPosition,
   PartitionOffset,
   SinkRecord,
   SourceKey,

@@ -120,6 +120,7 @@ test('access to the database', async (t) => {
       random: systemRandom,
       resolveFile: (path: string) => path,
       kafka: () => assert.fail(),
+      reportStall: () => assert.fail(),
     };
 
     const tasks = Array.fromAsync(

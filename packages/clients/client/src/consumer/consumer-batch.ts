@@ -113,6 +113,14 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
   }
 
   /**
+   * The leader epoch that belongs to `nextOffset`, and the ID of the topic that was read.
+   * @internal
+   */
+  get log(): { readonly leaderEpoch: number; readonly topicId: string | undefined } {
+    return { leaderEpoch: this.#delivery.nextEpoch, topicId: this.#delivery.partition.topicId };
+  }
+
+  /**
    * Call this when the loop leaves the batch.
    * @internal
    */

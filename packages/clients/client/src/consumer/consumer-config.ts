@@ -3,7 +3,7 @@
 import type { Buffer } from 'node:buffer';
 import { ConfigError } from '@skarab/base';
 import { resolveSettings } from '@skarab/config/settings';
-import type { SkippedOffsets } from '../core/consumer/assigned-partition.ts';
+import type { PositionReset, SkippedOffsets } from '../core/consumer/assigned-partition.ts';
 import type { TopicPartition } from '../core/consumer/assignment.ts';
 import type { FetcherSettings } from '../core/consumer/fetcher.ts';
 import type { Stall } from '../core/consumer/stall-watch.ts';
@@ -46,6 +46,12 @@ export interface ConsumerEvents {
    * @internal
    */
   readonly onSkipped?: ((skipped: SkippedOffsets) => void) | undefined;
+  /**
+   * Called when the consumer moves a position, because the position is no longer in its log. The callback must not call
+   * the consumer, except to read its state.
+   * @internal
+   */
+  readonly onReset?: ((reset: PositionReset) => void) | undefined;
 }
 
 /** The options of `Kafka.consumer()`. Connection settings given here override those of the `Kafka` object. */
@@ -73,6 +79,7 @@ export const CONSUMER_OPTIONS = [
   'onLost',
   'onStalled',
   'onSkipped',
+  'onReset',
 ];
 
 export type { Topics };

@@ -1,6 +1,6 @@
 /** The consumer's public interface. `RecordSupply` does the work behind it. */
 import type { Buffer } from 'node:buffer';
-import { ConfigError, StateError } from '@skarab/base';
+import { ConfigError, StateError, type Uuid } from '@skarab/base';
 import type { CallLimits, CallTime } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
 import type { AssignedPartition } from '../core/consumer/assigned-partition.ts';
@@ -152,6 +152,19 @@ export class Consumer<Key = Buffer, Value = Buffer>
     if (typeof place === 'number') {
       for (const partition of chosen) partition.seek({ offset: place, epoch: -1 });
     } else await this.#seekTime(timestampOf(place), chosen, limits);
+    this.#supply.onChanged();
+  }
+
+  /**
+   * Seeks to a position that was stored outside of Kafka. The next fetch checks its topic ID and leader epoch, and so
+   * detects a topic that was recreated or truncated since then.
+   * @internal
+   */
+  resumeAt(stored: OffsetToCommit & { readonly topicId?: string | undefined }): void {
+    checkInteger('offset', stored.offset);
+    const partition = this.#chosen([stored])[0]!;
+    partition.seek({ offset: stored.offset, epoch: stored.leaderEpoch ?? -1 });
+    partition.topicId = stored.topicId as Uuid | undefined;
     this.#supply.onChanged();
   }
 

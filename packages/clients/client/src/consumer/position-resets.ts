@@ -6,7 +6,7 @@
 import { StateError } from '@skarab/base';
 import { ClientError, clientError } from '../client-error.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
-import type { AssignedPartition } from '../core/consumer/assigned-partition.ts';
+import type { AssignedPartition, PositionReset } from '../core/consumer/assigned-partition.ts';
 import { nameOf } from '../core/consumer/assignment.ts';
 import type { FetchEvents } from '../core/consumer/fetcher.ts';
 import type { ConsumerSettings } from '../settings/consumer-settings.ts';
@@ -17,7 +17,10 @@ export function positionResets(
   settings: ConsumerSettings,
   { clock, logger }: ClientContext,
   onError: FetchEvents['onError'],
+  onReset: ((reset: PositionReset) => void) | undefined,
 ): FetchEvents {
+  const notify = ({ topic, partition, fetchPosition }: AssignedPartition, reason: PositionReset['reason']): void =>
+    onReset?.({ topic, partition, offset: fetchPosition.offset, reason });
   const mayReset = settings.autoOffsetReset !== 'none';
   const onOutOfRange = (partition: AssignedPartition): void => {
     const timestamp = resetTimestamp(settings, clock.nowMs());
@@ -26,7 +29,10 @@ export function positionResets(
     if (timestamp === undefined) {
       const text = `offset ${offset} of ${nameOf(partition)} is not in the log, and autoOffsetReset is none`;
       onError(partition, clientError(text, new StateError('seek to another offset first')));
-    } else partition.restart(timestamp);
+    } else {
+      notify(partition, 'out-of-range');
+      partition.restart(timestamp);
+    }
   };
 
   return {
@@ -35,6 +41,7 @@ export function positionResets(
     onRecreated: (partition) => {
       if (mayReset) {
         logger.warn({ partition: nameOf(partition) }, 'the topic was created again: reading it from the start');
+        notify(partition, 'recreated');
         partition.restart(EARLIEST);
       } else onOutOfRange(partition);
     },
@@ -43,8 +50,10 @@ export function positionResets(
       const fields = { partition: nameOf(partition), offset, truncatedTo: to.offset };
       logger.warn(fields, 'records were lost in an unclean election');
       const text = `${nameOf(partition)} has lost the records from offset ${to.offset} to ${offset}, which this consumer has passed: seek to continue`;
-      if (mayReset) partition.seek(to);
-      else onError(partition, new ClientError('LOG_TRUNCATION', text));
+      if (mayReset) {
+        notify(partition, 'truncated');
+        partition.seek(to);
+      } else onError(partition, new ClientError('LOG_TRUNCATION', text));
     },
   };
 }

@@ -109,7 +109,12 @@ export class RecordSupply {
       onReset: () => this.commits.commitSoon(),
     });
 
-    const resets = positionResets(settings, context, (partition, error) => this.#fail(error, partition));
+    const resets = positionResets(
+      settings,
+      context,
+      (partition, error) => this.#fail(error, partition),
+      config.events.onReset,
+    );
     this.#fetcher = new Fetcher(config.fetcher, cluster.metadata, assignment, random, resets);
     this.#watch = new ConsumerWatch(assignment, {
       handlerMs: settings.maxPollIntervalMs,

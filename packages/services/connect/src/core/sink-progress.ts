@@ -2,7 +2,7 @@
  * Tracks a sink task's position in each partition, and which offsets it may commit. All partitions and offsets are the
  * original ones, from before any transform.
  */
-import type { PartitionOffset, TopicPartition } from '@skarab/connector';
+import type { LogPosition, PartitionOffset, TopicPartition } from '@skarab/connector';
 
 interface Progress extends TopicPartition {
   /** The offset after the last record passed to `put`, or undefined if no record has been passed yet. */
@@ -10,9 +10,11 @@ interface Progress extends TopicPartition {
   /** The first offset that may not be durable in the target system. A rewind seeks here. */
   safe: number | undefined;
   committed: number | undefined;
+  /** The topic ID and leader epoch that belong to `position`. */
+  log?: Pick<LogPosition, 'topicId' | 'leaderEpoch'>;
 }
 
-const keyOf = ({ topic, partition }: TopicPartition): string => `${partition} ${topic}`;
+export const keyOf = ({ topic, partition }: TopicPartition): string => `${partition} ${topic}`;
 
 export class SinkProgress {
   readonly #partitions = new Map<string, Progress>();
@@ -34,27 +36,29 @@ export class SinkProgress {
   }
 
   /** Call this when the consumer seeks to another offset. */
-  onSeek(target: PartitionOffset): void {
+  onSeek(target: LogPosition): void {
     const [progress] = this.#chosen([target]);
     if (progress === undefined) return;
     progress.position = target.offset;
     progress.safe = target.offset;
+    progress.log = logOf(target);
   }
 
   /**
-   * Call this when `put` has accepted the records from `firstOffset` to `lastOffset`, or when they were filtered out or
+   * Call this when `put` has accepted the records from `firstOffset` up to `next`, or when they were filtered out or
    * skipped.
    */
-  onPut(partition: TopicPartition, firstOffset: number, lastOffset: number): void {
-    const progress = this.#partitions.get(keyOf(partition));
+  onPut(firstOffset: number, next: LogPosition): void {
+    const progress = this.#partitions.get(keyOf(next));
     if (progress === undefined) return;
     progress.safe ??= firstOffset;
-    progress.position = lastOffset + 1;
+    progress.position = next.offset;
+    progress.log = logOf(next);
   }
 
-  /** Returns each partition's offset after the last record passed to `put`. */
-  positions(partitions?: readonly TopicPartition[]): PartitionOffset[] {
-    return this.#offsets('position', partitions);
+  /** Returns each partition's position after the last record passed to `put`. */
+  positions(partitions?: readonly TopicPartition[]): LogPosition[] {
+    return this.#offsets('position', partitions).map((one) => ({ ...one, ...this.#partitions.get(keyOf(one))!.log }));
   }
 
   /** Returns the offsets to rewind to if the task loses the records that it has not made durable yet. */
@@ -69,10 +73,13 @@ export class SinkProgress {
    * - Its partition is not assigned.
    * - It is past what the task has received.
    */
-  committable(durable: readonly PartitionOffset[]): PartitionOffset[] {
+  committable(durable: readonly PartitionOffset[]): LogPosition[] {
     return durable.flatMap(({ topic, partition, offset }) => {
-      const { position = -1, committed } = this.#partitions.get(keyOf({ topic, partition })) ?? {};
-      return offset >= 0 && offset <= position && offset !== committed ? [{ topic, partition, offset }] : [];
+      const { position = -1, committed, log } = this.#partitions.get(keyOf({ topic, partition })) ?? {};
+      if (offset < 0 || offset > position || offset === committed) return [];
+      // With the leader epoch, the next owner of the partition detects a truncation.
+      const leaderEpoch = offset === position ? log?.leaderEpoch : undefined;
+      return { topic, partition, offset, ...(leaderEpoch !== undefined && { leaderEpoch }) };
     });
   }
 
@@ -94,3 +101,8 @@ export class SinkProgress {
     return partitions?.flatMap((one) => this.#partitions.get(keyOf(one)) ?? []) ?? [...this.#partitions.values()];
   }
 }
+
+const logOf = ({ topicId, leaderEpoch }: LogPosition): NonNullable<Progress['log']> => ({
+  ...(topicId !== undefined && { topicId }),
+  ...(leaderEpoch !== undefined && leaderEpoch >= 0 && { leaderEpoch }),
+});

@@ -82,6 +82,7 @@ function checkFilters({ config, report, plugins }: ValidationContext, prefix: st
   const isMirror = ({ className }: CatalogueEntry): boolean => className.includes('.connect.mirror.');
   const readers = isMirror(entry) ? plugins.ofTypes(['source']).filter(isMirror) : [entry];
   const declared = new Set(readers.flatMap(({ settings }) => Object.keys(settings)));
+  if (prefix === '') declared.add('transforms');
   for (const [name, message] of ignoredFilters(withoutPrefix(config, prefix), [...declared]))
     report.addError(prefix + name, message);
 }

@@ -8,7 +8,7 @@ import { type ConnectorState, needsTasks, stringProperties } from '../core/confi
 import { ConnectError, isRetriable, messageOf } from '../core/connect-error.ts';
 import { keyOf } from '../core/job.ts';
 import { restorePlaceholders } from '../core/secrets.ts';
-import type { JobSpec, WorkerLink } from '../job/job-contract.ts';
+import type { JobSpec, Stall, WorkerLink } from '../job/job-contract.ts';
 import type { ConnectorOffsets } from '../store/connector-offsets.ts';
 import type { LeaderRequests } from './leader-requests.ts';
 import type { WorkerDependencies } from './worker-dependencies.ts';
@@ -24,7 +24,7 @@ export interface LinkedRun {
   /** Aborts when the connector or task must stop. */
   readonly signal: AbortSignal;
   onStarted(): void;
-  onStalled(reason: string | undefined): void;
+  onStalled(stalls: readonly Stall[]): void;
 }
 
 export interface JobLink {
@@ -68,7 +68,7 @@ export function createJobLink(dependencies: LinkDependencies, run: LinkedRun): J
 
   const link: WorkerLink = {
     onStarted: () => void (isClosed || run.onStarted()),
-    onStalled: (reason) => void (isClosed || run.onStalled(reason)),
+    onStalled: (stalls) => void (isClosed || run.onStalled(stalls)),
     onTopic: (topic) => void (settings.tracksTopics && !isClosed && stores.statuses.addTopic(spec.job, topic)),
     publishTasks: (given) => tasks.publish(given),
     readOffsets: () => persist('read the offsets', () => unlessAborted(offsets().read(), run.signal)),

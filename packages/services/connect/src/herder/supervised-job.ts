@@ -8,7 +8,7 @@ import type { ConnectorState } from '../core/config-state.ts';
 import { isTask, type Job } from '../core/job.ts';
 import { captureFailure, type Failure, RestartPolicy } from '../core/restart-policy.ts';
 import type { JobState } from '../core/status-table.ts';
-import type { MetricSample, PluginHost } from '../job/job-contract.ts';
+import type { MetricSample, PluginHost, Stall } from '../job/job-contract.ts';
 import { createJobLink, type LinkDependencies } from './job-link.ts';
 
 export class SupervisedJob {
@@ -23,10 +23,13 @@ export class SupervisedJob {
    */
   generation: number;
   failures = 0;
+  /** The monotonic time at which each current stall began, by cause. */
+  stalledSinceMs = new Map<string, number>();
   readonly #dependencies: LinkDependencies;
   readonly #stop = new AbortController();
   #connector: ConnectorState;
   #trace: string | undefined;
+  #stalls: readonly Stall[] = [];
   #host: PluginHost | undefined;
   #hasStarted = false;
   #onTasksChanged: (() => void) | undefined;
@@ -82,8 +85,18 @@ export class SupervisedJob {
   #showTarget(): void {
     if (this.#stop.signal.aborted) return;
     const idle = isTask(this.job) ? 'PAUSED' : (this.#target as JobState);
+    const stalls = this.#target === 'STARTED' ? this.#stalls : [];
+    const failures = stalls.filter(({ state }) => state === 'FAILED');
+    const reasons = [...new Set([...failures, ...stalls])].map(({ reason }) => reason);
+    const active = failures.length > 0 ? 'FAILED' : 'RUNNING';
+    this.#setCauses(stalls.map(({ cause }) => cause));
     this.#trace = undefined;
-    this.report(this.#target === 'STARTED' ? 'RUNNING' : idle);
+    this.report(this.#target === 'STARTED' ? active : idle, reasons.length > 0 ? reasons.join('\n') : undefined);
+  }
+
+  #setCauses(causes: readonly string[]): void {
+    const nowMs = this.#dependencies.clock.monotonicMs();
+    this.stalledSinceMs = new Map(causes.map((cause) => [cause, this.stalledSinceMs.get(cause) ?? nowMs]));
   }
 
   async #supervise(): Promise<void> {
@@ -113,6 +126,7 @@ export class SupervisedJob {
       );
 
       this.failures++;
+      this.#setCauses([state === 'FAILED' ? 'failure' : 'restart']);
       this.report(state, failure.trace);
       if (delayMs === undefined) return;
       await withDeadline(clock, delayMs, this.#nextTarget(), () => {});
@@ -138,11 +152,11 @@ export class SupervisedJob {
       this.#showTarget();
     };
 
-    const onStalled = (reason: string | undefined): void => {
-      // Report only the start and the end of a stall, so that retries do not flood the status topic.
-      if (this.state !== 'RUNNING' || signal.aborted || (reason === undefined) === (this.#trace === undefined)) return;
-      this.#trace = reason;
-      this.report();
+    // While a job restarts, the error of its last run says more than a slow start does.
+    const isRestart = this.#trace !== undefined;
+    const onStalled = (stalls: readonly Stall[]): void => {
+      this.#stalls = stalls;
+      if (this.#target === 'STARTED' && (this.#hasStarted || !isRestart)) this.#showTarget();
     };
 
     const { link, close, onTasksChanged } = createJobLink(this.#dependencies, {
@@ -176,7 +190,7 @@ export class SupervisedJob {
     } finally {
       signal.removeEventListener('abort', stop);
       timer?.cancel();
-      [this.#host, this.#hasStarted] = [undefined, false];
+      [this.#host, this.#hasStarted, this.#stalls] = [undefined, false, []];
       await Promise.all([host.dispose(), close()]);
     }
   }

@@ -49,6 +49,26 @@ export function addWorkerMetrics(
       names,
       () => ofKind(tasks).map((job) => [labelsOf(job), job.failures]),
     );
+
+    registry.collected(`kafka_connect_${name}_stalled`, '1 while any work makes no progress', 'gauge', names, () =>
+      ofKind(tasks).map((job) => [labelsOf(job), Number(job.stalledSinceMs.size > 0)]),
+    );
+    registry.collected(
+      `kafka_connect_${name}_stalled_seconds`,
+      'How long each current stall has lasted',
+      'gauge',
+      [...names, 'cause'],
+      () =>
+        ofKind(tasks).flatMap((job) =>
+          Array.from(
+            job.stalledSinceMs,
+            ([cause, sinceMs]): CollectedSeries => [
+              { ...labelsOf(job), cause },
+              (clock.monotonicMs() - sinceMs) / 1000,
+            ],
+          ),
+        ),
+    );
   }
 
   const series = new Map<string, CollectedSeries[]>();

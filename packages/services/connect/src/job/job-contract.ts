@@ -21,11 +21,20 @@ export interface JobSpec {
   readonly worker: WorkerProfile;
 }
 
+/** A reason why some or all of a job's work makes no progress. */
+export interface Stall {
+  /** A fixed word for the kind of stall, which becomes the label of a metric. */
+  readonly cause: string;
+  readonly reason: string;
+  /** FAILED if the stall cannot end without an operator. */
+  readonly state: 'RUNNING' | 'FAILED';
+}
+
 /** The calls that a running connector or task can make to its worker. */
 export interface WorkerLink {
   onStarted(): void;
-  /** Reports why a running task is making no progress. Undefined means that it has recovered. */
-  onStalled(reason: string | undefined): void;
+  /** Reports all current stalls. An empty list means that the job has recovered. */
+  onStalled(stalls: readonly Stall[]): void;
   /** Reports that the task has used a topic, for topic tracking. */
   onTopic(topic: string): void;
   /**

@@ -21,6 +21,7 @@ import { createRedactor } from '../core/secrets.ts';
 import { resolveFile } from '../plugins/allowlist.ts';
 import type { JobSpec, MetricSample, WorkerLink } from './job-contract.ts';
 import { redactingLogger } from './redacting-logger.ts';
+import { Stalls } from './stalls.ts';
 import { createKafka, type WorkerContext } from './worker-context.ts';
 
 type ReadMetric = () => number | Iterable<Sample>;
@@ -40,6 +41,7 @@ export class JobScope {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly redact: (text: string) => string;
+  readonly stalls: Stalls;
   /** Resolves when `signal` is aborted. */
   readonly stopping: Promise<void>;
   /** The error that caused the job to stop, if any. */
@@ -74,6 +76,7 @@ export class JobScope {
     this.plugins = workerContext.plugins;
     this.clock = workerContext.clock;
     this.redact = createRedactor(secrets);
+    this.stalls = new Stalls(this.clock, this.redact, (stalls) => link.onStalled(stalls));
     this.logger = redactingLogger(workerContext.logger.child(fields), this.redact);
     this.#workerContext = { ...workerContext, logger: this.logger };
     this.stopping = new Promise((resolve) => this.signal.addEventListener('abort', () => resolve()));
@@ -96,6 +99,7 @@ export class JobScope {
   stop(): void {
     if (this.signal.aborted) return;
     this.#stop.abort();
+    this.stalls.close();
     this.#resumed.resolve();
     if (!this.flushesOnStop) this.#pluginStop.abort();
     else
@@ -156,6 +160,7 @@ export class JobScope {
         gauge: (name, help, read) => this.addMetric('gauge', name, help, read),
         counter: (name, help, read) => this.addMetric('counter', name, help, read),
       },
+      reportStall: this.stalls.report,
       resolveFile: (path) => resolveFile(path, isFileConnector(plugin.className), this.spec.worker.settings),
       kafka: (properties) => createKafka(this.#workerContext, checkCredentials(properties, this.spec.worker)),
     };
@@ -168,6 +173,14 @@ export class JobScope {
    */
   kafkaFor(kind: ClientKind, defaults: Properties): Kafka {
     return createKafka(this.#workerContext, clientProperties(kind, this.spec.config, this.spec.worker, defaults));
+  }
+
+  /** Runs the plugin's `start`, and reports a stall while that takes too long. */
+  start<Task>(work: () => Task | Promise<Task>): Promise<Task> {
+    return this.stalls.watch(
+      'start',
+      () => "The task is still starting. The worker's log says what it waits for.",
+    )(work);
   }
 
   /** Returns the `client.id` property for one of the job's clients, such as `connector-producer-orders-0`. */

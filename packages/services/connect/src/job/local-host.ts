@@ -7,8 +7,15 @@ import {
   type SourceConnector,
 } from '@skarab/connector';
 import { ConnectError, messageOf } from '../core/connect-error.ts';
-import { commonConfig, MAX_TASKS, type PluginUse } from '../core/connector-config.ts';
-import { ignoredSettings } from '../core/ignored-settings.ts';
+import {
+  commonConfig,
+  MAX_TASKS,
+  ownConfig,
+  type PluginUse,
+  sinkConfig,
+  sourceConfig,
+} from '../core/connector-config.ts';
+import { ignoredSettings, misspelledSettings } from '../core/ignored-settings.ts';
 import { isTask } from '../core/job.ts';
 import { type CatalogueEntry, CONNECTOR_TYPES, requirePluginCode } from '../core/plugin-catalogue.ts';
 import type { Failure } from '../core/restart-policy.ts';
@@ -108,7 +115,13 @@ export class LocalHost implements PluginHost {
 
 async function runConnector(scope: JobScope, plugin: AnyConnector): Promise<void> {
   const { config, job, worker } = scope.spec;
-  for (const sentence of ignoredSettings(config, worker.properties)) scope.logger.warn({}, sentence);
+  const declared = Object.keys({
+    ...ownConfig,
+    ...(plugin.kind === 'sink' ? sinkConfig : sourceConfig),
+    ...plugin.settings,
+  });
+  for (const sentence of [...ignoredSettings(config, worker.properties), ...misspelledSettings(config, declared)])
+    scope.logger.warn({}, sentence);
   const { 'tasks.max': maxTasks, 'tasks.max.enforce': isEnforced } = readSettings(commonConfig, config);
   const context = scope.connectorContext(plugin);
 

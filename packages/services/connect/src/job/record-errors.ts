@@ -52,14 +52,18 @@ export class RecordErrors<Item> {
     stages: { readonly current: Stage },
     convert: (item: Item) => Eventually<Result | null>,
   ): (item: Item) => Eventually<Result | null> {
-    const recover = async (item: Item, first: unknown): Promise<Result | null> => {
-      const { clock, signal } = this.#scope;
+    const recover = (item: Item, first: unknown): Promise<Result | null> =>
+      retry(item, first).finally(() => this.#scope.stalls.report('conversion', undefined));
+
+    const retry = async (item: Item, first: unknown): Promise<Result | null> => {
+      const { clock, signal, stalls } = this.#scope;
       const { 'errors.retry.timeout': timeoutMs, 'errors.retry.delay.max.ms': maxMs } = this.#settings;
       const endMs = timeoutMs < 0 ? Number.POSITIVE_INFINITY : clock.monotonicMs() + timeoutMs;
       let error = first;
 
       for (let attempt = 0; isRetriable(error) && clock.monotonicMs() < endMs; attempt++) {
         this.#scope.logger.warn({ stage: stages.current.name, error: messageOf(error) }, 'retrying a record');
+        stalls.report('conversion', `Retrying the stage ${stages.current.name} of a record: ${messageOf(error)}`);
         await sleep(
           clock,
           Math.min(backoffMs({ initialMs: FIRST_DELAY_MS, maxMs }, attempt), endMs - clock.monotonicMs()),

@@ -15,10 +15,12 @@ import { transactionalIdOf } from '../core/job.ts';
 import { lookUp } from '../core/stored-offsets.ts';
 import { createsTopics, topicCreation } from '../core/topic-creation.ts';
 import { CommitTimer } from './commit-timer.ts';
+import { DeliveryWatch } from './delivery-watch.ts';
 import type { JobScope } from './job-scope.ts';
 import { RecordErrors } from './record-errors.ts';
 import { type EncodedRecord, type Eventually, RecordStages } from './record-stages.ts';
 import { AtLeastOnceWriter, isBatch, type SourceWriter } from './source-writer.ts';
+import { STALL_MS } from './stalls.ts';
 import { TransactionalWriter } from './transactional-writer.ts';
 import { UsedTopics } from './used-topics.ts';
 
@@ -42,24 +44,27 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
   });
 
   const context = scope.connectorContext(plugin);
-  const transactions = await openTransactions(scope);
+  const transactions = await scope.start(() => openTransactions(scope));
   const producer =
     transactions?.producer ??
     scope.own(scope.kafkaFor('producer', { ...WAIT_INDEFINITELY, ...scope.clientId('producer') }).producer());
   const timer = new CommitTimer(scope);
   scope.signal.throwIfAborted();
 
-  const task = await plugin.start({
-    ...context,
-    taskId: job.task,
-    isExactlyOnce: transactions !== undefined,
-    acceptsBatches: stages.keepsBytes && !errors.isTolerant,
-    storedOffsets: async (partitions) => lookUp(job.connector, await scope.link.readOffsets(), partitions),
-    requestCommit: timer.request,
-  });
+  const task = await scope.start(() =>
+    plugin.start({
+      ...context,
+      taskId: job.task,
+      isExactlyOnce: transactions !== undefined,
+      acceptsBatches: stages.keepsBytes && !errors.isTolerant,
+      storedOffsets: async (partitions) => lookUp(job.connector, await scope.link.readOffsets(), partitions),
+      requestCommit: timer.request,
+    }),
+  );
   scope.defer(() => task.close?.());
 
-  const dependencies = { scope, task, producer, errors };
+  const deliveries = new DeliveryWatch(scope, task);
+  const dependencies = { scope, task, producer, errors, deliveries };
   const writer =
     transactions === undefined
       ? new AtLeastOnceWriter(dependencies)
@@ -69,7 +74,8 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
   scope.link.onStarted();
 
   const pumping = pump.run(task).catch(scope.fail);
-  await timer.run(transactions?.intervalMs ?? worker.settings.commitIntervalMs, () => writer.commit());
+  const watch = scope.stalls.watch('commit', () => 'The offsets cannot be stored. Check that Kafka is available.');
+  await timer.run(transactions?.intervalMs ?? worker.settings.commitIntervalMs, () => watch(() => writer.commit()));
   await writer.finish().catch(scope.fail);
   await withDeadline(scope.clock, worker.settings.stopTimeoutMs / 4, pumping, () => {});
 }
@@ -155,11 +161,25 @@ class SourcePump {
    */
   async run(task: SourceTask): Promise<void> {
     if (!(await this.#scope.mayContinue())) return;
+    const watch = this.#scope.stalls.watch(
+      'batch',
+      () => 'A batch is waiting for Kafka or for a converter. Check that its topics exist and accept records.',
+    );
+    const { clock, stalls } = this.#scope;
+    let waitsSinceMs = clock.monotonicMs();
+    stalls.poll('read', () =>
+      Math.min(clock.monotonicMs() - waitsSinceMs, task.lagMs?.() ?? 0) >= 3 * STALL_MS
+        ? 'The task is behind its source, but gets nothing from it. Look for a lock or a slow query there.'
+        : undefined,
+    );
+
     for await (const batch of task.batches()) {
+      waitsSinceMs = Number.POSITIVE_INFINITY;
       if (!(await this.#scope.mayContinue())) return;
-      await this.#writer.withBatch(() => this.#send(batch));
+      await watch(() => this.#writer.withBatch(() => this.#send(batch)));
       if (this.#slice.isOver) await this.#slice.renew();
       if (!(await this.#scope.mayContinue())) return;
+      waitsSinceMs = clock.monotonicMs();
     }
   }
 

@@ -6,9 +6,10 @@ import { type KafkaError, withDeadline } from '@skarab/base';
 import type { Producer } from '@skarab/client';
 import { writeBatch } from '@skarab/client/batches';
 import type { PartitionOffset, SourceBatch, SourcePosition, SourceRecord, SourceTask } from '@skarab/connector';
-import { codeOf, isRetriable } from '../core/connect-error.ts';
+import { codeOf, isRetriable, messageOf } from '../core/connect-error.ts';
 import { SourceProgress, type SubmittedRecord } from '../core/source-progress.ts';
 import { offsetRecord } from '../core/stored-offsets.ts';
+import { type DeliveryWatch, type InFlight, settle } from './delivery-watch.ts';
 import type { JobScope } from './job-scope.ts';
 import type { RecordErrors } from './record-errors.ts';
 import type { EncodedRecord, Stage } from './record-stages.ts';
@@ -41,11 +42,13 @@ export interface WriterDependencies {
   readonly task: SourceTask;
   readonly producer: Producer;
   readonly errors: RecordErrors<SourceRecord>;
+  readonly deliveries: DeliveryWatch;
 }
 
 /** The producer callback for one record. It reports the record's offset or error to `onOutcome`. */
 export class Delivery {
   index = 0;
+  counts!: InFlight;
   readonly record: SourceRecord;
   readonly submitted: SubmittedRecord | undefined;
   readonly #onOutcome: OnOutcome;
@@ -64,10 +67,12 @@ export class Delivery {
   }
 
   onWritten(offset: number): void {
+    settle(this.counts);
     this.#onOutcome(this, { topic: this.#topic, partition: this.#partition, offset }, undefined);
   }
 
   onFailed(error: KafkaError): void {
+    settle(this.counts);
     this.#onOutcome(this, undefined, error);
   }
 }
@@ -75,10 +80,20 @@ export class Delivery {
 export const isBatch = (record: SourceRecord): record is SourceBatch => 'recordCount' in record;
 
 /** Passes a record or a whole batch to the producer. Returns false if the caller must await `drained`. */
-export function produce(producer: Producer, encoded: EncodedRecord, delivery: Delivery): boolean {
+export function produce(
+  { producer, deliveries }: WriterDependencies,
+  encoded: EncodedRecord,
+  delivery: Delivery,
+): boolean {
   const { record } = delivery;
-  if (!isBatch(record)) return producer.writeTracked(encoded, delivery);
-  return writeBatch(producer, { topic: record.topic, partition: record.partition, bytes: record.value }, delivery);
+  delivery.counts = deliveries.add(encoded.topic);
+  try {
+    if (!isBatch(record)) return producer.writeTracked(encoded, delivery);
+    return writeBatch(producer, { topic: record.topic, partition: record.partition, bytes: record.value }, delivery);
+  } catch (error) {
+    settle(delivery.counts);
+    throw error;
+  }
 }
 
 type OnOutcome = (delivery: Delivery, metadata: PartitionOffset | undefined, error: unknown) => void;
@@ -128,7 +143,7 @@ export class AtLeastOnceWriter implements SourceWriter {
     const delivery = new Delivery(record, this.#submit(record), this.#onOutcome);
     this.#inFlight++;
     try {
-      return produce(this.#dependencies.producer, encoded, delivery) && this.#inFlight < MAX_IN_FLIGHT;
+      return produce(this.#dependencies, encoded, delivery) && this.#inFlight < MAX_IN_FLIGHT;
     } catch (error) {
       this.#settle(delivery, undefined, error);
       return false;
@@ -211,8 +226,10 @@ export class AtLeastOnceWriter implements SourceWriter {
       await scope.link.writeOffsets(positions.map((position) => offsetRecord(scope.spec.job.connector, position)));
     } catch (error) {
       if (!isRetriable(error)) throw error;
+      scope.stalls.report('offsets', `The offsets cannot be stored: ${messageOf(error)}`);
       return scope.logger.warn({ error }, 'cannot store the offsets yet');
     }
+    scope.stalls.report('offsets', undefined);
     this.#progress.onStored(positions);
     await task.onCommitted?.(positions);
   }

@@ -72,7 +72,7 @@ export class TransactionalWriter implements SourceWriter {
       );
     this.skip(record);
     if (task.onWritten === undefined && !isBatch(record)) return producer.write(encoded);
-    return produce(producer, encoded, new Delivery(record, undefined, this.#onOutcome));
+    return produce(this.#dependencies, encoded, new Delivery(record, undefined, this.#onOutcome));
   }
 
   skip({ sourcePartition, sourceOffset }: Partial<SourcePosition>, dropped?: SourceRecord): void {

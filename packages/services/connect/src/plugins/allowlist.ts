@@ -61,6 +61,10 @@ function resourcesOf(name: string, text: string): [Allowlist, string][] {
   if (OAUTH_URL.test(name)) return [['allowedOauthUrls', value]];
   if (!ADDRESS.test(name)) return [];
 
+  // A URL of PostgreSQL may have several hosts. It is not a valid URL then, so check it once for each host.
+  const [, start, hosts = '', rest] = /^((?:jdbc:)?postgres(?:ql)?:\/\/(?:[^/?#]*@)?)([^/?#]*)(.*)$/s.exec(value) ?? [];
+  if (hosts.includes(',')) return hosts.split(',').flatMap((host) => resourcesOfAddress(`${start}${host}${rest}`));
+
   // A comma may separate addresses, or be part of a single URL, so check both interpretations.
   const addresses = name.endsWith('servers') ? value.split(',') : value.split(/,(?=\s*\w+:\/\/)/);
   return [...new Set([value.includes('://') ? value : addresses[0]!, ...addresses])].flatMap(resourcesOfAddress);
@@ -126,6 +130,13 @@ export function checkAllowlist(config: Properties, isFileConnector: boolean, set
  */
 function checkAwsCredentials(config: Properties, { allowedUrls }: TaskSettings): void {
   if (config['s3.bucket.name'] === undefined || config['aws.access.key.id']?.trim()) return;
+  for (const setting of ['s3.proxy.url', 's3.credentials.provider.sts.endpoint']) {
+    const address = config[setting]?.trim();
+    if (!address || isListed(address, allowedUrls)) continue;
+    const text = `${setting} names a server that must not get the worker's AWS credentials. Add it to ${taskSettings.allowedUrls.kafkaName} of the worker.`;
+    throw new ConfigError(setting, null, text, text);
+  }
+
   const storeUrl = config['store.url']?.trim();
   const url = storeUrl || awsUrlOf(config['s3.bucket.name'].trim(), config['s3.region']?.trim());
   if (url !== '' && isListed(url, allowedUrls)) return;

@@ -27,7 +27,7 @@ const throwNotRunning = (): never => {
 };
 const NO_LINK: WorkerLink = {
   onStarted: throwNotRunning,
-  onStalled: throwNotRunning,
+  onStalled: () => {},
   onTopic: throwNotRunning,
   publishTasks: throwNotRunning,
   readOffsets: throwNotRunning,

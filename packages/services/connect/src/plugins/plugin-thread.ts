@@ -49,7 +49,7 @@ function createWorkerContext(plugins: PluginCatalogue, clock = systemClock, rand
 
 const link: WorkerLink = {
   onStarted: () => worker.send('onStarted'),
-  onStalled: (reason) => worker.send('onStalled', reason),
+  onStalled: (stalls) => worker.send('onStalled', stalls),
   onTopic: (topic) => worker.send('onTopic', topic),
   copyOffsets: (records) => worker.send('copyOffsets', records),
   publishTasks: (tasks) => worker.call('publishTasks', tasks),

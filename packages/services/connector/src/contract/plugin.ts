@@ -73,6 +73,14 @@ export interface ConnectorContext<Table extends PluginSettings> extends PluginCo
    * @throws ConfigError if the worker's `connector.allowed.paths` does not cover it.
    */
   resolveFile(path: string): string;
+  /**
+   * Reports that some or all of the work makes no progress, or that the copy is incomplete. The status shows `reason`
+   * as its trace until a call with the same `cause` and an undefined reason. The rest of the work continues.
+   *
+   * `cause` is a fixed word, such as `publication`, and becomes the label of a metric. Pass the state `FAILED` if the
+   * stall cannot end without an operator.
+   */
+  reportStall(cause: string, reason: string | undefined, state?: 'RUNNING' | 'FAILED'): void;
 }
 
 /** A validation error for one setting. */

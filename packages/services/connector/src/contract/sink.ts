@@ -1,5 +1,5 @@
 /** The interfaces of a sink connector, which writes Kafka records to an external system. */
-import type { PartitionOffset, SinkRecord, TopicPartition } from '../data/record.ts';
+import type { LogPosition, PartitionOffset, SinkRecord, TopicPartition } from '../data/record.ts';
 import type { PluginSettings } from '../settings/setting.ts';
 import type { Connector, ConnectorContext } from './plugin.ts';
 
@@ -18,14 +18,26 @@ export interface SinkTaskContext<Table extends PluginSettings> extends Connector
    * also from a timer.
    */
   requestCommit(): void;
+  /**
+   * Resolves when the dead letter queue has all rejected records. A task that stores offsets in the external system
+   * must await it first, or a crash could lose a dead letter.
+   */
+  flushDeadLetters(): Promise<void>;
+  /** Resolves with the ID of the Kafka cluster that the records come from. */
+  clusterId(): Promise<string>;
+}
+
+/** A position that is no longer in its log. `offset` is the position before the reset. */
+export interface PositionReset extends PartitionOffset {
+  /**
+   * What has happened. `truncated` means that an unclean election has removed records that the task had received.
+   * `out-of-range` usually means that retention has deleted records that it had not received.
+   */
+  readonly reason: 'recreated' | 'truncated' | 'out-of-range';
 }
 
 /** The return type of a method that may return offsets, synchronously or asynchronously. */
-type OffsetsOrNothing =
-  | void
-  | Promise<void>
-  | readonly PartitionOffset[]
-  | Promise<readonly PartitionOffset[] | undefined>;
+type OffsetsOrNothing = void | Promise<void> | readonly LogPosition[] | Promise<readonly LogPosition[] | undefined>;
 
 /**
  * A running sink task. The worker calls one method at a time. All partitions and offsets are the original ones, from
@@ -34,7 +46,7 @@ type OffsetsOrNothing =
 export interface SinkTask {
   /**
    * Called when partitions are assigned, before their first records. A task that stores offsets in the external system
-   * returns the offsets to resume from.
+   * returns the offsets to resume from. If they have a topic ID and a leader epoch, the worker checks both.
    */
   onAssigned?(partitions: readonly TopicPartition[]): OffsetsOrNothing;
   /**
@@ -53,12 +65,24 @@ export interface SinkTask {
    * If the method throws a `RetriableError`, the worker revokes and reassigns all partitions. It then redelivers the
    * records since the last commit.
    */
-  flush?(offsets: readonly PartitionOffset[], isLast: boolean): OffsetsOrNothing;
+  flush?(offsets: readonly LogPosition[], isLast: boolean): OffsetsOrNothing;
   /**
    * Called when partitions are revoked. The task should drop its buffered records of these partitions that are not
    * durable. If the partitions were lost, `flush` is not called first.
    */
   onRevoked?(partitions: readonly TopicPartition[]): void | Promise<void>;
+  /**
+   * Called when the position in a partition is no longer in the log, before the records from the new position. Throw if
+   * the external system must not get these records.
+   */
+  onReset?(reset: PositionReset): void | Promise<void>;
+  /**
+   * Returns whether an error concerns only the partition whose records or reset caused it. The worker then pauses that
+   * partition, shows the error in the status, and continues with the others. It keeps retrying after a
+   * `RetriableError`. After another error, the status is FAILED, and the partition waits for a restart. Without this
+   * method, every error concerns the whole task.
+   */
+  isConfined?(error: unknown): boolean;
   /** Releases the task's resources. It is called once, also after a failure. */
   close?(): void | Promise<void>;
 }

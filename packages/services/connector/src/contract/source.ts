@@ -66,6 +66,11 @@ export interface SourceTask {
    * the task acknowledge them to the external system.
    */
   onCommitted?(positions: readonly SourcePosition[]): void | Promise<void>;
+  /**
+   * Returns how long ago the oldest change that the task has not yielded yet was made, in milliseconds. It returns 0 if
+   * the task has caught up, and undefined if it does not know. The worker calls it for each scrape of its metrics.
+   */
+  lagMs?(): number | undefined;
   /** Releases the task's resources. It is called once, after the last `onCommitted`, and also after a failure. */
   close?(): void | Promise<void>;
 }

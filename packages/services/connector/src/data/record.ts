@@ -81,13 +81,24 @@ export interface PartitionOffset extends TopicPartition {
   readonly offset: number;
 }
 
+/**
+ * An offset together with the log that it belongs to. An offset alone is ambiguous: a recreated topic, and a partition
+ * that an unclean election has truncated, use the same offsets for other records.
+ */
+export interface LogPosition extends PartitionOffset {
+  /** The ID of the topic. It is undefined if the broker reports none. */
+  readonly topicId?: string | undefined;
+  /** The leader epoch of the record. In a commit, it is that of the record before `offset`. Undefined if unknown. */
+  readonly leaderEpoch?: number | undefined;
+}
+
 /** A record that a sink task receives. */
 export interface SinkRecord extends ConnectRecord {
   /**
    * The record's original topic, partition and offset, from before any transform. Offsets are committed for this
    * partition.
    */
-  readonly origin: PartitionOffset;
+  readonly origin: LogPosition;
   /** Who set the timestamp: the producer (CreateTime) or the broker (LogAppendTime). */
   readonly timestampType: 'CreateTime' | 'LogAppendTime';
 }

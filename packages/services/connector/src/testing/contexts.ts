@@ -38,6 +38,9 @@ export interface KitOptions {
 /** The functions that read the metrics of a plugin, by name. */
 export type MetricReaders = Map<string, () => number | Iterable<Sample>>;
 
+/** The current stalls that a plugin has reported, by cause. */
+export type ReportedStalls = Map<string, { readonly reason: string; readonly state: 'RUNNING' | 'FAILED' }>;
+
 /**
  * Returns the context for a transform, a predicate or a converter.
  *
@@ -59,6 +62,7 @@ export function connectorContext<Table extends PluginSettings>(
   options: KitOptions,
   signal: AbortSignal,
   metrics: MetricReaders = new Map(),
+  stalls: ReportedStalls = new Map(),
 ): ConnectorContext<Table> {
   const add = (name: string, _: string, read: () => number | Iterable<Sample>): void => void metrics.set(name, read);
   return {
@@ -68,6 +72,8 @@ export function connectorContext<Table extends PluginSettings>(
     random: options.random ?? seededRandom(1),
     metrics: { gauge: add, counter: add },
     resolveFile: (path) => path,
+    reportStall: (cause, reason, state = 'RUNNING') =>
+      void (reason === undefined ? stalls.delete(cause) : stalls.set(cause, { reason, state })),
     kafka: options.kafka ?? withoutKafka,
   };
 }

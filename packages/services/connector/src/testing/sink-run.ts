@@ -1,11 +1,11 @@
 /** Runs a sink task without a worker and without Kafka. */
 import type { SinkConnector, SinkTask } from '../contract/sink.ts';
-import type { ConnectRecord, PartitionOffset, SinkRecord, TopicPartition } from '../data/record.ts';
+import type { ConnectRecord, LogPosition, PartitionOffset, SinkRecord, TopicPartition } from '../data/record.ts';
 import type { PluginSettings, Properties } from '../settings/setting.ts';
-import { connectorContext, type KitOptions, type MetricReaders } from './contexts.ts';
+import { connectorContext, type KitOptions, type MetricReaders, type ReportedStalls } from './contexts.ts';
 
 /** A record for a sink under test. Its partition defaults to 0. */
-export interface TestRecord extends ConnectRecord {
+export interface TestRecord extends ConnectRecord, Pick<LogPosition, 'topicId' | 'leaderEpoch'> {
   /** The record's offset. Default: the offset after the previous record of its partition, or 0. */
   readonly offset?: number;
 }
@@ -25,6 +25,8 @@ export class SinkRun implements AsyncDisposable {
   readonly rejected: { readonly record: SinkRecord; readonly error: unknown }[] = [];
   /** The functions that read the task's metrics, by name. */
   readonly metrics: MetricReaders = new Map();
+  /** The current stalls that the task has reported, by cause. */
+  readonly stalls: ReportedStalls = new Map();
   /** Whether the task has requested a commit since the last `flush`. */
   wantsCommit = false;
   readonly #stop = new AbortController();
@@ -47,8 +49,10 @@ export class SinkRun implements AsyncDisposable {
   ): Promise<SinkRun> {
     const run = new SinkRun();
     run.#task = await connector.start({
-      ...connectorContext(connector, properties, options, run.#stop.signal, run.metrics),
+      ...connectorContext(connector, properties, options, run.#stop.signal, run.metrics, run.stalls),
       taskId: 0,
+      flushDeadLetters: async () => {},
+      clusterId: async () => 'test',
       reject: (record, error) => {
         if (properties['errors.tolerance'] !== 'all') throw error;
         run.rejected.push({ record, error });
@@ -80,13 +84,14 @@ export class SinkRun implements AsyncDisposable {
   async put(records: readonly TestRecord[]): Promise<void> {
     const after = new Map<string, PartitionOffset>();
     const batch: SinkRecord[] = [];
-    for (const { offset: given, partition = 0, ...record } of records) {
+    for (const { offset: given, partition = 0, topicId, leaderEpoch, ...record } of records) {
       const { topic } = record;
       const key = keyOf({ topic, partition });
       if (!this.#positions.has(key)) await this.assign([{ topic, partition }]);
       const offset = given ?? (after.get(key) ?? this.#positions.get(key)!).offset;
-      after.set(key, { topic, partition, offset: offset + 1 });
-      batch.push({ ...record, partition, origin: { topic, partition, offset }, timestampType: 'CreateTime' });
+      const log = { ...(topicId !== undefined && { topicId }), ...(leaderEpoch !== undefined && { leaderEpoch }) };
+      after.set(key, { topic, partition, offset: offset + 1, ...log });
+      batch.push({ ...record, partition, origin: { topic, partition, offset, ...log }, timestampType: 'CreateTime' });
     }
     await this.#task.put(batch);
     for (const [key, position] of after) this.#positions.set(key, position);

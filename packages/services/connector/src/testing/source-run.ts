@@ -4,7 +4,7 @@ import type { SourceConnector, SourceItem, SourceTask } from '../contract/source
 import { stringifyJson } from '../data/json.ts';
 import type { SourcePosition, SourceRecord } from '../data/record.ts';
 import type { PluginSettings, Properties } from '../settings/setting.ts';
-import { connectorContext, type KitOptions, type MetricReaders } from './contexts.ts';
+import { connectorContext, type KitOptions, type MetricReaders, type ReportedStalls } from './contexts.ts';
 
 /** The options of `SourceRun.start`. */
 export interface SourceRunOptions extends KitOptions {
@@ -33,6 +33,8 @@ const byPartition = (positions: readonly SourcePosition[]): Map<string, SourcePo
 export class SourceRun implements AsyncDisposable {
   /** The functions that read the task's metrics, by name. */
   readonly metrics: MetricReaders = new Map();
+  /** The current stalls that the task has reported, by cause. */
+  readonly stalls: ReportedStalls = new Map();
   readonly #stop = new AbortController();
   readonly #stored: Map<string, SourcePosition>;
   #task!: SourceTask;
@@ -59,7 +61,7 @@ export class SourceRun implements AsyncDisposable {
   ): Promise<SourceRun> {
     const run = new SourceRun(options.offsets ?? []);
     run.#task = await connector.start({
-      ...connectorContext(connector, properties, options, run.#stop.signal, run.metrics),
+      ...connectorContext(connector, properties, options, run.#stop.signal, run.metrics, run.stalls),
       taskId: 0,
       isExactlyOnce: options.isExactlyOnce ?? false,
       acceptsBatches: options.acceptsBatches ?? false,

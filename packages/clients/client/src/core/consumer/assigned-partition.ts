@@ -29,6 +29,8 @@ export interface Delivery {
    * records that follow them.
    */
   readonly nextOffset: number;
+  /** The leader epoch of the record or marker before `nextOffset`. */
+  readonly nextEpoch: number;
   done: number;
   /** Which records are finished, by index. Used only if the application works on several records at a time. */
   readonly finished: boolean[];
@@ -46,6 +48,17 @@ export interface SkippedOffsets {
   readonly partition: number;
   readonly firstOffset: number;
   readonly lastOffset: number;
+  /** The leader epoch at `lastOffset`. */
+  readonly leaderEpoch: number;
+  readonly topicId: Uuid | undefined;
+}
+
+/** A position that is no longer in its log, and why. */
+export interface PositionReset {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  readonly reason: 'recreated' | 'truncated' | 'out-of-range';
 }
 
 export class AssignedPartition {
@@ -223,7 +236,14 @@ export class AssignedPartition {
       const { topic, partition } = this;
       const lastOffset = this.#position.offset - 1;
       if (records.length === 0 && lastOffset >= firstOffset)
-        this.#onSkipped?.({ topic, partition, firstOffset, lastOffset });
+        this.#onSkipped?.({
+          topic,
+          partition,
+          firstOffset,
+          lastOffset,
+          leaderEpoch: this.#position.epoch,
+          topicId: this.topicId,
+        });
       if (this.#finishedAhead.size > 0) records = records.filter(({ offset }) => !this.#finishedAhead.has(offset));
       if (records.length === 0) continue;
       this.#delivered = fetched;
@@ -281,6 +301,7 @@ export class AssignedPartition {
       partition: this,
       records,
       nextOffset: this.#position.offset,
+      nextEpoch: this.#position.epoch,
       done: 0,
       finished: [],
       checkedDone: -1,

@@ -1,0 +1,44 @@
+/** Measures a sink task's lag in time, from the timestamps of the records. */
+import type { Consumer, ConsumerBatch } from '@skarab/client';
+import type { TopicPartition } from '@skarab/connector';
+import { keyOf } from '../core/sink-progress.ts';
+import type { JobScope } from './job-scope.ts';
+
+export class SinkLag {
+  /** The timestamps of each partition's latest batch, and whether the task has yet to accept that batch. */
+  readonly #batches = new Map<string, { readonly firstMs: number; readonly lastMs: number; isPending: boolean }>();
+
+  constructor(scope: JobScope, consumer: Consumer) {
+    const help = 'The age of the oldest record that the task has not accepted';
+    scope.addMetric('gauge', 'kafka_connect_sink_task_lag_seconds', help, () => {
+      const nowMs = scope.clock.nowMs();
+      const lags = consumer.positions().map((position) => this.#lagMs(position, position.lag, nowMs));
+      const highestMs = lags.reduce<number>((most, lagMs) => Math.max(most, lagMs ?? 0), 0);
+      // An unknown lag must not look like zero.
+      const isUnknown = lags.length < consumer.assignment.length || lags.includes(undefined);
+      return isUnknown && highestMs === 0 ? [] : highestMs / 1000;
+    });
+  }
+
+  onTaken(batch: ConsumerBatch): void {
+    const [firstMs, lastMs] = [batch.records[0]!.timestamp, batch.records.at(-1)!.timestamp];
+    this.#batches.set(keyOf(batch), { firstMs, lastMs, isPending: true });
+  }
+
+  onDelivered(partition: TopicPartition): void {
+    const batch = this.#batches.get(keyOf(partition));
+    if (batch !== undefined) batch.isPending = false;
+  }
+
+  revoke(partitions: readonly TopicPartition[]): void {
+    for (const partition of partitions) this.#batches.delete(keyOf(partition));
+  }
+
+  /** For records that have not been read yet, the last accepted record gives an upper bound of their age. */
+  #lagMs(partition: TopicPartition, unread: number | undefined, nowMs: number): number | undefined {
+    const batch = this.#batches.get(keyOf(partition));
+    if (batch?.isPending !== true && unread === 0) return 0;
+    if (batch === undefined || batch.firstMs < 0) return undefined;
+    return nowMs - (batch.isPending ? batch.firstMs : batch.lastMs);
+  }
+}
