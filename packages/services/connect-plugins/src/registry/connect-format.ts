@@ -19,6 +19,8 @@ export interface ConnectFormat {
    * of `schemaText` or a schema that was already registered.
    */
   writer(schema: Schema | undefined, target: ParsedSchema): PayloadWriter<unknown> | Promise<PayloadWriter<unknown>>;
+  /** Converts a registered schema to a Connect schema. A format has it if required fields can break compatibility. */
+  connectSchema?(registered: ParsedSchema): Schema | undefined;
   reader(written: ParsedSchema, indexes: readonly number[]): PayloadReader<Data> | Promise<PayloadReader<Data>>;
 }
 

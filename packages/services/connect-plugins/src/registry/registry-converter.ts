@@ -16,11 +16,19 @@ import {
 } from '@skarab/connector';
 import { HttpClient, type TlsFiles } from '@skarab/http-client';
 import type { ParsedSchema } from '@skarab/schemas';
-import { RegistryError, SchemaRegistry, SchemaSerde, type SerdeOptions, schemaHeader } from '@skarab/serde/format';
+import {
+  RegistryError,
+  SchemaRegistry,
+  SchemaSerde,
+  type SerdeOptions,
+  SUBJECT_NAMES,
+  schemaHeader,
+} from '@skarab/serde/format';
 import { AccessTokens } from '../http/access-tokens.ts';
 import { loadTls } from '../http/tls-settings.ts';
 import type { ConnectFormat } from './connect-format.ts';
 import { type RegistryContext, STRATEGIES, shortName } from './registry-settings.ts';
+import { relaxedSchema } from './relaxed-schema.ts';
 import { SubjectVersions } from './subject-versions.ts';
 
 const TOKEN_LIMITS = { timeoutMs: 10_000, maxResponseBytes: 1 << 20 };
@@ -138,14 +146,34 @@ export async function openConverter(
   const [schemaless, readers] = [createSerde(undefined, schemalessText), createSerde(undefined, undefined)];
   const [versions, idHeader] = [new SubjectVersions(options, isKey), schemaHeader(isKey)];
 
+  // The schema ID is a part of a key's bytes, and so decides its partition. Only values may get another schema.
+  const mayRelax = !isKey && options.autoRegister === true && format.connectSchema !== undefined;
+  const relaxedWriters = new WeakMap<Schema, Map<string, SchemaSerde<unknown, Data>>>();
+  const encodeRelaxed = async (topic: string, schema: Schema, value: unknown, error: unknown): Promise<Encoded> => {
+    if (!(error instanceof RegistryError && error.status === 409)) throw error;
+    const subject = SUBJECT_NAMES[options.subject as keyof typeof SUBJECT_NAMES]({ topic, isKey }, schema.name ?? '');
+    // `latest` could return a cached version.
+    const latest = await options.registry.version(subject, (await options.registry.versions(subject)).at(-1)!);
+    const previous = format.connectSchema!(checked(await options.registry.parse(latest)));
+    if (previous === undefined) throw error;
+    const relaxed = relaxedSchema(schema, previous);
+    const serde = createSerde(relaxed, format.schemaText(relaxed));
+    const bytes = (await serde.serialize(value, { topic, isKey })) as Encoded;
+    relaxedWriters.set(schema, (relaxedWriters.get(schema) ?? new Map()).set(topic, serde));
+    context.logger.info({ subject }, 'required fields stay optional, so that the subject stays compatible');
+    return bytes;
+  };
+
   return {
     encode: (topic, { schema, value }) =>
       guarded(() => {
         if (schema === undefined && !takesSchemaless)
           throw new DataError('The value has no schema, and so this converter cannot write it. Use JsonConverter.');
-        return (schema === undefined ? schemaless : writers(schema)).serialize(value, { topic, isKey }) as
-          | Encoded
-          | Promise<Encoded>;
+        const serde = schema === undefined ? schemaless : (relaxedWriters.get(schema)?.get(topic) ?? writers(schema));
+        const encoded = serde.serialize(value, { topic, isKey }) as Encoded | Promise<Encoded>;
+        return encoded instanceof Promise && mayRelax && schema !== undefined
+          ? encoded.catch((error) => encodeRelaxed(topic, schema, value, error))
+          : encoded;
       }),
     decode: (topic, bytes, header) =>
       guarded(() => {

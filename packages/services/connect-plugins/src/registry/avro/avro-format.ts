@@ -55,6 +55,10 @@ export function avroFormat(settings: AvroSettings, logger: Logger): ConnectForma
             : write,
       };
     },
+    connectSchema(registered) {
+      const { root } = registered as AvroSchema;
+      return isAnything(root) ? undefined : new AvroTypeMapper(mapping).map(root).schema;
+    },
     reader(written) {
       const { root } = written as AvroSchema;
       const { schema, read } = isAnything(root)

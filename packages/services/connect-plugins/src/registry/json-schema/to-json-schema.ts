@@ -1,7 +1,7 @@
 /** Maps a Connect schema to a JSON Schema. Source: io.confluent.connect.json.JsonSchemaData. */
 import { parseWithSource, rawJSON } from '@skarab/base/json';
 import { LogicalType, type Schema } from '@skarab/connector';
-import { hashedFields } from '../../core/data/hash-order.ts';
+import { hashedFields, inHashOrder } from '../../core/data/hash-order.ts';
 import type { Fields } from '../../core/data/values.ts';
 import type { JsonWriter } from '../../core/json/json-writer.ts';
 import { symbolsOf } from '../connect-format.ts';
@@ -32,7 +32,11 @@ export function jsonSchemaMapper(settings: JsonSchemaSettings, writer: JsonWrite
       default: schema.defaultValue === undefined ? undefined : defaultOf(schema),
       'connect.index': index,
       'connect.version': schema.version,
-      'connect.parameters': parameters.length > 0 ? hashedFields(parameters) : undefined,
+      // The order of the properties decides the schema's ID. The JVM copies the parameters into a map of their own
+      // size.
+      'connect.type': shape['connect.type'],
+      'connect.parameters':
+        parameters.length > 0 ? hashedFields(inHashOrder(parameters), parameters.length) : undefined,
       ...shape,
     };
   }

@@ -6,7 +6,6 @@ import {
   ENUM,
   isUnion,
   LOGICAL_MESSAGES,
-  META_FILE,
   scalarNameOf,
   TAG,
   UNION,
@@ -49,6 +48,7 @@ class FileBuilder {
   readonly #settings: ProtobufSettings;
   readonly #imports = new Set<string>();
   #unnamed = 0;
+  #packageParts: readonly string[] = [];
 
   constructor(settings: ProtobufSettings) {
     this.#settings = settings;
@@ -60,6 +60,7 @@ class FileBuilder {
       .slice(0, -1)
       .map((part) => protoName(part, this.#settings))
       .join('.');
+    this.#packageParts = packageName?.split('.').slice(1) ?? [];
     const message = this.#message(this.#shortName(fullName), fields);
     const imports = [...this.#imports].map((path) => `import "${path}";`);
     return ['syntax = "proto3";', ...(packageName ? [`package ${packageName};`] : []), ...imports, message, ''].join(
@@ -140,7 +141,8 @@ class FileBuilder {
 
   #imported(message: string, path: string): string {
     this.#imports.add(path);
-    return `.${message}`;
+    // Confluent's converter writes no leading dot. It is needed only if a part of the package hides the name.
+    return this.#packageParts.includes(message.split('.')[0]!) ? `.${message}` : message;
   }
 
   #options({ name, type, parameters }: Schema): string {
@@ -149,11 +151,13 @@ class FileBuilder {
       name === LogicalType.decimal
         ? digits
         : { 'connect.type': type === 'int8' || type === 'int16' ? type : undefined };
-    const params = Object.entries(facts).flatMap(([key, value]) =>
-      value === undefined ? [] : [`{ key: "${key}", value: ${JSON.stringify(value)} }`],
-    );
+    // The text decides the schema's ID, so it must be Confluent's: the option has no import, and a decimal's
+    // parameters have their value first.
+    const params = Object.entries(facts).flatMap(([key, value]) => {
+      const parts = [`key: "${key}"`, `value: ${JSON.stringify(value)}`];
+      return value === undefined ? [] : `{ ${(name === LogicalType.decimal ? parts.reverse() : parts).join(', ')} }`;
+    });
     if (params.length === 0) return '';
-    this.#imports.add(META_FILE);
     return ` [(confluent.field_meta) = { params: [${params.join(', ')}] }]`;
   }
 }
