@@ -63,7 +63,7 @@ export class Endpoint {
     this.#context = context;
     this.#name = `The endpoint at ${new URL(values['http.url']).host}`;
     this.#headers = buildHeaders(values);
-    this.#http = new HttpClient({ timeoutMs, tls, maxResponseBytes: 'discard' });
+    this.#http = new HttpClient({ timeoutMs, tls, maxResponseBytes: 'truncate' });
     this.#provider = new HttpClient({ timeoutMs, tls, maxResponseBytes: MAX_TOKEN_RESPONSE_SIZE });
     this.#tokens =
       values['http.authorization.type'] === 'oauth2'
@@ -135,7 +135,9 @@ export class Endpoint {
     ];
     if (outcome === 'misconfigured')
       throw new Error(`${reason}. Check http.url, the authorization and the headers. Redirects are not followed.`);
-    if (outcome !== 'retry') return outcome === 'rejected' ? reason : undefined;
+    if (outcome === 'delivered') return undefined;
+    // The body says why, but may quote the record. So it goes only into the error of that record.
+    if (outcome === 'rejected') return [reason, response.text().replace(/\s+/g, ' ').trim()].filter(Boolean).join(': ');
     this.#delay(retryAfterMs(response.headers['retry-after'], clock.nowMs()));
     throw new RetriableError(reason);
   }

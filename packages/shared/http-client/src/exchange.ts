@@ -6,8 +6,11 @@ export interface RequestLimits {
    * How long a request may take until its response is complete, in ms. The wait for a free connection does not count.
    */
   readonly timeoutMs: number;
-  /** The maximum size of a response body, in bytes. With `discard`, bodies of any size are read and dropped. */
-  readonly maxResponseBytes: number | 'discard';
+  /**
+   * The maximum size of a response body, in bytes. With `discard`, bodies of any size are read and dropped. With
+   * `truncate`, their first KiB is kept.
+   */
+  readonly maxResponseBytes: number | 'discard' | 'truncate';
 }
 
 export interface RawResponse {
@@ -46,7 +49,11 @@ export function exchange(
       response.on('data', (chunk: Buffer) => {
         if (maxResponseBytes === 'discard') return;
         size += chunk.length;
-        if (size > maxResponseBytes) fail('RESPONSE_TOO_LARGE', `the response exceeds ${maxResponseBytes} bytes`);
+        if (maxResponseBytes === 'truncate') {
+          const room = 1024 - (size - chunk.length);
+          if (room > 0) chunks.push(chunk.subarray(0, room));
+        } else if (size > maxResponseBytes)
+          fail('RESPONSE_TOO_LARGE', `the response exceeds ${maxResponseBytes} bytes`);
         else chunks.push(chunk);
       });
       response.on('error', reject);
