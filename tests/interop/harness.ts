@@ -120,6 +120,8 @@ export interface ThirdPartySoftware {
   readonly azurite: string;
   /** The program of gcp-storage-emulator. */
   readonly gcs: string;
+  /** A Python that has pyarrow. */
+  readonly pyarrow: string;
   /** The command-line client of Cruise Control. */
   readonly cccli: string;
   /** The program of Docker Compose. */
@@ -159,6 +161,7 @@ export async function requireThirdParty(t: SkippableTest, what: Software): Promi
       aiven: join(cache, 'aiven', '*'),
       azurite: join(cache, 'azurite', 'node_modules', '.bin', 'azurite-blob'),
       cccli: join(cache, 'cccli', 'bin', 'cccli'),
+      pyarrow: join(cache, 'pyarrow', 'bin', 'python'),
       gcs: join(cache, 'gcs', 'bin', 'gcp-storage-emulator'),
       compose: join(cache, 'docker-compose', 'bin', 'docker-compose'),
       testcontainers: join(cache, 'testcontainers', '*'),

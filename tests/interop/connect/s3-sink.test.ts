@@ -1,4 +1,4 @@
-/** The S3 sink against a real server of S3. DuckDB and fastavro read its files. */
+/** The S3 sink against a real server of S3. DuckDB, pyarrow and fastavro read its files. */
 import assert from 'node:assert/strict';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -87,7 +87,15 @@ const VALUES = [
     address: { city: 'Oslo' },
   },
   { id: -9223372036854775808n, name: null, lines: [] },
-  { id: 0n, name: '', tags: [], counts: new Map(), lines: [null], address: { city: null } },
+  {
+    id: 0n,
+    name: '',
+    price: Decimal.parse('0.00'),
+    tags: [],
+    counts: new Map(),
+    lines: [null],
+    address: { city: null },
+  },
 ];
 
 /** Writes `VALUES` with each codec to a topic that is named after it, and returns the directory with the files. */
@@ -125,7 +133,30 @@ test('DuckDB reads every value of the Parquet files, with each codec', async (t)
   const rows = [
     "9223372036854775807|-128|0.5|Zoë 🐞|AB|-123456789012345678901234567890123456.78|1969-12-31|[a, NULL]|{x=1, y=NULL}|[{'ok': true}, NULL]|{'city': Oslo}|1798718400123",
     '-9223372036854775808|NULL|NULL|NULL|NULL|NULL|NULL|NULL|NULL|[]|NULL|NULL',
-    "0|NULL|NULL||NULL|NULL|NULL|[]|{}|[NULL]|{'city': NULL}|NULL",
+    "0|NULL|NULL||NULL|0.00|NULL|[]|{}|[NULL]|{'city': NULL}|NULL",
+  ];
+  assert.deepEqual(
+    stdout.trim().split('\n'),
+    codecs.flatMap(() => rows),
+    stderr,
+  );
+});
+
+test('pyarrow reads every value of the Parquet files, with each codec', async (t) => {
+  const [server, software] = [await s3Server(t), await requireThirdParty(t, 'pyarrow')];
+  if (server === undefined || software === undefined) return;
+  const codecs = ['none', 'snappy', 'gzip', 'brotli', 'zstd'];
+  const directory = await written(t, server, 'parquet', codecs);
+  const program = `import glob, pyarrow.parquet as pq
+for path in glob.glob('${directory}/*/*/*.parquet'):
+    table = pq.ParquetFile(path).read()
+    table.validate(full=True)
+    for row in table.set_column(7, 'at', table['at'].cast('int64')).to_pylist(): print(*row.values(), sep='|')`;
+  const { stdout, stderr } = await runProgram(software.pyarrow, ['-c', program], { env: { PYTHONUTF8: '1' } });
+  const rows = [
+    "9223372036854775807|-128|0.5|Zoë 🐞|b'AB'|-123456789012345678901234567890123456.78|1969-12-31|1798718400123|['a', None]|[('x', 1), ('y', None)]|[{'ok': True}, None]|{'city': 'Oslo'}",
+    '-9223372036854775808|None|None|None|None|None|None|None|None|None|[]|None',
+    "0|None|None||None|0.00|None|None|[]|[]|[None]|{'city': None}",
   ];
   assert.deepEqual(
     stdout.trim().split('\n'),
@@ -148,7 +179,7 @@ for path in sorted(glob.glob('${directory}/*/*/*.avro')):
   const rows = [
     "9223372036854775807|-128|0.5|Zoë 🐞|b'AB'|-123456789012345678901234567890123456.78|1969-12-31|2026-12-31 12:00:00.123000+00:00|['a', None]|{'x': 1, 'y': None}|[{'ok': True}, None]|{'city': 'Oslo'}",
     '-9223372036854775808|None|None|None|None|None|None|None|None|None|[]|None',
-    "0|None|None||None|None|None|None|[]|{}|[None]|{'city': None}",
+    "0|None|None||None|0.00|None|None|[]|{}|[None]|{'city': None}",
   ];
   assert.deepEqual(
     stdout.trim().split('\n'),

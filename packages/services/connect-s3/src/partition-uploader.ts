@@ -14,6 +14,8 @@ export interface UploadContext extends Bucket {
   readonly limit: ConcurrencyLimit;
   /** Called after each uploaded object, with its size in bytes. */
   onUploaded(size: number): void;
+  /** Called with the error when a request is retried, and without one when the store responds again. */
+  onRetry(error: Error | undefined): void;
   /** Called when an uploader has stopped because of a non-retriable error. */
   onFailed(error: unknown): void;
 }
@@ -81,10 +83,13 @@ export class PartitionUploader {
     for (let failures = 0; ; failures++) {
       signal.throwIfAborted();
       try {
-        return await call();
+        const result = await call();
+        this.#uploads.onRetry(undefined);
+        return result;
       } catch (error) {
         if (signal.aborted || !(error instanceof KafkaError && error.retriable)) throw error;
         logger.warn({ error: error.message, failures }, 'an upload has failed, retrying');
+        this.#uploads.onRetry(error);
         await sleep(
           clock,
           backoffMs({ initialMs: settings['s3.retry.backoff.ms'], maxMs: MAX_BACKOFF_MS }, failures),

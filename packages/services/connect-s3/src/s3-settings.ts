@@ -42,6 +42,9 @@ export const partitionerNameOf = (name: string): PartitionerName =>
 /** Returns `Wallclock`, `Record` or `RecordField`. */
 export const extractorNameOf = (name: string): string => name.replace(/^.*\$|TimestampExtractor$/g, '');
 
+const checkUrl = (url: string): string | undefined =>
+  /^https?:\/\//.test(url) && URL.canParse(url) ? undefined : 'must be an http or https URL';
+
 const store = { group: 'Bucket' };
 const files = { group: 'Files' };
 const names = { group: 'Names of objects' };
@@ -55,7 +58,7 @@ export const s3Settings = {
   'store.url': setting.string('The URL of a server other than AWS.', {
     ...store,
     default: null,
-    check: (url) => (/^https?:\/\//.test(url) && URL.canParse(url) ? undefined : 'must be an http or https URL'),
+    check: checkUrl,
   }),
   's3.path.style.access.enabled': setting.boolean(
     'Whether URLs name the bucket in their path instead of their host name.',
@@ -70,24 +73,43 @@ export const s3Settings = {
     default: '',
   }),
   's3.credentials.provider.class': setting.string(
-    'Only the default chain of providers exists. To assume a role, use a profile with role_arn, or a web identity.',
+    'The default chain of providers, or io.confluent.connect.s3.auth.AwsAssumeRoleCredentialsProvider, which assumes a role with the access key or the default chain.',
     {
       ...store,
       default: 'software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider',
       check: (name) =>
-        /\.(Default|Environment|Profile|WebIdentity|InstanceProfile|Container)\w*$/.test(name)
+        /\.(Default|Environment|Profile|WebIdentity|InstanceProfile|Container|AwsAssumeRole)\w*$/.test(name)
           ? undefined
-          : 'only the providers of the default chain exist; to assume a role, set AWS_PROFILE to a profile with role_arn',
+          : 'only the providers of the default chain and AwsAssumeRoleCredentialsProvider exist',
+    },
+  ),
+  's3.credentials.provider.sts.role.arn': setting.string('The ARN of the role to assume.', { ...store, default: '' }),
+  's3.credentials.provider.sts.role.session.name': setting.string('The name of the session with that role.', {
+    ...store,
+    default: 'skarab-connect',
+  }),
+  's3.credentials.provider.sts.role.external.id': setting.password(
+    "The external ID that the role's trust policy requires.",
+    { ...store, default: '' },
+  ),
+  's3.credentials.provider.sts.endpoint': setting.string(
+    "The URL of the Security Token Service. By default, it is that of AWS in the bucket's region.",
+    {
+      ...store,
+      default: null,
+      check: checkUrl,
     },
   ),
   's3.proxy.url': setting.string(
-    'The sink cannot use a proxy, and rejects this setting instead of bypassing the proxy.',
+    'The HTTP proxy for all requests to the store and to the Security Token Service. It needs Node.js 22.21, 24.5 or later.',
     {
       ...store,
       default: '',
-      check: (url) => (url === '' ? undefined : 'proxies are not supported'),
+      check: (url) => (url === '' ? undefined : checkUrl(url)),
     },
   ),
+  's3.proxy.user': setting.string('The user for the proxy.', { ...store, default: '' }),
+  's3.proxy.password': setting.password('The password for the proxy.', { ...store, default: '' }),
   's3.ssea.name': setting.choice('How the server encrypts objects.', ['', 'AES256', 'aws:kms', 'aws:kms:dsse'], {
     ...store,
     default: '',
@@ -290,6 +312,12 @@ export function findProblems(settings: S3Settings): Problem[] {
       (settings['aws.access.key.id'] === '') !== (settings['aws.secret.access.key'] === ''),
       'aws.secret.access.key',
       'Set both the access key and the secret key, or neither.',
+    ],
+    [
+      settings['s3.credentials.provider.class'].includes('AssumeRole') !==
+        (settings['s3.credentials.provider.sts.role.arn'] !== ''),
+      's3.credentials.provider.sts.role.arn',
+      'Set both the role and s3.credentials.provider.class=io.confluent.connect.s3.auth.AwsAssumeRoleCredentialsProvider, or neither.',
     ],
   ];
 

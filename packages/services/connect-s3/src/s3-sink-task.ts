@@ -65,6 +65,7 @@ export class S3SinkTask implements SinkTask {
         fileCount++;
         byteCount += size;
       },
+      onRetry: (error) => context.reportStall('upload', error && `An upload is being retried: ${error.message}`),
       onFailed: (error) => {
         if (error instanceof ObjectStoreError && error.code === 'CONFLICT') this.#isSuperseded = true;
         else this.#failure ??= error;
@@ -122,6 +123,7 @@ export class S3SinkTask implements SinkTask {
       this.#partitions.get(nameOf(partition))?.stop();
       this.#partitions.delete(nameOf(partition));
     }
+    this.#uploads.onRetry(undefined);
   }
 
   close(): void {

@@ -3,7 +3,7 @@ import { ConfigError, type ConnectorContext, defineSink, type Problem, type Sink
 import { type ObjectStore, ObjectStoreError } from '@skarab/object-store';
 import { Partitioner } from './core/partitioner.ts';
 import { PlanStore } from './plan-store.ts';
-import { findProblems, s3Settings } from './s3-settings.ts';
+import { findProblems, type S3Settings, s3Settings } from './s3-settings.ts';
 
 type Context = ConnectorContext<typeof s3Settings>;
 type OpenStore = (context: Context) => ObjectStore | Promise<ObjectStore>;
@@ -72,6 +72,16 @@ export const s3Sink = objectSink(async ({ settings, clock }) => {
     endpoint: settings['store.url'] ?? undefined,
     usesPathStyle: settings['s3.path.style.access.enabled'],
     credentials: accessKeyId === '' ? undefined : { accessKeyId, secretAccessKey },
+    role:
+      settings['s3.credentials.provider.sts.role.arn'] === ''
+        ? undefined
+        : {
+            arn: settings['s3.credentials.provider.sts.role.arn'],
+            sessionName: settings['s3.credentials.provider.sts.role.session.name'],
+            externalId: settings['s3.credentials.provider.sts.role.external.id'] || undefined,
+            endpoint: settings['s3.credentials.provider.sts.endpoint'] ?? undefined,
+          },
+    proxyUrl: proxyUrlOf(settings),
     customerKey,
     objects: {
       ACL: settings['s3.acl.canned'] ?? undefined,
@@ -81,3 +91,13 @@ export const s3Sink = objectSink(async ({ settings, clock }) => {
     },
   });
 });
+
+function proxyUrlOf(settings: S3Settings): string | undefined {
+  if (settings['s3.proxy.url'] === '') return undefined;
+  const url = new URL(settings['s3.proxy.url']);
+  if (settings['s3.proxy.user'] !== '') {
+    url.username = encodeURIComponent(settings['s3.proxy.user']);
+    url.password = encodeURIComponent(settings['s3.proxy.password']);
+  }
+  return url.href;
+}

@@ -141,3 +141,20 @@ test('a store that rejects an upload fails the task, and nothing is committed', 
   await run.put(recordsOf(0, 3));
   await assert.rejects(run.flush(), /access is denied/);
 });
+
+test('a recreated or truncated topic with old timestamps is written, and replaces no file', async () => {
+  const sink = new MemorySink();
+  const write = async (word: string, topicId: string, leaderEpoch: number): Promise<void> => {
+    await using run = await sink.start();
+    await run.put([0, 1, 2].map((offset) => ({ topic: 't', offset, topicId, leaderEpoch, timestamp: 5, value: word })));
+    await run.flush();
+  };
+  await write('first', 'one', 0);
+  await write('recreated', 'two', 0);
+  await write('recreated', 'two', 0);
+  await write('truncated', 'two', 1);
+  assert.deepEqual(
+    Object.entries(sink.files()).map(([key, text]) => `${key.split('/').at(-1)} ${JSON.parse(text.split('\n')[0]!)}`),
+    ['t+0+0000000000.json first', 't+0+0000000000+g1.json recreated', 't+0+0000000000+g2.json truncated'],
+  );
+});

@@ -6,6 +6,7 @@ import { Buffer } from 'node:buffer';
 import type { Agent } from 'node:http';
 import type { AgentOptions } from 'node:https';
 import type { LookupFunction, Socket } from 'node:net';
+import { ConfigError } from '@skarab/base';
 
 const BUFFER_SIZE = 128 << 10;
 
@@ -44,4 +45,17 @@ export function newAgent(protocol: string, options: AgentOptions = {}): Agent {
     return socket;
   };
   return agent;
+}
+
+/**
+ * Returns an agent that sends every request through an HTTP proxy.
+ *
+ * @throws ConfigError if this version of Node.js would ignore the proxy.
+ */
+export function newProxyAgent(protocol: string, proxyUrl: string, options: AgentOptions = {}): Agent {
+  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
+  if (!(major > 24 || (major === 24 && minor >= 5) || (major === 22 && minor >= 21)))
+    throw new ConfigError('proxy', null, '', 'A proxy needs Node.js 22.21, 24.5 or later.');
+  const proxyEnv = { HTTP_PROXY: proxyUrl, HTTPS_PROXY: proxyUrl };
+  return new (transportOf(protocol).Agent)({ keepAlive: true, ...options, proxyEnv } as AgentOptions);
 }

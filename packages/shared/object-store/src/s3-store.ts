@@ -20,7 +20,8 @@ import {
   UploadPartCommand,
 } from '@aws-sdk/client-s3';
 import type { Logger } from '@skarab/base';
-import { newAgent } from './agents.ts';
+import { newAgent, newProxyAgent } from './agents.ts';
+import { type AssumedRole, roleCredentials } from './assumed-role.ts';
 import type { ListedObject, ObjectInfo, ObjectStore, PutOptions, ReadOptions, StoredObject } from './object-store.ts';
 import { computeMd5, SLICE_BYTES, slicesInTurns, splitIntoParts } from './parts.ts';
 import { receiveRange } from './range.ts';
@@ -46,6 +47,10 @@ export interface S3StoreOptions extends RequestOptions {
   readonly verifiesCertificate?: boolean | undefined;
   /** Default: the SDK finds them in the environment, a profile, a web identity, the container or the instance. */
   readonly credentials?: S3Credentials | (() => Promise<S3Credentials>) | undefined;
+  /** A role to assume with these credentials. */
+  readonly role?: AssumedRole | undefined;
+  /** The URL of an HTTP proxy, which may have a user and a password. */
+  readonly proxyUrl?: string | undefined;
   /** The ACL, encryption, tags and storage class of every new object. */
   readonly objects?: Pick<
     PutObjectCommandInput,
@@ -75,6 +80,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   AccessDenied:
     'access is denied; the credentials need s3:PutObject, s3:GetObject and s3:ListBucket, and s3:DeleteObject to delete',
   CredentialsProviderError: 'no credentials were found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or use a role',
+  RoleRejected: 'the role cannot be assumed; check its ARN, its trust policy, the external ID and the credentials',
   PermanentRedirect: WRONG_REGION,
   AuthorizationHeaderMalformed: WRONG_REGION,
   IllegalLocationConstraintException: WRONG_REGION,
@@ -92,8 +98,22 @@ export class S3Store implements ObjectStore {
     this.#options = options;
     this.#requests = new Requests(`the bucket ${options.bucket}`, failureOf, options);
 
-    this.#client = new S3Client({
+    const { role, proxyUrl } = options;
+    const agentFor = (protocol: string, tls = {}) =>
+      proxyUrl === undefined ? newAgent(protocol, tls) : newProxyAgent(protocol, proxyUrl, tls);
+    const common = {
       region: region ?? process.env['AWS_REGION'] ?? 'us-east-1',
+      requestHandler: {
+        httpAgent: agentFor('http:'),
+        httpsAgent: agentFor('https:', verifiesCertificate ? {} : { rejectUnauthorized: false }),
+      },
+      ...(credentials !== undefined && {
+        credentials: typeof credentials === 'function' ? credentials : { ...credentials },
+      }),
+    };
+
+    this.#client = new S3Client({
+      ...common,
       followRegionRedirects: true,
       forcePathStyle: usesPathStyle,
       // The SDK cannot resend a stream, so `Requests` does the retries instead.
@@ -103,15 +123,9 @@ export class S3Store implements ObjectStore {
       responseChecksumValidation: 'WHEN_REQUIRED',
       // Waiting for "100 Continue" would cost each part a round trip.
       expectContinueHeader: false,
-      requestHandler: {
-        httpAgent: newAgent('http:'),
-        httpsAgent: newAgent('https:', verifiesCertificate ? {} : { rejectUnauthorized: false }),
-      },
       logger: { debug() {}, info() {}, warn() {}, error() {} },
       ...(endpoint !== undefined && { endpoint }),
-      ...(credentials !== undefined && {
-        credentials: typeof credentials === 'function' ? credentials : { ...credentials },
-      }),
+      ...(role !== undefined && { credentials: roleCredentials(role, common) }),
     });
   }
 

@@ -7,7 +7,7 @@
  * uploads them in order, and removes them from that list.
  */
 import { Buffer } from 'node:buffer';
-import { DataError, type SinkRecord } from '@skarab/connector';
+import { DataError, type LogPosition, type SinkRecord } from '@skarab/connector';
 import type { S3Settings } from '../s3-settings.ts';
 import type { Partitioner, RecordLocation } from './partitioner.ts';
 import type { Plan, RecoveredPlan } from './plan.ts';
@@ -56,10 +56,14 @@ export class PartitionFiles {
   #startOffset: number | undefined;
   #nextOffset = 0;
   #maxTimestamp = -1;
+  /** The position of the last record. */
+  #log: LogPosition | undefined;
+  #generation: number;
 
   constructor(layout: FileLayout, recovered: RecoveredPlan | undefined) {
     this.#layout = layout;
     this.#recovered = recovered;
+    this.#generation = recovered?.plan.generation ?? 0;
   }
 
   /** The memory used by the open files, in bytes. */
@@ -94,7 +98,7 @@ export class PartitionFiles {
    */
   add(record: SinkRecord, nowMs: number): void {
     const { offset } = record.origin;
-    if (offset < this.#nextOffset) this.#resetOffsetRange();
+    if (this.#isOfAnotherLog(record.origin)) this.#resetOffsetRange();
     if (this.#recovered !== undefined && !covers(this.#recovered.plan, record)) this.#finishRecoveredPlan(offset);
     this.#startOffset ??= offset;
     try {
@@ -104,6 +108,7 @@ export class PartitionFiles {
       else this.#replay(this.#recovered, record, location);
     } finally {
       this.#nextOffset = offset + 1;
+      this.#log = record.origin;
       this.#maxTimestamp = Math.max(this.#maxTimestamp, record.timestamp ?? -1);
     }
     const isFull = (this.#open?.recordCount ?? 0) >= this.#layout.settings['flush.size'];
@@ -129,17 +134,41 @@ export class PartitionFiles {
     const { fromOffset, byDirectory } = this.#open!;
     const files = Array.from(byDirectory.values(), ({ directory, stem, keys }) => ({ directory, stem, keys }));
     const startOffset = this.#startOffset!;
-    this.#finish({ startOffset, fromOffset, nextOffset: this.#nextOffset, maxTimestamp: this.#maxTimestamp, files });
+    const log = {
+      topicId: this.#log?.topicId,
+      leaderEpoch: this.#log?.leaderEpoch,
+      generation: this.#generation || undefined,
+    };
+    this.#finish({
+      ...log,
+      startOffset,
+      fromOffset,
+      nextOffset: this.#nextOffset,
+      maxTimestamp: this.#maxTimestamp,
+      files,
+    });
   }
 
   /**
-   * Starts a new offset range after the offsets have gone backwards, which means that the topic was truncated or
-   * recreated. The open files are closed and kept.
+   * Whether a record shows that the topic was recreated or truncated, since the last record or since the stored plan.
    */
+  #isOfAnotherLog({ offset, topicId, leaderEpoch = -1 }: LogPosition): boolean {
+    const plan = this.#recovered?.plan;
+    const knownId = (this.#log ?? plan)?.topicId;
+    if (offset < this.#nextOffset || (knownId !== undefined && topicId !== undefined && knownId !== topicId))
+      return true;
+    return (
+      plan !== undefined && offset < plan.nextOffset && leaderEpoch > (plan.leaderEpoch ?? Number.POSITIVE_INFINITY)
+    );
+  }
+
+  /** Starts a new offset range for another log. The open files are closed and kept. */
   #resetOffsetRange(): void {
-    if (this.#recovered !== undefined) this.#finishRecoveredPlan(0);
+    if (this.#recovered !== undefined) this.#finishRecoveredPlan(-1);
     this.close();
     this.#startOffset = undefined;
+    this.#maxTimestamp = -1;
+    this.#generation++;
   }
 
   #finish(plan: Plan | undefined): void {
@@ -236,7 +265,8 @@ export class PartitionFiles {
   #buildStem({ origin }: SinkRecord, { directory }: RecordLocation): string {
     const { settings } = this.#layout;
     const offset = String(origin.offset).padStart(settings['filename.offset.zero.pad.width'], '0');
-    const stem = keyOf(settings, directory, [origin.topic, origin.partition, offset].join(settings['file.delim']));
+    const parts = [origin.topic, origin.partition, offset, ...(this.#generation > 0 ? [`g${this.#generation}`] : [])];
+    const stem = keyOf(settings, directory, parts.join(settings['file.delim']));
     if (Buffer.byteLength(stem) <= MAX_STEM_SIZE && stem.isWellFormed()) return stem;
     throw new DataError(`The name of the record's file would not be valid Unicode of at most ${MAX_STEM_SIZE} bytes`);
   }

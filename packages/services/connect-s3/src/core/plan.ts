@@ -21,6 +21,14 @@
 import { Buffer } from 'node:buffer';
 
 export interface Plan {
+  /** The ID of the topic, and the leader epoch of the last record. They tell which log the offsets belong to. */
+  readonly topicId?: string | undefined;
+  readonly leaderEpoch?: number | undefined;
+  /**
+   * How often the partition's offsets have been used again, after the topic was recreated or truncated. From 1 on, it
+   * is part of the file names, so that no file replaces an older one with other records.
+   */
+  readonly generation?: number | undefined;
   /** The records from this offset up to `fromOffset` are already in the files of earlier plans. */
   readonly startOffset: number;
   /** The offset of the first record in the files. */

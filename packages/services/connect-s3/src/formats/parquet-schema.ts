@@ -144,5 +144,10 @@ function mapDecimal(element: SchemaElement, schema: Schema): Node {
     if (unscaled < limit && unscaled > -limit) return unscaled;
     throw new DataError(`The decimal ${element.name} has more than the ${precision} digits of its column`);
   };
-  return { elements: [{ ...element, type: 'BYTE_ARRAY', converted_type: 'DECIMAL', precision, scale }], convert };
+  // In a BYTE_ARRAY, the library writes zero as no bytes, and pyarrow then rejects the whole file.
+  const leaf: Leaf = {
+    type: 'FIXED_LEN_BYTE_ARRAY',
+    type_length: Math.ceil(((limit - 1n).toString(2).length + 1) / 8),
+  };
+  return { elements: [{ ...element, ...leaf, converted_type: 'DECIMAL', precision, scale }], convert };
 }
