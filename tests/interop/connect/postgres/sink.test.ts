@@ -1,58 +1,16 @@
 /** The PostgreSQL sink against a real database. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { plugins } from '@skarab/connect-postgres';
-import {
-  type Properties,
-  RetriableError,
-  type Schema,
-  type SinkConnector,
-  SinkRun,
-  schemaOf,
-  type TestRecord,
-  validateConnector,
-} from '@skarab/connector';
-import { type Postgres, startPostgres } from '../../../harness/postgres/postgres.ts';
-
-const pluginOf = (className: string) => plugins.find((plugin) => plugin.className === className) as SinkConnector;
-const sink = pluginOf('io.debezium.connector.jdbc.JdbcSinkConnector');
-const PLACEHOLDER = '__debezium_unavailable_value';
-
-function propertiesOf({ port }: Postgres, more: Properties = {}): Properties {
-  return {
-    'connection.url': `jdbc:postgresql://127.0.0.1:${port}/postgres`,
-    'connection.username': 'postgres',
-    'insert.mode': 'upsert',
-    'primary.key.mode': 'record_key',
-    'delete.enabled': 'true',
-    'schema.evolution': 'basic',
-    ...more,
-  };
-}
-
-const keySchema = schemaOf.struct({ id: schemaOf.int32() });
-
-/** Returns a function that makes Debezium's events for a table with the column `id` and further ones. */
-function eventsOf(table: string, columns: Readonly<Record<string, Schema>>) {
-  const row = schemaOf.struct({ id: schemaOf.int32(), ...columns }, { optional: true });
-  const source = schemaOf.struct({ table: schemaOf.string() });
-  const valueSchema = schemaOf.struct(
-    { before: row, after: row, source, op: schemaOf.string() },
-    { name: `${table}.Envelope` },
-  );
-  return (op: string, id: number, values?: object): TestRecord => ({
-    topic: `shop.${table}`,
-    keySchema,
-    key: { id },
-    valueSchema,
-    value: { op, after: values && { id, ...values }, source: { table } },
-  });
-}
+import { type Properties, RetriableError, SinkRun, schemaOf, validateConnector } from '@skarab/connector';
+import { startPostgres } from '../../../harness/postgres/postgres.ts';
+import { eventsOf, keySchema, PLACEHOLDER, pluginOf, propertiesOf, sink } from './sink-runs.ts';
 
 test('the PostgreSQL sink', async (t) => {
   const postgres = await startPostgres(t);
   if (postgres === undefined) return;
-  const start = async (more?: Properties): Promise<SinkRun> => SinkRun.start(sink, propertiesOf(postgres, more));
+  let sinks = 0;
+  const start = async (more?: Properties): Promise<SinkRun> =>
+    SinkRun.start(sink, propertiesOf(postgres, { name: `sink-${++sinks}`, ...more }));
 
   await t.test("writes Connect's instants in the zone of use.time.zone, where the column has none", async () => {
     await postgres.query(
@@ -81,7 +39,9 @@ test('the PostgreSQL sink', async (t) => {
       tags,
     });
     const unchanged = { body: PLACEHOLDER, tags: [...Buffer.from(PLACEHOLDER)] };
-    await using run = await start();
+    await using strict = await start();
+    await assert.rejects(strict.put([event('u', 1, { n: 2, ...unchanged })]), /there is no row that has it/);
+    await using run = await start({ 'unavailable.value.handling.mode': 'warn' });
 
     await run.put([
       event('c', 1, { n: 1, body: '"a"', tags: [1] }),

@@ -82,7 +82,12 @@ async function survivesKillsInEachChunk(postgres: Postgres): Promise<void> {
 
 async function survivesBadSignals(postgres: Postgres): Promise<void> {
   await using source = await (
-    await TestSource.create(postgres, 'bad', `${rowsOf(12)}; create table keyless (a int); ${SIGNALS}`, WITH_SIGNALS)
+    await TestSource.create(
+      postgres,
+      'bad',
+      `${rowsOf(12)}; create table keyless (a int); alter table keyless replica identity full; ${SIGNALS}`,
+      WITH_SIGNALS,
+    )
   ).start();
 
   const filtered = (filter: string, type = 'incremental'): string =>
@@ -140,25 +145,46 @@ async function followsPartitions(postgres: Postgres): Promise<void> {
   const settings = { ...WITH_SIGNALS, 'table.include.list': 'public.t', 'column.exclude.list': 'public.t.[ab]' };
   await using source = await (await TestSource.create(postgres, 'parts', sql, settings)).start();
   assert.match(source.warnings.join(), /publish_via_partition_root/);
+  assert.match(source.run.stalls.get('publication')!.reason, /sends no changes of public.t/);
   await source.stop();
+  source.warnings.length = 0;
   await source.query(`select pg_drop_replication_slot('parts')`);
   await source.start({ 'publication.name': 'root', 'publish.via.partition.root': 'true' });
   await source.query(`insert into t values (2); ${signal('execute-snapshot', { 'data-collections': ['public.t'] })}`);
   assert.deepEqual(ofTable(await source.take(4)).map(brief), ['c 2', 'r 1', 'r 2']);
-  assert.equal(source.warnings.length, 1);
+  assert.deepEqual(source.warnings, []);
 }
 
 async function noticesRewrites(postgres: Postgres): Promise<void> {
-  await using source = await (await TestSource.create(postgres, 'rewrite', rowsOf(2))).start();
-  await source.query('alter table t alter n type bigint');
-  await assert.rejects(source.take(1), { name: 'RetriableError', message: /altered during the snapshot/ });
-  await source.start();
-  await source.query('alter table t rename n to m');
-  await assert.rejects(source.take(1), { name: 'RetriableError', message: /altered during the snapshot/ });
-  assert.deepEqual((await (await source.start({ 'snapshot.locking.mode': 'shared' })).take(2)).map(brief), [
-    'r 1',
-    'r 2',
+  const others = ['dropped', 'renamed', 'staging', 'steady', 'swapped'].map(
+    (name) => `create table ${name} (id int primary key, a int, b int); insert into ${name} values (1, 2, 3)`,
+  );
+  await using source = await (await TestSource.create(postgres, 'rewrite', [rowsOf(2), ...others].join(';'))).start();
+  await source.query(
+    'alter table t alter n type bigint; drop table dropped; alter table renamed rename a to c',
+    'alter table swapped rename a to x; alter table swapped rename b to a; alter table swapped rename x to b',
+  );
+
+  // The staging table is truncated before each step of the task, so that no snapshot of it succeeds without a lock.
+  const job = await postgres.connect('rewrite');
+  await job.query('set lock_timeout = 100');
+  const reads: string[] = [];
+  while (reads.length < 6) {
+    await job.query('truncate staging; insert into staging values (7)').catch(() => {});
+    const { topic, value } = (await source.run.next()) as Event;
+    if (value?.op === 'r') reads.push(`${topic.split('.')[2]} ${Object.entries(value.after).join(' ')}`);
+  }
+  await job.end();
+
+  assert.deepEqual(reads.toSorted(), [
+    'renamed id,1 c,2 b,3',
+    'staging id,7 a, b,',
+    'steady id,1 a,2 b,3',
+    'swapped id,1 b,2 a,3',
+    't id,1 n,0',
+    't id,2 n,0',
   ]);
+  assert.equal(source.run.stalls.get('snapshot'), undefined);
 }
 
 async function followsTheMode(postgres: Postgres): Promise<void> {
@@ -202,7 +228,7 @@ for (const version of POSTGRES_VERSIONS)
       followsPartitions(postgres),
     );
 
-    await t.test('start again if a table was rewritten, and so looks empty, or has a renamed column', () =>
+    await t.test('end with each row read once, although tables are truncated, rewritten or renamed meanwhile', () =>
       noticesRewrites(postgres),
     );
     await t.test('initial_only needs no slot, and always first streams what the slot has', () =>

@@ -287,6 +287,14 @@ test('continues on a promoted standby with a failover slot', async (t) => {
   await primary.kill();
   await standby.query('select pg_promote()');
   await standby.query(insert(-2), 'failover');
-  await source.start({ 'database.port': String(standby.port) });
+
+  // An offset from the old timeline that lies after the promotion names changes that the standby never got.
+  const [stored, promoted] = [source.offsets, { 'database.port': String(standby.port) }];
+  const [{ end }] = await standby.query(`select (pg_current_wal_flush_lsn() - '0/0')::float8 as end`);
+  source.offsets = stored.map((one) => ({ ...one, sourceOffset: { ...one.sourceOffset, lsn_commit: end } }));
+  await assert.rejects(source.start(promoted), /timeline 2, which lacks the last changes of the timeline 1/);
+
+  source.offsets = stored;
+  await source.start(promoted);
   assert.deepEqual((await source.take(2)).map(brief), ['c -1', 'c -2']);
 });

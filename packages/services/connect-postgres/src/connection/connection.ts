@@ -30,8 +30,9 @@ const CLOSE_TIMEOUT_MS = 2000;
 /** Disables the type parsers of `pg`, which would lose microseconds and decimal digits. */
 const KEEP_TEXT = { getTypeParser: () => (text: string) => text } as NonNullable<ClientConfig['types']>;
 /** SQL that sets the session's text formats, so that they do not depend on server or user settings. */
-const FORMATS = `set client_encoding = 'UTF8'; set datestyle = 'ISO'; set intervalstyle = 'postgres'; set timezone = 'UTC';
-  set extra_float_digits = 3; set bytea_output = 'hex'; set standard_conforming_strings = on`;
+const FORMATS = `set client_encoding = 'UTF8'; set datestyle = 'ISO, MDY'; set intervalstyle = 'postgres'; set timezone = 'UTC';
+  set extra_float_digits = 3; set bytea_output = 'hex'; set standard_conforming_strings = on;
+  set array_nulls = on; set xmloption = content`;
 
 /**
  * A database connection. Its methods reject with `RetriableError` if the database is unavailable or busy, and otherwise
@@ -153,7 +154,24 @@ export class Connection implements AsyncDisposable {
     signal.addEventListener('abort', destroy);
     void this.#ended.then(() => signal.removeEventListener('abort', destroy));
     await this.withTimeout(this.client.connect(), CONNECT_TIMEOUT_MS);
+    this.#catchParserErrors();
     await this.resetFormats();
+  }
+
+  /**
+   * `pg` parses rows in the socket's event handler, and throws there for a value that is too long for a string. The
+   * error would be uncaught, and the query would never end. This closes the connection with the error instead.
+   */
+  #catchParserErrors(): void {
+    const { stream } = this.client.connection;
+    const parsers = stream.listeners('data') as ((chunk: Buffer) => void)[];
+    stream.removeAllListeners('data').on('data', (chunk: Buffer) => {
+      try {
+        for (const parse of parsers) parse(chunk);
+      } catch (error) {
+        stream.destroy(new DatabaseError(`A value is too large to be read: ${(error as Error).message}`, undefined));
+      }
+    });
   }
 }
 

@@ -17,3 +17,12 @@ export function quoteTable(table: { readonly schema: string; readonly name: stri
 export function quoteLiteral(text: string): string {
   return `'${text.replaceAll("'", "''")}'`;
 }
+
+/** Returns a table for a FROM clause. It leaves out inheritance children, whose changes have their own topics. */
+export function ownRowsOf(table: {
+  readonly schema: string;
+  readonly name: string;
+  readonly hasPartitions?: boolean;
+}): string {
+  return `${table.hasPartitions ? '' : 'only '}${quoteTable(table)}`;
+}

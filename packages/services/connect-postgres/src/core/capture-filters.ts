@@ -1,5 +1,6 @@
 /** Which tables and columns are captured, and what their topics are called. */
 import { JavaPattern } from '@skarab/connector';
+import { OFFSETS_TABLE } from './extensions.ts';
 import { adjustSchemaName } from './name-adjustment.ts';
 import { nameFilter, splitEntries } from './patterns.ts';
 import type { SourceSettings } from './settings.ts';
@@ -12,7 +13,7 @@ export interface TableName {
 /** Returns a table's name as `schema.table`, the form that settings and signals use. */
 export const idOf = ({ schema, name }: TableName): string => `${schema}.${name}`;
 
-const SYSTEM_SCHEMA = /^(pg_catalog|information_schema|pg_toast.*|pg_temp.*)$/;
+export const SYSTEM_SCHEMA = /^(pg_catalog|information_schema|pg_toast.*|pg_temp.*)$/;
 
 export class CaptureFilters {
   readonly hasColumn: (columnId: string) => boolean;
@@ -35,8 +36,17 @@ export class CaptureFilters {
 
   hasTable(table: TableName): boolean {
     // Also skip `spatial_ref_sys`, which PostGIS creates in the user's schema.
-    if (SYSTEM_SCHEMA.test(table.schema) || table.name === 'spatial_ref_sys') return false;
+    if (SYSTEM_SCHEMA.test(table.schema) || table.name === 'spatial_ref_sys' || table.name === OFFSETS_TABLE)
+      return false;
     return this.isSignalTable(table) || (this.#hasSchema(table.schema) && this.#hasTable(idOf(table)));
+  }
+
+  /** Whether a column can appear in a record, in its value or as a configured key. */
+  usesColumn(table: TableName, column: string): boolean {
+    return (
+      this.hasTable(table) &&
+      (this.hasColumn(`${idOf(table)}.${column}`) || this.keyColumnsOf(table, [column]).length > 0)
+    );
   }
 
   isSignalTable(table: TableName): boolean {

@@ -28,7 +28,7 @@
 import { DataError, type SourceItem, type SourceKey, type SourcePosition } from '@skarab/connector';
 import type { CaptureConfig } from './capture.ts';
 import { formatLsn, type Lsn } from './lsn.ts';
-import { compact, type ResumePoint, recordsSent } from './offset.ts';
+import { compact, type Provenance, type ResumePoint, recordsSent } from './offset.ts';
 import type { Begin, LogicalMessage, Message, RowChange, Truncate } from './pgoutput.ts';
 import { type DraftRecord, type RecordFactory, type SourceInfo, sequenceStartOf, timeOf } from './record-factory.ts';
 import type { Table } from './table.ts';
@@ -72,6 +72,8 @@ export class ChangeStream {
   readonly tables = new Map<number, Table>();
   /** The snapshot state, as extra fields that are added to every source offset. */
   snapshotFields: SourceKey | undefined;
+  /** The database and the tables that the offsets belong to, as extra fields of every source offset. */
+  provenance: Provenance | undefined;
   /**
    * The rows that a resumed initial snapshot has not delivered yet. While this field is set, the stream skips writes to
    * those rows.
@@ -135,6 +137,7 @@ export class ChangeStream {
       lsn_commit: lsn,
       lsn,
       ts_usec: compact(this.#records.now.us),
+      ...this.provenance,
       ...this.snapshotFields,
     };
     return { sourcePartition: this.#records.partition, sourceOffset };
@@ -235,6 +238,7 @@ export class ChangeStream {
     if (change === undefined) return;
     let records: DraftRecord[] = [];
     try {
+      if (change.problem !== undefined) throw new DataError(change.problem);
       records = this.#records.createChangeRecords(
         table,
         change,
@@ -331,7 +335,7 @@ export class ChangeStream {
 
   #offsetAt(messageType: string, lsn: Lsn, hasSeveralRecords: boolean): SourceKey {
     const transaction = this.#transaction!;
-    const offset = {
+    const offset: Record<string, SourceKey[string]> = {
       lsn_proc: compact(transaction.lsn),
       lsn_events_processed: transaction.count,
       messageType,
@@ -340,6 +344,12 @@ export class ChangeStream {
       txId: transaction.xid,
       ts_usec: transaction.timeUs,
     };
+    // This runs for every change, and assignments are several times faster than a spread.
+    if (this.provenance !== undefined) {
+      offset['system_id'] = this.provenance.system_id;
+      offset['timeline'] = this.provenance.timeline;
+      offset['table_states'] = this.provenance.table_states;
+    }
     if (!hasSeveralRecords && transaction.counts === undefined && this.snapshotFields === undefined) return offset;
     return {
       ...offset,

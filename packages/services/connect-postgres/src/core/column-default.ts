@@ -2,7 +2,7 @@
  * Derives a field's default value from its column's SQL default. As in Debezium, a computed default such as `now()`
  * becomes the type's zero value.
  */
-import { DataError, Decimal } from '@skarab/connector';
+import { DataError, Decimal, stringifyJson } from '@skarab/connector';
 import type { ColumnInfo } from './table-info.ts';
 import type { ColumnType } from './types/column-type.ts';
 import { precisionAndScale } from './types/numbers.ts';
@@ -49,6 +49,36 @@ export function parseColumnDefault(column: ColumnInfo, type: ColumnType): unknow
     );
   } catch (error) {
     if (error instanceof DataError) return undefined;
+    throw error;
+  }
+}
+
+/** What the catalog says about the rows that are older than a column. */
+export interface AddedColumn extends Pick<ColumnInfo, 'default' | 'isRequired'> {
+  /** The value that PostgreSQL supplies for them (`attmissingval`). Rewriting the table clears it. */
+  readonly missingValue: string | null;
+  readonly isIdentity: boolean;
+}
+
+/** Returns `ColumnInfo.backfill` for an added column, or undefined if its default says all that is known. */
+export function backfillOf(column: AddedColumn, isTableRewritten: boolean): string | undefined {
+  if (column.missingValue !== null) return `=${column.missingValue}`;
+  if (!isTableRewritten) return 'null';
+  if (column.isIdentity || COMPUTED.test(column.default ?? '')) return 'unknown';
+  // A NOT NULL column was filled either with its default, or by updates that the stream has.
+  return column.default == null || column.isRequired ? undefined : 'unknown';
+}
+
+/** Whether a consumer that gives the old rows the field's default gets the same as `backfill` says. */
+export function isImpliedByDefault(backfill: string, type: ColumnType, defaultValue: unknown): boolean {
+  if (!backfill.startsWith('=') || defaultValue === undefined) return backfill === 'null' && defaultValue === undefined;
+  try {
+    const value = type.parse(backfill.slice(1));
+    return typeof value === 'object' && !(value instanceof Decimal)
+      ? stringifyJson(value) === stringifyJson(defaultValue)
+      : String(value) === String(defaultValue);
+  } catch (error) {
+    if (error instanceof DataError) return false;
     throw error;
   }
 }

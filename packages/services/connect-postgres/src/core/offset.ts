@@ -32,7 +32,19 @@ export interface ResumePoint {
   readonly partialRecords: number;
 }
 
+/** The offset fields that say which WAL an LSN belongs to, and what the captured tables were. Debezium ignores them. */
+export interface Provenance {
+  readonly system_id: string;
+  /** Null on a standby, whose timeline can change while it streams. */
+  readonly timeline: number | null;
+  /** The state of `TableWatch`. */
+  readonly table_states: string | null;
+}
+
 export interface StoredOffset {
+  /** The system identifier and the timeline of the database. An offset that Debezium has written has neither. */
+  readonly systemId?: string;
+  readonly timeline?: number;
   /** The LSN at which streaming resumes. */
   readonly lsn: Lsn;
   /**
@@ -73,7 +85,10 @@ export function readOffset(offset: SourceKey): StoredOffset {
   const lsn = commit ?? readInteger(offset, 'lsn_proc') ?? readInteger(offset, 'lsn');
   if (lsn === undefined) throw new PermanentError('The offset must have the field lsn');
   const isSnapshot = Boolean(offset['snapshot']) && offset['snapshot'] !== 'BLOCKING';
+  const { system_id: systemId, timeline } = offset;
   return {
+    ...(typeof systemId === 'string' && { systemId }),
+    ...(typeof timeline === 'number' && { timeline }),
     lsn,
     isExact: commit !== undefined,
     resume: parseResumePoint(offset),

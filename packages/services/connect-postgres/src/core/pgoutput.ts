@@ -2,7 +2,7 @@
  * The messages of logical replication. Source: PostgreSQL's "Streaming Replication Protocol" and "Logical Replication
  * Message Formats", version 1.
  */
-import { Buffer } from 'node:buffer';
+import { Buffer, constants } from 'node:buffer';
 import type { Lsn } from './lsn.ts';
 
 /**
@@ -42,7 +42,14 @@ export interface RowChange {
    */
   readonly isBeforeComplete: boolean;
   readonly after: Tuple | undefined;
+  /** Why the change cannot become a record, such as a value that is too long for a string. */
+  readonly problem?: string;
+  /** Whether the row was gone when its TOAST values were reselected. */
+  readonly isSuperseded?: boolean;
 }
+
+/** Returns whether a record needs the column with this index. It is asked only for large values. */
+export type ColumnTest = (relationId: number, index: number) => boolean;
 
 export interface Begin {
   readonly kind: 'BEGIN';
@@ -87,7 +94,11 @@ const EPOCH_US = 946_684_800_000_000n;
 /** The size of the XLogData header before each pgoutput message: a type byte, two LSNs and a timestamp. */
 const XLOG_DATA_HEADER_SIZE = 25;
 
+/** A value above this size becomes a string only if a record needs it. Otherwise it is replaced by an empty one. */
+const LARGE_VALUE_SIZE = 1 << 20;
+
 class Reader {
+  hasOversizedValue = false;
   readonly #bytes: Buffer;
   #at: number;
 
@@ -125,12 +136,23 @@ class Reader {
     return Buffer.from(this.#bytes.subarray(this.#skip(size), this.#at));
   }
 
-  tuple(): Tuple {
+  tuple(relationId: number, isNeeded: ColumnTest): Tuple {
     const values: (string | null | undefined)[] = [];
     for (let left = this.uint16(); left > 0; left--) {
       const form = this.letter();
-      if (form === 't') values.push(this.#bytes.toString(undefined, this.#skip(this.uint32()), this.#at));
-      else values.push(form === 'n' ? null : undefined);
+      if (form !== 't') {
+        values.push(form === 'n' ? null : undefined);
+        continue;
+      }
+      const size = this.uint32();
+      const start = this.#skip(size);
+      const isWanted = size <= LARGE_VALUE_SIZE || isNeeded(relationId, values.length);
+      if (isWanted && size <= constants.MAX_STRING_LENGTH)
+        values.push(this.#bytes.toString(undefined, start, this.#at));
+      else {
+        this.hasOversizedValue ||= isWanted;
+        values.push('');
+      }
     }
     return values;
   }
@@ -146,7 +168,7 @@ class Reader {
  *
  * @throws RangeError if it is malformed.
  */
-export function decodeMessage(bytes: Buffer): Message {
+export function decodeMessage(bytes: Buffer, isNeeded: ColumnTest = () => true): Message {
   const lsn = bytes.readBigInt64BE(1);
   if (bytes[0] === 0x6b) return { kind: 'keepalive', lsn, wantsReply: bytes[17] === 1 };
   const reader = new Reader(bytes, XLOG_DATA_HEADER_SIZE);
@@ -154,11 +176,11 @@ export function decodeMessage(bytes: Buffer): Message {
 
   switch (type) {
     case 'I':
-      return decodeRowChange('INSERT', lsn, reader);
+      return decodeRowChange('INSERT', lsn, reader, isNeeded);
     case 'U':
-      return decodeRowChange('UPDATE', lsn, reader);
+      return decodeRowChange('UPDATE', lsn, reader, isNeeded);
     case 'D':
-      return decodeRowChange('DELETE', lsn, reader);
+      return decodeRowChange('DELETE', lsn, reader, isNeeded);
     case 'B':
       return {
         kind: 'BEGIN',
@@ -195,13 +217,18 @@ export function decodeMessage(bytes: Buffer): Message {
   }
 }
 
-function decodeRowChange(kind: RowChange['kind'], lsn: Lsn, reader: Reader): RowChange {
+function decodeRowChange(kind: RowChange['kind'], lsn: Lsn, reader: Reader, isNeeded: ColumnTest): RowChange {
   const relationId = reader.uint32();
   const first = reader.letter();
-  const before = first === 'N' ? undefined : reader.tuple();
+  const before = first === 'N' ? undefined : reader.tuple(relationId, isNeeded);
   if (before !== undefined && kind === 'UPDATE') reader.letter();
-  const after = kind === 'DELETE' ? undefined : reader.tuple();
-  return { kind, lsn, relationId, before, isBeforeComplete: first === 'O', after };
+  const after = kind === 'DELETE' ? undefined : reader.tuple(relationId, isNeeded);
+  const change = { kind, lsn, relationId, before, isBeforeComplete: first === 'O', after };
+  if (!reader.hasOversizedValue) return change;
+  return {
+    ...change,
+    problem: 'One of its values has more than 512 MiB as text. Add that column to column.exclude.list.',
+  };
 }
 
 function decodeRelation(reader: Reader): Relation {

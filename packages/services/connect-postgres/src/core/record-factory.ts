@@ -11,6 +11,7 @@ import {
   type SnapshotMark,
   transactionSchemas,
 } from './envelope.ts';
+import { SUPERSEDED } from './extensions.ts';
 import type { Lsn } from './lsn.ts';
 import type { LogicalMessage, RowChange, Tuple } from './pgoutput.ts';
 import type { Row } from './row-decoder.ts';
@@ -131,7 +132,7 @@ export class RecordFactory {
     const key = keyOf(table, tuple);
     const after = table.value.decode(tuple);
     if (key === undefined || after === undefined)
-      return this.createRowRecord(op, table.lenient(key === undefined), tuple, source);
+      return this.createRowRecord(op, table.lenient(violations(table, tuple)), tuple, source);
     return this.#change(
       op,
       table,
@@ -149,6 +150,13 @@ export class RecordFactory {
    * @throws DataError
    */
   createChangeRecords(table: Table, change: RowChange, source: Row): DraftRecord[] {
+    const records = this.#changeRecords(table, change, source);
+    if (change.isSuperseded !== true) return records;
+    const header = { name: SUPERSEDED, schema: schemaOf.boolean(), value: true };
+    return records.map((record) => ({ ...record, headers: [...(record.headers ?? []), header] }));
+  }
+
+  #changeRecords(table: Table, change: RowChange, source: Row): DraftRecord[] {
     const { before: old, isBeforeComplete } = change;
     if (change.kind === 'INSERT')
       return this.#skipped.has('c') ? [] : [this.createRowRecord('c', table, change.after!, source)];
@@ -160,9 +168,16 @@ export class RecordFactory {
     const before = old ? table.value.decode(old, isBeforeComplete) : null;
     const [key, after] = next ? [keyOf(table, next), table.value.decode(next)] : [null, null];
     if (next === undefined && !isBeforeComplete) table.checkOldKey(old!);
-    if (oldKey === undefined || key === undefined) return this.createChangeRecords(table.lenient(true), change, source);
-    if (before === undefined || after === undefined)
-      return this.createChangeRecords(table.lenient(false), change, source);
+    if (oldKey === undefined || key === undefined || before === undefined || after === undefined) {
+      const indexes = [
+        ...(oldKey === undefined ? table.key.violations(old!) : []),
+        ...(before === undefined
+          ? table.value.violations(isBeforeComplete ? old! : old!.map((text) => text ?? undefined))
+          : []),
+        ...(next === undefined ? [] : violations(table, next)),
+      ];
+      return this.#changeRecords(table.lenient(indexes), change, source);
+    }
     if (next === undefined) return this.#deletion(table, oldKey, before, source, this.#headers);
 
     if (isKeyLeft) {
@@ -269,6 +284,11 @@ export class RecordFactory {
   }
 }
 
+const violations = (table: Table, tuple: Tuple): number[] => [
+  ...table.key.violations(tuple),
+  ...table.value.violations(tuple),
+];
+
 const keyOf = (table: Table, tuple: Tuple): Row | null | undefined =>
   table.keySchema === undefined ? null : table.key.decode(tuple);
 
@@ -284,7 +304,7 @@ export function withOldValues({ before, after }: RowChange): Tuple | undefined {
  * Whether an update changed the row's key. It returns false if the old row lacks a key column, because the old key is
  * then unknown and must not be deleted.
  */
-function hasNewKey(table: Table, { before, isBeforeComplete }: RowChange, next: Tuple): boolean {
+export function hasNewKey(table: Table, { before, isBeforeComplete }: RowChange, next: Tuple): boolean {
   const { indexes } = table.key;
   return (
     (isBeforeComplete || indexes.every((index) => before![index] !== null)) &&

@@ -1,12 +1,14 @@
 /** Converts the column strings of a row to a Connect struct. Schemas and parsers are prepared once per table. */
-import { Buffer } from 'node:buffer';
 import { DataError, type Field, PermanentError, type Schema } from '@skarab/connector';
 import type { CaptureConfig } from './capture.ts';
 import { idOf } from './capture-filters.ts';
-import { parseColumnDefault } from './column-default.ts';
+import { isImpliedByDefault, parseColumnDefault } from './column-default.ts';
+import { BACKFILL, RECREATED } from './extensions.ts';
 import { adjustFieldName } from './name-adjustment.ts';
 import type { Tuple } from './pgoutput.ts';
+import { placeholderBytes, placeholderTest } from './placeholders.ts';
 import type { TableInfo } from './table-info.ts';
+import { stringType } from './types/strings.ts';
 import { mapType } from './types/type-map.ts';
 
 export type Row = Record<string, unknown>;
@@ -24,12 +26,16 @@ interface ColumnDecoder extends Field {
    */
   readonly omittedValue: unknown;
   readonly unchangedToastValue: unknown;
+  /** Whether a consumer can tell `unchangedToastValue` from a real value. */
+  readonly hasPlaceholder: boolean;
 }
 
 export class RowDecoder {
   readonly fields: readonly Field[];
   /** The tuple indexes of the columns that this decoder reads. */
   readonly indexes: readonly number[];
+  /** The tuple indexes of the columns whose type has no placeholder for an unchanged TOAST value. */
+  readonly withoutPlaceholder: readonly number[];
   readonly #columns: readonly ColumnDecoder[];
   /** An object with all fields set to null. Copying it is faster in V8 than adding properties one by one. */
   readonly #template: Row;
@@ -44,6 +50,7 @@ export class RowDecoder {
     this.#columns = indexes.flatMap((index) => columnDecoder(table, index, part, capture) ?? []);
     this.fields = this.#columns.map(({ name, schema }) => ({ name, schema }));
     this.indexes = this.#columns.map(({ index }) => index);
+    this.withoutPlaceholder = this.#columns.flatMap(({ index, hasPlaceholder }) => (hasPlaceholder ? [] : index));
     this.#template = Object.fromEntries(this.fields.map(({ name }) => [name, null]));
     if (Object.keys(this.#template).length < this.fields.length)
       throw new PermanentError(
@@ -70,6 +77,13 @@ export class RowDecoder {
     }
     return row;
   }
+
+  /** Returns the tuple indexes of the required fields that would be null. */
+  violations(tuple: Tuple): number[] {
+    const isNull = ({ index, parse, nullValue }: ColumnDecoder): boolean =>
+      (typeof tuple[index] === 'string' ? parse(tuple[index]) : tuple[index] === null && nullValue) === null;
+    return this.#columns.filter((column) => column.isRequired && isNull(column)).map(({ index }) => index);
+  }
 }
 
 function columnDecoder(
@@ -81,11 +95,12 @@ function columnDecoder(
   const { settings, logger } = capture;
   const column = table.columns[index]!;
   const id = `${idOf(table)}.${column.name}`;
-  const type = mapType(column.type, column.modifier, settings);
+  // A key must keep all its columns, or different rows would share it.
+  const type = mapType(column.type, column.modifier, settings) ?? (part === 'key' ? stringType() : undefined);
   if (type === undefined) {
     logger.warn(
       { column: id, type: column.type.name },
-      `a column of an unknown type is left out of the ${part}; see include.unknown.datatypes`,
+      'a column of an unknown type is left out of the value; see include.unknown.datatypes',
     );
     return undefined;
   }
@@ -96,16 +111,26 @@ function columnDecoder(
     logger.warn({ column: id }, 'only strings can be masked, so this column keeps its values; use column.exclude.list');
   const change = isUseless ? undefined : effect?.change;
   const defaultValue = parseColumnDefault(column, type);
+  const backfill = change !== undefined && column.backfill?.startsWith('=') ? 'unknown' : column.backfill;
+  const misleads = part === 'value' && backfill !== undefined && !isImpliedByDefault(backfill, type, defaultValue);
+  const hints = {
+    ...(misleads && { [BACKFILL]: backfill }),
+    ...(part === 'value' && column.recreatedAs !== undefined && { [RECREATED]: String(column.recreatedAs) }),
+  };
 
   const schema: Schema = {
     ...type.schema,
     optional: type.schema.optional === true || !column.isRequired,
-    ...(effect && { parameters: { ...type.schema.parameters, ...effect.parameters } }),
+    ...((effect || Object.keys(hints).length > 0) && {
+      parameters: { ...type.schema.parameters, ...effect?.parameters, ...hints },
+    }),
     ...(defaultValue !== undefined && { defaultValue }),
   };
   const parse = part === 'key' ? type.parse : tolerant(type.parse, id, capture);
   const changed = (value: unknown): unknown => (change === undefined ? value : change(value));
   const zero = type.absent ?? type.parse(type.zero);
+  const setting = settings['unavailable.value.placeholder'];
+  const placeholder = type.placeholder?.(placeholderBytes(setting)) ?? zero;
 
   return {
     name: adjustFieldName(column.name, settings['field.name.adjustment.mode']),
@@ -115,13 +140,10 @@ function columnDecoder(
     parse: change === undefined ? parse : (text) => change(parse(text)),
     nullValue: changed(null),
     omittedValue: changed(column.isRequired ? (defaultValue ?? zero) : null),
-    unchangedToastValue:
-      changed(null) ?? type.placeholder?.(placeholderOf(settings['unavailable.value.placeholder'])) ?? zero,
+    unchangedToastValue: changed(null) ?? placeholder,
+    hasPlaceholder: changed(null) !== null || placeholderTest(setting)(placeholder),
   };
 }
-
-const placeholderOf = (text: string): Buffer =>
-  text.startsWith('hex:') ? Buffer.from(text.slice(4), 'hex') : Buffer.from(text);
 
 /**
  * Wraps a parser to apply `event.converting.failure.handling.mode`. In the mode `warn`, it logs the 1st, 10th, 100th

@@ -99,7 +99,7 @@ const replication = grouped('Replication', {
   ),
   'slot.retry.delay.ms': setting.long('See `slot.max.retries`.', { default: 10_000, min: 0 }),
   'slot.guard.interval.ms': setting.long(
-    'How often the connector measures the WAL that the slot retains. 0 disables the check.',
+    'How often the connector measures the WAL that the slot retains, and checks the publication and the tables. 0 disables both.',
     { default: 30_000, min: 0 },
   ),
   'slot.guard.warn.bytes': setting.long(
@@ -110,6 +110,11 @@ const replication = grouped('Replication', {
     'What happens if the slot is ahead of the stored offset. With `trust_offset` the task fails. With the others it logs a warning and skips the gap.',
     ['trust_offset', 'trust_slot', 'trust_greater_lsn', 'no_validation'],
     { default: 'trust_offset' },
+  ),
+  'capture.gap.handling.mode': setting.choice(
+    'What happens if a topic lacks changes, such as after its table was replaced or was missing from the publication. With `fail`, the status says so until a snapshot has read the table. With `warn`, the gap is logged and accepted.',
+    ['fail', 'warn'],
+    { default: 'fail' },
   ),
   'lsn.flush.mode': setting.choice(
     'With `manual`, the connector confirms nothing, and you must advance the slot. The other two modes behave the same.',
@@ -132,7 +137,7 @@ const replication = grouped('Replication', {
     default: 'dbz_publication',
   }),
   'publication.autocreate.mode': setting.choice(
-    'Whether a missing publication is created for all tables, for none, for the captured ones, or not at all. `filtered` also updates it at each start.',
+    'Whether a missing publication is created for all tables, for none, for the captured ones, or not at all. `filtered` also adds missing tables at each start.',
     ['all_tables', 'no_tables', 'filtered', 'disabled'],
     { default: 'all_tables' },
   ),
@@ -297,6 +302,10 @@ const types = grouped('Types', {
     'The placeholder for a TOAST value that an update has not changed. With the prefix `hex:`, the rest is hexadecimal bytes.',
     { default: '__debezium_unavailable_value' },
   ),
+  'post.processors': setting.list(
+    'An alias whose `post.processors.ALIAS.type` is `io.debezium.processors.reselect.ReselectColumnsPostProcessor`. Unchanged TOAST values are then read from their table.',
+    { default: '' },
+  ),
   'event.converting.failure.handling.mode': setting.choice(
     "Whether a value that its field cannot hold, such as a decimal's NaN, fails the task or becomes null, with or without a warning.",
     FAILURE_MODES,
@@ -342,7 +351,10 @@ const snapshots = grouped('Snapshots', {
     ['none', 'shared'],
     { default: 'none' },
   ),
-  'snapshot.lock.timeout.ms': setting.long('How long `shared` waits for its locks.', { default: 10_000, min: 0 }),
+  'snapshot.lock.timeout.ms': setting.long('How long a snapshot waits for the lock of a table.', {
+    default: 10_000,
+    min: 0,
+  }),
   'snapshot.delay.ms': setting.long('How long the task waits before it reads the rows.', { default: 0, min: 0 }),
   'streaming.delay.ms': setting.long('How long the task waits between the snapshot and the stream.', {
     default: 0,

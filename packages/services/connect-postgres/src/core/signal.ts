@@ -14,6 +14,10 @@ export interface SnapshotRequest {
    * primary key is used.
    */
   readonly surrogateKey: string | null;
+  /**
+   * How many snapshots have put this table off, because it was altered or locked. Such a request is never abandoned.
+   */
+  readonly deferrals?: number;
 }
 
 export type Signal =

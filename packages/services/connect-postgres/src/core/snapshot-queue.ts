@@ -98,6 +98,12 @@ export class SnapshotQueue {
     return this.#incremental.length;
   }
 
+  /** Whether a snapshot has yet to deliver rows of this table. */
+  awaits(table: string): boolean {
+    const isOfTable = (request: SnapshotRequest): boolean => request.table === table;
+    return this.isInitialPending || this.blocking.some(isOfTable) || this.#incremental.some(isOfTable);
+  }
+
   /** Starts a new blocking snapshot of these tables. It replaces any pending blocking snapshot. */
   block(requests: readonly SnapshotRequest[]): void {
     this.blocking = requests;

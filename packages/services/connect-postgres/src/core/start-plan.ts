@@ -14,6 +14,14 @@ export interface SlotState {
   readonly isLost: boolean;
 }
 
+/** What identifies the WAL of a database. */
+export interface WalIdentity {
+  readonly systemId: string;
+  readonly timeline: number;
+  /** For each earlier timeline that led to this one, the LSN at which it was left. */
+  readonly forks: ReadonlyMap<number, Lsn>;
+}
+
 export interface StartPlan {
   readonly slot: 'use' | 'create' | 'replace';
   readonly takesSnapshot: boolean;
@@ -60,6 +68,7 @@ export function planStart(
   offset: StoredOffset | undefined,
   slot: SlotState | undefined,
   walEnd: Lsn,
+  wal?: WalIdentity,
 ): StartPlan {
   const name = settings['slot.name'];
   if (slot !== undefined && (slot.plugin !== 'pgoutput' || slot.database !== settings['database.dbname']))
@@ -71,7 +80,8 @@ export function planStart(
   const { takesSnapshot, snapshotsOnGap } = snapshotPolicy(settings, offset);
   const existing = slot?.isLost ? 'replace' : 'use';
   const action = slot === undefined ? 'create' : existing;
-  const gap = offset && describeGap(offset, slot, walEnd);
+  const otherWal = offset && wal && action === 'use' ? describeOtherWal(offset, wal) : undefined;
+  const gap = otherWal ?? (offset && describeGap(offset, slot, walEnd));
   if (gap === undefined) return { slot: action, takesSnapshot, offset };
 
   const problem = `The slot ${name} ${gap}, so the changes after the stored offset ${formatLsn(offset!.lsn)} cannot be read.`;
@@ -84,13 +94,13 @@ export function planStart(
     };
 
   const isAhead = action === 'use' && slot!.confirmedLsn > offset!.lsn;
-  const isTrusted = isAhead && settings['offset.mismatch.strategy'] !== 'trust_offset';
+  const isTrusted = (isAhead || otherWal !== undefined) && settings['offset.mismatch.strategy'] !== 'trust_offset';
   const isTolerated = isTrusted || ((isAhead || slot === undefined) && settings['slot.drop.on.stop']);
   if (isTolerated) return { slot: action, takesSnapshot, offset: undefined, warning: `${problem} They are skipped.` };
 
   throw new PermanentError(
     `${problem} To read all tables again, set snapshot.mode=when_needed, or stop the connector and delete its offsets.` +
-      (isAhead
+      (isAhead || otherWal !== undefined
         ? ' If no captured table has changed in between, set offset.mismatch.strategy=trust_slot for one start.'
         : ''),
   );
@@ -105,4 +115,14 @@ function describeGap(offset: StoredOffset, slot: SlotState | undefined, walEnd: 
   // were lost, because the change's transaction may have committed later.
   const isComparable = offset.isExact || offset.resume === undefined;
   return isComparable && slot.confirmedLsn > offset.lsn ? `has advanced to ${formatLsn(slot.confirmedLsn)}` : undefined;
+}
+
+/** An LSN means nothing in another database system, or on a timeline that has branched off before it. */
+function describeOtherWal({ systemId, timeline, lsn, resume }: StoredOffset, wal: WalIdentity): string | undefined {
+  if (systemId !== undefined && systemId !== wal.systemId)
+    return `is in the database system ${wal.systemId} instead of ${systemId}, as after a dump and restore or an upgrade`;
+  if (timeline === undefined || timeline === wal.timeline) return undefined;
+  const fork = wal.forks.get(timeline);
+  if (fork !== undefined && lsn <= fork && (resume?.lsn ?? 0n) <= fork) return undefined;
+  return `is on the timeline ${wal.timeline}, which lacks the last changes of the timeline ${timeline}, as after a failover or a recovery`;
 }

@@ -3,6 +3,7 @@
 import type { TableName } from './capture-filters.ts';
 import type { Relation } from './pgoutput.ts';
 import type { CatalogType } from './types/column-type.ts';
+import { precisionAndScale } from './types/numbers.ts';
 
 export interface ColumnInfo {
   readonly name: string;
@@ -12,6 +13,13 @@ export interface ColumnInfo {
   readonly isRequired: boolean;
   /** The column's default, as an SQL expression. */
   readonly default?: string | null;
+  /**
+   * For a column that was added while the table was captured, the value of the rows that existed then. The stream never
+   * sends it. The form is that of the parameter `BACKFILL`.
+   */
+  readonly backfill?: string | undefined;
+  /** The column's number, if an earlier column had the same name. */
+  readonly recreatedAs?: number | undefined;
 }
 
 export interface TableInfo extends TableName {
@@ -22,6 +30,7 @@ export interface TableInfo extends TableName {
   readonly key: readonly string[];
   /** Whether the key constraint is DEFERRABLE, so two rows can share a key until the statement or transaction ends. */
   readonly isKeyDeferrable?: boolean;
+  readonly hasPartitions?: boolean;
 }
 
 /**
@@ -52,6 +61,7 @@ export function describeRelation(
     columns,
     key: keyOf(relation, current),
     ...(current?.isKeyDeferrable && { isKeyDeferrable: true }),
+    ...(current?.hasPartitions && { hasPartitions: true }),
   };
 }
 
@@ -79,4 +89,28 @@ function formerName(name: string, relation: Relation, current: TableInfo): strin
     former?.typeId === current.columns[index]?.typeId &&
     current.columns.every((column) => column.name !== former?.name);
   return isRenamed ? former?.name : undefined;
+}
+
+/** Each of these types keeps all values of those before it in its list. */
+const WIDENINGS = [
+  ['int2', 'int4', 'int8', 'numeric', 'varchar', 'text'],
+  ['text', 'varchar'],
+  ['date', 'timestamp', 'timestamptz'],
+  ['json', 'jsonb'],
+];
+
+/** Whether ALTER COLUMN TYPE may have changed values between two versions of a table. The stream never sends those. */
+export function mayHaveConverted(before: TableInfo, after: TableInfo): boolean {
+  return after.columns.some(({ name, typeId, type, modifier }) => {
+    const old = before.columns.find((column) => column.name === name);
+    if (old === undefined) return false;
+    if (old.typeId !== typeId)
+      return !WIDENINGS.some(
+        (order) => order.includes(old.type.name) && order.indexOf(type.name) > order.indexOf(old.type.name),
+      );
+    // For the other types, a modifier is a limit that PostgreSQL enforces with an error.
+    const digitsOf = (one: number): number =>
+      one === -1 ? Infinity : type.name === 'numeric' ? precisionAndScale(one)[1] : one & 0xffff;
+    return /^(numeric|time|interval)/.test(type.name) && digitsOf(modifier) < digitsOf(old.modifier);
+  });
 }

@@ -1,5 +1,4 @@
 /** A captured table with its topic, its schemas and its decoders. */
-import { getOrInsert } from '@skarab/base';
 import { DataError, type StructSchema, schemaOf } from '@skarab/connector';
 import type { CaptureConfig } from './capture.ts';
 import { idOf } from './capture-filters.ts';
@@ -8,6 +7,8 @@ import { adjustSchemaName } from './name-adjustment.ts';
 import type { Tuple } from './pgoutput.ts';
 import { RowDecoder } from './row-decoder.ts';
 import type { TableInfo } from './table-info.ts';
+import { labelsIn } from './types/array.ts';
+import { resolveDomain } from './types/column-type.ts';
 
 export class Table {
   readonly info: TableInfo;
@@ -21,8 +22,9 @@ export class Table {
   readonly keySchema: StructSchema | undefined;
   readonly envelopeSchema: StructSchema;
   readonly #capture: CaptureConfig;
-  readonly #enums: { readonly index: number; readonly labels: Set<string> }[];
-  readonly #lenient = new Map<boolean, Table>();
+  readonly #enums: { readonly index: number; readonly labels: Set<string>; readonly isArray: boolean }[];
+  /** The latest result of `lenient`, and the columns that it has made optional. */
+  #lenient: { readonly table: Table; readonly indexes: ReadonlySet<number> } | undefined;
   #hasWarned = false;
 
   /**
@@ -30,7 +32,7 @@ export class Table {
    *
    * @throws PermanentError if two columns map to the same field name.
    */
-  constructor(info: TableInfo, capture: CaptureConfig, keyOf?: Table) {
+  constructor(info: TableInfo, capture: CaptureConfig) {
     const { settings, filters } = capture;
     this.info = info;
     this.#capture = capture;
@@ -42,7 +44,7 @@ export class Table {
     const chosen = filters.keyColumnsOf(info, names);
     const keyIndexes = (chosen.length > 0 ? chosen : info.key).map((name) => names.indexOf(name));
     const valueIndexes = [...names.keys()].filter((index) => filters.hasColumn(`${this.id}.${names[index]}`));
-    this.key = keyOf?.key ?? new RowDecoder(info, keyIndexes, 'key', capture);
+    this.key = new RowDecoder(info, keyIndexes, 'key', capture);
     this.value = new RowDecoder(info, valueIndexes, 'value', capture);
 
     const nameOf = (part: string): string =>
@@ -54,25 +56,29 @@ export class Table {
       schemaOf.struct(this.value.fields, { name: nameOf('Value'), optional: true }),
     );
 
-    this.#enums = info.columns.flatMap(({ type }, index) =>
-      type.labels === undefined ? [] : { index, labels: new Set(type.labels) },
-    );
+    this.#enums = info.columns.flatMap((column, index) => {
+      const { type } = resolveDomain(column.type, -1);
+      const labels = (type.element ?? type).labels;
+      return labels === undefined ? [] : { index, labels: new Set(labels), isArray: type.element !== undefined };
+    });
   }
 
   /**
-   * Returns a variant of this table whose value fields are all optional. If `isKeyAffected` is set, its key fields are
-   * optional too.
-   *
-   * The variant is used for a row with a null that the current catalog forbids, such as a change from before
-   * `SET NOT NULL`.
+   * Returns a variant of this table in which the columns with these tuple indexes are optional. It is used for a row
+   * with a null that the current catalog forbids, such as a change from before `SET NOT NULL`. The other fields stay as
+   * they are, so that the schema differs as little as possible.
    */
-  lenient(isKeyAffected: boolean): Table {
-    return getOrInsert(this.#lenient, isKeyAffected, () => {
-      const columns = this.info.columns.map((column) => ({ ...column, isRequired: false, default: null }));
-      const table = new Table({ ...this.info, columns }, this.#capture, isKeyAffected ? undefined : this);
-      table.#hasWarned = this.#hasWarned;
-      return table;
-    });
+  lenient(needed: readonly number[]): Table {
+    const known = this.#lenient;
+    if (known !== undefined && needed.every((index) => known.indexes.has(index))) return known.table;
+    const indexes = new Set([...(known?.indexes ?? []), ...needed]);
+    const columns = this.info.columns.map((column, index) =>
+      indexes.has(index) ? { ...column, isRequired: false, default: null } : column,
+    );
+    const table = new Table({ ...this.info, columns }, this.#capture);
+    table.#hasWarned = this.#hasWarned;
+    this.#lenient = { table, indexes };
+    return table;
   }
 
   /**
@@ -100,9 +106,12 @@ export class Table {
    * new enum values, so the caller must then reread the catalog.
    */
   detectNewEnumLabel(tuple: Tuple): boolean {
-    for (const { index, labels } of this.#enums) {
-      const label = tuple[index];
-      if (typeof label === 'string' && labels.size < labels.add(label).size) return true;
+    for (const { index, labels, isArray } of this.#enums) {
+      const [text, { size }] = [tuple[index], labels];
+      if (typeof text !== 'string') continue;
+      if (isArray) for (const label of labelsIn(text)) labels.add(label);
+      else labels.add(text);
+      if (labels.size > size) return true;
     }
     return false;
   }

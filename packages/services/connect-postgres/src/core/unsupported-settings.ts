@@ -13,10 +13,6 @@ const limited = (reason: string, allowed: RegExp) =>
 
 export const unsupportedSettings = {
   converters: limited('Custom converters are Java classes, which cannot run here. Use a transform.', /^$/),
-  'post.processors': limited(
-    'Post processors are Java classes, which cannot run here. Instead of reselecting TOAST values, use REPLICA IDENTITY FULL.',
-    /^$/,
-  ),
   'notification.enabled.channels': limited(
     "The only channel for notifications is log. The worker's log always has the progress of snapshots.",
     /^(log)?$/,

@@ -20,13 +20,13 @@ const onlyDefault = (documentation: string, value: string, allowed: RegExp) =>
 const common = {
   // This setting has the password type, because the URL may contain a password.
   'connection.url': setting.password(
-    'The database, as jdbc:postgresql://HOST:PORT/DATABASE. The parameters user, password, currentSchema, ssl, sslmode, sslrootcert, sslcert, sslkey and sslpassword apply.',
+    'The database, as jdbc:postgresql://HOST:PORT/DATABASE. With several HOST:PORT, separated by commas, the sink uses the one that accepts writes. The parameters user, password, currentSchema, ssl, sslmode, sslrootcert, sslcert, sslkey and sslpassword apply.',
     {
       ...database,
       check: (url) =>
         parseJdbcUrl(url)
           ? undefined
-          : 'must be jdbc:postgresql://HOST:PORT/DATABASE, with one host and a known sslmode; other databases are not supported',
+          : 'must be jdbc:postgresql://HOST:PORT/DATABASE, with a known sslmode; other databases are not supported',
     },
   ),
   'connection.password': setting.password('The password of the user.', { ...database, default: null }),
@@ -35,7 +35,7 @@ const common = {
     { ...database, default: 600_000, min: 0 },
   ),
   'insert.mode': setting.choice(
-    'Whether a record inserts a row, inserts or updates it, or only updates it. Only upsert leaves no duplicates after a crash.',
+    'Whether a record inserts a row, inserts or updates it, or only updates it.',
     ['insert', 'upsert', 'update'],
     { ...rows, default: 'insert' },
   ),
@@ -50,6 +50,21 @@ const common = {
   'unavailable.value.placeholder': setting.string(
     'What the source writes for a TOAST value that an update has not changed. The column then keeps its value.',
     { ...rows, default: '__debezium_unavailable_value' },
+  ),
+  'unavailable.value.handling.mode': setting.choice(
+    'What happens to a record with that placeholder if its row does not exist: it follows errors.tolerance, or the row is inserted without the value, with a warning.',
+    ['fail', 'warn'],
+    { ...rows, default: 'fail' },
+  ),
+  'exactly.once': setting.choice(
+    'Whether offsets are stored in the table skarab_sink_offsets, in the transaction of the rows. With requested, the sink warns and delivers at least once if it may not use that table.',
+    ['requested', 'required', 'disabled'],
+    { ...database, default: 'requested' },
+  ),
+  'offset.reset.handling.mode': setting.choice(
+    'What happens if a topic was recreated or truncated, or has lost unread records to retention. The table may then differ from its source.',
+    ['fail', 'warn'],
+    { ...rows, default: 'fail' },
   ),
 };
 
@@ -97,7 +112,7 @@ export const debeziumSinkSettings = {
     importance: 'LOW',
   }),
   'schema.evolution': setting.choice(
-    'With basic, the sink creates tables, adds columns, and widens the types of numbers.',
+    'With basic, the sink creates tables, adds columns, and widens the columns that it has created.',
     ['none', 'basic'],
     { ...tables, default: 'none' },
   ),
@@ -140,7 +155,7 @@ export const confluentSinkSettings = {
     default: TOPIC,
   }),
   'auto.create': setting.boolean('Whether the sink creates tables.', { ...tables, default: false }),
-  'auto.evolve': setting.boolean('Whether the sink adds columns, and widens the types of numbers.', {
+  'auto.evolve': setting.boolean('Whether the sink adds columns, and widens the columns that it has created.', {
     ...tables,
     default: false,
   }),
@@ -159,6 +174,7 @@ const commonOptions = (settings: CommonSinkSettings & { readonly 'batch.size': n
   deletes: settings['delete.enabled'],
   truncates: settings['truncate.enabled'],
   placeholder: settings['unavailable.value.placeholder'],
+  rejectsIncompleteRows: settings['unavailable.value.handling.mode'] === 'fail',
   batchSize: settings['batch.size'],
 });
 

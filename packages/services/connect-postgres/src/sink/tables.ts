@@ -7,10 +7,12 @@ import type { Connection } from '../connection/connection.ts';
 import type { Change, TableShape } from './core/changes.ts';
 import type { SinkOptions } from './core/sink-options.ts';
 import { createTarget, type Target } from './core/statements.ts';
-import { type Column, tableChanges } from './core/table-changes.ts';
+import { type Column, type ExistingTable, tableChanges } from './core/table-changes.ts';
 
 const COLUMNS = `
-  select a.attname as name, format_type(a.atttypid, a.atttypmod) as type, coalesce(base.typname, t.typname) as "typeName"
+  select a.attname as name, format_type(a.atttypid, a.atttypmod) as type, coalesce(base.typname, t.typname) as "typeName",
+    format_type(coalesce(base.oid, t.oid), greatest(a.atttypmod, t.typtypmod)) as "baseType", a.attidentity = 'a' as "isFixed",
+    col_description(a.attrelid, a.attnum) as comment
   from pg_attribute a join pg_type t on t.oid = a.atttypid left join pg_type base on base.oid = t.typbasetype
   where a.attrelid = to_regclass($1) and a.attnum > 0 and not a.attisdropped`;
 
@@ -18,7 +20,7 @@ export class Tables {
   readonly #connection: Connection;
   readonly #options: SinkOptions;
   readonly #logger: Logger;
-  readonly #targets = new WeakMap<TableShape, Target>();
+  #targets = new WeakMap<TableShape, Target>();
 
   constructor(connection: Connection, options: SinkOptions, logger: Logger) {
     this.#connection = connection;
@@ -31,6 +33,11 @@ export class Tables {
     return this.#targets.get(shape);
   }
 
+  /** Forgets all targets, so that changes that others have made to the tables are noticed. */
+  forget(): void {
+    this.#targets = new WeakMap();
+  }
+
   /**
    * Creates or alters the table for a change if needed, and returns its target. Returns undefined for a delete or
    * truncate whose table has not been auto-created yet.
@@ -38,35 +45,43 @@ export class Tables {
    * @throws DataError
    * @throws the errors of `Connection`.
    */
-  async prepare({ shape, kind }: Change): Promise<Target | undefined> {
-    let columns = await this.#fetchColumns(shape);
-    if (columns === undefined && kind !== 'write' && this.#options.createsTables) return undefined;
-    if (tableChanges(shape, columns, this.#options).length > 0) columns = await this.#change(shape);
-    const target = createTarget(shape, columns!, this.#options.timeZone);
-    this.#targets.set(shape, target);
+  async prepare({ shape: given, kind }: Change): Promise<Target | undefined> {
+    let [shape, table] = [given, await this.#describe(given)];
+    const exact = table === undefined && given.exact !== undefined ? await this.#describe(given.exact) : undefined;
+    if (exact !== undefined) [shape, table] = [given.exact!, exact];
+    if (table === undefined && kind !== 'write' && this.#options.createsTables) return undefined;
+    if (tableChanges(shape, table, this.#options).length > 0) table = await this.#change(shape);
+    const target = createTarget(shape, table!.columns, this.#options.timeZone);
+    this.#targets.set(given, target);
     return target;
   }
 
-  async #change(shape: TableShape): Promise<Column[] | undefined> {
+  async #change(shape: TableShape): Promise<ExistingTable | undefined> {
     const connection = this.#connection;
     await connection.query('begin isolation level read committed');
     try {
       await connection.query('select pg_advisory_xact_lock(hashtextextended($1, 0))', [shape.table]);
-      for (const statement of tableChanges(shape, await this.#fetchColumns(shape), this.#options)) {
-        this.#logger.info({ statement }, 'changing a table');
+      for (const statement of tableChanges(shape, await this.#describe(shape), this.#options)) {
+        if (!statement.startsWith('comment')) this.#logger.info({ statement }, 'changing a table');
         await connection.query(statement);
       }
-      const columns = await this.#fetchColumns(shape);
+      const table = await this.#describe(shape);
       await connection.query('commit');
-      return columns;
+      return table;
     } catch (error) {
       await connection.query('rollback').catch(() => {});
       throw error;
     }
   }
 
-  async #fetchColumns({ table }: TableShape): Promise<Column[] | undefined> {
-    const columns = await this.#connection.objects<Column>(COLUMNS, [table]);
-    return columns.length === 0 ? undefined : columns;
+  async #describe(shape: TableShape): Promise<ExistingTable | undefined> {
+    const columns = await this.#connection.objects<Column>(COLUMNS, [shape.table]);
+    if (columns.length === 0) return undefined;
+    const grows =
+      this.#options.evolvesTables && shape.columns.some(({ name }) => columns.every((one) => one.name !== name));
+    return {
+      columns,
+      hasRows: !grows || (await this.#connection.query(`select from ${shape.table} limit 1`)).length > 0,
+    };
   }
 }

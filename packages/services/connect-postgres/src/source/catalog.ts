@@ -1,10 +1,13 @@
 /** Reads tables and types from PostgreSQL's catalog. */
+import { getOrInsert } from '@skarab/base';
 import type { Connection } from '../connection/connection.ts';
 import type { CaptureConfig } from '../core/capture.ts';
-import type { TableName } from '../core/capture-filters.ts';
+import { idOf, SYSTEM_SCHEMA, type TableName } from '../core/capture-filters.ts';
+import { type AddedColumn, backfillOf } from '../core/column-default.ts';
 import type { Relation } from '../core/pgoutput.ts';
 import { Table } from '../core/table.ts';
-import { type ColumnInfo, describeRelation, type TableInfo } from '../core/table-info.ts';
+import { type ColumnInfo, describeRelation, mayHaveConverted, type TableInfo } from '../core/table-info.ts';
+import type { TableWatch } from '../core/table-watch.ts';
 import type { CatalogType } from '../core/types/column-type.ts';
 
 export interface ListedTable extends TableName {
@@ -17,6 +20,20 @@ export interface ListedTable extends TableName {
    * never both.
    */
   readonly isPartitioned: boolean;
+  readonly hasPartitions: boolean;
+  /** The OIDs of the partitioned tables that this one belongs to, nearest first. */
+  readonly ancestorIds: readonly number[];
+  readonly schemaId: number;
+  readonly columnCount: number;
+  readonly fileNode: number;
+  /** Whether row-level security hides rows from the connector's user. */
+  readonly hidesRows: boolean;
+  /** The kind of replica identity, as in `Relation.identity`. */
+  readonly identity: string;
+  /** Whether the table has a usable replica identity. Once it is published, UPDATE and DELETE fail without one. */
+  readonly hasIdentity: boolean;
+  /** Whether the replica identity is an index that lacks a column of the primary key. */
+  readonly identityLacksKey: boolean;
 }
 
 /** A publication's column list and row filter for one table. Neither exists before PostgreSQL 15. */
@@ -26,7 +43,9 @@ export interface Published {
 }
 
 interface TableRow extends Omit<TableInfo, 'columns'> {
-  readonly columns: readonly (Omit<ColumnInfo, 'type'> & { readonly isGenerated: boolean })[];
+  readonly columns: readonly (Omit<ColumnInfo, 'type'> &
+    AddedColumn & { readonly number: number; readonly isGenerated: boolean })[];
+  readonly fileNode: number;
   readonly version: number;
 }
 
@@ -40,11 +59,19 @@ interface TypeRow extends Pick<CatalogType, 'name' | 'delimiter'> {
 }
 
 const TABLES = `select c.oid::int8 as id, nspname as schema, relname as name, reltuples as "estimatedRows", relpersistence = 'p' as "isLogged",
-    relkind = 'p' or relispartition as "isPartitioned"
+    relkind = 'p' or relispartition as "isPartitioned", relkind = 'p' as "hasPartitions", n.oid::int8 as "schemaId",
+    array(select relid::oid::int8 from pg_partition_ancestors(c.oid) where relid <> c.oid) as "ancestorIds",
+    relnatts as "columnCount", relfilenode::int8 as "fileNode", row_security_active(c.oid) as "hidesRows", relreplident as identity,
+    relreplident = 'f' or exists(select from pg_index where indrelid = c.oid and indisvalid and indimmediate
+      and (relreplident = 'd' and indisprimary or relreplident = 'i' and indisreplident)) as "hasIdentity",
+    relreplident = 'i' and exists(select from pg_index k join pg_index r using (indrelid) where indrelid = c.oid and k.indisprimary
+      and r.indisreplident and not (k.indkey::int2[])[:k.indnkeyatts - 1] <@ r.indkey::int2[]) as "identityLacksKey"
   from pg_class c join pg_namespace n on n.oid = relnamespace where relkind in ('r', 'p') and relpersistence <> 't' order by nspname, relname`;
 
 const TABLE = `select c.oid::int8 as id, nspname as schema, c.relname as name, current_setting('server_version_num')::int as version,
+    c.relkind = 'p' as "hasPartitions", c.relfilenode::int8 as "fileNode",
     array(select json_build_object('name', attname, 'typeId', atttypid::int8, 'modifier', atttypmod, 'isRequired', attnotnull or typnotnull,
+        'number', attnum, 'isIdentity', attidentity <> '', 'missingValue', case when atthasmissing then array_to_string(attmissingval, '') end,
         'isGenerated', attgenerated <> '', 'default', case when attgenerated = '' then pg_get_expr(adbin, adrelid) end)
       from pg_attribute join pg_type t on t.oid = atttypid left join pg_attrdef on adrelid = attrelid and adnum = attnum
       where attrelid = c.oid and attnum > 0 and not attisdropped order by attnum) as columns,
@@ -52,8 +79,8 @@ const TABLE = `select c.oid::int8 as id, nspname as schema, c.relname as name, c
   from pg_class c join pg_namespace n on n.oid = relnamespace left join lateral (
       select indimmediate, array(select attname from unnest(indkey) with ordinality k(number, place)
         join pg_attribute on attrelid = c.oid and attnum = number where place <= indnkeyatts order by place) as key
-      from pg_index join pg_class i on i.oid = indexrelid where indrelid = c.oid and indisunique and indisvalid and indexprs is null
-      order by indisprimary desc, indisreplident desc, indpred is null desc, i.relname limit 1) best on true
+      from pg_index join pg_class i on i.oid = indexrelid where indrelid = c.oid and indisunique and indisvalid and indexprs is null and indpred is null
+      order by indisprimary desc, indisreplident desc, i.relname limit 1) best on true
   where c.oid = $1`;
 
 const TYPES = `with recursive needed(id) as (
@@ -72,13 +99,24 @@ export class Catalog {
    */
   readonly #tables = new Map<number, Table>();
 
-  constructor(capture: CaptureConfig) {
+  /** The number that each column had when this task first saw its name, by the table's OID and that name. */
+  readonly #numbers = new Map<string, number>();
+  readonly #watch: TableWatch | undefined;
+
+  /** Without `watch`, no column counts as added. */
+  constructor(capture: CaptureConfig, watch?: TableWatch) {
     this.#capture = capture;
+    this.#watch = watch;
+  }
+
+  /** Returns all tables of the application, captured or not. */
+  async allTables(connection: Connection): Promise<ListedTable[]> {
+    return (await connection.objects<ListedTable>(TABLES)).filter(({ schema }) => !SYSTEM_SCHEMA.test(schema));
   }
 
   /** Returns the captured tables, sorted by their names. */
   async capturedTables(connection: Connection): Promise<ListedTable[]> {
-    return (await connection.objects<ListedTable>(TABLES)).filter((table) => this.#capture.filters.hasTable(table));
+    return (await this.allTables(connection)).filter((table) => this.#capture.filters.hasTable(table));
   }
 
   /** Returns the tables in the connector's publication, keyed by `schema.table`. */
@@ -97,8 +135,10 @@ export class Catalog {
   async describeStreamedTable(connection: Connection, relation: Relation): Promise<Table> {
     const [row] = await connection.objects<TableRow>(TABLE, [relation.id]);
     const typeOf = await readTypes(connection, [...relation.columns, ...(row?.columns ?? [])]);
-    const current = row ? buildTableInfo(row, row.columns, typeOf) : this.#tables.get(relation.id)?.info;
-    return this.#tableOf(describeRelation(relation, current, typeOf));
+    const current = row ? this.#buildInfo(row, row.columns, typeOf) : this.#tables.get(relation.id)?.info;
+    const [known, info] = [this.#tables.get(relation.id)?.info, describeRelation(relation, current, typeOf)];
+    if (known !== undefined && mayHaveConverted(known, info)) this.#watch?.onConverted(idOf(info));
+    return this.#tableOf(info);
   }
 
   /**
@@ -115,7 +155,7 @@ export class Catalog {
     const columns = row.columns.filter(({ name, isGenerated }) =>
       isGenerated && row.version < 180_000 ? false : (published?.attnames?.includes(name) ?? !isGenerated),
     );
-    return this.#tableOf(buildTableInfo(row, columns, await readTypes(connection, columns)));
+    return this.#tableOf(this.#buildInfo(row, columns, await readTypes(connection, columns)));
   }
 
   #tableOf(info: TableInfo): Table {
@@ -125,22 +165,36 @@ export class Catalog {
     this.#tables.set(info.id, table);
     return table;
   }
-}
 
-function buildTableInfo(
-  { schema, name, id, key, isKeyDeferrable }: TableRow,
-  columns: TableRow['columns'],
-  typeOf: (id: number) => CatalogType,
-): TableInfo {
-  const hasKey = key.every((part) => columns.some((column) => column.name === part));
-  return {
-    schema,
-    name,
-    id,
-    columns: columns.map((column) => ({ ...column, type: typeOf(column.typeId) })),
-    key: hasKey ? key : [],
-    ...(hasKey && isKeyDeferrable && { isKeyDeferrable }),
-  };
+  #buildInfo(row: TableRow, columns: TableRow['columns'], typeOf: (id: number) => CatalogType): TableInfo {
+    const { schema, name, id, key, isKeyDeferrable, hasPartitions } = row;
+    const hasKey = key.every((part) => columns.some((column) => column.name === part));
+    // A partitioned table has no rows of its own, so its catalog entry says nothing about the old rows.
+    const baseline = hasPartitions ? undefined : this.#watch?.baselineOf(idOf(row), id, row.fileNode);
+    const describe = (column: TableRow['columns'][number]): ColumnInfo => ({
+      name: column.name,
+      typeId: column.typeId,
+      type: typeOf(column.typeId),
+      modifier: column.modifier,
+      isRequired: column.isRequired,
+      default: column.default ?? null,
+      recreatedAs:
+        getOrInsert(this.#numbers, `${id} ${column.name}`, () => column.number) < column.number
+          ? column.number
+          : undefined,
+      backfill: baseline && column.number > baseline.columnCount ? backfillOf(column, baseline.isRewritten) : undefined,
+    });
+
+    return {
+      schema,
+      name,
+      id,
+      columns: columns.map(describe),
+      key: hasKey ? key : [],
+      ...(hasKey && isKeyDeferrable && { isKeyDeferrable }),
+      ...(hasPartitions && { hasPartitions }),
+    };
+  }
 }
 
 async function readTypes(

@@ -40,7 +40,7 @@ function buildConnectionOptions(settings: SourceSettings, purpose: Purpose): Con
  * @throws the errors of `Connection`.
  */
 export async function openSession(
-  { settings, clock }: SourceContext,
+  { settings, clock }: Pick<SourceContext, 'settings' | 'clock'>,
   purpose: Purpose,
   signal: AbortSignal,
 ): Promise<Connection> {
@@ -50,6 +50,8 @@ export async function openSession(
     await connection.query(NO_LIMITS);
     for (const statement of initial ?? []) await connection.query(statement.replaceAll(';;', ';'));
     if (initial) await connection.resetFormats();
+    // The stream ignores row-level security. This makes a query fail if a policy would hide rows from it.
+    if (purpose === 'snapshot') await connection.query('set row_security = off');
     return connection;
   } catch (error) {
     connection.destroy();

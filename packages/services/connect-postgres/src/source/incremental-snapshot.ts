@@ -4,8 +4,8 @@
  */
 import { type SourceItem, sleep } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
-import { DatabaseError } from '../connection/database-error.ts';
-import { quoteIdentifier, quoteTable } from '../connection/sql.ts';
+import { DatabaseError, TableBusyError } from '../connection/database-error.ts';
+import { ownRowsOf, quoteIdentifier } from '../connection/sql.ts';
 import { idOf } from '../core/capture-filters.ts';
 import type { ChangeStream } from '../core/change-stream.ts';
 import { parseLsn } from '../core/lsn.ts';
@@ -17,17 +17,20 @@ import type { Table } from '../core/table.ts';
 import type { Published } from './catalog.ts';
 import { openSession } from './connections.ts';
 import { WAL_END } from './slot.ts';
-import { selectList } from './snapshot.ts';
+import { isAltered, selectList } from './snapshot.ts';
 import type { TaskDependencies } from './task-dependencies.ts';
 
 /** The number of recently streamed transactions that must be visible to a chunk's query. */
 const RECENT_XIDS = 1024;
 const RETRY_DELAY_MS = 50;
+/** The stream waits for each chunk, so a locked table must not hold it up for long. */
+const LOCK_TIMEOUT_MS = 200;
 
 interface Target {
   readonly request: SnapshotRequest;
   readonly id: number;
   readonly published: Published | undefined;
+  readonly onRead: () => void;
 }
 
 export class IncrementalSnapshot {
@@ -66,19 +69,28 @@ export class IncrementalSnapshot {
     this.#connection ??= await openSession(context, 'snapshot', signal);
 
     try {
-      await this.#connection.query('begin isolation level repeatable read, read only');
+      await this.#connection.query(
+        `begin isolation level repeatable read, read only; set local lock_timeout = ${LOCK_TIMEOUT_MS}`,
+      );
       const [row] = await this.#connection.query('select txid_current_snapshot()');
       const chunk = seesAll(row![0]!, this.#recentXids) ? await this.#readChunk(this.#connection, request) : undefined;
       await this.#connection.query('rollback');
       if (chunk === undefined) await sleep(context.clock, RETRY_DELAY_MS, signal);
       else this.window = new SnapshotWindow(chunk, context.settings['skipped.operations']);
+      context.reportStall('snapshot', undefined);
     } catch (error) {
+      if (error instanceof TableBusyError) {
+        context.reportStall('snapshot', `The incremental snapshot waits for a lock on ${request.table}.`);
+        return void (await this.#connection.query('rollback'));
+      }
       if (!(error instanceof DatabaseError)) throw error;
       context.logger.error(
         { table: request.table },
         `the incremental snapshot of a table was abandoned: ${error.message}`,
       );
-      await this.#connection.query('rollback');
+      context.reportStall('signal', `The incremental snapshot of ${request.table} was abandoned: ${error.message}`);
+      await this.#connection.close();
+      this.#connection = undefined;
       queue.endCurrent();
       await this.onQueueChanged();
     }
@@ -121,6 +133,7 @@ export class IncrementalSnapshot {
     }
 
     if (isLast) {
+      this.#target!.onRead();
       queue.endCurrent();
       context.logger.info({ table: table.id, tablesLeft: queue.length }, 'the incremental snapshot has read a table');
     } else queue.afterKey = pageKeyOf(window.chunk, rows.at(-1)!);
@@ -139,29 +152,33 @@ export class IncrementalSnapshot {
     this.#stream.snapshotFields = queue.offsetFields();
     if (queue.current !== this.#target?.request || queue.isPaused) this.window = undefined;
     if (queue.current !== undefined && !queue.isPaused) return;
+    if (this.#connection !== undefined) this.#dependencies.context.reportStall('snapshot', undefined);
     await this.#connection?.close();
     this.#connection = undefined;
   }
 
-  async #readChunk(connection: Connection, request: SnapshotRequest): Promise<Chunk> {
-    const { context, catalog, queue } = this.#dependencies;
+  /** Returns undefined if the table has been altered since the transaction began. */
+  async #readChunk(connection: Connection, request: SnapshotRequest): Promise<Chunk | undefined> {
+    const { context, catalog, queue, monitor } = this.#dependencies;
     if (this.#target?.request !== request) {
       const listed = (await catalog.capturedTables(connection)).find((each) => idOf(each) === request.table);
       this.#target = {
         request,
         id: listed?.id ?? 0,
         published: (await catalog.published(connection)).get(request.table),
+        onRead: request.filter === null ? monitor.beginSnapshot(request.table) : () => {},
       };
     }
 
     const { id, published } = this.#target;
     const table = await catalog.describeSnapshotTable(connection, id, published);
     if (table === undefined) throw new DatabaseError('it does not exist or is not captured', undefined);
+    if (await isAltered(connection, table.info)) return undefined;
 
     const { pageIndexes, keyIndexes } = chooseChunkColumns(table, request.surrogateKey);
     const names = pageIndexes.map((index) => `t.${quoteIdentifier(table.info.columns[index]!.name)}`);
     const filters = [request.filter, published?.rowfilter].map((filter) => `(${filter ?? 'true'}\n)`).join(' and ');
-    const from = `from (select ${selectList(table, pageIndexes)} from ${quoteTable(table.info)} where ${filters}) t`;
+    const from = `from (select ${selectList(table, pageIndexes)} from ${ownRowsOf(table.info)} where ${filters}) t`;
 
     if (queue.lastKey?.length !== names.length) {
       // Find the highest key. Rows that are added later arrive through the stream.

@@ -8,8 +8,9 @@ import type { Connection } from '../connection/connection.ts';
 import { CopyOut } from '../connection/copy-out.ts';
 import { DatabaseError } from '../connection/database-error.ts';
 import { quoteIdentifier, quoteLiteral } from '../connection/sql.ts';
+import type { CaptureFilters } from '../core/capture-filters.ts';
 import { formatLsn, type Lsn } from '../core/lsn.ts';
-import { decodeMessage, encodeStatus, type Message } from '../core/pgoutput.ts';
+import { decodeMessage, encodeStatus, type Message, type Relation } from '../core/pgoutput.ts';
 import type { SourceContext } from './connections.ts';
 
 const UNDEFINED_OBJECT = '42704';
@@ -28,6 +29,8 @@ export class ReplicationStream {
   readonly #copy: CopyOut<Message>;
   readonly #statusIntervalMs: number;
   readonly #onChange: () => void;
+  readonly #filters: CaptureFilters;
+  readonly #relations = new Map<number, Relation>();
   #received: Lsn = 0n;
   #confirmed: Lsn = 0n;
   #timer: Timer | undefined;
@@ -37,12 +40,14 @@ export class ReplicationStream {
   private constructor(
     connection: Connection,
     context: SourceContext,
+    filters: CaptureFilters,
     sql: string,
     statusIntervalMs: number,
     onChange: () => void,
   ) {
     this.#connection = connection;
     this.#context = context;
+    this.#filters = filters;
     this.#statusIntervalMs = statusIntervalMs;
     this.#onChange = onChange;
     this.#copy = new CopyOut(connection, sql, {
@@ -62,6 +67,7 @@ export class ReplicationStream {
   static async start(
     connection: Connection,
     context: SourceContext,
+    filters: CaptureFilters,
     lsn: Lsn,
     onChange: () => void,
   ): Promise<ReplicationStream> {
@@ -88,7 +94,7 @@ export class ReplicationStream {
     const started = Promise.withResolvers<void>();
     connection.client.connection.once('replicationStart', started.resolve);
 
-    const stream = new ReplicationStream(connection, context, sql, intervalMs, () => {
+    const stream = new ReplicationStream(connection, context, filters, sql, intervalMs, () => {
       started.resolve();
       onChange();
     });
@@ -143,8 +149,14 @@ export class ReplicationStream {
     await this.#connection.close();
   }
 
+  readonly #isNeeded = (relationId: number, index: number): boolean => {
+    const relation = this.#relations.get(relationId)!;
+    return this.#filters.usesColumn(relation, relation.columns[index]!.name);
+  };
+
   #decode(bytes: Buffer): Message {
-    const message = decodeMessage(bytes);
+    const message = decodeMessage(bytes, this.#isNeeded);
+    if (message.kind === 'relation') this.#relations.set(message.id, message);
     this.#silentMs = 0;
     if (message.kind === 'keepalive') {
       if (message.lsn > this.#received) this.#received = message.lsn;

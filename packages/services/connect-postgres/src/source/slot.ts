@@ -3,7 +3,7 @@ import { RetriableError, sleep } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { quoteIdentifier } from '../connection/sql.ts';
 import { type Lsn, parseLsn } from '../core/lsn.ts';
-import type { SlotState } from '../core/start-plan.ts';
+import type { SlotState, WalIdentity } from '../core/start-plan.ts';
 import type { SourceContext } from './connections.ts';
 
 export interface Slot extends SlotState {
@@ -124,4 +124,12 @@ export async function createSlot(
 
 export async function dropSlot(replication: Connection, name: string): Promise<void> {
   await replication.query(`DROP_REPLICATION_SLOT ${quoteIdentifier(name)} WAIT`);
+}
+
+export async function identifyWal(replication: Connection): Promise<WalIdentity> {
+  const [system] = await replication.query('IDENTIFY_SYSTEM');
+  const timeline = Number(system![1]);
+  const [history] = timeline === 1 ? [] : await replication.query(`TIMELINE_HISTORY ${timeline}`);
+  const lines = (history?.[1] ?? '').matchAll(/^(\d+)\s+(\w+\/\w+)/gm);
+  return { systemId: system![0]!, timeline, forks: new Map(lines.map(([, id, lsn]) => [Number(id), parseLsn(lsn!)])) };
 }

@@ -16,12 +16,16 @@
  * 4. At LSN 600, the snapshot delivers the rows 41 to 100, with the new value of row 70.
  *
  * Each row is read once, and no change is lost.
+ *
+ * A table that is truncated, rewritten or renamed after the snapshot began can no longer be read as it was. It is put
+ * off, and read by a blocking snapshot of its own when all other tables are done. So no table is read twice, and a
+ * snapshot always ends.
  */
-import { RetriableError, type SourceItem } from '@skarab/connector';
+import type { SourceItem } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { CopyOut } from '../connection/copy-out.ts';
-import { DatabaseError } from '../connection/database-error.ts';
-import { quoteIdentifier, quoteLiteral, quoteTable } from '../connection/sql.ts';
+import { DatabaseError, TableBusyError } from '../connection/database-error.ts';
+import { ownRowsOf, quoteIdentifier, quoteLiteral, quoteTable } from '../connection/sql.ts';
 import { idOf } from '../core/capture-filters.ts';
 import type { ChangeStream } from '../core/change-stream.ts';
 import { decodeCopyRow } from '../core/copy-row.ts';
@@ -31,8 +35,10 @@ import type { Tuple } from '../core/pgoutput.ts';
 import { type DraftRecord, type SourceInfo, sequenceStartOf } from '../core/record-factory.ts';
 import type { Row } from '../core/row-decoder.ts';
 import { RowOrder } from '../core/row-order.ts';
+import type { SnapshotRequest } from '../core/signal.ts';
 import type { SnapshotProgress } from '../core/snapshot-queue.ts';
 import type { Table } from '../core/table.ts';
+import type { TableInfo } from '../core/table-info.ts';
 import { UnreadRows } from '../core/unread-rows.ts';
 import type { ListedTable, Published } from './catalog.ts';
 import { inSession, openSession } from './connections.ts';
@@ -41,9 +47,13 @@ import type { TaskDependencies } from './task-dependencies.ts';
 import { Wakeup } from './wakeup.ts';
 
 const BEGIN = 'begin isolation level repeatable read, read only';
+/** Ends the savepoint of `#open`, which also releases the table's lock. */
+const RELEASE = 'rollback to one_table; release one_table';
 const OVERRIDES = 'snapshot.select.statement.overrides';
-/** The SQLSTATEs `undefined_table` and `undefined_column`. */
-const UNKNOWN_NAME = /^(42P01|42703)$/;
+/** The SQLSTATEs `undefined_table` and `invalid_schema_name`. */
+const UNKNOWN_NAME = /^(42P01|3F000)$/;
+/** A table that has been put off this often is locked as soon as its snapshot is taken. */
+const LOCKED_AFTER_DEFERRALS = 2;
 
 /**
  * The maximum number of rows with equal sort keys that share a Kafka transaction. Such rows belong together, because an
@@ -52,11 +62,34 @@ const UNKNOWN_NAME = /^(42P01|42703)$/;
 const MAX_EQUAL_ROWS = 10_000;
 
 /**
- * A query that detects whether a table was rewritten after the snapshot began, by checking whether its file node has
- * changed. After TRUNCATE and some forms of ALTER TABLE, an older snapshot would see the table as empty.
+ * Compares a table's catalog rows, as the snapshot sees them, with the current catalog, which these functions use.
+ * After TRUNCATE and some forms of ALTER TABLE, the table has a new file, and an older snapshot would see it as empty.
  */
-const REWRITTEN = `select from pg_class where oid in (select $1::oid union select relid from pg_partition_tree($1::oid))
-  and relkind = 'r' and relfilenode is distinct from pg_relation_filenode(oid)`;
+const ALTERED = `select from pg_class where oid in (select $1::oid union select relid from pg_partition_tree($1::oid))
+    and relkind = 'r' and relfilenode is distinct from pg_relation_filenode(oid)
+  union all select where to_regclass($2)::oid is distinct from $1::oid
+  union all select from pg_attribute where attrelid = $1::oid and attnum > 0 and not attisdropped and to_regclass($2)::oid = $1::oid
+    and attname::text is distinct from (pg_identify_object_as_address('pg_class'::regclass, attrelid, attnum)).object_names[3]`;
+
+/**
+ * Locks a table against ALTER TABLE, and returns whether it has been altered since the transaction's snapshot. If so,
+ * the caller must roll back.
+ *
+ * @throws TableBusyError if the lock times out.
+ */
+export async function isAltered(
+  connection: Connection,
+  table: Pick<TableInfo, 'id' | 'schema' | 'name' | 'hasPartitions'>,
+): Promise<boolean> {
+  try {
+    // Unlike LOCK, a query needs only the privilege for one column.
+    await connection.query(`select from ${ownRowsOf(table)} limit 0`);
+    return (await connection.query(ALTERED, [table.id, quoteTable(table)])).length > 0;
+  } catch (error) {
+    if (error instanceof DatabaseError && UNKNOWN_NAME.test(error.code ?? '')) return true;
+    throw error;
+  }
+}
 
 /**
  * Builds the select list for a table. Columns that no record uses are selected as null, so the user needs no SELECT
@@ -74,6 +107,7 @@ export function selectList(table: Table, alsoNeeded: readonly number[] = [], ava
 export class Snapshot {
   /** The snapshot shows exactly the transactions that committed before this position. */
   readonly lsn: Lsn;
+  readonly takenAtMs: number;
   readonly #connection: Connection;
   readonly #dependencies: TaskDependencies;
   /**
@@ -87,6 +121,7 @@ export class Snapshot {
   private constructor(connection: Connection, lsn: Lsn, dependencies: TaskDependencies) {
     this.#connection = connection;
     this.lsn = lsn;
+    this.takenAtMs = dependencies.context.clock.nowMs();
     this.#dependencies = dependencies;
   }
 
@@ -94,7 +129,7 @@ export class Snapshot {
   static async import(dependencies: TaskDependencies, exported: ExportedSnapshot): Promise<Snapshot> {
     const connection = await openSession(dependencies.context, 'snapshot', dependencies.signal);
     await connection.query(`${BEGIN}; set transaction snapshot ${quoteLiteral(exported.name)}`);
-    return new Snapshot(connection, exported.lsn, dependencies);
+    return new Snapshot(connection, exported.lsn, dependencies).#lockDeferred();
   }
 
   /**
@@ -112,7 +147,7 @@ export class Snapshot {
   static async withoutSlot(dependencies: TaskDependencies): Promise<Snapshot> {
     const connection = await openSession(dependencies.context, 'snapshot', dependencies.signal);
     const [row] = await connection.query(`${BEGIN}; select ${WAL_END}`);
-    return new Snapshot(connection, parseLsn(row![0]!), dependencies);
+    return new Snapshot(connection, parseLsn(row![0]!), dependencies).#lockDeferred();
   }
 
   /**
@@ -127,25 +162,47 @@ export class Snapshot {
       // - An empty table, because it causes no duplicates. It may also be an outbox, whose events are rows that are
       //   already deleted.
       if (this.#overrideOf(idOf(table)) !== undefined) continue;
-      if ((await this.#connection.query(`select from ${quoteTable(table)} limit 1`)).length > 0) ids.push(table.id);
+      if ((await this.#open(table)) !== undefined) continue;
+      if ((await this.#connection.query(`select from ${ownRowsOf(table)} limit 1`)).length > 0) ids.push(table.id);
+      await this.#connection.query(RELEASE);
     }
     return new UnreadRows(ids, this.#dependencies.queue.progress?.last);
   }
 
   /** Yields the rows of all pending tables. The offset of the last record says that the snapshot is complete. */
   async *batches(stream: ChangeStream): AsyncGenerator<SourceItem[]> {
-    const { context, catalog, records, queue } = this.#dependencies;
+    const { context, catalog, records, queue, monitor } = this.#dependencies;
     const tables = await this.#tables();
     const published = await catalog.published(this.#connection);
     const [ids] = await this.#connection.query('select txid_snapshot_xmax(txid_current_snapshot())');
     records.setNow(context.clock.nowMs());
     const sourceInfo = { time: records.now, txId: BigInt(ids![0]!), sequenceStart: sequenceStartOf(undefined) };
     let finished = queue.progress?.finished ?? [];
+    const deferred: SnapshotRequest[] = [];
+    const obstacles: string[] = [];
 
     for (const [place, listed] of tables.entries()) {
+      const request = queue.isInitialPending ? undefined : queue.blocking.find(({ table }) => table === idOf(listed));
+      const obstacle = await this.#open(listed);
+      if (obstacle !== undefined) {
+        context.logger.warn({ table: idOf(listed) }, `the snapshot reads a table later, because it ${obstacle}`);
+        deferred.push({
+          table: idOf(listed),
+          filter: null,
+          surrogateKey: null,
+          ...request,
+          deferrals: (request?.deferrals ?? 0) + 1,
+        });
+        obstacles.push(`The snapshot has yet to read ${idOf(listed)}, which ${obstacle}.`);
+        continue;
+      }
+
+      const onRead = request?.filter == null ? monitor.beginSnapshot(idOf(listed)) : undefined;
       const table = (await catalog.describeSnapshotTable(this.#connection, listed.id, published.get(idOf(listed))))!;
       const isFirst = finished.length === 0;
       const count = yield* this.#readTable(table, published.get(table.id), { stream, sourceInfo, finished });
+      await this.#connection.query(RELEASE);
+      onRead?.();
       const progress = { finished: [...finished, listed.id] };
       finished = progress.finished;
       if (context.isExactlyOnce) this.#progressOfHeld = () => progress;
@@ -157,11 +214,39 @@ export class Snapshot {
     await this.close();
     mark(this.#held.at(-1), 'last');
     queue.endSnapshot();
+    if (deferred.length > 0) queue.block([...deferred, ...queue.blocking]);
+    context.reportStall('snapshot', obstacles.slice(0, 20).join('\n') || undefined);
     yield this.#withCheckpoint(this.#held, stream);
   }
 
   close(): Promise<void> {
     return this.#connection.close();
+  }
+
+  /** Locks a table within a savepoint. If the table cannot be read now, it ends the savepoint and returns why. */
+  async #open(table: ListedTable): Promise<string | undefined> {
+    const timeoutMs = this.#dependencies.context.settings['snapshot.lock.timeout.ms'];
+    await this.#connection.query(`savepoint one_table; set local lock_timeout = ${timeoutMs}`);
+    const obstacle = await isAltered(this.#connection, table).then(
+      (altered) => (altered ? 'was altered during the snapshot' : undefined),
+      (error) => (error instanceof TableBusyError ? 'is locked' : Promise.reject(error)),
+    );
+    if (obstacle !== undefined) await this.#connection.query(RELEASE);
+    return obstacle;
+  }
+
+  /**
+   * Locks the tables that keep being altered before their turn. It cannot lock them before the slot exists: creating a
+   * slot waits for the very transactions that would wait for these locks.
+   */
+  async #lockDeferred(): Promise<this> {
+    const { queue, catalog } = this.#dependencies;
+    const stubborn = queue.blocking.filter(({ deferrals = 0 }) => deferrals >= LOCKED_AFTER_DEFERRALS);
+    if (queue.isInitialPending || stubborn.length === 0) return this;
+    for (const table of await catalog.capturedTables(this.#connection))
+      if (stubborn.some((request) => request.table === idOf(table)) && (await this.#open(table)) === undefined)
+        await this.#connection.query('release one_table');
+    return this;
   }
 
   /**
@@ -187,7 +272,7 @@ export class Snapshot {
     let previous: Tuple | undefined;
     let count = 0;
 
-    for await (const rows of this.#readRows(table, order?.sorted(unsorted, info.columns.length, last) ?? unsorted)) {
+    for await (const rows of this.#readRows(order?.sorted(unsorted, info.columns.length, last) ?? unsorted)) {
       records.setNow(context.clock.nowMs());
       const { sourceOffset } = stream.position();
       const batch: DraftRecord[] = [];
@@ -277,12 +362,12 @@ export class Snapshot {
   async #buildQuery(table: Table, published: Published | undefined, alsoNeeded?: readonly number[]): Promise<string> {
     const given = this.#overrideOf(table.id);
     if (given === undefined)
-      return `select ${selectList(table, alsoNeeded)} from ${quoteTable(table.info)} where ${published?.rowfilter ?? 'true'}`;
+      return `select ${selectList(table, alsoNeeded)} from ${ownRowsOf(table.info)} where ${published?.rowfilter ?? 'true'}`;
     const query = given.replace(/;\s*$/, '');
     return `select ${selectList(table, alsoNeeded, await this.#connection.fetchColumnNames(query))} from (${query}\n) chosen`;
   }
 
-  async *#readRows(table: Table, query: string): AsyncGenerator<readonly Tuple[]> {
+  async *#readRows(query: string): AsyncGenerator<readonly Tuple[]> {
     const connection = this.#connection;
     const wakeup = new Wakeup();
     const copy = new CopyOut(connection, `copy (${query}) to stdout`, {
@@ -291,9 +376,7 @@ export class Snapshot {
     });
 
     for (;;) {
-      const isAltered = copy.error instanceof DatabaseError && UNKNOWN_NAME.test(copy.error.code ?? '');
-      if (copy.error !== undefined)
-        throw isAltered && this.#overrideOf(table.id) === undefined ? altered(table) : copy.error;
+      if (copy.error !== undefined) throw copy.error;
       const rows = copy.take();
       for (let at = 0; at < rows.length; at += this.#dependencies.batchLength)
         yield rows.slice(at, at + this.#dependencies.batchLength);
@@ -301,15 +384,8 @@ export class Snapshot {
       if (copy.hasEnded) break;
       await connection.withTimeout(wakeup.wait());
     }
-
-    if ((await connection.query(REWRITTEN, [table.info.id])).length > 0) throw altered(table);
   }
 }
-
-const altered = (table: Table): RetriableError =>
-  new RetriableError(
-    `The table ${table.id} was altered during the snapshot, which therefore starts again. snapshot.locking.mode=shared prevents that.`,
-  );
 
 function mark(record: DraftRecord | undefined, snapshot: 'last' | 'last_in_data_collection'): void {
   if (record !== undefined) (record.value!['source'] as Row)['snapshot'] = snapshot;

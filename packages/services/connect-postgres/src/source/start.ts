@@ -6,19 +6,23 @@ import { PermanentError, type SourceItem, type SourceTask, sleep } from '@skarab
 import type { Connection } from '../connection/connection.ts';
 import { quoteIdentifier } from '../connection/sql.ts';
 import { createCaptureConfig } from '../core/capture.ts';
+import { idOf } from '../core/capture-filters.ts';
 import { ChangeStream, type StreamStart } from '../core/change-stream.ts';
 import { type Lsn, parseLsn } from '../core/lsn.ts';
 import { readOffset, type StoredOffset } from '../core/offset.ts';
+import { nameFilter } from '../core/patterns.ts';
 import { RecordFactory } from '../core/record-factory.ts';
 import { SnapshotQueue } from '../core/snapshot-queue.ts';
 import { planStart, type StartPlan, snapshotPolicy } from '../core/start-plan.ts';
+import { TableWatch } from '../core/table-watch.ts';
 import { Catalog } from './catalog.ts';
 import { inSession, openSession } from './connections.ts';
 import { preparePublication, setReplicaIdentities, warnOfUnpublished } from './publication.ts';
 import { ReplicationStream } from './replication-stream.ts';
-import { createSlot, dropSlot, readIdleSlot, type Slot, WAL_END } from './slot.ts';
+import { createSlot, dropSlot, identifyWal, readIdleSlot, type Slot, WAL_END } from './slot.ts';
 import { Snapshot } from './snapshot.ts';
 import { StreamingTask } from './streaming-task.ts';
+import { rowSecurityProblem, TableMonitor } from './table-monitor.ts';
 import type { TaskDependencies } from './task-dependencies.ts';
 import { Wakeup } from './wakeup.ts';
 
@@ -49,15 +53,18 @@ export async function startTask(context: TaskDependencies['context']): Promise<S
   const offset = stored && readOffset(stored);
   const closing = new AbortController();
 
-  const dependencies: TaskDependencies = {
+  const watch = new TableWatch(stored?.['table_states']);
+  const shared = {
+    watch,
     context,
     capture,
-    catalog: new Catalog(capture),
+    catalog: new Catalog(capture, watch),
     records,
     queue: new SnapshotQueue(stored),
     batchLength: Math.min(settings['max.batch.size'], MAX_BATCH_LENGTH),
     signal: AbortSignal.any([context.signal, closing.signal]),
   };
+  const dependencies: TaskDependencies = { ...shared, monitor: new TableMonitor(shared) };
   const { queue } = dependencies;
   if (!context.isExactlyOnce) queue.progress = undefined;
 
@@ -86,7 +93,12 @@ export async function startTask(context: TaskDependencies['context']): Promise<S
       closing.abort();
       if (settings['slot.drop.on.stop'] && !task.hasFailed) await dropOnStop(dependencies);
     };
-    return { batches: () => task.batches(), onCommitted: (positions) => task.onCommitted(positions), close };
+    return {
+      batches: () => task.batches(),
+      onCommitted: (positions) => task.onCommitted(positions),
+      lagMs: () => task.lagMs(),
+      close,
+    };
   } catch (error) {
     closing.abort();
     throw error;
@@ -107,15 +119,21 @@ function createChangeStream(
 }
 
 async function* snapshotOnly(dependencies: TaskDependencies, takesSnapshot: boolean): AsyncGenerator<SourceItem[]> {
-  if (!takesSnapshot) return;
   const { context, queue, signal } = dependencies;
-  queue.isInitialPending = true;
+  queue.isInitialPending = takesSnapshot;
   try {
     await sleep(context.clock, context.settings['snapshot.delay.ms'], signal);
-    const snapshot = await Snapshot.withoutSlot(dependencies);
-    yield* snapshot.batches(
-      createChangeStream(dependencies, { lsn: snapshot.lsn, isStored: false, resume: undefined, walEnd: snapshot.lsn }),
-    );
+    while (queue.isInitialPending || queue.blocking.length > 0) {
+      const snapshot = await Snapshot.withoutSlot(dependencies);
+      yield* snapshot.batches(
+        createChangeStream(dependencies, {
+          lsn: snapshot.lsn,
+          isStored: false,
+          resume: undefined,
+          walEnd: snapshot.lsn,
+        }),
+      );
+    }
     context.requestCommit();
   } catch (error) {
     if (!signal.aborted) throw error;
@@ -127,21 +145,24 @@ async function openStream(
   stored: StoredOffset | undefined,
   closed: AbortSignal,
 ): Promise<StreamingTask> {
-  const { context, queue } = dependencies;
+  const { context, queue, capture, watch, monitor } = dependencies;
   const session = await openSession(context, 'catalog', dependencies.signal);
   const slot = await readIdleSlot(session, context);
-  const [end] = await session.query(`select ${WAL_END}`);
+  const [end] = await session.query(`select ${WAL_END}, pg_is_in_recovery()`);
   const walEnd = parseLsn(end![0]!);
-  const plan = planStart(context.settings, stored, slot, walEnd);
-  if (plan.warning !== undefined) context.logger.warn({}, plan.warning);
-  await prepareTables(dependencies, session);
-
   const connection = await openSession(context, 'replication', closed);
+  const wal = await identifyWal(connection);
+  const plan = planStart(context.settings, stored, slot, walEnd, wal);
+  if (plan.warning !== undefined) context.logger.warn({}, plan.warning);
+  await prepareTables(dependencies, session, plan.takesSnapshot);
+  if (plan.offset === undefined) watch.reset();
+  await monitor.check(session);
+
   queue.isInitialPending = plan.takesSnapshot;
   if (plan.offset?.isSnapshotInterrupted !== plan.takesSnapshot) queue.progress = undefined;
   const { lsn, snapshot } = await prepareSlot(dependencies, connection, plan, slot);
   const wakeup = new Wakeup();
-  const replication = await ReplicationStream.start(connection, context, lsn, wakeup.notify);
+  const replication = await ReplicationStream.start(connection, context, capture.filters, lsn, wakeup.notify);
 
   const stream = createChangeStream(dependencies, {
     lsn,
@@ -149,12 +170,27 @@ async function openStream(
     resume: plan.offset?.resume,
     walEnd,
   });
+  monitor.onChanged = (states) => {
+    stream.provenance = {
+      system_id: wal.systemId,
+      timeline: end![1] === 't' ? null : wal.timeline,
+      table_states: states,
+    };
+  };
+  monitor.onGapsChanged();
+  void monitor.run();
+
   if (context.isExactlyOnce && plan.slot === 'use' && !snapshotPolicy(context.settings, stored).isRepeated)
     stream.unread = await snapshot?.unreadRows();
   return new StreamingTask(dependencies, { session, replication, stream, snapshot, wakeup });
 }
 
-async function prepareTables({ context, catalog }: TaskDependencies, session: Connection): Promise<void> {
+async function prepareTables(
+  dependencies: TaskDependencies,
+  session: Connection,
+  takesSnapshot: boolean,
+): Promise<void> {
+  const { context, catalog } = dependencies;
   const { settings, logger } = context;
   const tables = await catalog.capturedTables(session);
   const limit = settings['guardrail.collections.max'];
@@ -163,13 +199,18 @@ async function prepareTables({ context, catalog }: TaskDependencies, session: Co
     if (settings['guardrail.collections.limit.action'] === 'fail') throw new PermanentError(message);
     logger.warn({}, message);
   }
+
+  const isRead = nameFilter(settings['snapshot.include.collection.list']);
+  const hidden = tables.filter((table) => takesSnapshot && table.hidesRows && isRead(idOf(table)));
+  if (hidden.length > 0) throw new PermanentError(rowSecurityProblem(hidden));
+
   for (const name of Object.keys(context.properties).filter((each) =>
     /^(schema|table|column)\.(white|black)list$/.test(each),
   ))
     logger.warn({ setting: name }, 'as in Debezium 3, this setting has no effect; use include.list or exclude.list');
   if (tables.length === 0) logger.warn({}, 'no table matches the filters yet; check table.include.list');
-  await preparePublication(session, settings, tables);
   await setReplicaIdentities(session, settings, tables);
+  await preparePublication(session, dependencies);
   warnOfUnpublished(tables, await catalog.published(session), logger);
 }
 

@@ -15,6 +15,7 @@ import { parseSignal, type SnapshotRequest } from '../core/signal.ts';
 import { IncrementalSnapshot } from './incremental-snapshot.ts';
 import { KafkaSignals } from './kafka-signals.ts';
 import type { ReplicationStream } from './replication-stream.ts';
+import { Reselector } from './reselector.ts';
 import { Snapshot } from './snapshot.ts';
 import type { TaskDependencies } from './task-dependencies.ts';
 import type { Wakeup } from './wakeup.ts';
@@ -37,6 +38,7 @@ export class StreamingTask implements SourceTask {
   readonly #stream: ChangeStream;
   readonly #wakeup: Wakeup;
   readonly #incremental: IncrementalSnapshot;
+  readonly #reselector: Reselector;
   readonly #kafkaSignals: KafkaSignals | undefined;
   readonly #relations = new Map<number, Relation>();
   readonly #collisions = new KeyCollisions();
@@ -44,6 +46,9 @@ export class StreamingTask implements SourceTask {
   #snapshot: Snapshot | undefined;
   #messages: Message[] = [];
   #next = 0;
+  #xid = 0;
+  /** When the changes or rows that the task is working on were current. It is null once the task has caught up. */
+  #workingOnMs: number | null | undefined;
   /** The LSN of the last offset that was emitted without a change event. */
   #checkpointed: Lsn | undefined;
   readonly #due = { checkpoint: true, heartbeat: false, xmin: false };
@@ -56,6 +61,7 @@ export class StreamingTask implements SourceTask {
     this.#snapshot = resources.snapshot;
     this.#wakeup = resources.wakeup;
     this.#incremental = new IncrementalSnapshot(dependencies, resources.stream);
+    this.#reselector = new Reselector(dependencies);
     dependencies.signal.addEventListener('abort', resources.wakeup.notify);
 
     // Close the replication stream when the query connection is lost. A database that shuts down closes the query
@@ -105,6 +111,11 @@ export class StreamingTask implements SourceTask {
     }
   }
 
+  lagMs(): number | undefined {
+    if (this.#workingOnMs == null) return this.#workingOnMs === null ? 0 : undefined;
+    return Math.max(0, this.#dependencies.context.clock.nowMs() - this.#workingOnMs);
+  }
+
   async onCommitted(positions: readonly SourcePosition[]): Promise<void> {
     const { context, queue } = this.#dependencies;
     const { settings } = context;
@@ -145,7 +156,7 @@ export class StreamingTask implements SourceTask {
     const end = Math.min(this.#messages.length, this.#next + this.#dependencies.batchLength);
 
     do {
-      const message = this.#messages[this.#next++]!;
+      let message = this.#messages[this.#next++]!;
       if (message.kind === 'relation') await this.#describe(message);
       else if ('relationId' in message) {
         const { after, relationId } = message;
@@ -154,6 +165,16 @@ export class StreamingTask implements SourceTask {
         if (after && table?.detectNewEnumLabel(after)) await this.#describe(this.#relations.get(relationId)!);
         if (table?.isSignalTable && message.kind === 'INSERT' && this.#stream.isNew(message))
           await this.#onSignal(after!);
+        if (table !== undefined && after?.includes(undefined)) {
+          const completed = this.#reselector.complete(table, message, this.#xid);
+          message = completed instanceof Promise ? await completed : completed;
+        }
+      } else if (message.kind === 'BEGIN') {
+        this.#xid = message.xid;
+        this.#workingOnMs = Number(message.commitTimeUs) / 1000;
+      } else if (message.kind === 'keepalive') {
+        // Between transactions, the server sends a keepalive when it has nothing else to send.
+        if (this.#stream.isBetweenTransactions) this.#workingOnMs = null;
       } else if (message.kind === 'COMMIT') {
         const requests = this.#collisions.commit(this.#dependencies.queue.length);
         if (requests.length > 0) await this.#readAgain(requests);
@@ -191,6 +212,10 @@ export class StreamingTask implements SourceTask {
     if (signal.kind === 'ignore') return;
     if (signal.kind === 'invalid') context.logger.warn(fields, `a signal is ignored: ${signal.reason}`);
     else context.logger.info(fields, signal.kind === 'log' ? signal.message : 'a signal has arrived');
+    context.reportStall(
+      'signal',
+      signal.kind === 'invalid' ? `The last signal was ignored: ${signal.reason}` : undefined,
+    );
     if (signal.kind === 'incremental') queue.add(signal.requests);
     if (signal.kind === 'blocking')
       queue.block([
@@ -215,6 +240,7 @@ export class StreamingTask implements SourceTask {
     // Also discard an open incremental window, because its rows would be older than this snapshot's.
     this.#snapshot = this.#incremental.window = this.#stream.unread = undefined;
     const isInitial = queue.isInitialPending;
+    this.#workingOnMs = snapshot.takenAtMs;
     try {
       if (isInitial) await sleep(context.clock, context.settings['snapshot.delay.ms'], signal);
       yield* snapshot.batches(this.#stream);
@@ -232,9 +258,12 @@ export class StreamingTask implements SourceTask {
    * fail the task at every restart.
    */
   async #abandonBlockingSnapshot(error: unknown): Promise<undefined> {
-    if (!(error instanceof DatabaseError)) throw error;
-    this.#dependencies.context.logger.error({}, `the blocking snapshot was abandoned: ${error.message}`);
-    this.#dependencies.queue.block([]);
+    const { context, queue } = this.#dependencies;
+    if (!(error instanceof DatabaseError) || queue.blocking.some(({ deferrals }) => deferrals !== undefined))
+      throw error;
+    context.logger.error({}, `the blocking snapshot was abandoned: ${error.message}`);
+    context.reportStall('signal', `The last blocking snapshot was abandoned: ${error.message}`);
+    queue.block([]);
     await this.#incremental.onQueueChanged();
   }
 

@@ -4,13 +4,17 @@ import type { CaptureConfig } from '../core/capture.ts';
 import type { RecordFactory } from '../core/record-factory.ts';
 import type { sourceSettings } from '../core/settings.ts';
 import type { SnapshotQueue } from '../core/snapshot-queue.ts';
+import type { TableWatch } from '../core/table-watch.ts';
 import type { Catalog } from './catalog.ts';
+import type { TableMonitor } from './table-monitor.ts';
 
 export interface TaskDependencies {
   readonly context: SourceTaskContext<typeof sourceSettings>;
   readonly capture: CaptureConfig;
   readonly catalog: Catalog;
   readonly records: RecordFactory;
+  readonly watch: TableWatch;
+  readonly monitor: TableMonitor;
   readonly queue: SnapshotQueue;
   /** The maximum number of changes or rows in a batch. */
   readonly batchLength: number;

@@ -4,6 +4,7 @@
  */
 import { ConfigError, type Problem } from '@skarab/connector';
 import { columnRules } from '../core/column-rules.ts';
+import { reselectRules } from '../core/reselect-rules.ts';
 import { snapshotPolicy } from '../core/start-plan.ts';
 import { inSession, type SourceContext } from './connections.ts';
 
@@ -26,6 +27,7 @@ function findConflicts({ settings, properties }: SourceContext): Problem[] {
     problems.push({ setting: 'signal.kafka.bootstrap.servers', message: 'The channel kafka needs this setting.' });
   try {
     columnRules(properties);
+    reselectRules(properties);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     problems.push({ setting: error.option, message: error.message });

@@ -27,6 +27,10 @@ function parseArray(text: string, delimiter: string, parse: (text: string) => un
   return values;
 }
 
+/** Returns the elements of an array of an enum. It returns none for an array with several dimensions. */
+export const labelsIn = (text: string): string[] =>
+  /^[^{]*\{\{/.test(text) ? [] : parseArray(text, ',', String).filter((label) => typeof label === 'string');
+
 export function arrayType(element: ColumnType, allowsNulls: boolean, delimiter = ','): ColumnType {
   const { type, name } = element.schema;
 

@@ -12,6 +12,13 @@ export interface TableShape {
   /** The columns to write. The first `keyCount` of them are the primary key. */
   readonly columns: readonly Field[];
   readonly keyCount: number;
+  /** Whether the columns are those of a table at the source, so that a missing one has been dropped there. */
+  readonly isSourceRow?: boolean;
+  /**
+   * The same shape with the letter case of the records, if that differs. A table with this exact name is preferred to a
+   * new one.
+   */
+  readonly exact?: TableShape | undefined;
 }
 
 export interface Change {
@@ -20,6 +27,8 @@ export interface Change {
   readonly shape: TableShape;
   /** The values for `shape.columns`. A delete has only the key columns, and a truncate has none. */
   readonly values: readonly unknown[];
+  /** The `source.lsn` of a change event from PostgreSQL. */
+  readonly lsn: bigint | undefined;
 }
 
 /** A shape, together with the record schemas and field names from which it was derived. */
@@ -75,12 +84,22 @@ export class ChangeReader {
     const id = `${kind} ${record.topic} ${table}`;
     let shape = this.#layouts.get(id);
     if (shape === undefined || shape.keySchema !== record.keySchema || shape.rowSchema !== rowSchema) {
-      shape = this.#buildLayout(record, kind, table, rowSchema);
+      shape = {
+        ...this.#buildLayout(record, kind, table, rowSchema),
+        isSourceRow: kind === 'write' && source !== undefined,
+      };
       if (this.#layouts.size >= MAX_LAYOUTS) this.#layouts.clear();
       this.#layouts.set(id, shape);
     }
 
-    return { record, kind, shape, values: this.#valuesOf(record, row, shape) };
+    const lsn = (source as Fields | null | undefined)?.['lsn'];
+    return {
+      record,
+      kind,
+      shape,
+      values: this.#valuesOf(record, row, shape),
+      lsn: typeof lsn === 'bigint' ? lsn : undefined,
+    };
   }
 
   #buildLayout(record: SinkRecord, kind: Change['kind'], table: string, rowSchema: StructSchema | undefined): Layout {
@@ -98,13 +117,19 @@ export class ChangeReader {
     const fields = [...key, ...others];
     if (fields.length === 0 && kind !== 'truncate') throw new DataError('The record has no field to write');
 
-    return {
+    const named = (nameOf: (name: string) => string): TableShape => ({
       table: table
         .split('.')
-        .map((part) => quoteIdentifier(this.#nameOf(part)))
+        .map((part) => quoteIdentifier(nameOf(part)))
         .join('.'),
-      columns: fields.map(({ name, schema }) => ({ name: this.#nameOf(name), schema })),
+      columns: fields.map(({ name, schema }) => ({ name: nameOf(name), schema })),
       keyCount: key.length,
+    });
+    const [shape, exact] = [named((name) => this.#nameOf(name)), named(String)];
+
+    return {
+      ...shape,
+      exact: exact.table === shape.table ? undefined : exact,
       keySchema: record.keySchema,
       rowSchema,
       fields: fields.map(({ name }) => name),

@@ -2,7 +2,14 @@
 import { Buffer } from 'node:buffer';
 import { jsonText, scaleOf } from '@skarab/connect-plugins/data';
 import { DataError, Decimal, LogicalType, type Schema } from '@skarab/connector';
-import { adaptIsoDate, formatDate, formatTime, timestampFormatter } from './time-formats.ts';
+import {
+  adaptIsoDate,
+  formatDate,
+  formatDuration,
+  formatStructured,
+  formatTime,
+  timestampFormatter,
+} from './time-formats.ts';
 
 /** Formats a non-null value in PostgreSQL's text format. */
 export type Formatter = (value: never) => string;
@@ -99,6 +106,12 @@ const LOGICAL_TYPES: Readonly<Record<string, Mapping>> = {
   'string time.IsoTimestamp': ['timestamp', adaptIsoDate],
   'string time.ZonedTime': ['timetz', String],
   'string time.ZonedTimestamp': ['timestamptz', adaptIsoDate],
+  'struct time.StructuredDate': ['date', formatStructured],
+  'struct time.StructuredTime': ['time', formatStructured],
+  'struct time.StructuredZonedTime': ['timetz', formatStructured],
+  'struct time.StructuredTimestamp': ['timestamp', formatStructured],
+  'struct time.StructuredZonedTimestamp': ['timestamptz', formatStructured],
+  'struct time.StructuredDuration': ['interval', formatDuration],
   'string data.Json': ['json', String],
   'string data.Uuid': ['uuid', String],
   'string data.Xml': ['xml', String],
@@ -154,7 +167,7 @@ export function columnTypeOf(schema: Schema): string {
  * Returns the function that formats values of a schema for an existing column. `target` is the `pg_type` name of the
  * column's type, or of its base type for a domain.
  */
-export function createFormatter(schema: Schema, target: string): Formatter {
+export function createFormatter(schema: Schema, target: string | undefined): Formatter {
   return mappingOf(schema, target)[1];
 }
 
@@ -166,6 +179,8 @@ function mappingOf(schema: Schema, target: string | undefined): Mapping {
     return [target, (bit: boolean) => (bit ? '1' : '0')];
   if (name === 'data.Json' && target === 'hstore') return [target, hstoreOfJson];
   if (schema.type === 'string' && target === 'numeric') return [target, numericOfText];
+  // Without this, PostgreSQL would interpret the backslashes of the string.
+  if (schema.type === 'string' && target === 'bytea') return [target, (text: string) => `\\x${hex(Buffer.from(text))}`];
   if (schema.type === 'bytes' && name === 'data.Bits')
     return bitsMapping(Number(schema.parameters?.['length']), target);
   if (name === LogicalType.decimal) return [numericOf(schema), (decimal: Decimal) => decimal.toPlainString()];

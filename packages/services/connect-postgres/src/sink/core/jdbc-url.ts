@@ -2,17 +2,25 @@
 import type { ConnectionOptions } from '../../connection/connection.ts';
 import { SSL_MODES } from '../../connection/tls.ts';
 
-export interface Database extends Pick<ConnectionOptions, 'host' | 'port' | 'database' | 'tls'> {
+export interface Database extends Pick<ConnectionOptions, 'database' | 'tls'> {
+  /** The servers to try, in order. */
+  readonly servers: readonly Pick<ConnectionOptions, 'host' | 'port'>[];
   readonly user: string | null;
   readonly password: string | null;
   /** The `search_path`, if the URL sets one. */
   readonly currentSchema: string | null;
 }
 
-/** Parses a URL. Returns undefined unless it is a PostgreSQL URL with a single host and a valid `sslmode`. */
+/** Parses a URL. Returns undefined unless it is a PostgreSQL URL with a valid `sslmode`. */
 export function parseJdbcUrl(text: string): Database | undefined {
-  const url = URL.parse(text.replace(/^jdbc:/, ''));
-  if (url === null || !/^postgres(ql)?:$/.test(url.protocol) || url.hostname.includes(',')) return undefined;
+  const [, start, hosts, rest] =
+    /^(?:jdbc:)?(postgres(?:ql)?:\/\/(?:[^/?#]*@)?)([^/?#]*)(.*)$/s.exec(text.trim()) ?? [];
+  const urls = hosts?.split(',').map((host) => URL.parse(`${start}${host}${rest}`)) ?? [
+    URL.parse(text.replace(/^jdbc:/, '')),
+  ];
+  const url = urls[0]!;
+  if (!urls.every((one) => one !== null) || !/^postgres(ql)?:$/.test(url.protocol) || url.hostname.includes(','))
+    return undefined;
 
   const parameter = (name: string): string | null => url.searchParams.get(name);
   const implied = ['', 'true'].includes(parameter('ssl') ?? 'false') ? 'verify-full' : 'prefer';
@@ -21,8 +29,10 @@ export function parseJdbcUrl(text: string): Database | undefined {
   if (mode === undefined || database === undefined || user === undefined || password === undefined) return undefined;
 
   return {
-    host: url.hostname.replace(/^\[|\]$/g, '') || 'localhost',
-    port: Number(url.port || 5432),
+    servers: urls.map(({ hostname, port }) => ({
+      host: hostname.replace(/^\[|\]$/g, '') || 'localhost',
+      port: Number(port || 5432),
+    })),
     database,
     user: parameter('user') ?? (user || null),
     password: parameter('password') ?? (password || null),

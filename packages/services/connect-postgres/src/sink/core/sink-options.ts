@@ -28,6 +28,8 @@ export interface SinkOptions {
   readonly excludedFields: readonly string[];
   /** The placeholder for an unchanged TOAST value. With the prefix `hex:`, the rest is hexadecimal bytes. */
   readonly placeholder: string;
+  /** Whether a record is rejected if it has that placeholder, and its row does not exist. */
+  readonly rejectsIncompleteRows: boolean;
   /** The time zone to which timestamps are converted for columns whose type has no time zone. */
   readonly timeZone: string;
   /** The maximum number of records in one database transaction. */

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readSettings, type Schema, type SinkRecord, schemaOf } from '@skarab/connector';
+import { placeholderTest } from '../../core/placeholders.ts';
 import { debeziumOptions, debeziumSinkSettings } from '../sink-settings.ts';
 import { ChangeReader, type TableShape } from './changes.ts';
 import { parseJdbcUrl } from './jdbc-url.ts';
-import { placeholderTest } from './placeholders.ts';
 import { buildStatements, createTarget, formatRow, type Target } from './statements.ts';
-import { tableChanges } from './table-changes.ts';
+import { CREATED, tableChanges } from './table-changes.ts';
 
 const PLACEHOLDER = '__debezium_unavailable_value';
 const options = debeziumOptions(
@@ -23,7 +23,7 @@ const valueSchema = schemaOf.struct({ id: schemaOf.int32(), Note: schemaOf.strin
 
 function statementsFor(changes: readonly [id: number, note: string | null][]): string[] {
   const [reader, targets] = [new ChangeReader(options), new Map<TableShape, Target>()];
-  const columns = ['id', 'note'].map((name) => ({ name, type: 'text', typeName: 'text' }));
+  const columns = ['id', 'note'].map((name) => ({ name, type: 'text', typeName: 'text', baseType: 'text' }));
   const rows = changes.map(([id, Note]) => {
     const record = { topic: 'a.b', keySchema, key: { id }, valueSchema, value: Note === null ? null : { id, Note } };
     const change = reader.read(record as SinkRecord)!;
@@ -66,10 +66,10 @@ test('no statement contains a placeholder or the character NUL', () => {
 });
 
 test('a column is widened only to a type that holds its old values too', () => {
-  const changeOf = (type: string, schema: Schema): string | undefined =>
+  const changeOf = (type: string, schema: Schema, comment: string | null = CREATED): string | undefined =>
     tableChanges(
       { table: 't', columns: [{ name: 'a', schema }], keyCount: 0 },
-      [{ name: 'a', type, typeName: '' }],
+      { columns: [{ name: 'a', type, baseType: type, typeName: '', comment }], hasRows: true },
       options,
     )[0]?.split(' type ')[1];
 
@@ -86,23 +86,26 @@ test('a column is widened only to a type that holds its old values too', () => {
 
   for (const type of ['bigint', 'numeric', 'numeric(20,0)', 'text'])
     assert.equal(changeOf(type, schemaOf.int32()), undefined);
+  assert.equal(changeOf('integer', schemaOf.int64(), null), undefined);
   assert.equal(changeOf('character varying(5)', schemaOf.string()), undefined);
 });
 
 test('a JDBC URL gives the database, the credentials and the TLS mode', () => {
   const { tls, ...rest } = parseJdbcUrl(
-    'jdbc:postgresql://[::1]:6543/my%20shop?user=ann&password=p%26w&ssl=true&currentSchema=s',
+    'jdbc:postgresql://[::1]:6543,b/my%20shop?user=ann&password=p%26w&ssl=true&currentSchema=s',
   )!;
   assert.deepEqual(rest, {
-    host: '::1',
-    port: 6543,
+    servers: [
+      { host: '::1', port: 6543 },
+      { host: 'b', port: 5432 },
+    ],
     database: 'my shop',
     user: 'ann',
     password: 'p&w',
     currentSchema: 's',
   });
   assert.equal(tls.mode, 'verify-full');
-  for (const url of ['jdbc:mysql://db/shop', 'jdbc:postgresql://a,b/shop', 'jdbc:postgresql://db/shop?sslmode=maybe'])
+  for (const url of ['jdbc:mysql://db/shop', 'jdbc:postgresql://a,b:x/shop', 'jdbc:postgresql://db/shop?sslmode=maybe'])
     assert.equal(parseJdbcUrl(url), undefined);
 });
 

@@ -3,11 +3,13 @@
  * the same effect as running them one by one.
  *
  * Values are untyped literals, which PostgreSQL coerces to the column's type. An explicit cast would silently truncate
- * a string that is too long.
+ * a string that is too long. column-fit.ts checks the coercions that could change a value.
  */
 import { DataError } from '@skarab/connector';
 import { quoteIdentifier, quoteLiteral } from '../../connection/sql.ts';
+import { assertCount } from './assertion.ts';
 import type { Change, TableShape } from './changes.ts';
+import { type ColumnFit, columnFit } from './column-fit.ts';
 import { createFormatter } from './column-values.ts';
 import type { SinkOptions } from './sink-options.ts';
 import type { Column } from './table-changes.ts';
@@ -22,6 +24,9 @@ export interface Target {
   /** The quoted names of the columns. */
   readonly names: readonly string[];
   readonly literals: readonly ((value: unknown) => string)[];
+  readonly fits: readonly (ColumnFit | undefined)[];
+  /** Whether each column is `GENERATED ALWAYS AS IDENTITY`, which can be inserted but not updated. */
+  readonly isFixed: readonly boolean[];
 }
 
 /** A change with its values as literals. A value is undefined if it is the placeholder of an unchanged TOAST value. */
@@ -29,6 +34,8 @@ export interface Row {
   readonly change: Change;
   readonly target: Target;
   readonly literals: readonly (string | undefined)[];
+  /** Whether the row may be inserted although it lacks a TOAST value. */
+  mayBeIncomplete?: boolean;
 }
 
 /**
@@ -37,23 +44,44 @@ export interface Row {
  */
 export const INCOMPLETE = 'skarab.incomplete_row';
 
+const NO_OLD_VALUE =
+  'The record lacks an unchanged TOAST value, and there is no row that has it. Let the source reselect such values, or ' +
+  'set REPLICA IDENTITY FULL on its table. unavailable.value.handling.mode=warn inserts the row without the value.';
+
 /**
  * Creates the functions that format each column of `shape` as an SQL literal. `columns` are the table's actual columns,
  * and must include all columns of `shape`.
+ *
+ * @throws DataError if a column can hold no value of its field.
  */
 export function createTarget(shape: TableShape, columns: readonly Column[], timeZone = 'UTC'): Target {
-  const literals = shape.columns.map(({ name, schema }) => {
-    const { typeName } = columns.find((column) => column.name === name)!;
+  const chosen = shape.columns.map(({ name }) => columns.find((column) => column.name === name)!);
+  const fits = shape.columns.map((field, index) => columnFit(field, chosen[index]!));
+
+  const literals = shape.columns.map(({ name, schema }, index) => {
+    const [{ typeName }, fit] = [chosen[index]!, fits[index]];
     const [print, toLocal] = [createFormatter(schema, typeName), localTimes(schema, typeName, timeZone)];
+    const cast = MONEY_CASTS.get(typeName) ?? '';
     return (value: unknown): string => {
       if (value === null) return 'null';
       const text = print(toLocal(value as never) as never);
       if (text.includes('\0')) throw new DataError(`PostgreSQL cannot store the character NUL in the column ${name}`);
-      return quoteLiteral(text);
+      fit?.checkText(text);
+      return quoteLiteral(text) + cast;
     };
   });
-  return { shape, names: shape.columns.map(({ name }) => quoteIdentifier(name)), literals };
+
+  const names = shape.columns.map(({ name }) => quoteIdentifier(name));
+  return { shape, names, literals, fits, isFixed: chosen.map(({ isFixed }) => isFixed === true) };
 }
+
+/**
+ * The text format of `money` depends on `lc_monetary`: in some locales, `1.50` means 150. That of `numeric` does not.
+ */
+const MONEY_CASTS = new Map([
+  ['money', '::numeric::money'],
+  ['_money', '::numeric[]::money[]'],
+]);
 
 /**
  * Formats the values of a change as SQL literals.
@@ -72,12 +100,13 @@ export function buildStatements(rows: readonly Row[], mode: SinkOptions['insertM
   const statements: string[] = [];
   for (let start = 0, end = 0; start < rows.length; start = end) {
     end = endOfRun(rows, start, mode);
-    statements.push(buildStatement(rows.slice(start, end), mode));
+    const run = rows.slice(start, end);
+    statements.push(...assertFit(run), buildStatement(run, mode), ...assertFixedColumns(run));
   }
   return statements;
 }
 
-const isPartial = ({ literals }: Row): boolean => literals.includes(undefined);
+export const isPartial = ({ literals }: Row): boolean => literals.includes(undefined);
 const keyOf = ({ literals, target }: Row): string => literals.slice(0, target.shape.keyCount).join(',');
 
 /**
@@ -102,10 +131,29 @@ function endOfRun(rows: readonly Row[], start: number, mode: SinkOptions['insert
   return end;
 }
 
+function assertFit(run: readonly Row[]): string[] {
+  return run[0]!.target.fits.flatMap(
+    (fit, index) => fit?.assertion(run.map(({ literals }) => literals[index] ?? 'null')) ?? [],
+  );
+}
+
+/** An update leaves out the identity columns, so this checks that they have the values of the records. */
+function assertFixedColumns(run: readonly Row[]): string[] {
+  const { shape, names, isFixed } = run[0]!.target;
+  if (shape.keyCount === 0 || !isFixed.includes(true, shape.keyCount)) return [];
+  const matches = (isWanted: (index: number) => boolean): string => {
+    const pick = <Item>(items: readonly Item[]): Item[] => items.filter((_, index) => isWanted(index));
+    return `(${pick(names)}) in (${run.map(({ literals }) => `(${pick(literals)})`)})`;
+  };
+  const isKey = (index: number): boolean => index < shape.keyCount;
+  const differing = `${shape.table} where ${matches(isKey)} and (${matches((index) => isKey(index) || isFixed[index]!)}) is not true`;
+  return [assertCount(differing, 0, 'The record changes an identity column. Make it GENERATED BY DEFAULT.')];
+}
+
 /** Builds one statement for a run of rows, which all have the same target and kind of change. */
 function buildStatement(run: readonly Row[], mode: SinkOptions['insertMode']): string {
   const first = run[0]!;
-  const { shape, names } = first.target;
+  const { shape, names, isFixed } = first.target;
   const key = names.slice(0, shape.keyCount).join(',');
   const tuples = (): string => run.map(({ literals }) => `(${literals.join(',')})`).join(',');
   if (first.change.kind === 'truncate') return `truncate ${shape.table}`;
@@ -114,15 +162,22 @@ function buildStatement(run: readonly Row[], mode: SinkOptions['insertMode']): s
   if (isPartial(first)) return buildPartialWrite(first, mode);
   const insert = `insert into ${shape.table} (${names.join(',')}) overriding system value values ${tuples()}`;
   if (mode === 'insert') return insert;
-  const assignments = names.slice(shape.keyCount).map((name) => `${name}=excluded.${name}`);
+  const assignments = names.flatMap((name, index) =>
+    index < shape.keyCount || isFixed[index] ? [] : `${name}=excluded.${name}`,
+  );
   return `${insert} on conflict (${key}) do ${assignments.length > 0 ? `update set ${assignments.join(',')}` : 'nothing'}`;
 }
 
 /** Builds an UPDATE that omits the columns whose value is the TOAST placeholder. */
-function buildUpdate({ target: { shape, names }, literals }: Row): string {
-  const pairs = names.flatMap((name, index) => (literals[index] === undefined ? [] : `${name}=${literals[index]}`));
-  const [key, others] = [pairs.slice(0, shape.keyCount), pairs.slice(shape.keyCount)];
-  return `update ${shape.table} set ${(others.length > 0 ? others : key).join(',')} where ${key.join(' and ')}`;
+function buildUpdate({ target: { shape, names, isFixed }, literals }: Row): string {
+  const pairs = names.map((name, index) => `${name}=${literals[index]}`);
+  const key = pairs.slice(0, shape.keyCount).join(' and ');
+  const others = pairs.filter(
+    (_, index) => index >= shape.keyCount && literals[index] !== undefined && !isFixed[index],
+  );
+  return others.length > 0
+    ? `update ${shape.table} set ${others.join(',')} where ${key} returning 1`
+    : `select from ${shape.table} where ${key}`;
 }
 
 /**
@@ -133,7 +188,8 @@ function buildPartialWrite(row: Row, mode: 'insert' | 'upsert'): string {
   const { shape, names } = row.target;
   const present = names.filter((_, index) => row.literals[index] !== undefined);
   const values = row.literals.filter((literal) => literal !== undefined);
-  const updated = mode === 'upsert' ? `${buildUpdate(row)} returning 1` : 'select where false';
+  const updated = mode === 'upsert' ? buildUpdate(row) : 'select where false';
+  if (!row.mayBeIncomplete) return `with updated as (${updated}) ${assertCount('updated', 1, NO_OLD_VALUE)}`;
   const insert = `insert into ${shape.table} (${present.join(',')}) overriding system value select ${values.join(',')}`;
   return `with updated as (${updated}), inserted as (${insert} where not exists (select from updated) returning 1)
     select set_config('${INCOMPLETE}', ${quoteLiteral(shape.table)}, true) from inserted`;

@@ -38,6 +38,40 @@ export function adaptIsoDate(text: string): string {
   return Number(year) > 0 ? `${Number(year)}${rest}` : `${String(1 - Number(year)).padStart(4, '0')}${rest} BC`;
 }
 
+/** The fields of Debezium's `time.Structured*` types. Each type has only some of them. */
+type Structured = Readonly<
+  Partial<Record<'year' | 'month' | 'day' | 'hour' | 'minute' | 'second' | 'nanos' | 'offsetSeconds', number | null>>
+> & {
+  readonly specialValue?: string | null;
+};
+
+export function formatStructured({
+  specialValue,
+  year,
+  month,
+  day,
+  hour,
+  minute,
+  second,
+  nanos,
+  offsetSeconds,
+}: Structured): string {
+  if (specialValue != null) return specialValue.startsWith('NEG') ? '-infinity' : 'infinity';
+  const padded = (number: unknown, length = 2): string => String(number).padStart(length, '0');
+  const date = year == null ? '' : `${padded(year > 0 ? year : 1 - year, 4)}-${padded(month)}-${padded(day)} `;
+  const time = hour == null ? '' : `${padded(hour)}:${padded(minute)}:${padded(second)}.${padded(nanos ?? 0, 9)}`;
+  const zone =
+    offsetSeconds == null ? '' : (offsetSeconds < 0 ? '-' : '+') + formatTime(Math.abs(offsetSeconds), 0).slice(0, 8);
+  return `${date}${time}${zone}${year != null && year <= 0 ? ' BC' : ''}`;
+}
+
+export function formatDuration(duration: Readonly<Record<string, number | bigint | null>>): string {
+  const parts = ['years', 'months', 'days', 'hours', 'minutes', 'seconds'].map(
+    (unit) => `${duration[unit] ?? 0} ${unit}`,
+  );
+  return `${parts.join(' ')} ${Number(duration['nanos'] ?? 0) / 1000} microseconds`;
+}
+
 /** The range of JavaScript's dates. */
 const MAX_TIME_MS = 8_640_000_000_000_000n;
 

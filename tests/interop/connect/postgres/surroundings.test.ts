@@ -1,0 +1,260 @@
+/** The source while the database changes around it: publications, policies, identities and the tables themselves. */
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { SinkRun } from '@skarab/connector';
+import { until } from '../../../harness/eventually.ts';
+import { POSTGRES_VERSIONS, type Postgres, startPostgres } from '../../../harness/postgres/postgres.ts';
+import { isFullRun } from '../../../harness/time-limits.ts';
+import { PLACEHOLDER, propertiesOf, sink } from './sink-runs.ts';
+import { brief, TestSource } from './source-runs.ts';
+
+const TABLES =
+  'create table t (id int primary key, v text); create table u (id int primary key); insert into t values (1)';
+const FILTERED = { 'publication.autocreate.mode': 'filtered' };
+const LARGE = `(select string_agg(md5(i::text), '') from generate_series(1, 300) i)`;
+const stallOf = (source: TestSource, cause: string): string => source.run.stalls.get(cause)?.reason ?? '';
+
+async function checkSurroundings(t: TestContext, postgres: Postgres): Promise<void> {
+  let count = 0;
+  const create = (sql: string, settings: Record<string, string> = {}): Promise<TestSource> =>
+    TestSource.create(postgres, `db${++count}`, sql, { 'slot.guard.interval.ms': '50', ...settings });
+
+  await t.test('row-level security fails a snapshot, and is reported when it is enabled later', async () => {
+    await using source = await create(
+      `${TABLES}; create role app login replication; grant select on t, u to app; create publication db1 for table t, u`,
+      { 'database.user': 'app' },
+    );
+    await source.query('alter table t enable row level security');
+    await assert.rejects(source.start(), /Row-level security hides rows of public.t /);
+    await source.query('alter table t disable row level security');
+    await source.start();
+    await source.query('alter table t enable row level security');
+    await until(() => /public.t /.test(stallOf(source, 'row_security')));
+    await assert.rejects(source.take(1), /row-level security/);
+  });
+
+  await t.test('a second source and a new table leave the rest of the publication as it is', async () => {
+    await using first = await create(`${TABLES}; create publication db2 for table t (id) where (id < 100)`, FILTERED);
+    await (await first.start({ 'table.include.list': 'public.t' })).take(1);
+    await using second = new TestSource(postgres, first.name, { ...FILTERED, 'slot.name': 'second' });
+    await second.start({ 'table.include.list': 'public.u' });
+    await first.query(`insert into t values (101, 'secret'), (2, 'secret'); insert into u values (3)`);
+    assert.deepEqual((await first.take(1))[0]!.value.after, { id: 2 });
+    assert.deepEqual((await second.take(1)).map(brief), ['c 3']);
+
+    await first.stop();
+    await first.query('alter publication db2 drop table t');
+    await assert.rejects(
+      first.start({ 'table.include.list': 'public.t' }),
+      /would publish rows or columns that it has left out/,
+    );
+  });
+
+  await t.test("the application's writes keep working on tables without a key, now and later", async () => {
+    const keyless = (name: string): string => `create table ${name} (a int); insert into ${name} values (1)`;
+    await using source = await create(`${TABLES}; ${keyless('captured')}; ${keyless('other')}`);
+    await (await source.start({ 'table.exclude.list': 'public.other' })).take(2);
+    await source.query('delete from other; delete from captured');
+    assert.deepEqual((await source.take(1))[0]!.value.before, { a: 1 });
+    await source.query(`alter publication ${source.name} add table other`);
+    await until(() => /rejects UPDATE and DELETE on public.other/.test(stallOf(source, 'replica_identity')));
+
+    await using named = await (await create(TABLES, { 'table.include.list': 'public.t' })).start();
+    await named.query(keyless('later'), 'delete from later');
+  });
+
+  for (const [sql, reason, state] of [
+    [
+      'alter publication P drop table t; insert into t values (2); alter publication P add table t',
+      /missing from the publication/,
+      'FAILED',
+    ],
+    [
+      'alter table t rename to old; create table t (id int primary key); alter publication P add table t',
+      /replaced by another table/,
+      'FAILED',
+    ],
+    ['alter publication P set table t where (id > 5), u', /another row filter/, 'FAILED'],
+    [
+      `alter publication P set (publish = 'insert'); alter publication P set (publish = 'insert, update, delete')`,
+      /options were changed/,
+      'FAILED',
+    ],
+    ['alter table t rename to w', /public.w is incomplete/, 'RUNNING'],
+  ] as const)
+    await t.test(`after a stop and "${sql}", the status reports a gap until it is accepted`, async () => {
+      await using source = await create(TABLES, FILTERED);
+      await (await source.start()).take(1);
+      assert.deepEqual([...source.run.stalls], []);
+      await source.stop();
+      await source.query(sql.replaceAll(' P ', ` ${source.name} `), 'insert into u values (9)');
+
+      await (await source.start()).takeUntil((event) => brief(event) === 'c 9');
+      await source.stop();
+      await source.start();
+      assert.match(stallOf(source, 'gap'), reason);
+      assert.equal(source.run.stalls.get('gap')!.state, state);
+      await source.start({ 'capture.gap.handling.mode': 'warn' });
+      assert.equal(stallOf(source, 'gap'), '');
+    });
+
+  await t.test('a table that leaves the publication is reported at once, and a snapshot closes the gap', async () => {
+    const signals = 'create table signals (id serial primary key, type text, data text)';
+    await using source = await create(`${TABLES}; ${signals}`, {
+      ...FILTERED,
+      'signal.data.collection': 'public.signals',
+    });
+    await (await source.start()).take(1);
+    await source.query(`alter publication ${source.name} drop table t`, 'insert into t values (2)');
+    await until(() => /public.t is incomplete/.test(stallOf(source, 'gap')) && stallOf(source, 'publication') !== '');
+    await source.query(`alter publication ${source.name} add table t`);
+    await until(() => stallOf(source, 'publication') === '');
+    await source.query(
+      `insert into signals (type, data) values ('execute-snapshot', '{"data-collections": ["public.t"]}')`,
+    );
+    await source.takeUntil((event) => brief(event) === 'r 2');
+    assert.deepEqual([...source.run.stalls], []);
+  });
+
+  await t.test('a new type that may have changed values is reported, and a wider one is not', async () => {
+    await using source = await create(
+      'create table t (id int primary key, n numeric(5,2)); insert into t values (1, 1.25)',
+    );
+    await (await source.start()).take(1);
+    await source.query('alter table t alter id type bigint, alter n type numeric(9,3); insert into t values (2)');
+    await source.take(1);
+    await source.stop();
+    await source.start();
+    assert.equal(stallOf(source, 'gap'), '');
+    await source.query('insert into t values (3)', 'alter table t alter n type numeric(5,1); insert into t values (4)');
+    await source.take(2);
+    await until(() => /new type may have changed its values/.test(stallOf(source, 'gap')));
+  });
+
+  await t.test(
+    'the sink fails for a column that was dropped and added again, until it is dropped there too',
+    async () => {
+      await using source = await create(`${TABLES}; update t set v = 'old'`, { 'table.include.list': 'public.t' });
+      const url = `jdbc:postgresql://127.0.0.1:${postgres.port}/${source.name}`;
+      await using run = await SinkRun.start(
+        sink,
+        propertiesOf(postgres, { 'connection.url': url, 'collection.name.format': 'copy' }),
+      );
+      await run.put(await (await source.start()).take(1));
+      await source.query('alter table t drop v; alter table t add v text; insert into t values (2)');
+      const records = await source.take(1);
+      await assert.rejects(run.put(records), /added another with that name/);
+      await source.query('alter table copy drop v');
+      await run.put(records);
+      assert.deepEqual(await source.query('table copy order by id'), await source.query('table t order by id'));
+    },
+  );
+
+  await t.test('an offset from another database system is not used', async () => {
+    await using source = await create(TABLES);
+    await (await source.start()).take(1);
+    await source.stop();
+    source.offsets = source.offsets.map((one) => ({ ...one, sourceOffset: { ...one.sourceOffset, system_id: '1' } }));
+    await assert.rejects(source.start(), {
+      name: 'PermanentError',
+      message: /in the database system \d+ instead of 1,/,
+    });
+  });
+
+  await t.test('children, partial indexes, unknown key types and new labels do not mix up rows', async () => {
+    await using source = await create(`create type e as enum ('a'); create domain d as e;
+      create table a (id int primary key, es e[], de d); create table b () inherits (a); insert into b values (1);
+      create table c (id int not null, live bool); create unique index on c (id) where live; insert into c values (1, false);
+      create table k (id int, lsn pg_lsn, primary key (id, lsn)); insert into k values (1, '0/1')`);
+    const events = await (await source.start()).take(3);
+    assert.deepEqual(
+      events.map(({ topic, key }) => [topic.at(-1), key]),
+      [
+        ['b', null],
+        ['c', null],
+        ['k', { id: 1, lsn: '0/1' }],
+      ],
+    );
+    await source.query('insert into a values (1)');
+    await source.take(1);
+    for (const [label, values] of [
+      ['x', `2, '{x}'`],
+      ['y', `3, null, 'y'`],
+    ]) {
+      await source.query(`alter type e add value '${label}'`, `insert into a values (${values})`);
+      assert.match(JSON.stringify((await source.take(1))[0]!.valueSchema), new RegExp(`"allowed":"a,[x,]*${label}"`));
+    }
+  });
+
+  await t.test(
+    'unchanged TOAST values are reselected on request, for a new key, and for a type without a placeholder',
+    async () => {
+      await using source =
+        await create(`create table t (id int primary key, n int, v text, flags bool[]); alter table t alter flags set storage external;
+      insert into t values (1, 0, ${LARGE}, array_fill(true, '{3000}'))`);
+      const sizesAfter = async (sql: string, records = 1): Promise<unknown[]> => {
+        await source.query(sql);
+        const { v, flags } = (await source.take(records)).at(-1)!.value.after;
+        return [v.length, flags.length];
+      };
+      await (await source.start()).take(1);
+      assert.deepEqual(await sizesAfter('update t set n = 1'), [PLACEHOLDER.length, 3000]);
+      assert.deepEqual(await sizesAfter('update t set id = 2', 3), [9600, 3000]);
+      await source.stop();
+      await source.start({
+        'post.processors': 'r',
+        'r.type': 'io.debezium.processors.reselect.ReselectColumnsPostProcessor',
+      });
+      assert.deepEqual(await sizesAfter('update t set n = 2'), [9600, 3000]);
+    },
+  );
+
+  await t.test('the sink stores structured times, and keeps unchanged arrays of decimals', async () => {
+    const columns =
+      'id int primary key, d date, t time, tz timetz, ts timestamp, z timestamptz, i interval, a numeric[], b numeric(10,2)[]';
+    const numbers = '(select array_agg(round(sqrt(i::numeric), 2) + 0.001) from generate_series(1, 2000) i)';
+    await using source = await create(
+      `create table t (${columns}); create table copy (like t including all); insert into t values
+      (1, '0044-03-15 BC', '24:00', '12:00:00.5-03:30', '2026-01-02 03:04:05.678901', 'infinity', '1 mon -2 days 03:00:00.25', ${numbers}, ${numbers})`,
+      { 'time.precision.mode': 'structured', 'table.include.list': 'public.t' },
+    );
+    const url = `jdbc:postgresql://127.0.0.1:${postgres.port}/${source.name}`;
+    await using run = await SinkRun.start(
+      sink,
+      propertiesOf(postgres, { 'connection.url': url, 'collection.name.format': 'copy' }),
+    );
+    await run.put(await (await source.start()).take(1));
+    await source.query(`update t set z = '0001-01-01 BC'`);
+    await run.put(await source.take(1));
+    assert.deepEqual(
+      await source.query('select copy::text as row from copy'),
+      await source.query('select r::text as row from t r'),
+    );
+  });
+}
+
+for (const version of POSTGRES_VERSIONS)
+  test(`the surroundings of the source in PostgreSQL ${version}`, async (t) => {
+    const postgres = await startPostgres(t, { version });
+    if (postgres !== undefined) await checkSurroundings(t, postgres);
+  });
+
+test('a value that is too long for a string matters only if it is captured', {
+  skip: !isFullRun && 'only in a full run',
+}, async (t) => {
+  const postgres = await startPostgres(t);
+  if (postgres === undefined) return;
+  const sql = `${TABLES}; create table files (id int primary key, content bytea compression lz4); create table signals (id text primary key, type text, data text)`;
+  await using source = await TestSource.create(postgres, 'large', sql, { 'signal.data.collection': 'public.signals' });
+  await (await source.start({ 'column.exclude.list': '.*content' })).take(1);
+  await source.query(`insert into files values (5, convert_to(repeat(repeat('x', 1000), 270000), 'SQL_ASCII'))`);
+  assert.deepEqual((await source.take(1)).map(brief), ['c 5']);
+
+  await source.stop();
+  await source.start();
+  await source.query(
+    `insert into signals values ('1', 'execute-snapshot', '{"data-collections": ["public.files", "public.t"]}')`,
+  );
+  await source.takeUntil((event) => brief(event) === 'r 1');
+  assert.match(stallOf(source, 'signal'), /public.files was abandoned: A value is too large/);
+});
