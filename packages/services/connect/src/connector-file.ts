@@ -14,7 +14,7 @@ import { withoutNulls } from './rest/connector-routes.ts';
  *
  * @throws ConfigError
  */
-export function readConnectorFile(path: string): InitialConnector {
+export function readConnectorFile(path: string, defaultName?: string): InitialConnector {
   const fileError = ({ message }: { message: string }): Error =>
     new ConfigError(path, null, '', `Connector configuration at '${path}' ${message}`);
   let content: unknown;
@@ -35,7 +35,7 @@ export function readConnectorFile(path: string): InitialConnector {
     isRequest ? content : { config: check(GIVEN_CONFIG, content, invalidError) },
     invalidError,
   );
-  const name = request.name ?? request.config['name'];
+  const name = request.name ?? request.config['name'] ?? defaultName;
   if (name == null) throw fileError({ message: "is missing the mandatory 'name' configuration" });
 
   return {

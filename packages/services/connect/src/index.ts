@@ -13,4 +13,6 @@ export { parseWorkerOptions, toHttpProperties } from './worker-properties.ts';
 /** @internal */
 export { knownToClients } from './core/client-properties.ts';
 /** @internal */
+export { OfflineConnectors } from './offline-connectors.ts';
+/** @internal */
 export { scriptCode, serviceCode } from './worker-properties.ts';

@@ -181,7 +181,7 @@ function parseServerOptions(
     servesLoggers: adminListeners === undefined,
     clients: environment.clients,
     providers,
-    ...(runsStandalone && { offsetFile, connectors: operands.map(readConnectorFile) }),
+    ...(runsStandalone && { offsetFile, connectors: operands.map((file) => readConnectorFile(file)) }),
   };
 }
 
